@@ -31,6 +31,8 @@ export interface Trial {
   readonly failures: readonly PlacedFailure[];
   /** It belongs to the reduced single failures, and the user has not left it out. `valid` needs it made. */
   readonly isRequired: boolean;
+  /** A race that the user has not asked for. It is tried by default, but never required. */
+  readonly isOptional?: true;
   readonly status: 'made' | 'not reached' | 'skipped';
   /** Why it was not made. */
   readonly why?: string;

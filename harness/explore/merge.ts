@@ -23,7 +23,7 @@ export function merged(
     ),
   ].map(([, same]): Trial => {
     const { leftOutBy, ...one } = same.find((trial) => trial.leftOutBy !== 'shard') ?? (same[0] as Trial);
-    const isOrphan = leftOutBy === 'shard' && isOwn(one);
+    const isOrphan = leftOutBy === 'shard' && !one.isOptional && isOwn(one);
     return {
       ...one,
       endings: [...new Set(same.flatMap(({ endings }) => endings))],

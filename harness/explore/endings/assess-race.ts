@@ -1,7 +1,7 @@
 /** From what an attempt at a race has seen to its finding. */
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import type { Rulings } from './accept-file.ts';
-import { effectsWithout } from './bookkeeping.ts';
+import { countsTries, effectsWithout, holdsRetries } from './bookkeeping.ts';
 import { type Compared, compare, stepInWords, type Tables, textsOf } from './compare.ts';
 import { type Assessment, findingOf, type Seen } from './finding.ts';
 import { judge, type Wrong } from './judge.ts';
@@ -25,7 +25,11 @@ export function assessRace(
   );
   const isSuspected = (name: string): boolean => names.includes(name);
   const [effects, race] = [effectsWithout(seen.effects, isSuspected), raceWithout(known, isSuspected)];
-  const { nearest, wrong: ofState } = judgeRace(effects, race);
+  const suspects = names.filter(
+    (name) => !known.orders.some((order) => partOf(order.effects, name) === partOf(seen.effects, name)),
+  );
+  const mayRetry = suspects.some((name) => holdsRetries(name) || countsTries(name));
+  const { nearest, wrong: ofState } = judgeRace(effects, race, mayRetry);
   const tables: Tables = {
     isWritten: (table) => race.orders.some((order) => order.effects.some((one) => one.table === table)),
     isNamed: rulings.isNamed,
@@ -44,9 +48,6 @@ export function assessRace(
   const finding =
     wrong &&
     findingOf(seen, { compared, differences: { ...differences, unfamiliar: differences.extra } }, wrong, rulings);
-  const suspects = names.filter(
-    (name) => !known.orders.some((order) => partOf(order.effects, name) === partOf(seen.effects, name)),
-  );
   return { compared, finding, suspects };
 }
 
@@ -63,5 +64,5 @@ function partOf(effects: readonly Effect[], name: string): string {
   const values = effects.flatMap(({ table, text }) =>
     name.startsWith(`${table}.`) ? (cellsIn(text).get(name.slice(table.length + 1)) ?? []) : [],
   );
-  return [...textsOf(effects.filter(({ table }) => table === name)), ...values].sort().join('\n');
+  return [...textsOf(effects.filter(({ table }) => table === name)), ...new Set(values)].sort().join('\n');
 }

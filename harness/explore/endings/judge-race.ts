@@ -42,7 +42,8 @@ interface Facts extends RaceSeen, ReturnType<typeof differencesFrom> {
   readonly alike: readonly Order[];
 }
 
-export function judgeRace(effects: readonly Effect[], race: RaceSeen): JudgedRace {
+/** `mayRetry`: bookkeeping shows a try that no order has, so work that is missing may still come. */
+export function judgeRace(effects: readonly Effect[], race: RaceSeen, mayRetry: boolean): JudgedRace {
   const [fitting, serial] = [fittingOrders(race), race.orders.filter(isSerial)];
   const candidates = fitting.length > 0 ? fitting : serial;
   const distance = (order: Order): number => distanceFrom(order, effects, race);
@@ -58,7 +59,11 @@ export function judgeRace(effects: readonly Effect[], race: RaceSeen): JudgedRac
   );
   // An answer that no order has may be a refusal in other words.
   const isPlain = sides.every((side) => hasFailed(race.told[side]) || isKnown(race, side));
-  const rules = [twoWinners, ...(hasSteps ? [] : [doubled]), ...(hasSteps || !isPlain ? [] : [lost, lostUpdate])];
+  const rules = [
+    twoWinners,
+    ...(hasSteps ? [] : [doubled]),
+    ...(hasSteps || mayRetry || !isPlain ? [] : [lost, lostUpdate]),
+  ];
   const broken = (): Wrong | undefined => rules.map((rule) => rule(facts)).find(Boolean);
   return { nearest, wrong: (mayBeCompensated(facts) ? undefined : broken()) ?? different(facts) };
 }

@@ -3,6 +3,7 @@
  * at all. An order fits if it has the answers that the actors got. One who was refused may as well be absent from it,
  * and one without an answer was promised nothing.
  */
+import { isRead } from '../../journeys/is-read.ts';
 import { withoutCodes } from '../codes.ts';
 import { effectsWithout, type IsLeftOut } from './bookkeeping.ts';
 import { type ToldStep, withoutPolls } from './compare.ts';
@@ -51,14 +52,19 @@ export const isRefused = (steps: Told[0]): boolean =>
 
 export const hasFailed = (steps: Told[0]): boolean => isUnanswered(steps) || isRefused(steps);
 
-/** The actors that have succeeded, with the answers that they get alone. */
-export const winnersIn = (told: Told, { orders }: RaceSeen): readonly number[] =>
-  sides.filter(
-    (side) =>
-      told[side] !== null &&
-      !hasFailed(told[side]) &&
-      orders.some((one) => isAlone(one) && answerOf(one.told[side]) === answerOf(told[side])),
-  );
+const writesIn = (steps: Told[0]): readonly ToldStep[] => steps?.filter(({ name }) => !isRead(name)) ?? [];
+
+/** The actors that have succeeded, and whose writes got the answers that they get alone. */
+export function winnersIn(told: Told, { orders }: RaceSeen): readonly number[] {
+  const isAsAlone = (side: 0 | 1): boolean =>
+    orders.some(
+      (one) =>
+        isAlone(one) &&
+        one.told[side] !== null &&
+        answerOf(writesIn(one.told[side])) === answerOf(writesIn(told[side])),
+    );
+  return sides.filter((side) => told[side] !== null && !hasFailed(told[side]) && isAsAlone(side));
+}
 
 /** Does some order have the answers of this actor? */
 export const isKnown = ({ told, orders }: RaceSeen, side: 0 | 1): boolean =>
@@ -68,7 +74,18 @@ export function fittingOrders(race: RaceSeen): readonly Order[] {
   const { told, orders, isRepeat } = race;
   const fits = (order: Order, side: 0 | 1): boolean => {
     const [got, usual] = [told[side], order.told[side]];
-    if (answerOf(got) === answerOf(usual) || isUnanswered(got)) return true;
+    if (answerOf(got) === answerOf(usual)) return true;
+    // What it was promised before it failed still holds.
+    const promised = hasFailed(got)
+      ? writesIn(
+          got?.slice(
+            0,
+            got.findIndex((step) => hasFailed([step])),
+          ) ?? [],
+        )
+      : [];
+    if (answerOf(promised) !== answerOf(writesIn(usual).slice(0, promised.length))) return false;
+    if (isUnanswered(got)) return true;
     // A step that is refused in every order, such as a lookup, is no refusal of the actor.
     const isUsual = orders.some((one) => isAlone(one) && answerOf(one.told[side]) === answerOf(got));
     if (isRefused(got) && !isUsual) return usual === null || isRefused(usual);

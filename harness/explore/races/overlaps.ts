@@ -18,6 +18,8 @@ export interface Overlap {
   readonly awaited: TrafficRecord;
   /** `poll`: it counts when it is sent during the hold. `work`: when it has brought work, also just before the hold. */
   readonly counts: 'poll' | 'work' | 'work again';
+  /** The role through which the work is handed over. */
+  readonly via?: string;
   /** When it should have come. Absent: not known. */
   readonly withinMs?: number;
   readonly actors: readonly [string, string];
@@ -59,9 +61,11 @@ export const overlapKinds: readonly OverlapKind[] = [
         const [via, consumer] = isWebhook
           ? [seam.from, `webhook of ${seam.from}`]
           : [seam.poll?.to ?? seam.to, seam.from];
-        return writesAfterHandOver(seams, via, awaited).map(
-          (held) => ({ held, awaited, counts: 'work', actors: [held.from, consumer] }) as const,
-        );
+        const isOfWebhook = ({ record: { receivedAt } }: Recorded): boolean =>
+          isWebhook && receivedAt > awaited.receivedAt && receivedAt < awaited.endedAt;
+        return writesAfterHandOver(seams, via, awaited)
+          .filter((held) => !isOfWebhook(held))
+          .map((held) => ({ held, awaited, via, counts: 'work', actors: [held.from, consumer] }) as const);
       }),
   },
   {

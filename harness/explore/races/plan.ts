@@ -16,7 +16,7 @@ export const raceKinds: readonly { readonly name: string; inWords(ends: Ends): s
 ];
 
 /** Among the trials of failures. `first`: before them, since it may write to the stores, or need a reset. */
-const ranks = { first: -10, overlap: -1, last: 10_000 };
+const ranks = { first: -10, overlap: 9000, last: 10_000 };
 
 const endsOf = ({ from, to, request }: Seam): Ends => ({ from, to, request: `${request} (${from} → ${to})` });
 const placed = (failure: string, { from, to, request }: Seam, inWords: string): PlacedFailure => ({

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { idLengths, type JourneyRecord } from '../../../core/evidence/journeys.ts';
 import type { Recorder } from '../../../core/history/index.ts';
 import type { Remote } from '../../../core/util/channel.ts';
+import { deferred } from '../../../core/util/deferred.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { graphqlIn, masked } from '../../../proxy/index.ts';
 import type { Stores } from '../../stores/index.ts';
@@ -51,7 +52,7 @@ const stillAlone = Number.MAX_SAFE_INTEGER;
 export class JourneyHost implements Host {
   /** By key, in the order in which they began. */
   readonly performed = new Map<string, Performance>();
-  readonly #running = new Map<Performance, Manner & { end(reason: string): void }>();
+  readonly #running = new Map<Performance, Manner & { end(reason: string): void; over: Promise<void> }>();
   readonly #options: HostOptions;
   readonly #http = new HttpClient();
   readonly #recordStep: RecordStep;
@@ -95,6 +96,7 @@ export class JourneyHost implements Host {
     this.#latest = journey;
     this.performed.set(key, journey);
     let timer: NodeJS.Timeout | undefined;
+    const over = deferred();
     const ended = await new Promise<Partial<JourneyRecord>>((resolve) => {
       const end = (message: string): void => {
         resolve({ thrown: { is: 'error', message } });
@@ -104,10 +106,11 @@ export class JourneyHost implements Host {
       timer = setTimeout(() => {
         timer = setTimeout(end, journey.retryMs, tooLong);
       }, outline.timeoutMs);
-      this.#running.set(journey, { ...manner, end });
+      this.#running.set(journey, { ...manner, end, over: over.promise });
       performer('run', outline.handle, key).then(resolve, (error: unknown) => end(messageOf(error)));
     });
     clearTimeout(timer);
+    over.resolve();
     this.#running.delete(journey);
     await Promise.allSettled([...journey.open.values()].map(({ result }) => result));
     activity.markChanged();
@@ -165,10 +168,12 @@ export class JourneyHost implements Host {
     const browserOf = (at: number): Browser =>
       ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
     journey.actors = new Map(names.map((name, at) => [name, browserOf(at)]));
+    const over = this.#running.get(journey)?.over;
     const actorOf = (name: string): Actor => ({
       name,
       act: async () => {
-        await this.#options.performer('act', key, name);
+        // One that waits for the other never ends in a serial order. The journey's time-out ends it then.
+        await Promise.race([this.#options.performer('act', key, name), over]);
         return toldIn(journey).filter(({ actor }) => actor === name);
       },
     });

@@ -131,7 +131,8 @@ export class AttemptRunner {
     const outcome = await (isRestored ? context.sameStart.around(make) : make());
     if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
     this.late.push(...outcome.late);
-    if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
+    if (attempt.trial === undefined && race?.repeated) this.crashes.push(...context.instance.takeCrashes());
+    else if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
     else for (const crash of context.instance.takeCrashes()) this.crashes.push({ ...crash, trial: attempt.trial.name });
     if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
     const { recheck } = outcome.visit;
@@ -206,7 +207,12 @@ export class AttemptRunner {
       // A circuit breaker may stay open for a while.
       if (made >= probes && clock.now() > until) {
         const laterCustomers = finding?.summary ?? compared.steps.at(-1) ?? 'no answer';
-        return { ...before, finding: assessor.assess({ ...before.seen, laterCustomers }).finding };
+        // A race in which neither succeeds has been played all the same.
+        const { missed: _, ...played } = before;
+        return {
+          ...(before.seen.race?.told.includes(null) === false ? played : before),
+          finding: assessor.assess({ ...before.seen, laterCustomers }).finding,
+        };
       }
       await clock.sleep(100 * made, signal);
     }

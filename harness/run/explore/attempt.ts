@@ -7,7 +7,7 @@ import { type Change, tableOfCall } from '../../explore/endings/changes.ts';
 import type { Assessment, Finding, Seen } from '../../explore/endings/finding.ts';
 import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
 import type { Masks } from '../../explore/endings/masks.ts';
-import { hasFailed } from '../../explore/endings/orders.ts';
+import { answerOf, hasFailed } from '../../explore/endings/orders.ts';
 import type { PlannedTrial } from '../../explore/plan.ts';
 import type { Race, Schedule } from '../../explore/races/race.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
@@ -83,18 +83,22 @@ export const scheduleOf = ({ schedule, trial, learned: { race } }: Attempt): Sch
 const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined =>
   orders.get(scheduleOf(attempt)?.race as Race);
 
-async function visitFor({ instance, sameStart }: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Raced> {
+async function visitFor(context: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Raced> {
+  const { instance } = context;
   const { learned, trial, retries } = attempt;
   const schedule = scheduleOf(attempt);
   if (trial?.overlap !== undefined) return visitWithOverlap(instance, learned, trial.overlap);
   if (schedule === undefined)
     return visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
   const raced = await visitInRace(instance, learned, schedule);
-  const isRestored = schedule.race.repeated === undefined && sameStart.obstacle === undefined;
-  // Two that both give up are right, unless what they race for has run out.
-  return !isRestored && raced.played?.told.every(hasFailed)
-    ? { missed: 'neither of the two succeeded', ...raced }
-    : raced;
+  const isShifted = schedule.race.repeated && answerOf(raced.visit.steps) !== ordersOf(context, attempt)?.setUp;
+  return isShifted ? { missed: 'it came at another step of the journey', ...raced } : raced;
+}
+
+/** Two that both give up are right, unless what they race for has run out. */
+function hasRunOut({ sameStart }: AttemptContext, attempt: Attempt, { played }: Raced): boolean {
+  const isRestored = scheduleOf(attempt)?.race.repeated === undefined && sameStart.obstacle === undefined;
+  return !isRestored && played?.told.every(hasFailed) === true;
 }
 
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
@@ -145,7 +149,19 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       const subject = { ...visit.subject, alone: { from, to: clock.now() } };
       const assessment = { seen, finding, compared, suspects: [...new Set([...suspects, ...reading.lateSuspects])] };
       const { hasAged } = ageing;
-      return { ...injected, ...assessment, mistake, changes, hasAged, late, subject, seams: instance.seams.seen };
+      const idle = finding === undefined &&
+        hasRunOut(context, attempt, injected) && { missed: 'neither of the two succeeded' };
+      return {
+        ...idle,
+        ...injected,
+        ...assessment,
+        mistake,
+        changes,
+        hasAged,
+        late,
+        subject,
+        seams: instance.seams.seen,
+      };
     }
   }
 }

@@ -160,17 +160,22 @@ export class Explorer {
   async #makeTrials(): Promise<void> {
     const { status, clock, failFast, budgetMs = Number.POSITIVE_INFINITY } = this.#options;
     const findings = this.#findings;
+    let optionalNs = 0;
     findings.beginTrials();
     for (const [at, trial] of this.#queue.entries()) {
-      const isOver = this.#isCutShort || (msOf(clock.now()) > budgetMs && 'the budget was used up');
+      // What the verdict doesn't need must not use up the time of what it does.
+      const usedMs = msOf(clock.now() - (trial.isReduced && !trial.isOptional ? optionalNs : 0));
+      const isOver = this.#isCutShort || (usedMs > budgetMs && 'the budget was used up');
       if (isOver) findings.skip(trial, isOver);
       else {
         status('trials', this.#queue.length - at);
+        const beganAt = clock.now();
         findings.conclude(trial, await this.#try(trial));
+        if (trial.isOptional) optionalNs += clock.now() - beganAt;
         if (failFast || !this.#runner.options.canReset) await this.#confirm();
       }
     }
-    this.#races.excuseApart();
+    this.#races.conclude([...this.#planned.values()]);
     findings.endTrials();
   }
 

@@ -113,7 +113,7 @@ export class Findings {
     if (trial !== undefined) this.#amend(trial, ({ crashes = [] }) => ({ crashes: [...new Set([...crashes, id])] }));
   }
 
-  revise(name: string, change: Partial<Pick<Trial, 'status' | 'why' | 'isRequired'>>): void {
+  revise(name: string, change: Partial<Pick<Trial, 'status' | 'why' | 'isRequired' | 'suspects'>>): void {
     this.#amend(name, () => change);
   }
 
@@ -161,7 +161,7 @@ export class Findings {
   }
 
   /** Returns whether it is to be made. */
-  plan({ name, alias, journey, failures }: PlannedTrial, selection: Selection): boolean {
+  plan({ name, alias, journey, failures, isOptional }: PlannedTrial, selection: Selection): boolean {
     const isChosen = selection.why === undefined;
     const done = this.#options.done.find((trial) => trial.name === name);
     const why = selection.why ?? 'the exploration ended early';
@@ -171,6 +171,7 @@ export class Findings {
         done ?? {
           name,
           ...(alias && { alias }),
+          ...(isOptional && { isOptional }),
           journey,
           failures,
           ...selection,

@@ -79,7 +79,9 @@ export async function explainLateChanges(
     const text = `a late change that no trial explains: ${what}${whose}; if it is due anyway, raise \`horizon\``;
     const columns =
       change.is === 'changed' ? [...change.cells.keys()].map((column) => `${change.table}.${column}`) : [];
-    if (isOutside(change)) findings.doubt(text);
+    // A double click ends in the middle of its journey, and the watched repeat has shown no harm.
+    if (trial?.schedule?.race.repeated && !isOutside(change)) findings.notice(text);
+    else if (isOutside(change)) findings.doubt(text);
     else findings.ask([{ name: columns.length === 1 ? (columns[0] ?? '') : change.table, text }]);
     if (trial === undefined) findings.distrust(change.table);
   }

@@ -85,6 +85,11 @@ export class TrialRunner {
     return this.unexpected.find(({ attempt, finding }) => attempt.trial.name === name && finding.id === id)?.attempt;
   }
 
+  /** Its ending has been withdrawn. */
+  forget(attempt: TrialAttempt): void {
+    this.unexpected.splice(0, Number.POSITIVE_INFINITY, ...this.unexpected.filter((one) => one.attempt !== attempt));
+  }
+
   async reset(): Promise<void> {
     this.#previous = undefined;
     await this.#runner.close();

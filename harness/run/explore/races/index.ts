@@ -2,10 +2,12 @@
  * The races of an exploration: learns their orders when they are needed, and makes sure of those before an ending
  * counts.
  */
-import { isOpen } from '../../../explore/endings/finding.ts';
+import { counted } from '../../../../core/util/counted.ts';
+import { type Finding, isOpen } from '../../../explore/endings/finding.ts';
+import { tableOf } from '../../../explore/endings/lines.ts';
 import type { PlannedTrial } from '../../../explore/plan.ts';
 import { type Race, serialSchedulesOf } from '../../../explore/races/race.ts';
-import type { Outcome } from '../attempt.ts';
+import type { Outcome, TrialAttempt } from '../attempt.ts';
 import type { AttemptRunner } from '../attempt-runner.ts';
 import type { Findings } from '../findings.ts';
 import { isUnrepeatable } from '../halt.ts';
@@ -22,8 +24,10 @@ export class Races {
   readonly #trials: TrialRunner;
   /** Why these can't be judged. */
   readonly #refused = new Map<Race, string>();
-  /** By the name of the trial. */
-  readonly #played = new Map<string, { readonly race: Race; readonly hasMet: boolean }>();
+  /** The names of the trials that never overlapped, and of those that were repeated. */
+  readonly #apart = new Set<string>();
+  readonly #repeated = new Set<string>();
+  #errors = 0;
   readonly #controlled = new Set<Race>();
 
   constructor(runner: AttemptRunner, findings: Findings, trials: TrialRunner) {
@@ -60,15 +64,25 @@ export class Races {
     }
   }
 
-  note({ name, schedule }: PlannedTrial, { apart }: Outcome): void {
-    if (schedule !== undefined) this.#played.set(name, { race: schedule.race, hasMet: apart === undefined });
+  note({ name }: PlannedTrial, { apart, seen, finding }: Outcome): void {
+    if (apart !== undefined) this.#apart.add(name);
+    else if (finding === undefined && seen.race?.told.flat().some((step) => (step?.status ?? 0) >= 500))
+      this.#errors += 1;
   }
 
   /** A lock in the service may cover a part of a step. Only a race that never overlapped was not tried. */
-  excuseApart(): void {
-    const met = new Set([...this.#played.values()].flatMap(({ race, hasMet }) => (hasMet ? race : [])));
-    for (const [name, { race, hasMet }] of this.#played)
-      if (!hasMet && met.has(race)) this.#findings.revise(name, { isRequired: false });
+  conclude(planned: readonly PlannedTrial[]): void {
+    const made = new Set(
+      this.#findings.exploration.trials.flatMap(({ name, status }) => (status === 'made' ? name : [])),
+    );
+    const met = new Set(planned.flatMap(({ name, schedule }) => (schedule && made.has(name) ? schedule.race : [])));
+    for (const { name, schedule } of planned)
+      if (schedule && this.#apart.has(name) && met.has(schedule.race))
+        this.#findings.revise(name, { isRequired: false });
+    if (this.#errors > 0)
+      this.#findings.notice(
+        counted`in ${this.#errors} schedule[s] of races, one of the two got a 5xx, which did no harm`,
+      );
   }
 
   #refuse(race: Race, why: string): string {
@@ -87,10 +101,27 @@ export class Races {
     for (const { attempt, finding } of [...this.#trials.unexpected]) {
       const race = attempt.trial.schedule?.race;
       if (race === undefined || !isOpen(finding)) continue;
+      if (await this.#wasFirstUse(attempt, finding)) {
+        this.#findings.withdraw(finding.id, attempt.trial.name, (name) => this.#trials.attemptOf(name, finding.id));
+        this.#findings.notice(`only the first time, ${attempt.trial.name} left ${finding.with.join('; ')}`);
+        this.#trials.forget(attempt);
+        continue;
+      }
       if (!this.#controlled.has(race)) await this.#watch(attempt.learned, race);
       const why = this.#refused.get(race);
       if (why !== undefined) this.#withdraw(attempt.trial, finding.id, why);
     }
+  }
+
+  /** An error page that only the loser sees may fill a table, once. */
+  async #wasFirstUse(attempt: TrialAttempt, { kind, without, with: more, ignorable }: Finding): Promise<boolean> {
+    const isOnlyNew =
+      without.length === 0 && more.length > 0 && more.every((line) => ignorable.includes(tableOf(line)));
+    if (kind !== 'review' || !isOnlyNew || this.#repeated.has(attempt.trial.name)) return false;
+    this.#repeated.add(attempt.trial.name);
+    const outcome = await this.#runner.attempt(attempt);
+    if (this.#runner.needsResetAfter(outcome)) await this.#trials.reset();
+    return (outcome.finding ?? outcome.missed ?? outcome.apart ?? outcome.mistake) === undefined;
   }
 
   async #watch(learned: Learned, race: Race): Promise<void> {
@@ -105,6 +136,6 @@ export class Races {
 
   #withdraw(trial: PlannedTrial, id: string, why: string): void {
     this.#findings.withdraw(id, trial.name, (name) => this.#trials.attemptOf(name, id));
-    this.#findings.revise(trial.name, { status: 'not reached', why });
+    this.#findings.revise(trial.name, { status: 'not reached', why, suspects: [] });
   }
 }

@@ -133,7 +133,9 @@ export class RaceLearner {
       minus(effects, nobody.effects).length + minus(nobody.effects, effects).length === 0;
     if (own.every(changesNothing))
       throw this.#refusal(`its serial runs change nothing: ${toldInWords(all[0]?.told)}`, isRepeat);
-    return { orders: { all, masks, varying, hasCheck }, serial };
+    const [setUp = '', other] = new Set([...serial.flat(), ...alone].map(({ visit }) => answerOf(visit.steps)));
+    if (isRepeat && other !== undefined) throw this.#refusal('it comes at another step of the journey each time', true);
+    return { orders: { all, masks, varying, setUp, hasCheck }, serial };
   }
 
   #refuseVarying(name: string, runs: readonly OrderRun[], masks: Masks): void {

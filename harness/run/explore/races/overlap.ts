@@ -51,7 +51,13 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
       decide(request) {
         if (now.hit !== undefined && counts === 'poll' && !now.hasCome && background.signatureOf(request) === signature)
           Object.assign(now, { hasCome: true, activeAt: clock.now() });
-        if (!isHeld(request)) return undefined;
+        if (!isHeld(request)) {
+          const { from, to } = instance.seams.seamOf(request) ?? {};
+          // Work that came before this write is an earlier step's.
+          if (now.hit === undefined && from === held.from && to === overlap.via && request.mayWrite)
+            now.hasCome = false;
+          return undefined;
+        }
         Object.assign(now, { hit: request, activeAt: clock.now() });
         story.waits(0);
         return { label: 'held', does: 'hold', until: release.promise };

@@ -67,6 +67,21 @@ describe('a race', () => {
     expect([verdict, endings.map(({ kind }) => kind)]).toEqual(['unknown', ['review']]);
   });
 
+  it('is invalid also if both are refused', async () => {
+    const { verdict, endings } = await explore('both fail', false);
+    expect([verdict, endings[0]?.kind, endings[0]?.steps]).toEqual([
+      'invalid',
+      'doubled',
+      Array(2).fill(expect.stringContaining('409')),
+    ]);
+  });
+
+  it('may fill a table once', async () => {
+    const { verdict, summary, notices } = await explore('error page', false);
+    expect(verdict, summary).toBe('valid');
+    expect(notices).toContainEqual(expect.stringMatching(/^only the first time.*thumbnails/));
+  });
+
   it('that never overlaps has not held', async () => {
     const { verdict, trials } = await explore('mutex', false);
     expect(verdict).toBe('unknown');

@@ -47,6 +47,10 @@ class Actor {
   readonly sent = new Map<string, number>();
   readonly inTurn = new Map<string, number>();
   readonly open = new Set<RequestView>();
+  /** Without the set-up of connections. */
+  readonly work: { readonly key: string; readonly request: RequestView }[] = [];
+  /** The request whose response was held at its point. */
+  heldAt: Actor['work'][number] | undefined;
   activeAt = 0;
 
   freeze(): void {
@@ -57,6 +61,16 @@ class Actor {
     this.thaw?.resolve();
     this.thaw = undefined;
   }
+}
+
+/** One that has only come to the door, or whose responses queue behind the held one, has not overlapped with it. */
+function hasMet({ told, stop, open, work }: Actor, { heldAt }: Actor): boolean {
+  if (told !== undefined || stop !== undefined || open.size > 0) return true;
+  const { edge, connection } = heldAt?.request ?? {};
+  const there = work.filter(({ request }) => request.edge.to === edge?.to);
+  return there.some(
+    ({ key, request }) => key === heldAt?.key || connection === undefined || request.connection !== connection,
+  );
 }
 
 const count = (counts: Map<string, number>, key: string): number =>
@@ -73,6 +87,7 @@ export class Scheduler {
   readonly #roles: ReadonlySet<string>;
   #running: Side = 0;
   #isFree = false;
+  #mayAskStore = false;
   #change = deferred();
 
   constructor(instance: Instance, schedule: Schedule, acts: readonly [Act, Act]) {
@@ -84,9 +99,11 @@ export class Scheduler {
   }
 
   async play(): Promise<Played> {
-    const { clock, plane } = this.#instance.system;
+    const { clock, plane, state } = this.#instance.system;
     const { order, points } = this.#schedule;
     const [first = 0] = order;
+    // A standby worker may wait for a lock for ever.
+    this.#mayAskStore = points.length > 0 && (await state.hasWaiter?.()) === false;
     const beganAt = clock.now();
     const remove = plane.addRule({ id: 'race', does: 'lose-response', decide: (request) => this.#decide(request) });
     let course: Pick<Played, 'missed' | 'isApart'> = { isApart: false };
@@ -119,7 +136,7 @@ export class Scheduler {
     await this.#turn(first, point);
     const hasMissed = leader.stop !== 'at its point';
     await this.#turn(second, secondPoint);
-    const isApart = !hasMissed && follower.sent.size === 0 && follower.told === undefined;
+    const isApart = !hasMissed && !hasMet(follower, leader);
     const lacking = hasMissed ? point : follower.stop !== 'at its point' ? secondPoint : undefined;
     for (let [side, turns, idle] = [first, 0, 0]; idle < 2 && turns < turnsMax; side = otherSide(side), turns += 1) {
       const actor = this.#actors[side];
@@ -178,7 +195,7 @@ export class Scheduler {
     const waiting = open === undefined ? 'waits inside the service' : `waits at ${this.#story.nameOf(open)}`;
     const isAtSql = open?.protocol === 'postgres' || open?.protocol === 'mysql';
     // The store doesn't say who waits, so its word counts only while the other actor has no request there.
-    if (isAtSql && other.open.size === 0 && msOf(clock.now() - activeAt) >= raceMs.look) {
+    if (this.#mayAskStore && isAtSql && other.open.size === 0 && msOf(clock.now() - activeAt) >= raceMs.look) {
       const hasWaiter = await state.hasWaiter?.();
       if (hasWaiter === true && actor.activeAt === activeAt) return `waits for a lock at ${this.#story.nameOf(open)}`;
       if (hasWaiter === false && open.protocol === 'postgres') return undefined;
@@ -213,6 +230,7 @@ export class Scheduler {
       request.purpose === 'work' &&
       this.#actors[otherSide(side)].thaw !== undefined;
     actor.activeAt = system.clock.now();
+    if (request.purpose === 'work') actor.work.push({ key, request });
     if (request.isOneWay === true) return void this.#story.did(side, request);
     actor.open.add(request);
     const choose = (seen: SeenResponse | undefined): Promise<Choice> | undefined => {
@@ -227,6 +245,7 @@ export class Scheduler {
         actor.told === undefined
       ) {
         actor.stop = isPoint ? 'at its point' : 'spinning';
+        if (isPoint) actor.heldAt = { key, request };
         actor.freeze();
         this.#story.waits(side, isPoint ? undefined : 'keeps asking, and is held');
         this.#wake();

@@ -18,7 +18,7 @@ export interface Raced extends Injected {
 }
 
 const neverOverlapped =
-  'they never overlapped, since one waited for the other inside a service, as with a mutex, one thread or a pool of one';
+  'they never overlapped, since one waited for the other inside a service, as with a mutex, one thread or one connection';
 
 /** `atStart` is awaited between the set-up and the race. */
 export async function visitInRace(

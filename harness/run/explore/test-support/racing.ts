@@ -45,6 +45,7 @@ const insert = (db: Clients, table: string, id: string, key: string, row: Row = 
   db.write(id, [`INSERT ${table}`, (rows) => !rows.has(key) && Boolean(rows.set(key, { id, ...row }))]);
 
 const isFree = (row: Row): boolean => row['owner'] === undefined;
+const running = new WeakMap<Process, number>();
 const locks = new WeakMap<Process, Promise<unknown>>();
 
 const races = {
@@ -140,6 +141,17 @@ const races = {
       if ((await get(db, 'orders', id)) !== undefined) await db.post(id, '/mails', id);
     },
   },
+  // Each sees the other's payment in the end, and gives up.
+  'both fail': {
+    async serve({ db, fresh, process }, id) {
+      if ((await get(db, 'payments', id)) !== undefined) return 200;
+      running.set(process, (running.get(process) ?? 0) + 1);
+      await db.post(id, '/charges', fresh());
+      const isAlone = running.get(process) === 1;
+      void process.sleep(100).then(() => running.set(process, 0));
+      return isAlone && (await insert(db, 'payments', id, id)) ? 200 : 409;
+    },
+  },
   // The rest are right, and each is a trap for the judge.
   refund: {
     async serve({ db, fresh }, id) {
@@ -147,6 +159,14 @@ const races = {
       await db.post(id, '/charges', fresh());
       if (!(await insert(db, 'payments', id, id))) await db.post(id, '/refunds', fresh());
       return 200;
+    },
+  },
+  'error page': {
+    async serve({ db }, id) {
+      if ((await get(db, 'users', id)) !== undefined) return 409;
+      if (await insert(db, 'users', id, id)) return 201;
+      await insert(db, 'thumbnails', '', 'logo');
+      return 409;
     },
   },
   mutex: {
