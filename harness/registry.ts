@@ -17,6 +17,7 @@ import { stepOf } from '../examples/reference/step.ts';
 import { reference } from '../examples/reference/target.ts';
 import { clockSkew } from '../nemesis/faults/clock-skew.ts';
 import { crashPoint } from '../nemesis/faults/crash-point.ts';
+import { deploy } from '../nemesis/faults/deploy.ts';
 import { diskFull } from '../nemesis/faults/disk-full.ts';
 import { diskSlow } from '../nemesis/faults/disk-slow.ts';
 import { duplicate } from '../nemesis/faults/duplicate.ts';
@@ -170,6 +171,7 @@ export const registry: Registry = {
     pause,
     kill,
     restart,
+    deploy,
     upgrade,
     membership,
     lostResponse,

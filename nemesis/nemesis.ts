@@ -19,6 +19,8 @@ export interface TargetProbe {
   /** All nodes, by name. */
   readonly nodes: readonly string[];
   nodesOfRole(role: string): readonly string[];
+  /** The roles that are not known as databases or brokers. */
+  readonly services?: readonly string[];
   /** Outside names. Links begin and end there, but they are no nodes. */
   readonly standIns?: readonly string[];
   /**

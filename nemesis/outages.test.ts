@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { deploy } from './faults/deploy.ts';
 import { kill } from './faults/kill.ts';
 import { pause } from './faults/pause.ts';
 import { restart } from './faults/restart.ts';
@@ -125,5 +126,31 @@ describe('pause', () => {
     woken.at(100, () => void woken.context.driver.resume('replica-1'));
     const { proofs } = await woken.inject(pause, { targets: 'replica-1' });
     expect(proofs.map(({ holds }) => holds)).toEqual([true, false, true]);
+  });
+});
+
+describe('deploy', () => {
+  const worldWith = (services: readonly string[]) => {
+    const world = createWorld({ target: { services, healthy: async () => void steps.push('ready') } });
+    const steps = world.verbs as string[];
+    return world;
+  };
+
+  test.each([{}, { targets: 'all' }])('with %o restarts a service, and waits for each node', async (options) => {
+    const world = worldWith(['payment']);
+    const record = await world.inject(deploy, options);
+    expect(world.verbs.join()).toBe('stop payment-1,restart payment-1,ready,stop payment-2,restart payment-2,ready');
+    expect([allHold(record), record.facts]).toEqual([true, { nodes: ['payment-1', 'payment-2'] }]);
+  });
+
+  test('restarts a store only if it is named', async () => {
+    await expect(worldWith([]).inject(deploy)).rejects.toThrow('name one with targets=');
+    expect((await worldWith([]).inject(deploy, { targets: 'replica' })).targets).toHaveLength(3);
+  });
+
+  test('leaves the other nodes running if one does not get ready', async () => {
+    const world = createWorld({ target: { healthy: () => Promise.reject(new Error('order-1 is not ready')) } });
+    await expect(world.inject(deploy, { targets: 'order' })).rejects.toThrow('not ready');
+    expect(world.verbs).toEqual(['stop order-1', 'restart order-1']);
   });
 });

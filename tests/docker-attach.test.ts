@@ -170,7 +170,7 @@ if (deep)
     it('gets no faults that need a proxy between nodes: the harness rejects them before the run starts', async () => {
       const run = await runHarness(directory.path, attached('--nemesis lost-response --time 20'));
       expect(run.code).toBe(64);
-      expect(run.stderr).toContain('pause, kill, restart, partition');
+      expect(run.stderr).toContain('pause, kill, restart, deploy, partition');
       expectUnchanged();
     });
 

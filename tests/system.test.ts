@@ -1,5 +1,7 @@
 /** A started system in Vitest: each failure that a test can aim, and what makes a test fail. */
 import assert from 'node:assert';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { defineJourney, type Journey, type Link, refused, start } from 'seamproof';
 import { seamproof } from 'seamproof/vitest';
 import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -38,6 +40,7 @@ describe('a failure at one request', () => {
     ['a second delivery', 1, (on) => on.deliverTwice()],
     ['a kill before', 1, (on) => on.killBefore('caller')],
     ['a kill after', 2, (on) => on.thenKill('caller')],
+    ['a deploy after', 2, (on) => on.thenDeploy('caller')],
     ['a pause', 1, (on) => on.thenPause('caller', { for: '100ms' })],
   ] satisfies [string, number, (on: ReturnType<Link['on']>) => unknown][])(
     'with a fresh key for each attempt, %s leaves %i charges',
@@ -92,11 +95,23 @@ describe('a failure at one request', () => {
     );
   });
 
+  test('closes idle connections, and fails if a restart has left none', async ({ system }) => {
+    const client = connect(Number(new URL(system.url()).port), '127.0.0.1');
+    client.write('GET /order HTTP/1.1\r\nhost: api\r\n\r\n');
+    await once(client, 'data');
+    await Promise.all([once(client, 'end'), system.link('client', 'api').closeIdle()]);
+    await system.restart('api');
+    await expect(system.link('api', 'pay.example').closeIdle()).rejects.toThrow(
+      'UNKNOWN: close-idle hit nothing at api->pay.example; no connection there was idle',
+    );
+  });
+
   test('is refused where it makes no sense', async ({ system }) => {
     // @ts-expect-error: the target has no such role
     await expect(system.link('api', 'db').down()).rejects.toThrow('db is neither a node nor a role');
     await expect(system.link('client', 'api').on('POST').answerWithError()).rejects.toThrow("client's link");
     await expect(system.link('api', 'pay.example').on('POST').thenKill('callee')).rejects.toThrow('is no node');
+    await expect(system.restart('api-9')).rejects.toThrow('api-9 is neither a node nor a role');
     expect(() => system.link('api-1', 'api').on('POST', { nth: 0 })).toThrow(/nth: .* for example/);
   });
 });

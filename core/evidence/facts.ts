@@ -10,6 +10,7 @@ const outage = z.object({ nodes, downMs: ms });
 export const pause = faultKind('pause', z.object({ nodes, durationMs: ms }));
 export const kill = faultKind('kill', outage);
 export const restart = faultKind('restart', outage);
+export const deploy = faultKind('deploy', z.object({ nodes }));
 /** Idempotency keys of the effects whose responses were lost. */
 export const lostResponse = faultKind(
   'lost-response',
@@ -88,6 +89,7 @@ export const generalFaults = [
   pause,
   kill,
   restart,
+  deploy,
   lostResponse,
   lostRequest,
   redelivery,

@@ -66,6 +66,10 @@ export async function connect(settings: UserConfig, again: string): Promise<Conn
         url: (role = clientRole) => addressIn(surroundings, role).url,
         address: (role) => addressIn(surroundings, role),
         link: (from, to) => linkOf(ask, from, to),
+        async restart(role) {
+          requireShape('restart', z.string().min(1), role, "system.restart('db')");
+          throwIfWrong(await ask('restartRole', role));
+        },
         settled: async () => throwIfWrong(await ask('settled')),
         effects: async (name, request) =>
           (await ask('calls')).filter(effectFilter(surroundings, name, request)).map(effectOf),

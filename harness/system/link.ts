@@ -16,11 +16,12 @@ const whichSchema = z.strictObject({
   times: z.union([z.int().min(1), z.literal('all')], "expected a number from 1, or 'all'").optional(),
 });
 const crashSchema = z.strictObject({ for: durationSchema.optional(), wholeRole: z.boolean().optional() });
-const usualMs = { kill: 0, pause: 2000 };
+const usualMs = { kill: 0, pause: 2000, deploy: 0 };
 
 export function linkOf(harness: Harness, from: string, to: string): Link {
   return {
     down: () => aim(harness, { from, to, times: 'all' }, { name: 'link-down' }),
+    closeIdle: async () => throwIfWrong(await harness('closeIdle', { from, to })),
     on(name, which = {}) {
       requireShape('on', nameSchema, name, example);
       requireShape('on', whichSchema, which, example);
@@ -31,7 +32,7 @@ export function linkOf(harness: Harness, from: string, to: string): Link {
 
 function verbsOf(arm: (failure: Failure) => Promise<HeldRequest>): RequestFailures {
   const crash =
-    (does: 'kill' | 'pause', when: 'before' | 'after'): RequestFailures['thenKill'] =>
+    (does: keyof typeof usualMs, when: 'before' | 'after'): RequestFailures['thenKill'] =>
     (node, options = {}) => {
       requireShape(does, crashSchema, options, "thenPause('caller', { for: '5s' })");
       const durationMs = parseDurationMs(options.for ?? '') ?? usualMs[does];
@@ -41,12 +42,15 @@ function verbsOf(arm: (failure: Failure) => Promise<HeldRequest>): RequestFailur
     loseRequest: (options) => arm({ ...options, name: 'lost-request' }),
     loseResponse: (options) => arm({ ...options, name: 'lost-response' }),
     answerWithError: (status) => arm({ name: 'error', status }),
+    deadlock: () => arm({ name: 'deadlock' }),
     deliverTwice: () => arm({ name: 'duplicate' }),
     hold: (options) => arm({ ...options, name: 'hold' }),
     thenKill: crash('kill', 'after'),
     thenPause: crash('pause', 'after'),
+    thenDeploy: crash('deploy', 'after'),
     killBefore: crash('kill', 'before'),
     pauseBefore: crash('pause', 'before'),
+    deployBefore: crash('deploy', 'before'),
   };
 }
 

@@ -2,6 +2,7 @@
  * What a test's process asks of the harness, which runs in a process of its own. There, fake timers and breakpoints
  * can't stall the proxies, and nodes can get networks of their own.
  */
+import type { EdgeName } from '../../core/contracts/links.ts';
 import type { StandInCall } from '../../core/contracts/stand-ins.ts';
 import type { CheckResult, Verdict } from '../../core/history/index.ts';
 import type { NamedRequest } from '../../nemesis/aimed/by-name.ts';
@@ -69,6 +70,8 @@ export interface RaceOrder {
 export interface Tests {
   /** Returns the id of the fault. */
   aim(request: NamedRequest, failure: Failure): string;
+  closeIdle(link: EdgeName): Promise<Judged>;
+  restartRole(role: string): Promise<Judged>;
   reached(id: string): Promise<Judged>;
   heal(id: string): Promise<Judged>;
   performAlone(outline: JourneyOutline): Promise<Judged & { key: string; ok: boolean; steps: readonly StepOutcome[] }>;

@@ -124,9 +124,9 @@ export interface LossOptions {
 }
 
 export interface CrashOptions {
-  /** Default: a killed node starts again at once, and a paused one goes on after 2 s. */
+  /** Default: a killed or deployed node starts again at once, and a paused one goes on after 2 s. */
   readonly for?: Duration;
-  /** All nodes of its role. */
+  /** All nodes of its role; in a deploy, one after the other. */
   readonly wholeRole?: boolean;
 }
 
@@ -138,6 +138,8 @@ export interface RequestFailures {
   loseResponse(options?: LossOptions): Promise<Fault>;
   /** HTTP: 503, or `status`; only 502 and 504 come after the effect. Elsewhere the protocol's own transient error. */
   answerWithError(status?: number): Promise<Fault>;
+  /** PostgreSQL and MySQL: the server's error for a deadlock, at a write or a locking read. */
+  deadlock(): Promise<Fault>;
   /** HTTP, gRPC, or the acknowledgement of a broker's delivery. */
   deliverTwice(): Promise<Fault>;
   /** Keeps the request, or its response, at the proxy. */
@@ -148,9 +150,14 @@ export interface RequestFailures {
   /** After the effect of the request, and before its response. */
   thenKill(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   thenPause(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  /**
+   * The node gets its stop signal, and the response 300 ms later if it still runs. Once it has ended, it starts again.
+   */
+  thenDeploy(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   /** Before the request arrives. */
   killBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   pauseBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  deployBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
 }
 
 /** The path from a caller to a callee, on which a test arms faults. */
@@ -159,6 +166,8 @@ export interface Link {
   on(name: string | RegExp, which?: { readonly nth?: number; readonly times?: number | 'all' }): RequestFailures;
   /** Every attempt fails until it is healed. */
   down(): Promise<Fault>;
+  /** Closes its idle connections now, as a load balancer does at a time-out. Rejects if there is none. */
+  closeIdle(): Promise<void>;
 }
 
 /** The options of `system.race`. */
@@ -177,6 +186,8 @@ export interface SystemUnderTest<Target = unknown> extends StoreReads {
   address(role: RoleOf<Target>): ServiceAddress;
   /** Chooses where the next fault happens: `system.link('api', 'db').on('COMMIT').loseResponse()`. */
   link(from: RoleOf<Target> | StandInOf<Target> | 'client', to: RoleOf<Target> | StandInOf<Target>): Link;
+  /** Stops the nodes of a role gracefully and starts them again, one after the other. Resolves once all are ready. */
+  restart(role: RoleOf<Target>): Promise<void>;
   /** Runs the journey, then does what `settled` does, then asks its `check`. Rejects unless all is valid. */
   perform<Result>(journey: Journey<Result>): Promise<JourneyOutcome<Result>>;
   /**

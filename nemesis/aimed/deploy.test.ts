@@ -47,5 +47,5 @@ it.each([
 it('a deploy of a whole role begins at the request, and goes on once all are ready', async () => {
   const { steps, details } = await deployAt({ node: 'caller', when: 'after', wholeRole: true }, 10_000, 'SIGKILL');
   expect(steps).toEqual(['stop order-2', 'restart order-2', 'all ready', 'stop order-1', 'restart order-1']);
-  expect(details).toContain('it was killed after its grace period, after 10000 ms');
+  expect(details).toContain('it was killed at the end of its grace period, after 10000 ms');
 });

@@ -7,6 +7,7 @@ import type { FaultRecord } from '../../core/evidence/index.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
 import { readOptions } from '../options.ts';
+import { inTurn, untilReady } from '../rolling.ts';
 import { chooseNodes, targetOptions } from '../targets.ts';
 
 const options = {
@@ -36,8 +37,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
     throw new Error(`${fault.nemesis}: version=${version}; expected one of ${target.versions.join(', ')}`);
   const recorder = startRecording(fault, context);
   const nodes = await chooseNodes(fault, choice, context, signal);
-  for (const node of nodes) {
-    if (signal.aborted) break;
+  const outage = { recorder, context, signal };
+  await inTurn(nodes, outage, async (node) => {
     const before = await driver.status(node);
     recorder.hit(node);
     const isOther = await target.runVersion(node, version);
@@ -50,9 +51,8 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
         : '`start` of the target returns the same command for this version as for the first',
     );
     context.note(`${node} runs version ${version}`);
-    // The next node may go down only once this one can do its work.
-    await target.healthy(signal);
-  }
+  });
+  await untilReady(outage);
   recorder.prove(`all of ${nodes.join(', ')} were upgraded`, !signal.aborted);
   return recorder.close(facts.upgrade, { nodes: [...nodes], version });
 }

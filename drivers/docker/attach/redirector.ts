@@ -102,7 +102,7 @@ export async function hostSeenBy(container: Docker.Container, node: string): Pro
   throw new InfrastructureError(
     'deploy',
     `faults can't reach what ${node} sends: it is on no network that leads to this machine`,
-    'connect it to a network of the driver `bridge`, or choose faults of the nodes themselves: pause, kill, restart, partition',
+    'connect it to a network of the driver `bridge`, or choose faults of the nodes themselves: pause, kill, restart, deploy, partition',
   );
 }
 

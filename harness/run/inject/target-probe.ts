@@ -4,6 +4,7 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, TargetProbe } from '../../../nemesis/index.ts';
 import { expectsHttp, portsByName, type Target } from '../../targets/index.ts';
+import { isStoreRole } from '../../targets/stores.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 
 export interface ProbeOptions {
@@ -26,6 +27,7 @@ export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, cali
     replicas: deployment.replicas,
     nodes: deployment.nodes.map((node) => node.name),
     nodesOfRole: (role) => deployment.nodes.filter((node) => node.role === role).map((node) => node.name),
+    services: [...new Set(deployment.nodes.map(({ role }) => role))].filter((role) => !isStoreRole(target, role)),
     standIns: Object.keys(target.standIns ?? {}),
     definition: target,
     addresses: deployment.addresses,

@@ -78,7 +78,7 @@ describe('the schedule of a configuration', () => {
       expect(problemOf(() => planOf({ ...attached, nemesis, time: '120' }))).toMatchObject({
         code: 'unsupported-fault',
         happened: expect.stringContaining(happened),
-        expected: expect.stringMatching(/: pause, kill, restart, partition, none$/),
+        expected: expect.stringMatching(/: pause, kill, restart, deploy, partition, none$/),
       });
     },
   );
@@ -126,7 +126,7 @@ describe('the schedule for a target that defines only its nodes', () => {
     expect(happened).toContain('the target plain');
     expect(expected).toContain(`a target with ${parts}`);
     expect(expected).toMatch(
-      /: pause, kill, restart, lost-response, .*, partition, lost-connection, random-pair, none$/,
+      /: pause, kill, restart, deploy, lost-response, .*, partition, lost-connection, random-pair, none$/,
     );
     expect(expected).not.toMatch(/pause-leader|retry-storm/);
   });

@@ -14,7 +14,7 @@ import {
 import { formatDuration, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { createRandom } from '../../generator/index.ts';
 import { portsByName, type Target } from '../../targets/index.ts';
-import { isStoreProtocol, portsOfStores } from '../../targets/stores.ts';
+import { isStoreRole } from '../../targets/stores.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { readSchedule } from '../stored/schedule-file.ts';
 
@@ -177,15 +177,9 @@ function refuseTooLong(
 }
 
 function outlineOf(target: Target, config: ResolvedConfig): Omit<PlanWindow['target'], 'leaseMs'> {
-  const { ports, replicaRole, clientRole } = target;
-  const isStore = (role: string): boolean =>
-    (role === replicaRole && role !== clientRole) ||
-    Object.values(portsByName(ports?.[role] ?? {})).some(
-      ({ port, protocol }) => portsOfStores.has(port) || isStoreProtocol(protocol),
-    );
   const roles = new Set(target.nodes(config).map(({ role }) => role));
   return {
-    roles: [...roles].map((role) => ({ role, isStore: isStore(role) })),
+    roles: [...roles].map((role) => ({ role, isStore: isStoreRole(target, role) })),
     defined: Object.keys(defined({ ...target })),
   };
 }

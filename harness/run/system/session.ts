@@ -1,10 +1,12 @@
 /** Serves the tests of a started system, one after the other. Each problem is told once, to the first who asks. */
+import type { EdgeName } from '../../../core/contracts/links.ts';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import type { JourneysEvidence } from '../../../core/evidence/journeys.ts';
 import { type NamedRequest, occurrencesOf } from '../../../nemesis/aimed/by-name.ts';
 import type { Failure } from '../../../nemesis/aimed/index.ts';
-import { clients } from '../../../nemesis/index.ts';
-import { isInHarness } from '../../../nemesis/select-links.ts';
+import { deploy } from '../../../nemesis/faults/deploy.ts';
+import { clients, type PlannedFault } from '../../../nemesis/index.ts';
+import { isInHarness, nodesNamed } from '../../../nemesis/select-links.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import type { JourneyOutline, StoreQuery } from '../../journeys/messages.ts';
 import type { Judged, Problem, RaceOrder, RunnerFailure, Tests } from '../../system/messages.ts';
@@ -18,6 +20,7 @@ import { type Stage, statedHorizonMs } from '../stage/index.ts';
 import { lastRound } from '../stage/last-round.ts';
 import { requestWaitMs } from '../stage/patience.ts';
 import { healAfterTest } from './heal-faults.ts';
+import { closingIdle, type Strike, strike } from './strike.ts';
 import { problemOfFault, problemOfJourneys, reportTest, worstOf } from './verdicts.ts';
 
 interface Test {
@@ -46,6 +49,7 @@ export class TestSession implements Tests {
   #settledAt = 0;
   /** So many of the checks are not asked again. */
   #retired = 0;
+  #strikes = 0;
   #mayTotal = true;
 
   constructor(run: Run, deployment: Deployment, stage: Stage) {
@@ -68,12 +72,22 @@ export class TestSession implements Tests {
     if (failure.name === 'crash-point') {
       const node = failure.node === 'caller' ? request.from : request.to;
       if (isInHarness(node, target)) throw new Error(`the ${failure.node}, ${node}, is no node; choose the other end`);
-      if ((request.times ?? 1) !== 1) throw new Error('a node is killed or paused once; leave out `times`');
+      if ((request.times ?? 1) !== 1) throw new Error('a node is killed, paused or deployed once; leave out `times`');
     }
     const armed = this.#faults.arm(failure, occurrencesOf(request, target));
     this.#byId.set(armed.id, armed);
     this.#isSettled = false;
     return armed.id;
+  }
+
+  closeIdle(link: EdgeName): Promise<Judged> {
+    const { target } = contextFor(this.#run, { id: 'close-idle' }, this.#deployment);
+    return this.#strike(closingIdle(this.#run, link, target), { at: `${link.from}->${link.to}` });
+  }
+
+  restartRole(role: string): Promise<Judged> {
+    nodesNamed('restart: role', role, contextFor(this.#run, { id: deploy.name }, this.#deployment).target);
+    return this.#strike(deploy, { role });
   }
 
   reached(id: string): Promise<Judged> {
@@ -192,6 +206,14 @@ export class TestSession implements Tests {
       ),
     );
     return worstOf([problem, late && { ...late, text: `after the last test, ${late.text}` }, this.#news()]);
+  }
+
+  #strike(nemesis: Strike, options: PlannedFault['options']): Promise<Judged> {
+    this.#strikes += 1;
+    this.#isSettled = false;
+    const planned = { id: `${nemesis.name}-${this.#strikes}`, options };
+    const signal = AbortSignal.any([this.#run.signal, this.#test.ending.signal]);
+    return this.#judged(() => strike(this.#run, this.#deployment, nemesis, planned, signal));
   }
 
   #hasOwnWork(): boolean {

@@ -29,7 +29,7 @@ export function problemOfFault({ proofs }: FaultRecord): Problem | undefined {
   if (failed === undefined) return undefined;
   const what = failed.claim.includes(' hit ')
     ? failed.claim.replace(' hit ', ' hit nothing at ')
-    : `${proofs[0]?.claim}, but nothing shows that ${failed.claim}`;
+    : `${failed === proofs[0] ? '' : `${proofs[0]?.claim}, but `}nothing shows that ${failed.claim}`;
   return { verdict: 'unknown', text: failed.detail === undefined ? what : `${what}; ${failed.detail}` };
 }
 

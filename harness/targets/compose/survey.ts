@@ -1,7 +1,7 @@
 /** What can be guessed about a compose project before it has a target. */
 
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import { portsOfStores } from '../stores.ts';
+import { portsOfStores } from '../../../core/util/ports.ts';
 import { commandsToGive, refuseOtherSystem } from './as-processes.ts';
 import { exposedPortOf } from './from-dockerfile.ts';
 import { openProject } from './project.ts';

@@ -23,7 +23,7 @@ const hasPsycopg = (): boolean =>
   lacking('tests with psycopg', 'apt-get install python3-psycopg');
 
 /** With an empty table `paid`. The first request of this kind that can fail does. */
-async function openLink(kind: string) {
+async function openLink(kind: string, does: 'fail' | 'deadlock' = 'fail') {
   const port = await freePort();
   const data = path.join(await postgresDirectory(), 'data');
   await createDatabase(data);
@@ -37,7 +37,7 @@ async function openLink(kind: string) {
     decide: ({ command, otherKinds = [], offers }) => {
       if (![command, ...otherKinds].includes(kind) || offers === undefined) return undefined;
       remove();
-      return { label: 'failed', does: 'fail' };
+      return { label: 'failed', does };
     },
   });
   const link = await plane.openEdge({ from: 'shop', to: 'db' }, { host: '127.0.0.1', port });
@@ -52,22 +52,27 @@ async function openLink(kind: string) {
 }
 
 const conflict = { code: '40001', message: 'could not serialize access due to concurrent update' };
+const deadlock = { code: '40P01', message: 'deadlock detected' };
+const simple = { text: 'update paid set id = id + 10' };
+const extended = { name: 'move', text: 'update paid set id = id + $1', values: [10] };
 
-describe.skipIf(findPostgresql() === undefined)('40001', () => {
+describe.skipIf(findPostgresql() === undefined)('an injected conflict', () => {
   it.each([
-    ['simple', { text: 'update paid set id = id + 10' }],
-    ['extended', { name: 'move', text: 'update paid set id = id + $1', values: [10] }],
-  ])('aborts the transaction at a statement of the %s protocol', async (_, update) => {
-    const { connect, ids, hit } = await openLink('UPDATE');
+    ['simple', 'fail', simple, conflict],
+    ['extended', 'fail', extended, conflict],
+    ['simple', 'deadlock', simple, deadlock],
+    ['extended', 'deadlock', extended, deadlock],
+  ] as const)('aborts the transaction at a statement of the %s protocol: %s', async (_, does, update, error) => {
+    const { connect, ids, hit } = await openLink('UPDATE', does);
     const client = await connect();
     await client.query('begin; insert into paid values (1)');
-    await expect(client.query(update)).rejects.toMatchObject(conflict);
+    await expect(client.query(update)).rejects.toMatchObject(error);
     await expect(client.query('select 1')).rejects.toMatchObject({ code: '25P02' });
     expect((await client.query('commit')).command).toBe('ROLLBACK');
     await client.query('insert into paid values (2)');
     await client.query(update);
     expect(await ids()).toBe('12');
-    expect(hit()).toMatchObject([{ name: 'UPDATE paid', status: 500, problem: '40001', effect: 'none' }]);
+    expect(hit()).toMatchObject([{ name: 'UPDATE paid', status: 500, problem: error.code, effect: 'none' }]);
   });
 
   it.each([
