@@ -84,7 +84,7 @@ it('refuses a fault of the network that one pod forbids, and a pause only if all
   ]);
   expect(() => refuseImpossible(new Map([['pause', 'pause']]), obstacles)).not.toThrow();
   expect(() => refuseImpossible(new Map([['calls', 'latency']]), obstacles)).toThrow(
-    /^latency is not possible here: it is forbidden. Still possible: pause, kill, restart, deploy, partition$/,
+    /^latency is not possible here: it is forbidden. Still possible: pause, kill, restart, partition$/,
   );
 });
 
