@@ -3,7 +3,8 @@
  * second, and the share of them that reach their seam. Beside it, one run of `random-pair` on each mistake: a pair
  * counts as a trial, and findings come only when the load has ended. It needs what examples/order-service needs.
  *
- * The rows `seeded` compare a trial beside a million rows in 300 tables with one on the same tables without rows.
+ * The rows `seeded` compare a trial beside a million rows in 300 tables with one on the same tables without rows. The
+ * rows `sound` tell what races add to an exploration, and `planted races` compares their schedules with `Promise.all`.
  *
  * Try it: npm run bench:explore, or only the rows with a text in their name: npm run bench:explore -- OUTBOX
  */
@@ -12,6 +13,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { explore, run } from 'seamproof';
 import { breaksPromise, type Exploration } from '../core/evidence/exploration.ts';
+import { measureRaces } from './explore/races.ts';
 
 interface Measured {
   readonly verdict: string;
@@ -27,12 +29,12 @@ const runsDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-explore-'));
 const loadSeconds = 60;
 const rounded = (value: number): number => Number(value.toPrecision(3));
 
-async function byExploring(targetOption: string, explored = target): Promise<Measured> {
+async function byExploring(targetOption: string, explored = target, skip: readonly string[] = []): Promise<Measured> {
   const { verdict, runDirectory } = await explore({
     target: explored,
     runsDirectory,
     targetOption,
-    skip: 'kill-broker',
+    skip: ['kill-broker', ...skip],
     failFast: true,
   });
   const { trials, endings, trialsMs } = JSON.parse(
@@ -74,7 +76,11 @@ async function byRandomPairs(targetOption: string): Promise<Measured> {
   };
 }
 
-const cases = new Map([['explore, sound', () => byExploring('OUTBOX=on')]]);
+const [sound, withoutRaces, planted] = ['explore, sound', 'explore, sound, --skip race', 'planted races'];
+const cases = new Map([
+  [sound, () => byExploring('OUTBOX=on')],
+  [withoutRaces, () => byExploring('OUTBOX=on', target, ['race'])],
+]);
 for (const mistake of ['PAYMENT_KEYS=off', 'OUTBOX=off', 'EVENT_IDS=off']) {
   cases.set(`explore, ${mistake}`, () => byExploring(mistake));
   cases.set(`random-pair, ${mistake}`, () => byRandomPairs(mistake));
@@ -84,15 +90,17 @@ const [empty, large] = ['seeded, no rows', 'seeded, a million rows'];
 cases.set(empty, () => byExploring('ROWS=0', seeded));
 cases.set(large, () => byExploring('ROWS=3334', seeded));
 
-const trialMs = new Map<string, number>();
+const [trialMs, wholeMs] = [new Map<string, number>(), new Map<string, number>()];
 const rows: Record<string, object> = {};
 try {
-  const chosen = [...cases].filter(([name]) => name.includes(process.argv[2] ?? ''));
-  if (chosen.length === 0) throw new Error(`expected a part of one of these names: ${[...cases.keys()].join('; ')}`);
-  for (const [name, measure] of chosen) {
+  const isChosen = (name: string): boolean => name.includes(process.argv[2] ?? '');
+  const names = [...cases.keys(), planted];
+  if (!names.some(isChosen)) throw new Error(`expected a part of one of these names: ${names.join('; ')}`);
+  for (const [name, measure] of [...cases].filter(([one]) => isChosen(one))) {
     console.error(`${name} …`);
     const began = performance.now();
     const { verdict, trials, reached, trialsMs, foundAfterMs } = await measure();
+    wholeMs.set(name, performance.now() - began);
     if (trialsMs !== undefined) trialMs.set(name, trialsMs / trials);
     rows[name] = {
       verdict,
@@ -103,8 +111,11 @@ try {
       'whole run, s': Math.round((performance.now() - began) / 1000),
     };
   }
+  if (isChosen(planted)) await measureRaces(runsDirectory);
 } finally {
-  console.table(rows);
+  if (wholeMs.size > 0) console.table(rows);
+  const added = Number(wholeMs.get(sound)) / Number(wholeMs.get(withoutRaces));
+  if (!Number.isNaN(added)) console.log(`With races, an exploration takes ${rounded(added)} times as long.`);
   const ratio = Number(trialMs.get(large)) / Number(trialMs.get(empty));
   if (!Number.isNaN(ratio)) console.log(`With a million rows, a trial takes ${rounded(ratio)} times as long.`);
   rmSync(runsDirectory, { recursive: true });

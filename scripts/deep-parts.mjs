@@ -11,6 +11,7 @@ const vitest = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 const patterns = {
   'explore/tickets': /explore-tickets/,
   'explore/protocols': /explore-(mail|grpc|graphql)/,
+  'explore/races': /explore-races/,
   'explore/tests': /explore/,
   stores: /^tests\/(stores|postgresql|redis|etcd|database)/,
   protocols: /^tests\/(protocols\/|grpc)/,

@@ -104,7 +104,10 @@ describe('t.race', () => {
   it('begins both at once without a director, which is no overlap by chance', async () => {
     const [ann, bob] = [deferred(), deferred()];
     const meet = (own: typeof ann, other: typeof ann) => (t: RunContext) =>
-      t.step('meet', () => Promise.all([own.resolve(), other.promise]));
+      t.step('meet', () => {
+        own.resolve();
+        return other.promise;
+      });
     const performed = await perform((t) => t.race({ ann: meet(ann, bob), bob: meet(bob, ann) }));
     expect(performed).toMatchObject({ ok: true, hasOverlap: undefined });
   });
