@@ -25,7 +25,7 @@ export const deploy: Nemesis = {
   provenBy: 'how each process ended after its stop signal, and the new process that replaces it',
   options,
   uses: () => 'stop',
-  colour: '#be185d',
+  colour: '#e11d74',
   typicalDurationMs: () => 5000,
   inject,
 };
