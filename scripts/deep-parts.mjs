@@ -10,6 +10,7 @@ const vitest = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 /** A test file belongs to the first part whose pattern matches its path. The last pattern matches all. */
 const patterns = {
   'explore/tickets': /explore-tickets/,
+  'explore/races': /explore-(races|everyday)/,
   'explore/protocols': /explore-(mail|grpc|graphql)/,
   'explore/races': /explore-races/,
   'explore/tests': /explore/,

@@ -60,10 +60,13 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   ];
   if (doubts.length > 0) return result('unknown', `${doubts.join('; ')}.`);
   if (made === 0) return result('unknown', 'No trial was made.');
-  const leftOut = trials.filter(({ leftOutBy }) => leftOutBy === 'flag').length;
+  const [leftOut = 0, alike = 0] = ['flag', 'sample'].map(
+    (by) => trials.filter(({ leftOutBy }) => leftOutBy === by).length,
+  );
   const parts = [
     counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
+    ...(alike > 0 ? [counted`${alike} [was|were] taken to be like [its|their] neighbours`] : []),
     ...(shards !== undefined && shards.made.length < shards.of
       ? [`this is shard ${shards.made.join(', ')} of ${shards.of}`]
       : []),

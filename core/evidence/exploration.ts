@@ -11,6 +11,8 @@ export interface Seam {
   readonly request: string;
   /** The same for the statements of one transaction of a journey, and its COMMIT. */
   readonly transaction?: number;
+  /** A digest of its text without values. */
+  readonly shape?: string;
 }
 
 export interface PlacedFailure {
@@ -36,8 +38,8 @@ export interface Trial {
   readonly status: 'made' | 'not reached' | 'skipped';
   /** Why it was not made. */
   readonly why?: string;
-  /** A flag, or the lack of one, has skipped it; or it belongs to another shard or lane. */
-  readonly leftOutBy?: 'flag' | 'shard';
+  /** A flag, or the lack of one, has skipped it; it belongs to another shard or lane; or its neighbours end alike. */
+  readonly leftOutBy?: 'flag' | 'shard' | 'sample';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
   /** Tables and columns that differed, and are suspected to be bookkeeping. Each is a question. */
@@ -49,6 +51,8 @@ export interface Trial {
   /** How often the journey ran for it, and how often that reached its seam. */
   readonly tries: number;
   readonly reached: number;
+  /** How long that took. */
+  readonly ms?: number;
 }
 
 export interface EndingTraits {
@@ -211,6 +215,9 @@ export interface Exploration {
   readonly shards?: { readonly made: readonly number[]; readonly of: number };
   /** The time of the trials, without the start and the confirmations. */
   readonly trialsMs: number;
+  /** By phase, from `deploy` on. Of the first lane, if there were several. */
+  readonly phasesMs?: Readonly<Record<string, number>>;
+  readonly lanes?: number;
   readonly acceptFile: string;
 }
 

@@ -22,7 +22,9 @@ export interface Ends {
 
 export interface FailureKind {
   readonly name: string;
-  readonly failure: Failure;
+  readonly failure: Failure | { readonly name: 'restart' | 'close-idle' };
+  /** It comes between two customers, and its seam only gives it a place in the table. */
+  readonly isBetween?: true;
   readonly reduced: readonly SeamTrait[];
   /** Where it is reduced too, but comes after all others, because it is slow. */
   readonly reducedLast?: readonly SeamTrait[];
@@ -40,8 +42,13 @@ export interface FailureKind {
 type Row = Pick<FailureKind, 'failure' | 'isPossible'>;
 
 /** `wholeRole`: replicas would hide the death of one node. */
-const kill = (node: 'caller' | 'callee', when: 'before' | 'after', wholeRole = false): Row => ({
-  failure: { name: 'crash-point', does: 'kill', node, when, durationMs: 0, wholeRole },
+const kill = (
+  node: 'caller' | 'callee',
+  when: 'before' | 'after',
+  wholeRole = false,
+  does: 'kill' | 'deploy' = 'kill',
+): Row => ({
+  failure: { name: 'crash-point', does, node, when, durationMs: 0, wholeRole },
   isPossible: ({ from, to }, nodesOf) => nodesOf(node === 'caller' ? from : to) > (wholeRole ? 1 : 0),
 });
 
@@ -161,6 +168,37 @@ export const failureKinds: readonly FailureKind[] = [
     inWords: ({ request }) => `the response to ${request} is lost by an orderly close`,
   },
   {
+    name: 'deadlock',
+    failure: { name: 'deadlock' },
+    reduced: ['last-lock'],
+    also: ['inner', 'commit'],
+    isPossible: ({ view }) => view?.offers?.includes('deadlock') === true,
+    inWords: ({ request }) => `${request} is the victim of a deadlock`,
+  },
+  {
+    name: 'deploy',
+    ...kill('caller', 'before', false, 'deploy'),
+    reduced: ['in-work', 'after-answer'],
+    also: writes,
+    inWords: ({ request, from }) => `${from} gets its stop signal just before ${request}`,
+  },
+  {
+    name: 'close-idle',
+    failure: { name: 'close-idle' },
+    isBetween: true,
+    reduced: ['first-inner'],
+    also: [],
+    inWords: () => 'all idle connections are closed between two customers',
+  },
+  {
+    name: 'restart',
+    failure: { name: 'restart' },
+    isBetween: true,
+    reduced: ['first-to-role'],
+    also: [],
+    inWords: ({ to }) => `${to} is restarted between two customers`,
+  },
+  {
     name: 'silence',
     failure: { name: 'lost-response', how: 'silence' },
     reduced: [],
@@ -170,7 +208,7 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'kill-before',
     ...kill('caller', 'before'),
-    reduced: [],
+    reduced: ['after-answer'],
     also: [...writes, 'ack', 'delivery'],
     inWords: ({ request, from }) => `${from} is killed before ${request}`,
   },
@@ -182,6 +220,15 @@ export const failureKinds: readonly FailureKind[] = [
     lasts: 'request',
     isLong: true,
     inWords: ({ request }) => `every response to ${request} is lost for a whole horizon`,
+  },
+  {
+    name: 'link-silent',
+    failure: { name: 'lost-request', how: 'silence' },
+    reduced: [],
+    also: ['first-to-role', 'publish', 'delivery', 'ack'],
+    lasts: 'link',
+    isLong: true,
+    inWords: ({ request }) => `the link is silent for a whole horizon, heartbeats included, from ${request} on`,
   },
   // A broker takes long to start again, so it comes last.
   {

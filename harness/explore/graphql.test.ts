@@ -11,7 +11,9 @@ const seams = ['query Cart', 'mutation Pay'].map((name, atMs) => {
   const record = { ...view, effect: mayWrite ? 'applied' : 'none' };
   return { from: 'api', to: 'shop', name, request: name, view, record, atMs, callees: new Set(['shop']) };
 });
-const trials = trialsAt('buy', seams as unknown as SeenSeam[], () => 1);
+const trials = trialsAt('buy', seams as unknown as SeenSeam[], () => 1).filter(
+  ({ planned }) => !planned[0]?.kind.isBetween,
+);
 const chosen = (only: string[], skip: string[] = []) =>
   trials
     .filter((trial) => select(trial, { only, skip } as unknown as ExploreOptions, []).isRequired)

@@ -22,7 +22,8 @@ export function merged(
       ({ name }) => name,
     ),
   ].map(([, same]): Trial => {
-    const { leftOutBy, ...one } = same.find((trial) => trial.leftOutBy !== 'shard') ?? (same[0] as Trial);
+    const { leftOutBy, ...one } =
+      same.find(({ tries }) => tries > 0) ?? same.find((trial) => trial.leftOutBy !== 'shard') ?? (same[0] as Trial);
     const isOrphan = leftOutBy === 'shard' && !one.isOptional && isOwn(one);
     return {
       ...one,
@@ -69,11 +70,15 @@ export function merged(
       ({ id }) => id,
     ),
     withdrawn: all((part) => part.withdrawn ?? []),
+    ...(first.unused && {
+      unused: first.unused.filter((text) => others.every(({ unused }) => unused?.includes(text))),
+    }),
     needs: all((part) => part.needs ?? []),
     ...(first.ignored && { ignored: all((part) => part.ignored ?? []) }),
     ...(parts.some(({ isCutShort }) => isCutShort) && { isCutShort: true }),
     doubts: all((part) => part.doubts),
     notices: all((part) => part.notices),
+    ...(others.length > 0 && !first.shards && { lanes: parts.length }),
     trialsMs: maxOf(parts.map(({ trialsMs }) => trialsMs)),
   };
 }

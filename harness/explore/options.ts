@@ -12,8 +12,11 @@ export const exploreOptionsSchema = z.strictObject({
   only: z.array(z.string()),
   skip: z.array(z.string()),
   shard: part.optional(),
-  /** A part of the shard. */
+  /** It is a further lane of an exploration, and claims its trials in that folder. */
   lane: part.optional(),
+  claims: z.string().optional(),
+  /** The directory of an earlier exploration. What has changed since is tried first. */
+  since: z.string().optional(),
   acceptFile: z.string(),
   ages: z.boolean(),
   /** It may age the data of databases that the run did not start. */

@@ -1,8 +1,10 @@
 /** Makes trials of seams. The order is by failure, not by seam, which finds the first mistake three times sooner. */
 import type { Seam, Trial } from '../../core/evidence/exploration.ts';
 import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+import { landmarksIn } from './landmarks.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
+import { type Stretch, stretchesIn } from './sampling.ts';
 import { type SeamTrait, seamKinds, traitsOf } from './seam-kinds.ts';
 import { type SeenSeam, seamName } from './seams.ts';
 
@@ -19,6 +21,8 @@ export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' |
   readonly isReduced: boolean;
   /** The user has not asked for it, so `valid` doesn't need it. */
   readonly isOptional?: true;
+  /** The trials that share it may end alike. */
+  readonly stretch?: Stretch;
   /** Lower ones come first. */
   readonly rank: number;
 }
@@ -30,16 +34,23 @@ export function trialsAt(
   nodesOf: NodeCount,
   first?: PlannedTrial,
 ): readonly PlannedTrial[] {
+  const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
+  const stretches = stretchesIn(seams);
+  const queues = new Set(seams.flatMap(({ to, isPoll, record }) => (isPoll && record?.protocol === 'redis' ? to : [])));
   return seams.flatMap((seam) => {
-    const traits = traitsOf(seam, seams);
-    const [seamKind] = traits;
+    const [seamKind, ...finer] = traitsOf(seam, seams);
+    const traits = [seamKind, ...finer, ...landmarks.flatMap(([name, marked]) => (marked.includes(seam) ? name : []))];
+    // A write to a store from which workers take their jobs is likely the hand-over of one.
+    const harm = seamKinds.indexOf(seamKind === 'commit' && queues.has(seam.to) ? 'publish' : seamKind);
     const isAmong = (listed: readonly SeamTrait[] = []): boolean => traits.some((trait) => listed.includes(trait));
     const isReduced = ({ reduced, reducedLast }: FailureKind): boolean => isAmong(reduced) || isAmong(reducedLast);
     const possible = failureKinds.filter(
       (kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf),
     );
     // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
-    const substitute = seamKind === 'inner' || possible.some(isReduced) ? undefined : possible[0];
+    const own = possible.filter(({ isBetween }) => !isBetween);
+    const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
+    const stretch = stretches.get(seam);
     return possible.map((kind): PlannedTrial => {
       const { from, to, request } = seam;
       const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
@@ -55,7 +66,10 @@ export function trialsAt(
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
         isReduced: isReduced(kind) || kind === substitute,
-        rank: position * seamKinds.length + seamKinds.indexOf(seamKind),
+        rank: position * seamKinds.length + harm,
+        ...(kind.name === 'lost-request' && first === undefined && stretch && { stretch }),
+        // A service that connects anew each time has none.
+        ...(kind.name === 'close-idle' && { isOptional: true }),
       };
     });
   });
@@ -78,7 +92,7 @@ export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[
 
 /** A failure after the effect needs a response. One before it can't tell a poll with work from an empty one. */
 function canHit(kind: FailureKind, seam: SeenSeam, nodesOf: NodeCount): boolean {
-  if (seam.view === undefined) return true;
+  if (seam.view === undefined || kind.isBetween) return true;
   const isBlind = comesAfter(kind) ? seam.view.isOneWay === true : seam.isPoll;
   return !isBlind && (kind.isPossible?.(seam, nodesOf) ?? true);
 }

@@ -1,18 +1,19 @@
 /** Sorts seams by what their requests do. The table of failures says which failure is tried at which. */
 import { requestKinds } from '../../core/evidence/index.ts';
 import { clients } from '../../nemesis/index.ts';
+import type { Landmark } from './landmarks.ts';
 import type { SeenSeam } from './seams.ts';
 
 /**
- * In the order in which they are tried: writes before reads, inner links before the client's. `client` and `call` are
+ * In the order in which they are tried, which is that of the harm that they have done. `client` and `call` are
  * writes by HTTP, of the customer and between services. `quorum`: a write to several nodes. `inner`: inside a
  * transaction.
  */
 export const seamKinds = [
   'call',
+  'publish',
   'commit',
   'quorum',
-  'publish',
   'ack',
   'delivery',
   'client',
@@ -23,7 +24,7 @@ export const seamKinds = [
 export type SeamKind = (typeof seamKinds)[number];
 
 /** Its kind, or a finer one. `autocommit`: outside a transaction. `for-message`: its caller has had a delivery. */
-export type SeamTrait = SeamKind | 'inner-write' | 'autocommit' | 'mail' | 'for-message';
+export type SeamTrait = SeamKind | Landmark | 'inner-write' | 'autocommit' | 'mail' | 'for-message';
 
 /** The first is its kind. `all`: the seams of its journey. */
 export function traitsOf(seam: SeenSeam, all: readonly SeenSeam[]): readonly [SeamKind, ...SeamTrait[]] {

@@ -22,6 +22,8 @@ export interface SeenSeam extends Seam {
   record?: TrafficRecord;
   /** It is the first durable write after this poll, which has found work without taking it. */
   poll?: FruitfulPoll;
+  /** See `writesAfterAnswers`. */
+  readonly isAfterAnswer?: true;
   /** Why a trial here may hit another request, or leaves some out. It can then find a mistake, but never hold. */
   readonly doubt?: string;
 }

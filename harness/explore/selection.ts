@@ -81,15 +81,14 @@ export function select(trial: PlannedTrial, options: ExploreOptions, precautions
 /**
  * A pair needs its first failure made, and goes to the shard of that. The schedules of a race share what is learned.
  */
-export function leftOutByName(trial: Names, { only, skip, shard, lane }: ExploreOptions): LeftOut | undefined {
+export function leftOutByName(trial: Names, { only, skip, shard }: ExploreOptions): LeftOut | undefined {
   const { name } = trial;
   const hash = Number.parseInt(
     digestOf(name.replace(/(?<=^[\w-]+: race)(?: \S+ after .*|( .+?) after .*)/, '$1').split(' + ')[0] ?? name),
     16,
   );
   const isOfShard = shard === undefined || hash % shard.of === shard.index - 1;
-  const isOfLane = lane === undefined || Math.floor(hash / (shard?.of ?? 1)) % lane.of === lane.index - 1;
-  if (!isOfShard || !isOfLane) return { leftOutBy: 'shard', why: 'it belongs to another shard' };
+  if (!isOfShard) return { leftOutBy: 'shard', why: 'it belongs to another shard' };
   if (only.length > 0 && !only.some((pattern) => isNamed(trial, pattern) || leadsTo(trial, pattern)))
     return byFlag('by --only');
   return skip.some((pattern) => isNamed(trial, pattern)) ? byFlag('by --skip') : undefined;

@@ -1,6 +1,6 @@
 /** All that the harness knows of one kind of store. Each kind is a folder, and a line in `kinds.ts`. */
 import type { StoreQuery } from '../journeys/messages.ts';
-import type { StoreReader } from './state.ts';
+import type { StoreReader, Survival } from './state.ts';
 
 export interface StoreKind {
   /** Of its protocol. */
@@ -24,6 +24,8 @@ export interface StoreKind {
   mayRemoveData(text: string): boolean;
   /** The same for two services if one only passes requests on to the other, as PgBouncer does. */
   serverOf?(place: StorePlace): Promise<string>;
+  /** Absent: its data survive a kill. */
+  survivalOf?(place: StorePlace): Promise<Survival>;
   openReader(place: StorePlace): Promise<StoreReader> | StoreReader;
 }
 

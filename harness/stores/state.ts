@@ -48,9 +48,13 @@ export interface Snapshot {
   readonly aged?: ReadonlyMap<string, Ageing>;
 }
 
+export type Survival = 'a kill' | 'a restart' | 'nothing';
+
 export interface StateReader extends StoreReader {
   /** The roles that were found to be stores or brokers. */
   readonly stores: readonly string[];
+  /** Of the stores without the brokers: what each was told to keep its data through. */
+  readonly survives: ReadonlyMap<string, Survival>;
 }
 
 export interface StoreReader {

@@ -59,6 +59,7 @@ export const ofExplore = [
   'only',
   'skip',
   'lanes',
+  'since',
   'shard',
   'ageing',
   'allowWrites',
@@ -79,8 +80,10 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly only?: string | readonly string[];
   /** No trials with this in their name. */
   readonly skip?: string | readonly string[];
-  /** Whole copies of the system that run side by side. Default: 1. */
+  /** Whole copies of the system that run side by side. Default: as many as fit, up to 4. */
   readonly lanes?: number;
+  /** The directory of an earlier exploration. What is new or has changed since is tried first. */
+  readonly since?: string;
   /** One part of the trials, such as `'2/4'`. */
   readonly shard?: `${number}/${number}`;
   /** Sets timestamps back, so that recovery jobs come sooner. Default: on. */

@@ -78,7 +78,8 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
   });
 }
 
-function whyNotMade({ status, why, isRequired }: Trial): string {
+function whyNotMade({ status, why, isRequired, leftOutBy }: Trial): string {
+  if (leftOutBy === 'sample') return `not made, but ${why}`;
   return `${status}${isRequired && status === 'skipped' ? ', though required' : ''}${why === undefined ? '' : `: ${why}`}`;
 }
 
@@ -88,10 +89,11 @@ const raised = (count: number): string => String(count).replace(/\d/g, (digit) =
 function notesOf(trials: readonly Trial[]): ReadonlyMap<string, string> {
   const unmade = trials.filter(({ status }) => status !== 'made');
   return new Map(
-    [...groupBy(unmade, (trial) => (isLeftOut(trial) ? '-' : '!'))].flatMap(([sign, some]) =>
-      [...groupBy(some, whyNotMade)]
-        .sort(([, a], [, b]) => b.length - a.length)
-        .map(([why], position) => [why, position === 0 ? sign : sign + raised(position + 1)] as const),
+    [...groupBy(unmade, (trial) => (trial.leftOutBy === 'sample' ? '≈' : isLeftOut(trial) ? '-' : '!'))].flatMap(
+      ([sign, some]) =>
+        [...groupBy(some, whyNotMade)]
+          .sort(([, a], [, b]) => b.length - a.length)
+          .map(([why], position) => [why, position === 0 ? sign : sign + raised(position + 1)] as const),
     ),
   );
 }

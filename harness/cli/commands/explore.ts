@@ -5,7 +5,7 @@ import { notForExplore } from '../../system/types.ts';
 import type { Command, Flag } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
 import { judgeAgain } from '../explore/judge-again.ts';
-import { exploreInLanes } from '../explore/lanes.ts';
+import { lanesFor } from '../explore/lanes.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
@@ -42,7 +42,14 @@ const own: readonly Flag[] = [
     kind: 'value',
     placeholder: 'count',
     description: 'Whole copies of the system, side by side',
-    defaultText: '1',
+    defaultText: 'as many as fit, up to 4',
+  },
+  {
+    name: 'since',
+    group,
+    kind: 'value',
+    placeholder: 'run',
+    description: 'Try first what is new or has changed since that exploration',
   },
   {
     name: 'shard',
@@ -153,20 +160,23 @@ export const exploreCommand: Command = {
   async run(args, context) {
     const { io, registry } = context;
     if (args['review'] === true || args['rejudge'] === true) return judgeAgain(args, context);
-    const lanes = Number(args['lanes'] ?? 1);
-    if (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax)
+    const lanes = args['lanes'] === undefined ? undefined : Number(args['lanes']);
+    if (lanes !== undefined && (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax))
       throw new UsageError({
         code: 'invalid-value',
         happened: `--lanes is ${String(args['lanes'])}`,
         expected: `1 to ${lanesMax}`,
       });
     const settings = await exploreSettingsOf(args, context);
-    if (lanes > 1) return exitCodeAfter(await exploreInLanes(settings, lanes, context), io.signal);
-    // A lane ends with the command that started it.
-    if (settings.options.lane !== undefined) process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));
-    return (
-      (await runInOwnNetworks([settings.config], context)) ??
-      exitCodeAfter((await runExploration(settings, registry, io)).exitCode, io.signal)
-    );
+    const others = lanesFor(settings, lanes, context);
+    const elsewhere = await runInOwnNetworks([settings.config], context);
+    if (elsewhere !== undefined) return elsewhere;
+    // A lane ends with the command that started it, which holds its input open.
+    if (settings.options.claims !== undefined)
+      process.stdin
+        .once('end', () => process.kill(process.pid, 'SIGTERM'))
+        .resume()
+        .unref();
+    return exitCodeAfter((await runExploration(settings, registry, io, others)).exitCode, io.signal);
   },
 };

@@ -37,7 +37,7 @@ export const reportCommand: Command = {
     const reporters = resolveReporters(args, (await loadCatalogue()).reporters);
     const [directory = '', ...others] = [args['run']].flat().map((run) => path.resolve(workingDirectory, String(run)));
     if (others.length > 0)
-      return (await import('../explore/lanes.ts')).mergeShards([directory, ...others], { reporters }, context);
+      return (await import('../explore/shards.ts')).mergeShards([directory, ...others], { reporters }, context);
     const { report } = isCutOff(directory)
       ? await judgeCutOff(directory, registry)
       : forReports(await readRun(directory, registry));

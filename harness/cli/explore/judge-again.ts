@@ -12,8 +12,8 @@ import { readRun } from '../../run/stored/saved-run.ts';
 import { carryOverSettings } from '../../run/stored/unmasked.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
-import { beginRun } from './lanes.ts';
 import { review } from './review.ts';
+import { beginRun } from './shards.ts';
 
 /** The new verdict is a new run. Resolves with the exit code, which is that verdict's only for `--rejudge`. */
 export async function judgeAgain(args: Arguments, context: CommandContext): Promise<number> {

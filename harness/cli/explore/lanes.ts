@@ -1,129 +1,185 @@
-/**
- * `--lanes`: whole copies of the system side by side, each explored by a process of its own, and `harness report` of
- * shards.
- */
-
-import { spawn } from 'node:child_process';
+/** Starts the further lanes of an exploration: as many as `--lanes` says, or as the machine has room for. */
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, realpathSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { isDeepStrictEqual } from 'node:util';
-import type { Exploration } from '../../../core/evidence/exploration.ts';
-import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import { exitCodes, type ResolvedConfig, UsageError, worstExitCode } from '../../config/index.ts';
-import { merged } from '../../explore/merge.ts';
-import { leftOutByName, withPartsOfNames } from '../../explore/selection.ts';
+import { entranceFor, isInside } from '../../../drivers/networks/enter.ts';
+import { watchFiles } from '../../../drivers/view/changed-files.ts';
+import { exitCodes, UsageError } from '../../config/index.ts';
 import { type ExploreSettings, openJournal, readJournal } from '../../run/explore/journal.ts';
-import { publish } from '../../run/explore/publish.ts';
-import { commandFor } from '../../run/explore/repeat.ts';
-import { runFiles } from '../../run/stored/files.ts';
-import { createRunDirectory } from '../../run/stored/run-directory.ts';
+import type { FirstLane, LanePart, OtherLanes } from '../../run/explore/lanes.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
-import { type RunClock, startRunClock } from '../../run/time.ts';
+import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
+import { automaticLanesMax, measureMachine } from './room.ts';
 
-/** Each lane resumes an exploration that has not begun. Resolves with the exit code. */
-export async function exploreInLanes(
-  settings: ExploreSettings,
-  lanes: number,
+interface Lane {
+  readonly index: number;
+  readonly child: ChildProcess;
+  readonly closed: Promise<number | null>;
+  folder?: string;
+  lastLine?: string;
+}
+
+/** `wanted` is absent if the user has left it open. `undefined`: there can be only one lane. */
+export function lanesFor(
+  { config, options }: ExploreSettings,
+  wanted: number | undefined,
   context: RegistryContext,
-): Promise<number> {
-  const { config, options } = settings;
-  const { io, environment } = context;
-  if ((options.command ?? config.attach ?? config.basePort) !== undefined)
+): OtherLanes | undefined {
+  const isSingle = (options.command ?? config.attach ?? config.basePort) !== undefined;
+  if (isSingle && wanted !== undefined && wanted > 1)
     throw new UsageError({
       code: 'conflicting-settings',
       happened: 'a command as the journey, --attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  const whole = beginRun(settings);
-  io.announceRunDirectory(whole.directory);
-  const found = new AbortController();
-  const folders = Array.from({ length: lanes }, (_, at) => path.join(whole.directory, `lane-${at + 1}`));
-  const codes = await Promise.all(
-    folders.map(async (folder, at) => {
-      mkdirSync(folder);
-      const own = { ...config, runsDirectory: folder, reporters: ['junit'], json: false };
-      openJournal(folder, { ...settings, config: own, options: { ...options, lane: { index: at + 1, of: lanes } } });
-      const main = fileURLToPath(new URL('../main.js', import.meta.url));
-      const child = spawn(process.execPath, [main, 'explore', '--resume', folder], {
-        stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-        env: environment,
-      });
-      for (const signal of [io.signal, found.signal]) signal.addEventListener('abort', () => child.kill('SIGTERM'));
-      if (child.stderr !== null)
-        createInterface(child.stderr).on('line', (line) => line && io.stderr(`lane ${at + 1}: ${line}\n`));
-      const [code] = (await once(child, 'close')) as [number | null];
-      if (code === exitCodes.invalid.code && config.failFast) found.abort();
-      return code ?? exitCodes.internal.code;
-    }),
-  );
-  const runs = folders.map((folder) => path.join(folder, 'latest'));
-  if (!runs.every((run) => existsSync(path.join(run, runFiles.run))))
-    throw new InfrastructureError(
-      'deploy',
-      `a lane ended without a verdict; their exit codes: ${codes.join(', ')}`,
-      'its lines above say why',
+  // Containers and hosts may have fixed ports and volumes, and their load doesn't show here.
+  const mayChoose = config.driver === 'local' && process.platform === 'linux';
+  return isSingle || wanted === 1 || options.lane !== undefined || (wanted === undefined && !mayChoose)
+    ? undefined
+    : new Lanes(wanted, context);
+}
+
+class Lanes implements OtherLanes {
+  haveFound = false;
+  readonly #wanted: number | undefined;
+  readonly #context: RegistryContext;
+  readonly #lanes: Lane[] = [];
+  readonly #beganAt = performance.now();
+  #first!: FirstLane;
+  #choose: ((expectedMs: number) => Promise<number>) | undefined;
+
+  constructor(wanted: number | undefined, context: RegistryContext) {
+    this.#wanted = wanted;
+    this.#context = context;
+  }
+
+  get #claims(): string {
+    return path.join(this.#first.directory, 'claims');
+  }
+
+  async begin(first: FirstLane): Promise<void> {
+    this.#first = first;
+    const { config, target } = first.prepared;
+    for (let index = 2; index <= (this.#wanted ?? automaticLanesMax); index += 1)
+      this.#lanes.push(await this.#prepare(index));
+    if (this.#wanted !== undefined) return this.#start(this.#wanted);
+    const files = target.project?.filesOf?.(optionValuesOf(target, config.targetOptions));
+    const shared = files === undefined ? [] : files.arePrivate ? files.asIs : files.writable;
+    const [changes, room] = [
+      await watchFiles(
+        shared.map((one) => path.resolve(one)),
+        [path.resolve(config.runsDirectory)],
+      ),
+      measureMachine(),
+    ];
+    this.#choose = async (expectedMs) => {
+      const count = room(expectedMs);
+      // Services that write to the project would meet there.
+      return count > 1 && (await changes()) === undefined ? count : 1;
+    };
+  }
+
+  async planned(expectedMs: number): Promise<void> {
+    const count = await this.#choose?.(expectedMs);
+    if (count === undefined) return;
+    if (count > 1)
+      this.#first.note(
+        `the machine has room for ${count} lanes, so more copies of the system start; --lanes sets their number`,
+      );
+    this.#start(count);
+  }
+
+  /** A shell that waits to become a lane. It must be made now, before the first lane changes its mounts. */
+  async #prepare(index: number): Promise<Lane> {
+    const { environment } = this.#context;
+    const main = fileURLToPath(new URL('../main.js', import.meta.url));
+    const shell = ['sh', '-c', 'echo; read -r run && exec "$0" "$1" explore --resume "$run"', process.execPath, main];
+    const [program = '', ...args] = isInside(environment) ? entranceFor(shell).argv : shell;
+    const child = spawn(program, args, { env: environment });
+    const closed = once(child, 'close').then(
+      ([code]) => code as number | null,
+      () => null,
     );
-  return worstExitCode([
-    await finish(settings, whole, runs, context),
-    ...codes.filter((code) => code === exitCodes.leftovers.code),
-  ]);
-}
-
-/** The result is a new run. */
-export async function mergeShards(
-  given: readonly string[],
-  output: Partial<ResolvedConfig>,
-  context: RegistryContext,
-): Promise<number> {
-  // `runs/latest` is about to lead elsewhere.
-  const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
-  const [first, ...others] = (await Promise.all(runs.map((run) => readJournal(run)))) as [
-    ExploreSettings,
-    ...ExploreSettings[],
-  ];
-  const identity = ({
-    config: { target, targetOptions, bug },
-    options: { command, only, skip, shard },
-  }: ExploreSettings): unknown => [path.basename(target), targetOptions, bug, command, only, skip, shard?.of];
-  if (others.some((other) => !isDeepStrictEqual(identity(other), identity(first))))
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: 'these runs are no shards of one exploration',
-      expected: 'the same target, options and number of shards',
+    const lane: Lane = { index, child, closed };
+    child.stdin.on('error', () => undefined);
+    createInterface(child.stderr).on('line', (line) => {
+      lane.lastLine = line || (lane.lastLine ?? '');
+      if (/^(?:found|to review), /.test(line) || (line && this.#first.settings.config.verbose))
+        this.#first.note(`lane ${index}: ${line}`);
     });
-  const settings = {
-    config: { ...first.config, ...output },
-    options: { ...first.options, shard: undefined },
-    done: [],
-  };
-  return finish(settings, beginRun(settings), runs, context);
-}
+    void closed.then((code) => {
+      this.haveFound ||= code === exitCodes.invalid.code;
+    });
+    await Promise.race([once(child.stdout.resume(), 'data'), closed]);
+    return lane;
+  }
 
-export interface Whole {
-  readonly clock: RunClock;
-  readonly directory: string;
-  readonly journal: ReturnType<typeof openJournal>;
-}
+  #start(count: number): void {
+    const { directory, settings, shareAt, prepared } = this.#first;
+    const { config, options } = settings;
+    if (count > 1) {
+      mkdirSync(this.#claims);
+      shareAt(this.#claims);
+    }
+    const budget = options.budgetMs !== undefined && {
+      budgetMs: options.budgetMs - (performance.now() - this.#beganAt),
+    };
+    for (const lane of this.#lanes) {
+      if (lane.index > count) lane.child.stdin?.end();
+      else {
+        lane.folder = path.resolve(directory, `lane-${lane.index}`);
+        mkdirSync(lane.folder);
+        const own = { ...config, reporters: ['junit'], json: false };
+        const ofLane = {
+          ...options,
+          ...budget,
+          lane: { index: lane.index, of: count },
+          claims: path.resolve(this.#claims),
+        };
+        openJournal(lane.folder, { ...settings, config: own, options: ofLane }, prepared.secrets);
+        lane.child.stdin?.write(`${lane.folder}\n`);
+      }
+    }
+  }
 
-export function beginRun(settings: ExploreSettings): Whole {
-  const clock = startRunClock();
-  const directory = createRunDirectory(settings.config.runsDirectory, settings.config.name, clock.startedAtIso);
-  return { clock, directory, journal: openJournal(directory, settings) };
-}
+  async join(atOnce: boolean): Promise<readonly LanePart[]> {
+    const started = this.#lanes.filter(({ folder }) => folder !== undefined);
+    const working = (): ReadonlySet<number> =>
+      new Set(
+        started.length === 0
+          ? []
+          : readdirSync(this.#claims).map((file) => Number(readFileSync(path.join(this.#claims, file), 'utf8'))),
+      );
+    // A lane ends when its input does.
+    const stop = (lanes: readonly Lane[]): void => {
+      for (const { child } of lanes) child.stdin?.end();
+    };
+    const atWork = working();
+    stop(this.#lanes.filter(({ index }) => atOnce || !atWork.has(index)));
+    this.#context.io.signal.addEventListener('abort', () => stop(this.#lanes));
+    for (const { closed } of started)
+      void closed.then(() => this.haveFound && this.#first.settings.config.failFast && stop(started));
+    await Promise.all(this.#lanes.map(({ closed }) => closed));
+    const parts = await Promise.all(
+      started.filter(({ index }) => working().has(index)).map((lane) => this.#partOf(lane)),
+    );
+    if (started.length > 0) rmSync(this.#claims, { recursive: true });
+    return parts.flat();
+  }
 
-async function finish(
-  { config, options }: ExploreSettings,
-  whole: Whole,
-  runs: readonly string[],
-  { io, registry }: RegistryContext,
-): Promise<number> {
-  const parts = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report.evidence.exploration));
-  const chosen = withPartsOfNames(options, parts[0]?.trials ?? []);
-  const exploration = merged(parts as [Exploration], (trial) => leftOutByName(trial, chosen) === undefined);
-  for (const run of runs) for (const trial of (await readJournal(run)).done) whole.journal(trial);
-  return (await publish({ ...whole, config, registry, again: commandFor(config, options) }, exploration, io)).exitCode;
+  /** The trials that a failed lane has claimed stay required. */
+  async #partOf({ index, folder = '', closed, lastLine }: Lane): Promise<readonly LanePart[]> {
+    const run = await readRun(path.join(folder, 'latest'), this.#context.registry).catch(() => undefined);
+    const exploration = run?.report.evidence.exploration;
+    if (exploration === undefined) this.#first.notice(`lane ${index} ended without a verdict: ${lastLine}`);
+    if ((await closed) === exitCodes.leftovers.code)
+      this.#first.notice(`lane ${index} could not clean up; see ${folder}`);
+    return exploration === undefined
+      ? []
+      : [{ exploration, done: (await readJournal(path.join(folder, 'latest'))).done }];
+  }
 }

@@ -1,6 +1,6 @@
 /** Turns the arguments of `harness explore` into what an exploration is told. */
 
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
@@ -57,7 +57,9 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     const done = stored && whyOutdated(stored, readRulings(options.acceptFile)).length > 0 ? [] : held;
     const { quiet, verbose, json, reporters } = given;
     const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};
-    return { config: { ...config, ...output }, options: { ...options, ...defined({ budgetMs }) }, done };
+    // The earlier run has given only the order, and may be gone.
+    const since = options.since !== undefined && existsSync(options.since) ? options.since : undefined;
+    return { config: { ...config, ...output }, options: { ...options, since, ...defined({ budgetMs }) }, done };
   }
   const command = args['command'] === undefined ? undefined : listOf(args['command']);
   if (command?.length === 0)
@@ -66,11 +68,15 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       happened: 'no command follows --',
       advice: 'harness explore -- ./place-order.sh',
     });
+  // `runs/latest` is about to lead elsewhere.
+  const earlier =
+    args['since'] === undefined ? undefined : path.resolve(context.workingDirectory, String(args['since']));
+  const since = earlier !== undefined && existsSync(earlier) ? realpathSync(earlier) : earlier;
   const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
     throw wrong('accept-file', acceptFile, 'a file that exists');
   const options: ExploreOptions = {
-    ...defined({ command, budgetMs, shard: shardOf(args['shard']), reset: args['reset']?.toString() }),
+    ...defined({ command, budgetMs, shard: shardOf(args['shard']), reset: args['reset']?.toString(), since }),
     hasNoTargetFile,
     acceptFile,
     only: listOf(args['only']),

@@ -100,7 +100,7 @@ function twoWinners(facts: Facts): Wrong | undefined {
   const refusal = losers[0]?.find((step) => isRefused([step]));
   const second = refusal === undefined ? lastAnswer(losers[0] ?? null) : answerInWords(refusal);
   const outside = tablesOf(surplusOf(facts).filter(isOutside));
-  const harm = outside.length === 0 ? '' : `, and ${listed(outside)} took effect again`;
+  const harm = outside.length === 0 ? '' : `, and ${listed(outside)} took effect for both`;
   const summary = `both were told ${answers}${harm}; one after the other, the second is told ${second}`;
   return { kind: 'two winners', summary, isFinal: true, ...weightOf(extra) };
 }

@@ -33,6 +33,8 @@ export interface Circumstances {
   readonly mayRepeatMail?: boolean;
   /** The tables of the calls that the trial has made fail. */
   readonly failedCalls?: readonly string[];
+  /** A store that the trial has killed, and that was not told to keep its data. */
+  readonly forgetful?: string | undefined;
   /** Repeated alone, the trial came right after this time, which is beyond the horizon. */
   readonly repairedAfterMs?: number;
 }
@@ -117,7 +119,14 @@ const rules: readonly Rule[] = [
 export function judge(facts: Facts): Wrong | undefined {
   for (const { kind, find } of rules) {
     const found = find(facts);
-    if (found) return typeof found === 'string' ? { kind, summary: found } : { kind, ...found };
+    if (!found) continue;
+    const wrong: Wrong = typeof found === 'string' ? { kind, summary: found } : { kind, ...found };
+    if (facts.forgetful === undefined || kind === 'doubled') return wrong;
+    return {
+      ...wrong,
+      kind: 'review',
+      summary: `${wrong.summary}; but ${facts.forgetful} was not told to keep its data (appendonly yes)`,
+    };
   }
   return undefined;
 }

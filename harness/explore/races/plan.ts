@@ -63,11 +63,13 @@ function repeatOf(journey: string, seam: SeenSeam, all: readonly SeenSeam[], nod
   return { journey, actors, repeated: seam, traces: [trace, trace] };
 }
 
+/** Counted among the requests of its actor. */
+const ownName = ({ seam, occurrence }: Pick<Traced, 'seam' | 'occurrence'>): string =>
+  occurrence === 1 ? seam.name : `${seam.name} #${occurrence}`;
+
 /** As the table shows a request of an actor of `t.race`. */
 export function seamOfActor({ actors, repeated }: Race, side: Side, { seam, occurrence }: Traced): SeenSeam {
-  return repeated
-    ? seam
-    : { ...seam, request: `${seam.name}${occurrence === 1 ? '' : ` #${occurrence}`} of ${actors[side]}` };
+  return repeated ? seam : { ...seam, request: `${ownName({ seam, occurrence })} of ${actors[side]}` };
 }
 
 /** Pairs of preemptions grow with the square of this. */
@@ -78,16 +80,17 @@ export function schedulesOf(race: Race, rank = ranks.first - 2): readonly Planne
   const nameOf = (side: Side, { seam, occurrence }: Traced): string =>
     repeated
       ? `${repeated.request} after ${seamName(seam)}`
-      : `${actors[side]} after ${seamName({ ...seam, request: occurrence === 1 ? seam.name : `${seam.name} #${occurrence}` })}`;
+      : `${actors[side]} after ${seamName({ ...seam, request: ownName({ seam, occurrence }) })}`;
   const inProse = repeated ? ['the first', 'the second'] : actors;
   const failureOf = (side: Side, point: Traced, lead = ''): PlacedFailure => {
-    const { request } = endsOf({ ...point.seam, request: repeated ? point.seam.request : point.seam.name });
+    const { request } = endsOf({ ...point.seam, request: repeated ? point.seam.request : ownName(point) });
     const inWords = `${lead}${inProse[otherSide(side)]} overtakes ${inProse[side]} after ${request}`;
     return placed('race', seamOfActor(race, side, point), inWords);
   };
   const lead =
     repeated &&
     `${repeated.request} ${repeated.from === clients ? 'is clicked' : `of ${repeated.from} arrives`} twice, and `;
+  const areAlike = new Set(traces.map(({ requests }) => requests.map(({ key }) => key).join())).size === 1;
   const sides: readonly Side[] = repeated ? [0] : [0, 1];
   return sides.flatMap((side) => {
     const other = otherSide(side);
@@ -103,7 +106,7 @@ export function schedulesOf(race: Race, rank = ranks.first - 2): readonly Planne
         planned: [],
         schedule: { race, order, points: [point] },
         // The author of a race has asked for it, so it gets more than a double click does.
-        isReduced: point.isMain || repeated === undefined,
+        isReduced: point.isMain || (repeated === undefined && (side === 0 || !areAlike)),
         rank: point.isMain ? rank : rank + 1,
       };
       const pairs = (point.isMain ? seconds : []).map((second) => ({

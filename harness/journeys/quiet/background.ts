@@ -124,6 +124,11 @@ export class Background {
     return this.#seen.has(this.keyOf(record));
   }
 
+  /** Does the idle system send it, and find nothing? */
+  isPoll(request: SeenRequest): boolean {
+    return request.purpose === 'work' && this.#seen.has(`${this.signatureOf(request)} empty`);
+  }
+
   /** If this is a poll that has found work: how often the idle system sends it, in nanoseconds, or 0 if rarely. */
   periodOfFruitful(record: TrafficRecord): number | undefined {
     const idle = this.#seen.get(`${this.signatureOf(record)} empty`);

@@ -52,7 +52,7 @@ export class AttemptRunner {
   readonly #restarts = new RestartControl();
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
-  readonly #lasting = new Set<string>();
+  readonly #waited = { lasting: new Set<string>(), watched: new Set<string>() };
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
@@ -102,7 +102,7 @@ export class AttemptRunner {
       sameStart,
       masks,
       orders,
-      lasting: this.#lasting,
+      ...this.#waited,
     };
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
@@ -121,7 +121,8 @@ export class AttemptRunner {
   }
 
   async attempt(attempt: Attempt): Promise<Outcome> {
-    const isAtTurn = attempt.trial?.planned.some(({ seam }) => seam.view === undefined) === true;
+    const isAtTurn =
+      attempt.trial?.planned.some(({ seam, kind }) => seam.view === undefined || kind.name === 'close-idle') === true;
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const context = await this.open();
     const earlierEnds = context.instance.system.ends.length;
@@ -159,7 +160,10 @@ export class AttemptRunner {
     return hasLearned;
   }
 
-  /** The handshake after a broken connection would shift the turns of a trial, so another customer goes first. */
+  /**
+   * The handshake after a broken connection would shift the turns of a trial, so another customer goes first. That also
+   * fills the pools.
+   */
   async #reconnect(learned: Learned): Promise<boolean> {
     for (let left = probes; left > 0; left -= 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
@@ -227,6 +231,7 @@ export class AttemptRunner {
     this.takeLateCrashes(instance);
     await sameStart?.forget(false);
     instance.seams.stop();
+    instance.polls.stop();
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
     this.unread.push(...(changeLog?.unread ?? []).filter(({ isTooLarge }) => isTooLarge));
     for (const table of instance.system.state.unaged?.() ?? [])

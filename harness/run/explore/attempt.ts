@@ -1,5 +1,6 @@
 /** One visit under the failures of a trial, until its ending is clear. `next-step.ts` decides when that is. */
 import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
 import type { Assessor } from '../../explore/endings/assess.ts';
@@ -13,11 +14,13 @@ import type { Race, Schedule } from '../../explore/races/race.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
 import { noteAfterMs } from '../stage/patience.ts';
+import { disturb } from './between.ts';
 import type { ChangeLog, LateChange } from './change-log.ts';
 import { type Injected, visitUnderFailures } from './inject.ts';
 import type { Crash, Instance } from './instance.ts';
 import type { Learned } from './learn/index.ts';
 import { type Look, nextStep } from './next-step.ts';
+import { killedBy } from './precautions.ts';
 import type { Orders } from './races/orders.ts';
 import { visitWithOverlap } from './races/overlap.ts';
 import type { SameStart } from './races/same-start.ts';
@@ -67,6 +70,8 @@ export interface AttemptContext {
   readonly assessor: Assessor;
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
+  /** Those that have done so without ageing. To confirm one, it only has to come again. */
+  readonly watched: Set<string>;
   /** Is called with an ending that has stayed for some seconds, while the wait goes on. */
   onSight(finding: Finding, attempt: Attempt): void;
 }
@@ -87,6 +92,11 @@ async function visitFor(context: AttemptContext, attempt: Attempt, ageing: Agein
   const { instance } = context;
   const { learned, trial, retries } = attempt;
   const schedule = scheduleOf(attempt);
+  const [first] = trial?.planned ?? [];
+  if (first?.kind.isBetween) {
+    const apart = await disturb(instance, context.changeLog, first);
+    return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };
+  }
   if (trial?.overlap !== undefined) return visitWithOverlap(instance, learned, trial.overlap);
   if (schedule === undefined)
     return visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
@@ -126,7 +136,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       finding,
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
-      isWatched: manner === 'watched',
+      isWatched: manner === 'watched' && !context.watched.has(finding?.id ?? ''),
       // Until its usual pause is over, the state may be a passing one.
       mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
       isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
@@ -145,6 +155,8 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       signal.throwIfAborted();
     } else if (next !== 'look again') {
       if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);
+      if (next === 'lasted' && finding !== undefined && look.isHorizonOver && !ageing.hasAged)
+        context.watched.add(finding.id);
       changeLog.close({ owner: attempt, changes, ids: visit.ids });
       const subject = { ...visit.subject, alone: { from, to: clock.now() } };
       const assessment = { seen, finding, compared, suspects: [...new Set([...suspects, ...reading.lateSuspects])] };
@@ -266,10 +278,15 @@ function seenIn(
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: rolesThat('died'),
     crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
+    forgetful: planned
+      .map(killedBy)
+      .find((role) => (instance.system.state.survives.get(role ?? '') ?? 'a kill') !== 'a kill'),
     unanswered: unansweredStep(attempt, visit),
     mayRepeatMail:
       instance.crashes.length > 0 || overlap?.counts === 'work again' || leaveSenderInDoubt(planned, learned.seams),
-    failedCalls: planned.map(({ seam }) => tableOfCall(seam.to, seam.view?.path ?? '')),
+    failedCalls: planned.flatMap(({ kind, seam }) =>
+      kind.isBetween ? [] : tableOfCall(seam.to, seam.view?.path ?? ''),
+    ),
   };
 }
 

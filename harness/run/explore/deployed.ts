@@ -87,6 +87,7 @@ export async function connect(
     isAttached: run.config.attach !== undefined,
     restartsSlowly: driver.restartsNodes !== undefined,
     kill: (node) => driver.kill(node),
+    stop: (node) => driver.stop(node),
     silentNodes: () =>
       run.remarks.all.flatMap(({ kind, node = '' }) =>
         kind === 'node-silent' && nodes.some(({ name }) => name === node) && !run.links.hasCalled(node) ? node : [],

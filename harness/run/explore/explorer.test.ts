@@ -106,7 +106,7 @@ describe('a service with a restart policy', () => {
       ...simulated,
       ends: [{ node: 'api-1', exit: '3', how: 'crashed', at: 0 } as const],
     });
-    const { verdict, doubts } = await exploreSimulated(plainShop, { system, skip: ['kill'] });
+    const { verdict, doubts } = await exploreSimulated(plainShop, { system, only: ['lost-'] });
     expect([verdict, doubts]).toEqual(['unknown', ['api-1 ended by itself (3), without a fault']]);
   });
 });

@@ -5,20 +5,25 @@ import type { Secrets } from '../../../core/secrets/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { NodeCount } from '../../explore/failures.ts';
 import type { ExploreOptions } from '../../explore/options.ts';
+import { Pairs } from '../../explore/pairs.ts';
 import { inOrder, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
 import { automaticRaces, schedulesOf } from '../../explore/races/plan.ts';
-import { seamName } from '../../explore/seams.ts';
-import { isNamed, type Precaution, select, withPartsOfNames } from '../../explore/selection.ts';
+import { sample } from '../../explore/sampling.ts';
+import { isNamed } from '../../explore/selection.ts';
+import { changedSince, type Earlier } from '../../explore/since.ts';
 import type { Clock } from '../stage/settle.ts';
 import type { Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
+import { DataLost } from './between.ts';
 import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
 import type { Findings, TrialResult } from './findings.ts';
 import { withoutReset } from './halt.ts';
+import type { OtherLanes } from './lanes.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn/index.ts';
-import { precautionsFor } from './precautions.ts';
+import { isPossibleAt, precautionsFor } from './precautions.ts';
+import { Queue } from './queue.ts';
 import { Races } from './races/index.ts';
 import { Repairs } from './repairs.ts';
 import { stackIn } from './stack.ts';
@@ -28,11 +33,18 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
   readonly clock: Clock;
   readonly secrets?: Secrets;
+  /** What `since` names. */
+  readonly earlier?: Earlier | undefined;
+  readonly others?: Pick<OtherLanes, 'planned' | 'haveFound'> | undefined;
+  /** Returns whether no other lane has this trial. */
+  claim?(trial: string): boolean;
   /** Shows what it is doing. `left`: how many trials are still planned. */
   status(phase: string, left?: number): void;
 }
 
 const triesMax = 3;
+/** With their waits and their restarts, trials take about so many times as long as a run without faults. */
+const trialFactor = 2;
 
 export class Explorer {
   readonly #runner: AttemptRunner;
@@ -41,20 +53,21 @@ export class Explorer {
   readonly #races: Races;
   readonly #options: ExplorerOptions;
   readonly #learned = new Map<string, Learned>();
-  readonly #planned = new Map<string, PlannedTrial>();
-  readonly #queue: PlannedTrial[] = [];
-  /** First failures that open the same seams need their pairs only once. */
-  readonly #sequels = new Set<string>();
+  readonly #queue: Queue;
+  readonly #pairs = new Pairs();
+  #nodesOf: NodeCount = () => 0;
   /** A journey could not be learned, and a doubt says so. */
   #hasDropped = false;
-  #nodesOf: NodeCount = () => 0;
-  #precautions: readonly Precaution[] = [];
+  #hasTried = false;
+  /** What the verdict doesn't need must not use up the budget of what it does. */
+  #optionalMs = 0;
 
   constructor(runner: AttemptRunner, findings: Findings, options: ExplorerOptions) {
     this.#runner = runner;
     this.#findings = findings;
     this.#trials = new TrialRunner(runner, findings);
     this.#races = new Races(runner, findings, this.#trials);
+    this.#queue = new Queue(findings, options);
     this.#options = options;
   }
 
@@ -63,11 +76,11 @@ export class Explorer {
     const [runner, findings] = [this.#runner, this.#findings];
     try {
       await this.#plan();
-      this.#remarkOnChoice(false);
+      if (!this.#hasDropped) this.#queue.remarkOnChoice(false);
       await this.#makeTrials();
-      this.#remarkOnChoice(true);
+      if (!this.#hasDropped) this.#queue.remarkOnChoice(true);
       if (this.#isCutShort) findings.cutShort();
-      else if (this.#queue.length + findings.endings.length > 0) await this.#conclude();
+      else if (this.#hasTried) await this.#conclude();
     } finally {
       await runner.close().finally(async () => {
         const { remarks, questions } = describeUnread(runner.unread, [...this.#learned.values()]);
@@ -79,8 +92,12 @@ export class Explorer {
     }
   }
 
+  get #isInvalid(): boolean {
+    return this.#findings.isInvalid || this.#options.others?.haveFound === true;
+  }
+
   get #isCutShort(): string | false {
-    if (this.#options.failFast && this.#findings.isInvalid) return 'stopped by --fail-fast';
+    if (this.#options.failFast && this.#isInvalid) return 'stopped by --fail-fast';
     return this.#trials.hasViolation && withoutReset;
   }
 
@@ -102,7 +119,7 @@ export class Explorer {
       ...blind.remarks,
     ]);
     this.#findings.ask([...questions, ...blind.questions]);
-    this.#precautions = precautionsFor(
+    this.#queue.precautions = precautionsFor(
       instance.system,
       all.flatMap(({ seams }) => seams),
       this.#options,
@@ -112,71 +129,69 @@ export class Explorer {
       race
         ? schedulesOf(race)
         : [...trialsAt(name, seams, this.#nodesOf), ...automaticRaces(name, seams, this.#nodesOf, checksEverything)];
-    this.#enqueue(inOrder(all.flatMap(trialsOf)));
-  }
-
-  /** A trial has the name that reports show, because `--only`, `--resume` and shards find it by that. */
-  #masked<Names>(names: Names): Names {
-    return this.#options.secrets?.storedValues(names) ?? names;
-  }
-
-  get #choice(): ExploreOptions {
-    const { only, skip } = this.#options;
-    return withPartsOfNames({ ...this.#options, ...this.#masked({ only, skip }) }, [...this.#planned.values()]);
-  }
-
-  /** A text that matches nothing would let a test pass that tries nothing. `isLast`: no pairs are to come. */
-  #remarkOnChoice(isLast: boolean): void {
-    const { only, skip, budgetMs } = this.#choice;
-    const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
-    const isIdle = (pattern: string): boolean =>
-      (isLast || (budgetMs === undefined && !pattern.includes(' + '))) &&
-      ![...this.#planned.values()].some((trial) => isNamed(trial, pattern));
-    for (const pattern of given.only.filter((_, at) => !this.#hasDropped && isIdle(only[at] ?? '')))
-      this.#findings.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);
-    for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
-      this.#findings.notice(`--skip "${pattern}" matches no trial`);
-  }
-
-  #enqueue(trials: readonly PlannedTrial[]): void {
-    const named = trials.map((given) => ({
-      ...given,
-      name: this.#masked(given.name),
-      ...(given.alias && { alias: this.#masked(given.alias) }),
-    }));
-    for (const trial of named) this.#planned.set(trial.name, trial);
-    const options = this.#choice;
-    for (const trial of named) {
-      const selection = select(trial, options, this.#precautions);
-      if (this.#findings.plan(trial, selection)) this.#queue.push(trial);
-      // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
-      else if (select(trial, options, []).why === undefined)
-        for (const { covers, notice } of this.#precautions)
-          for (const failure of trial.planned.filter(covers)) this.#findings.notice(notice(failure));
-    }
+    const isPossible = isPossibleAt(instance.system.state, (text) => this.#findings.notice(text));
+    const { earlier, others } = this.#options;
+    const isChanged = earlier && changedSince(earlier, (journey) => this.#learned.get(journey)?.seams ?? []);
+    const changed = this.#queue.add(inOrder(all.flatMap(trialsOf).filter(isPossible)), isChanged);
+    if (earlier)
+      this.#findings.notice(
+        `since the earlier exploration, ${changed} of ${this.#queue.length} trials are new, changed or had an ending; they came first`,
+      );
+    const runMs = all.reduce((sum, learned) => sum + learned.runMs, 0) / all.length;
+    if (this.#queue.length > 0)
+      await others?.planned(
+        Math.min(trialFactor * runMs * this.#queue.length, this.#options.budgetMs ?? Number.POSITIVE_INFINITY),
+      );
   }
 
   /** The queue grows meanwhile, by the pairs that first failures open. */
   async #makeTrials(): Promise<void> {
+    const [findings, queue] = [this.#findings, this.#queue];
+    findings.beginTrials();
+    for (let taken = queue.take(); taken.length > 0; taken = queue.take()) {
+      const own = taken.filter(({ name }) => findings.trial(name).tries > 0 || (this.#options.claim?.(name) ?? true));
+      for (const { name } of taken.filter((trial) => !own.includes(trial)))
+        findings.revise(name, { isRequired: false, leftOutBy: 'shard', why: 'it belongs to another lane' });
+      for (const { name } of await sample(own, (trial) => this.#endOf(trial)))
+        if (findings.trial(name).tries === 0)
+          findings.revise(name, {
+            isRequired: false,
+            leftOutBy: 'sample',
+            why: 'like those before and after, which end alike; --budget makes all',
+          });
+    }
+    this.#races.conclude([...queue.planned.values()]);
+    findings.endTrials();
+  }
+
+  /** Makes the trial, unless an earlier run has. See `sample` for the result. */
+  async #endOf(trial: PlannedTrial): Promise<string | undefined> {
     const { status, clock, failFast, budgetMs = Number.POSITIVE_INFINITY } = this.#options;
     const findings = this.#findings;
-    let optionalNs = 0;
-    findings.beginTrials();
-    for (const [at, trial] of this.#queue.entries()) {
-      // What the verdict doesn't need must not use up the time of what it does.
-      const usedMs = msOf(clock.now() - (trial.isReduced && !trial.isOptional ? optionalNs : 0));
-      const isOver = this.#isCutShort || (usedMs > budgetMs && 'the budget was used up');
-      if (isOver) findings.skip(trial, isOver);
-      else {
-        status('trials', this.#queue.length - at);
-        const beganAt = clock.now();
-        findings.conclude(trial, await this.#try(trial));
-        if (trial.isOptional) optionalNs += clock.now() - beganAt;
-        if (failFast || !this.#runner.options.canReset) await this.#confirm();
-      }
+    const usedMs = msOf(clock.now()) - (trial.isReduced && !trial.isOptional ? this.#optionalMs : 0);
+    const isOver = this.#isCutShort || (usedMs > budgetMs && 'the budget was used up');
+    const isDone = findings.trial(trial.name).tries > 0;
+    if (isOver && !isDone) return void findings.skip(trial, isOver, this.#isInvalid);
+    if (!isDone) {
+      status('trials', this.#queue.length + 1);
+      const beganAt = clock.now();
+      this.#hasTried = true;
+      const result = await this.#try(trial).catch((error: unknown) => this.#leaveOut(trial, error));
+      const ms = Math.round(msOf(clock.now() - beganAt));
+      findings.conclude(trial, { ...result, ms });
+      if (trial.isOptional) this.#optionalMs += ms;
+      if (failFast || !this.#runner.options.canReset) await this.#confirm();
     }
-    this.#races.conclude([...this.#planned.values()]);
-    findings.endTrials();
+    const { endings, suspects, isAged, status: state } = findings.trial(trial.name);
+    const mayStandForOthers = state === 'made' && (trial.stretch?.mayHoldAlike || endings.length > 0);
+    return mayStandForOthers ? JSON.stringify([endings, suspects, isAged]) : undefined;
+  }
+
+  async #leaveOut({ name }: PlannedTrial, error: unknown): Promise<TrialResult> {
+    if (!(error instanceof DataLost)) throw error;
+    await this.#trials.reset();
+    this.#findings.revise(name, { isRequired: false });
+    return { status: 'not reached', why: error.message, tries: 1, reached: 0 };
   }
 
   async #conclude(): Promise<void> {
@@ -229,29 +244,10 @@ export class Explorer {
     return why === undefined ? { ...counts, status: 'made' } : { ...counts, status: 'not reached', why };
   }
 
-  /** Second failures go to requests that no fault-free run has: retries, compensation, recovery. */
-  #addPairs(first: PlannedTrial, { name, seams, unsteady }: Learned, { finding, seams: seen }: Outcome): void {
-    const isPlain = first.planned.length === 1 && (finding === undefined || !breaksPromise(finding));
-    const known = new Set([...seams, ...unsteady].map(seamName));
-    const opened = seen.map(seamName).filter((seam) => !known.has(seam));
-    const sequel = `${name} ${opened.toSorted().join()}`;
-    if (!isPlain || opened.length === 0 || this.#sequels.has(sequel)) return;
-    this.#sequels.add(sequel);
-    const [{ kind, seam: hit }] = first.planned as [PlannedTrial['planned'][0]];
-    const isOpened = ({ isReduced, planned: [, second] }: PlannedTrial): boolean =>
-      isReduced &&
-      second !== undefined &&
-      opened.includes(seamName(second.seam)) &&
-      second.seam.record?.faults.length === 0 &&
-      // How many attempts a lasting failure uses up depends on timing.
-      (kind.lasts === undefined || second.seam.name !== hit.name);
-    this.#enqueue(
-      inOrder(
-        trialsAt(name, seen, this.#nodesOf, first).filter(
-          (pair) => isOpened(pair) && !this.#planned.has(this.#masked(pair.name)),
-        ),
-      ),
-    );
+  #addPairs(first: PlannedTrial, { seams, unsteady }: Learned, { finding, seams: seen }: Outcome): void {
+    if (finding !== undefined && breaksPromise(finding)) return;
+    const pairs = this.#pairs.after(first, [...seams, ...unsteady], seen, this.#nodesOf);
+    this.#queue.add(pairs.filter(({ name }) => !this.#queue.planned.has(this.#queue.masked(name))));
   }
 
   /**
@@ -263,7 +259,7 @@ export class Explorer {
       ending.isConfirmed === undefined &&
       (ending.ruling === undefined ? breaksPromise(ending) : ending.ruling.is === 'rejected');
     for (const ending of this.#findings.endings.filter(isDue)) {
-      const trial = this.#planned.get(ending.trial);
+      const trial = this.#queue.planned.get(ending.trial);
       if (trial === undefined || (this.#options.failFast && this.#findings.isInvalid)) continue;
       this.#options.status('confirm');
       const attempt = {

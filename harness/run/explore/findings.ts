@@ -30,7 +30,7 @@ export interface FindingsOptions {
   onConcluded(trial: Trial): void;
 }
 
-export type TrialResult = Pick<Trial, 'status' | 'why' | 'tries' | 'reached' | 'isAged'>;
+export type TrialResult = Pick<Trial, 'status' | 'why' | 'tries' | 'reached' | 'isAged' | 'ms'>;
 
 export class Findings {
   readonly #options: FindingsOptions;
@@ -113,7 +113,11 @@ export class Findings {
     if (trial !== undefined) this.#amend(trial, ({ crashes = [] }) => ({ crashes: [...new Set([...crashes, id])] }));
   }
 
-  revise(name: string, change: Partial<Pick<Trial, 'status' | 'why' | 'isRequired' | 'suspects'>>): void {
+  trial(name: string): Trial {
+    return this.#trials.get(name) as Trial;
+  }
+
+  revise(name: string, change: Partial<Pick<Trial, 'status' | 'why' | 'isRequired' | 'suspects' | 'leftOutBy'>>): void {
     this.#amend(name, () => change);
   }
 
@@ -185,12 +189,12 @@ export class Findings {
     return isChosen && done === undefined;
   }
 
-  skip({ name }: PlannedTrial, why: string): void {
+  skip({ name }: PlannedTrial, why: string, isInvalid = this.isInvalid): void {
     const trial = this.#trials.get(name) as Trial;
-    if (this.isInvalid) this.cutShort();
+    if (isInvalid) this.cutShort();
     if (trial.failures.length > 1 && !trial.isRequired) this.#trials.delete(name);
     // Once the verdict is invalid, it needs no more trials.
-    else this.#trials.set(name, { ...trial, why, isRequired: trial.isRequired && !this.isInvalid });
+    else this.#trials.set(name, { ...trial, why, isRequired: trial.isRequired && !isInvalid });
   }
 
   conclude({ name }: PlannedTrial, result: TrialResult): void {

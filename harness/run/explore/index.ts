@@ -7,7 +7,8 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { formatDuration } from '../../../reports/index.ts';
 import { defaults } from '../../config/index.ts';
 import { readRulings } from '../../explore/endings/accept-file.ts';
-import { refuseImpossible } from '../../explore/selection.ts';
+import { merged } from '../../explore/merge.ts';
+import { leftOutByName, refuseImpossible, withPartsOfNames } from '../../explore/selection.ts';
 import type { RunIo } from '../io.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
 import { partsWithoutEffect } from '../prepare/without-effect.ts';
@@ -23,13 +24,19 @@ import { Explorer } from './explorer.ts';
 import { Findings } from './findings.ts';
 import { Halt } from './halt.ts';
 import { Instance } from './instance.ts';
-import { type ExploreSettings, openJournal } from './journal.ts';
+import { type ExploreSettings, openJournal, readEarlier } from './journal.ts';
+import { claim, folderOfLane, type LanePart, type OtherLanes } from './lanes.ts';
 import { publish } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
 import { prepareSource } from './sources/index.ts';
 import { refuseWithoutReaders } from './state.ts';
 
-export async function runExploration(settings: ExploreSettings, registry: Registry, io: RunIo): Promise<RunResult> {
+export async function runExploration(
+  settings: ExploreSettings,
+  registry: Registry,
+  io: RunIo,
+  others?: OtherLanes,
+): Promise<RunResult> {
   const { options } = settings;
   const { acceptFile, shard } = options;
   const { prepared, source } = await prepareSource(settings, registry);
@@ -42,10 +49,11 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
     .map(({ suspects: _, ...trial }) => trial);
   const config = { ...settings.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
   refuseImpossible(options.only, source.journeys);
+  const earlier = options.since === undefined ? undefined : await readEarlier(options.since);
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
   const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
   const clock = startRunClock();
-  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  const directory = createRunDirectory(folderOfLane(options) ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
   const journal = openJournal(directory, { ...settings, config, done }, secrets);
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
@@ -60,7 +68,8 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
     for (const { trial } of concluded.splice(0, ripe)) journal(trial);
   };
   let unused: readonly string[] | undefined;
-  let [phase, left] = ['deploy', 0];
+  let [phase, left, phaseAt, claims] = ['deploy', 0, 0, options.claims];
+  const phasesMs: Record<string, number> = {};
   const observer = io.observe(
     { ...config, describe: () => progressOf(findings, { ...settings, done }, left, clock.now() / 1e6) },
     clock.now,
@@ -115,12 +124,37 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   const status = (next: string, planned = 0): void => {
     left = planned;
     if (next !== phase) observer.phase(next);
-    phase = next;
+    phasesMs[phase] = Math.round((phasesMs[phase] ?? 0) + (clock.now() - phaseAt) / 1e6);
+    [phase, phaseAt] = [next, clock.now()];
   };
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
+  let parts: readonly LanePart[] = [];
+  let isOver = true;
   try {
     observer.phase(phase);
-    await new Explorer(runner, findings, { ...options, failFast: config.failFast, clock, status, secrets }).explore();
+    const shareAt = (folder: string): void => {
+      claims = folder;
+    };
+    await others?.begin({
+      settings: { ...settings, config, done },
+      prepared,
+      directory,
+      shareAt,
+      note: observer.note,
+      notice: (text) => findings.notice(text),
+    });
+    const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
+    await new Explorer(runner, findings, {
+      ...options,
+      failFast: config.failFast,
+      clock,
+      status,
+      secrets,
+      earlier,
+      others,
+      claim: isOwn,
+    }).explore();
+    isOver = config.failFast && findings.isInvalid;
     if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now(), true);
     if (isWhole(options)) unused = rulings.unused();
   } catch (error) {
@@ -131,6 +165,8 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
       throw error;
     }
   } finally {
+    status(claims === undefined || options.lane ? phase : 'other lanes');
+    parts = (await others?.join(isOver)) ?? [];
     observer.stop();
   }
   const notices = [
@@ -145,11 +181,22 @@ export async function runExploration(settings: ExploreSettings, registry: Regist
   // An ending may have come after its trial was first written down.
   for (const trial of findings.exploration.trials)
     if (trial.endings.length > 0 || (trial.suspects ?? trial.crashes)) journal(trial);
-  return publish(run, { ...findings.exploration, ...defined({ unused }) }, io, runner.leftovers);
+  const own = { ...findings.exploration, ...defined({ unused }), phasesMs };
+  for (const trial of parts.flatMap((part) => part.done)) journal(trial);
+  const chosen = withPartsOfNames(options, own.trials);
+  const isShared = claims !== undefined && options.lane === undefined;
+  return publish(
+    run,
+    isShared
+      ? merged([own, ...parts.map((part) => part.exploration)], (trial) => leftOutByName(trial, chosen) === undefined)
+      : own,
+    io,
+    runner.leftovers,
+  );
 }
 
-const isWhole = ({ only, skip, shard, lane }: ExploreSettings['options']): boolean =>
-  only.length + skip.length === 0 && (shard ?? lane) === undefined;
+const isWhole = ({ only, skip, shard }: ExploreSettings['options']): boolean =>
+  only.length + skip.length === 0 && shard === undefined;
 
 function progressOf(
   findings: Findings,
@@ -159,7 +206,9 @@ function progressOf(
 ): readonly string[] {
   const { trials, endings, trialsMs } = findings.exploration;
   if (trials.length === 0) return [];
-  const made = trials.filter(({ tries }) => tries > 0).length;
+  const made = trials.filter(
+    ({ tries, leftOutBy, why }) => tries > 0 || leftOutBy === 'sample' || why?.endsWith('another lane'),
+  ).length;
   const leftMs = Math.min(
     (trialsMs / (made - done.length)) * left,
     (options.budgetMs ?? Number.POSITIVE_INFINITY) - elapsedMs,

@@ -1,6 +1,6 @@
 /** The first half of an attempt: arm its failures, let the customer visit, heal. */
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import type { AimedFault } from '../../../nemesis/aimed/index.ts';
+import type { AimedFault, Failure } from '../../../nemesis/aimed/index.ts';
 import { occurrencesAt } from '../../explore/aim.ts';
 import type { PlannedFailure } from '../../explore/plan.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../stage/patience.ts';
@@ -14,7 +14,7 @@ export interface Injected {
   readonly visit: Visit;
   /** Why a failure had no effect. Absent: all reached their seams. */
   readonly missed?: string;
-  /** Why the two sides of a race did not meet. Another try would end alike. */
+  /** Why the two sides of a race did not meet, or there was nothing to close. Another try would end alike. */
   readonly apart?: string;
   readonly story?: Story;
 }
@@ -39,7 +39,7 @@ export async function visitUnderFailures(
   const progress: Progress = { hasEnded: false, hadNoAnswer: false };
   seams.begin();
   const healed = failures.map(async (planned, at) => {
-    const { fault, heal } = system.arm(planned.kind.failure, occurrencesAt(planned, seams, roleOf));
+    const { fault, heal } = system.arm(planned.kind.failure as Failure, occurrencesAt(planned, seams, roleOf));
     await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, at > 0 ? age : undefined);
     if (fault.hits > 0) await letLast(system, fault, planned, progress);
     const failed = (await heal()).proofs.find(({ holds }) => !holds);
@@ -94,7 +94,11 @@ function letLast(
       return !progress.hadNoAnswer && ms < (progress.hasEnded ? behindResponse : everyAttemptMs.atMost);
     }
     const keepsCallerWaiting = failure.name === 'hold' || ('how' in failure && failure.how === 'silence');
-    return keepsCallerWaiting ? ms < delayMs : fault.state !== 'spent' && ms < proofWaitMs.inTrial;
+    // It may use up its grace period.
+    const isDeploy = 'does' in failure && failure.does === 'deploy';
+    return keepsCallerWaiting
+      ? ms < delayMs
+      : fault.state !== 'spent' && ms < (isDeploy ? proofWaitMs.inTest : proofWaitMs.inTrial);
   };
   return settler.waitWhile(() => goesOn(msOf(clock.now() - hitAt)), endless, signal);
 }

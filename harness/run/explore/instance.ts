@@ -8,6 +8,7 @@ import { tablesOfCalls } from '../../explore/endings/changes.ts';
 import { SeamWatch } from '../../explore/seams.ts';
 import type { Busy, Waiting } from '../../journeys/quiet/index.ts';
 import type { Snapshot } from '../../stores/state.ts';
+import { PollTurns } from './races/poll-turns.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import type { Customer, Visit } from './sources/source.ts';
 
@@ -22,6 +23,7 @@ export interface Crash extends NodeEnd {
 export class Instance {
   readonly system: RunningSystem;
   readonly seams: SeamWatch;
+  readonly polls: PollTurns;
   readonly names = new RequestNames();
   readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
   /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
@@ -40,6 +42,7 @@ export class Instance {
       isSparing,
       steady: this.names.steady,
     });
+    this.polls = new PollTurns(system);
   }
 
   readonly roleOf = (node: string): string => this.system.nodes.find(({ name }) => name === node)?.role ?? node;

@@ -1,12 +1,14 @@
 /** `trials.jsonl`: the settings of an exploration, then a line for each trial. `--resume` goes on from it. */
 
 import { appendFileSync, realpathSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
 import type { Trial } from '../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../core/history/index.ts';
 import { type ResolvedConfig, resolvedConfigSchema, UsageError } from '../../config/index.ts';
 import { type ExploreOptions, exploreOptionsSchema } from '../../explore/options.ts';
+import type { Earlier } from '../../explore/since.ts';
 import { secretsOf } from '../secrets.ts';
 import { runFiles } from '../stored/files.ts';
 import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
@@ -56,5 +58,25 @@ export async function readJournal(directory: string, purpose?: 'resumed'): Promi
     if (cause instanceof UsageError) throw cause;
     const expected = `a run of \`harness explore\`, which has ${runFiles.trials}`;
     throw new UsageError({ code: 'run-not-found', happened: `${directory} holds no exploration`, expected }, { cause });
+  }
+}
+
+const earlier = z.object({
+  journeys: z.array(z.looseObject({ name: z.string(), seams: z.array(z.looseObject({ request: z.string() })) })),
+  trials: z.array(z.looseObject({ name: z.string(), endings: z.array(z.string()) })),
+});
+
+/** For `--since`. It needs only this one file, so that a CI cache stays small. */
+export async function readEarlier(directory: string): Promise<Earlier> {
+  try {
+    return earlier.parse(
+      JSON.parse(await readFile(path.join(directory, runFiles.exploration), 'utf8')),
+    ) as unknown as Earlier;
+  } catch (cause) {
+    const expected = `a run of \`harness explore\`, which has ${runFiles.exploration}`;
+    throw new UsageError(
+      { code: 'run-not-found', happened: `--since ${directory} holds no exploration`, expected },
+      { cause },
+    );
   }
 }

@@ -1,6 +1,6 @@
 /** The failures that a system gets only with a flag. */
 import type { ExploreOptions } from '../../explore/options.ts';
-import type { PlannedFailure } from '../../explore/plan.ts';
+import type { PlannedFailure, PlannedTrial } from '../../explore/plan.ts';
 import type { SeenSeam } from '../../explore/seams.ts';
 import type { Precaution } from '../../explore/selection.ts';
 import type { RunningSystem } from './running-system.ts';
@@ -17,22 +17,38 @@ export function precautionsFor(
       flag: '--crash-points',
       isHarmless: true,
       notice: () => 'mistakes that only a crash shows need --crash-points',
-      covers: (failure) => killedBy(failure) !== undefined,
+      covers: (failure) => stoppedBy(failure) !== undefined,
     });
   if (isAttached && killStores !== true)
     precautions.push({
       flag: '--kill-stores',
       notice: (failure) =>
-        `${killedBy(failure)} is not killed, since it may lose data that are not the run's; --kill-stores allows that`,
+        `${stoppedBy(failure)} is not killed, since it may lose data that are not the run's; --kill-stores allows that`,
       covers(failure) {
-        const role = killedBy(failure);
+        const role = stoppedBy(failure);
         return role !== undefined && (state.stores.includes(role) || mayKeepData(role, seams));
       },
     });
   return precautions;
 }
 
-function killedBy({ kind: { failure }, seam }: PlannedFailure): string | undefined {
+/** Only stores are restarted between customers, and only those that were told to keep their data. */
+export function isPossibleAt(
+  { survives }: RunningSystem['state'],
+  notice: (text: string) => void,
+): (trial: PlannedTrial) => boolean {
+  return ({ planned: [first] }) => {
+    if (first?.kind.failure.name !== 'restart') return true;
+    const survival = survives.get(first.seam.to);
+    if (survival === 'nothing') notice(`${first.seam.to} is not restarted, since it was not told to keep its data`);
+    return survival !== undefined && survival !== 'nothing';
+  };
+}
+
+const stoppedBy = (planned: PlannedFailure): string | undefined =>
+  planned.kind.failure.name === 'restart' ? planned.seam.to : killedBy(planned);
+
+export function killedBy({ kind: { failure }, seam }: PlannedFailure): string | undefined {
   if (failure.name !== 'crash-point') return undefined;
   return failure.node === 'caller' ? seam.from : seam.to;
 }

@@ -17,6 +17,8 @@ const full: Required<ExploreOptions> = {
   skip: ['kill'],
   shard: { index: 1, of: 2 },
   lane: { index: 1, of: 2 },
+  claims: 'claims',
+  since: 'runs/earlier',
   acceptFile: 'ours.yaml',
   ages: false,
   allowWrites: true,

@@ -17,7 +17,8 @@ function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions)
  * which don't choose trials, so a new option is repeated without a change here.
  */
 function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, string | boolean>> {
-  const { command, hasNoTargetFile, budgetMs, only, skip, shard, lane, ages, acceptFile, ...others } = options;
+  const { command, hasNoTargetFile, budgetMs, only, skip, shard, lane, claims, since, ages, acceptFile, ...others } =
+    options;
   return {
     ...(acceptFile !== usualAcceptFile && { acceptFile }),
     ...(!ages && { ageing: false }),

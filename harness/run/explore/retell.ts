@@ -14,7 +14,7 @@ export function reteller(
   return (record) => {
     const { protocol, from, to, path, requestDigest, attempt, status, faults, receivedAt } = record;
     // Otherwise the next poll after a failure would count as a second attempt.
-    if (protocol !== 'http1') return faults.length === 0 && isIdle(record) ? undefined : record;
+    if (protocol !== 'http1') return faults.every((one) => one === 'in-turn') && isIdle(record) ? undefined : record;
     // A link that is down drops the background too.
     if (background.includes(record) && faults.every((one) => one === 'request-dropped')) return undefined;
     const name = requestName(record);

@@ -24,7 +24,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly settler: Settler;
-  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections'>;
+  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle'>;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<StandIns, 'calls' | 'mistakes' | 'pendingWork'>;
   readonly state: StateReader;
@@ -38,6 +38,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly restartsSlowly: boolean;
   /** The next wait for quiet starts it again. */
   kill(node: string): Promise<unknown>;
+  /** The same by its stop signal. */
+  stop(node: string): Promise<unknown>;
   /** Nodes that have shown no sign of life: no port, no health check, no connection. */
   silentNodes(): readonly string[];
   /** Hosts that nodes have called past the proxies. */

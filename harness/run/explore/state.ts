@@ -8,7 +8,7 @@ import { rememberingAgeing } from '../../stores/ageing.ts';
 import type { StoreKind, StorePlace } from '../../stores/kind.ts';
 import { kindAtPort } from '../../stores/login.ts';
 import { openReader } from '../../stores/reader.ts';
-import { type StateReader, together } from '../../stores/state.ts';
+import { type StateReader, type Survival, together } from '../../stores/state.ts';
 import { mainPortOf, optionValuesOf, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
@@ -86,8 +86,13 @@ export async function openState(
     { ...stored, read },
     { ...queues, notCompared },
   ]);
+  const survivalOf = async (one: FoundStore): Promise<readonly [string, Survival]> => {
+    const asked = async (): Promise<Survival | undefined> => one.kind.survivalOf?.(placeOf(one));
+    return [one.store, (await within(askMs, asked()).catch(() => undefined)) ?? 'a kill'];
+  };
   return {
     ...rememberingAgeing(all),
+    survives: new Map(await Promise.all(found.map(survivalOf))),
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];
     },

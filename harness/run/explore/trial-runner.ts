@@ -12,6 +12,7 @@ export class TrialRunner {
   readonly unexpected: { readonly attempt: TrialAttempt; readonly finding: Finding; readonly from: number }[] = [];
   #previous: TrialAttempt | undefined;
   #hasViolation = false;
+  #isUnprobed = false;
 
   constructor(runner: AttemptRunner, findings: Findings) {
     this.#runner = runner;
@@ -33,7 +34,12 @@ export class TrialRunner {
     const previous = this.#previous;
     this.#previous = attempt;
     const outcome = await this.#runner.attempt(attempt);
-    const isSurprise = outcome.missed !== undefined || isOpen(outcome.finding);
+    const { missed, finding, compared } = outcome;
+    // An ending that others had is no surprise, but two in a row may both be the work of a broken system.
+    const isKnown = !this.#isUnprobed && this.unexpected.some((one) => one.finding.id === finding?.id);
+    const mayNotRecover = compared.told !== 'success' && attempt.trial.planned.some(({ kind }) => kind.isBetween);
+    const isSurprise = missed !== undefined || mayNotRecover || (isOpen(finding) && !isKnown);
+    this.#isUnprobed = isOpen(finding) && !isSurprise;
     const stuck =
       isSurprise && !this.#runner.needsResetAfter(outcome)
         ? await this.#runner.probe(attempt.learned, outcome)

@@ -26,5 +26,15 @@ export const redis: StoreKind = {
     };
   },
   mayRemoveData: (command) => /^(?:flush\w+|del|unlink)$/i.test(command),
+  async survivalOf(place) {
+    const pool = await place.pool();
+    const setting = async (name: string): Promise<unknown> =>
+      Object.values((await pool.query('CONFIG', ['GET', name])) as object).at(-1);
+    return (await setting('appendonly')) === 'yes'
+      ? 'a kill'
+      : (await setting('save')) === ''
+        ? 'nothing'
+        : 'a restart';
+  },
   openReader: keyValueReader,
 };

@@ -27,6 +27,7 @@ export type Manner = 'cold' | 'plain' | 'paced' | 'traced';
 
 export interface CleanRun {
   readonly visit: Visit;
+  readonly ms: number;
   readonly seams: readonly SeenSeam[];
   readonly changes: readonly Change[];
   /** Before each step, if it was paced. */
@@ -46,7 +47,8 @@ const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no a
 
 export async function runClean(study: Study, name: string, manner: Manner, lateness?: Lateness): Promise<CleanRun> {
   const { instance, changeLog, masks } = study;
-  const { settler, signal } = instance.system;
+  const { settler, signal, clock } = instance.system;
+  const beganAt = clock.now();
   const [earlier, path]: [(readonly Change[])[], CleanRun['path'][number][]] = [[], []];
   let [lastStep, pausing] = ['', Promise.resolve()];
   const pause = async (): Promise<void> => {
@@ -86,6 +88,7 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
   const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
   return {
     visit,
+    ms: msOf(clock.now() - beganAt),
     seams: instance.seams.seen,
     changes,
     earlier: earlier.map(named),

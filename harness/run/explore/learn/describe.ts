@@ -11,10 +11,11 @@ export function journeyOf({ name, seams, steps, states, path }: Learned): Explor
   const transactions = seams.map(({ record }) => record?.transaction);
   return {
     name,
-    seams: seams.map(({ from, to, request, record }) => ({
+    seams: seams.map(({ from, to, request, record, view }) => ({
       from,
       to,
       request,
+      ...(view?.shape !== undefined && { shape: view.shape }),
       ...(record?.transaction !== undefined && { transaction: transactions.indexOf(record.transaction) }),
     })),
     effects: linesOf(states.at(-1) ?? []),

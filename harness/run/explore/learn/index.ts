@@ -7,6 +7,7 @@ import { tablesOfCalls } from '../../../explore/endings/changes.ts';
 import { type Reference, withoutPolls } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
 import { pathOf } from '../../../explore/endings/path.ts';
+import { writesAfterAnswers } from '../../../explore/landmarks.ts';
 import type { Race } from '../../../explore/races/race.ts';
 import { type SeenSeam, seamName } from '../../../explore/seams.ts';
 import { Halt, isUnrepeatable } from '../halt.ts';
@@ -24,6 +25,8 @@ export interface Learned extends Reference {
   readonly hasCheck: boolean;
   /** For so long its work may pause without any fault. */
   readonly pauseMs: number;
+  /** How long a run takes until the system is quiet. */
+  readonly runMs: number;
   /** Of its `t.race`. Such a journey gets no other trials. */
   readonly race?: Race;
 }
@@ -145,6 +148,9 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: Journe
   const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
   const isSteady = (seam: SeenSeam): boolean =>
     plain.every((run) => run.seams.some((one) => seamName(one) === seamName(seam)));
+  const afterAnswers = new Set(
+    [...plain.slice(-1), ...paced].flatMap((run) => writesAfterAnswers(run.seams)).map(seamName),
+  );
   const alike = paced.filter(({ changes }) => !masks.differ([plain[0].changes, changes]));
   const states = [...steps.map((_, at) => (alike[0] ?? paced[0])?.earlier[at] ?? []), plain[0].changes];
   return {
@@ -160,9 +166,12 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: Journe
         })),
       ),
     ),
-    seams: seams.filter(isSteady).map(withDoubt),
+    seams: seams
+      .filter(isSteady)
+      .map((seam) => withDoubt(afterAnswers.has(seamName(seam)) ? { ...seam, isAfterAnswer: true } : seam)),
     unsteady: seams.filter((seam) => !isSteady(seam)),
     hasCheck: warmUp.visit.check !== undefined,
     pauseMs: pauseMsOf(lateness),
+    runMs: plain[0].ms,
   };
 }

@@ -79,6 +79,7 @@ export class RaceLearner {
       path: [],
       hasCheck: false,
       pauseMs: 0,
+      runMs: 1000,
     };
     const unknown: Race = { journey: name, actors, traces: [none, none] };
     const lateness = new Lateness();

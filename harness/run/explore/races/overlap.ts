@@ -59,6 +59,7 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
           return undefined;
         }
         Object.assign(now, { hit: request, activeAt: clock.now() });
+        instance.polls.isSuspended = true;
         story.waits(0);
         return { label: 'held', does: 'hold', until: release.promise };
       },
@@ -80,6 +81,7 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
   };
   const letGo = (): void => {
     now.releasedAt = clock.now();
+    instance.polls.isSuspended = false;
     story.goesOn(0);
     release.resolve();
   };

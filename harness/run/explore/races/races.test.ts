@@ -15,6 +15,7 @@ describe.each([
   ['deposit', 'lost update', 'race ann after api>db SELECT accounts'],
   ['seat', 'two winners', 'race ann after api>db SELECT seats'],
   ['job', 'doubled', 'race-workers worker>db UPDATE jobs'],
+  ['job in step', 'doubled', 'race-workers worker>db UPDATE jobs'],
   ['early publish', 'lost', 'race-consumer api>db INSERT orders'],
 ] as const)('the race %s', (name, kind, trial) => {
   it.each([1, 5])('is invalid, with %i ms of latency', async (latencyMs) => {

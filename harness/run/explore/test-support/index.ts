@@ -15,7 +15,7 @@ import type { ExploreOptions } from '../../../explore/options.ts';
 import { checkLimits } from '../../judge/index.ts';
 import type { Clock } from '../../stage/settle.ts';
 import { AttemptRunner } from '../attempt-runner.ts';
-import { Explorer } from '../explorer.ts';
+import { Explorer, type ExplorerOptions } from '../explorer.ts';
 import { Findings } from '../findings.ts';
 import { Halt } from '../halt.ts';
 import { Instance } from '../instance.ts';
@@ -23,7 +23,7 @@ import type { RunningSystem } from '../running-system.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { simulateSystem } from './system.ts';
 
-export interface Simulation extends Partial<ExploreOptions> {
+export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim'> {
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
   /** Changes what the explorer sees of each instance. */

@@ -22,7 +22,10 @@ export interface Request<Value = unknown>
 }
 
 export interface Network {
-  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'isConnected' | 'breakConnections'>;
+  readonly plane: Pick<
+    ProxyPlane,
+    'addRule' | 'onTraffic' | 'inFlight' | 'isConnected' | 'breakConnections' | 'closeIdle'
+  >;
   /** The numbers of the open connections. */
   readonly connections: Set<number>;
   /** Resolves with `undefined` if the caller gets no response. */
@@ -97,7 +100,8 @@ export function createNetwork(time: Time, latencyMs: number): Network {
     if (action === undefined) return forward(request, action);
     const faults = [action.label];
     if (action.does === 'hold' || action.does === 'silence') await action.until;
-    if (action.does === 'refuse' || action.does === 'silence') return { faults, outcome: 'dropped' };
+    if (action.does === 'refuse' || action.does === 'silence' || (action.does === 'hold' && action.isLost?.()))
+      return { faults, outcome: 'dropped' };
     if (action.does === 'capture') return { faults, outcome: 'dropped' };
     if (action.does !== 'answer' && action.does !== 'fail') return forward(request, action);
     const status = action.does === 'answer' ? action.response.status : 500;
@@ -113,6 +117,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       isConnected: (connection) => connections.has(connection),
       // The simulated broker has no connections, and delivers again only after a failure.
       breakConnections: () => () => undefined,
+      closeIdle: () => 0,
     },
     async send(request) {
       const [method = '', path = ''] = request.name.split(' ');

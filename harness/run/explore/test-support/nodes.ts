@@ -28,7 +28,7 @@ export interface NodeOptions {
 export interface Nodes {
   readonly all: readonly { readonly name: string; readonly role: string }[];
   readonly ends: readonly NodeEnd[];
-  readonly driver: Pick<Driver, 'status' | 'kill' | 'restart' | 'resume'>;
+  readonly driver: Pick<Driver, 'status' | 'kill' | 'stop' | 'restart' | 'resume'>;
   /** Rejects if the node is not ready, or ends before the work does. */
   runOn<Value>(node: string, work: (process: Process) => Promise<Value> | Value): Promise<Value>;
   untilReady(): Promise<void>;
@@ -89,6 +89,8 @@ export function startNodes(time: Time, roles: readonly string[], options: NodeOp
         pid: running.get(node)?.process.pid ?? 0,
       }),
       kill: async (node) => end(node, 'killed'),
+      // No simulated service drains.
+      stop: async (node) => end(node, 'killed'),
       restart: async (node) => start(node),
       resume: () => Promise.reject(new Error('no trial pauses a node')),
     },

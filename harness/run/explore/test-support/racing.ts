@@ -18,6 +18,8 @@ export interface Racing {
   seed?(db: Clients): Promise<unknown>;
   /** Resolves with the status. */
   serve(setting: Setting, id: string, actor: string): Promise<number>;
+  /** When its two pollers begin. Default: in turns, so that they never meet by chance. */
+  readonly pollsAtMs?: readonly number[];
   poll?(setting: Setting): Promise<unknown>;
   consume?(setting: Setting, id: string): Promise<unknown>;
 }
@@ -45,8 +47,27 @@ const insert = (db: Clients, table: string, id: string, key: string, row: Row = 
   db.write(id, [`INSERT ${table}`, (rows) => !rows.has(key) && Boolean(rows.set(key, { id, ...row }))]);
 
 const isFree = (row: Row): boolean => row['owner'] === undefined;
-const running = new WeakMap<Process, number>();
+const running = new Map<string, { count: number; hadCompany: boolean }>();
 const locks = new WeakMap<Process, Promise<unknown>>();
+
+const job: Racing = {
+  serve: ({ db }, id) => insert(db, 'jobs', id, id, { state: 'new' }).then(() => 202),
+  async poll({ db, isRepaired, fresh }) {
+    const isNew = (row: Row): boolean => row['state'] === 'new';
+    for (const id of await db.select('jobs', (rows) => [...rows].flatMap(([key, row]) => (isNew(row) ? key : []))))
+      if (
+        await set(
+          db,
+          'jobs',
+          id,
+          id,
+          () => ({ state: 'done' }),
+          (row) => !isRepaired || isNew(row),
+        )
+      )
+        await db.post(id, '/mails', fresh());
+  },
+};
 
 const races = {
   signup: {
@@ -111,24 +132,8 @@ const races = {
       return 200;
     },
   },
-  job: {
-    serve: ({ db }, id) => insert(db, 'jobs', id, id, { state: 'new' }).then(() => 202),
-    async poll({ db, isRepaired, fresh }) {
-      const isNew = (row: Row): boolean => row['state'] === 'new';
-      for (const id of await db.select('jobs', (rows) => [...rows].flatMap(([key, row]) => (isNew(row) ? key : []))))
-        if (
-          await set(
-            db,
-            'jobs',
-            id,
-            id,
-            () => ({ state: 'done' }),
-            (row) => !isRepaired || isNew(row),
-          )
-        )
-          await db.post(id, '/mails', fresh());
-    },
-  },
+  job,
+  'job in step': { ...job, pollsAtMs: [0, 0] },
   'early publish': {
     async serve({ db, isRepaired }, id) {
       if (!isRepaired) await db.publish(id);
@@ -143,13 +148,23 @@ const races = {
   },
   // Each sees the other's payment in the end, and gives up.
   'both fail': {
-    async serve({ db, fresh, process }, id) {
-      if ((await get(db, 'payments', id)) !== undefined) return 200;
-      running.set(process, (running.get(process) ?? 0) + 1);
-      await db.post(id, '/charges', fresh());
-      const isAlone = running.get(process) === 1;
-      void process.sleep(100).then(() => running.set(process, 0));
-      return isAlone && (await insert(db, 'payments', id, id)) ? 200 : 409;
+    async serve({ db, fresh }, id) {
+      const open = running.get(id) ?? { count: 0, hadCompany: false };
+      running.set(id, Object.assign(open, { count: open.count + 1, hadCompany: open.count > 0 }));
+      const isPaid = (await get(db, 'payments', id)) !== undefined;
+      if (!isPaid) await db.post(id, '/charges', fresh());
+      if (!open.hadCompany) await insert(db, 'payments', id, id);
+      if (--open.count === 0) running.delete(id);
+      return open.hadCompany ? 409 : 200;
+    },
+  },
+  // No race, but it loses the order if it ends just after its answer.
+  'answers first': {
+    async serve({ db, process, isRepaired }, id) {
+      const save = (): Promise<unknown> => insert(db, 'orders', id, id).catch(() => process.sleep(50).then(save));
+      if (isRepaired) await save();
+      else void process.sleep(50).then(save);
+      return 201;
     },
   },
   // The rest are right, and each is a trap for the judge.
@@ -198,7 +213,7 @@ export interface Program extends Pick<Service, 'startApi' | 'startWorker' | 'add
   order(id: string, actor?: string): Promise<number>;
 }
 
-export function racingProgram({ seed, serve, poll, consume }: Racing, setting: Setting): Program {
+export function racingProgram({ seed, serve, poll, consume, pollsAtMs = [0, 200] }: Racing, setting: Setting): Program {
   const { db, process } = setting;
   const loop = async (): Promise<never> => {
     for (;;)
@@ -213,8 +228,7 @@ export function racingProgram({ seed, serve, poll, consume }: Racing, setting: S
         .sleep(10)
         .then(() => seed?.(db))
         .catch(() => undefined),
-    // In turns, so that they never meet by chance.
-    startWorker: () => void (poll && [0, 200].map((ms) => process.sleep(ms).then(loop))),
+    startWorker: () => void (poll && pollsAtMs.map((ms) => process.sleep(ms).then(loop))),
     addToCart: async () => 404,
     order: (id, actor = '') => serve(setting, id, actor),
     consume: async (id, ack) => void (await consume?.(setting, id).then(ack)),

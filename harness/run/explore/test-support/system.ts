@@ -87,7 +87,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     nodes: nodes.all,
     ends: nodes.ends,
     standIns: { calls: backends.calls, mistakes: [], pendingWork },
-    state: { ...together([backends, queues]), stores: ['db', 'broker'] },
+    state: { ...together([backends, queues]), stores: ['db', 'broker'], survives: new Map([['db', 'a kill']]) },
     isAttached: false,
     restartsSlowly: false,
     isSparing: () => false,
@@ -113,6 +113,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       return visit(shop, order, customer, time, send);
     },
     kill: (node) => nodes.driver.kill(node),
+    stop: (node) => nodes.driver.stop(node),
     silentNodes: () => [],
     calledOutside: async () => [],
     storyOf: async () => ({}),

@@ -2,18 +2,24 @@
 import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
 import * as facts from '../../../../core/evidence/facts.ts';
 import type { FaultRecord } from '../../../../core/evidence/index.ts';
-import { AimedFault, type Occurrences } from '../../../../nemesis/aimed/index.ts';
+import { AimedFault, type Failure, type Occurrences } from '../../../../nemesis/aimed/index.ts';
 import { startRecording } from '../../../../nemesis/fault-recorder.ts';
 import { pairOptions } from '../../../../nemesis/faults/random-pair.ts';
 import type { NemesisContext, PlannedFault } from '../../../../nemesis/index.ts';
 import { readOptions } from '../../../../nemesis/options.ts';
 import { callersNamed } from '../../../../nemesis/select-links.ts';
-import { failureKinds } from '../../../explore/failures.ts';
+import { type FailureKind, failureKinds } from '../../../explore/failures.ts';
 import { turnName } from '../../../explore/seams.ts';
 import { requestName } from '../../../journeys/quiet/background.ts';
 
-/** A crash could hit the node of the pair's other fault, and then one would prevent the proof of the other. */
-export const pickableFailures = failureKinds.filter(({ failure }) => failure.name !== 'crash-point');
+/**
+ * A crash could hit the node of the pair's other fault, and then one would prevent the proof of the other. A deadlock
+ * needs a whole transaction, and the load gives only examples of requests.
+ */
+export const pickableFailures = failureKinds.filter(
+  (kind): kind is FailureKind & { readonly failure: Failure } =>
+    !['crash-point', 'deadlock'].includes(kind.failure.name) && !kind.isBetween,
+);
 
 /** What tells a poll that has found work from an empty one. */
 export const outcomeOf = (response: Partial<Pick<SeenResponse, 'purpose' | 'effect'>> = {}): string | undefined =>

@@ -1,0 +1,57 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { sample, stretchesIn } from './sampling.ts';
+import type { SeenSeam } from './seams.ts';
+
+async function tried(ends: readonly (string | undefined)[]) {
+  const made: number[] = [];
+  const left = await sample([...ends.keys()], async (at) => ends[made[made.push(at) - 1] ?? 0]);
+  return { made, left };
+}
+
+describe('a sample', () => {
+  it('of a stretch that ends alike is its ends, and one in 13', async () => {
+    expect((await tried(Array(10).fill('a'))).made).toEqual([0, 9]);
+    expect((await tried(Array(27).fill('a'))).made).toEqual([0, 26, 13]);
+  });
+
+  it('leaves out only trials between two that it made, and that end alike', async () => {
+    const ends = fc.array(fc.constantFrom('a', 'a', 'a', 'b', undefined), { maxLength: 40 });
+    const holds = fc.asyncProperty(ends, async (all) => {
+      const { made, left } = await tried(all);
+      expect([...made, ...left].sort((a, b) => a - b)).toEqual([...all.keys()]);
+      for (const at of left) {
+        const [before, after] = [
+          Math.max(...made.filter((one) => one < at)),
+          Math.min(...made.filter((one) => one > at)),
+        ];
+        expect([all[before], typeof all[before]]).toEqual([all[after], 'string']);
+      }
+    });
+    await fc.assert(holds);
+  });
+});
+
+it('a stretch ends at a durable write, and reads behind one may not hold for each other', () => {
+  const seams = (
+    [
+      ['client', 'applied'],
+      ['api', 'none'],
+      ['api', 'none'],
+      ['api', 'pending', 't'],
+      ['api', 'applied'],
+      ['api', 'pending', 't'],
+      ['api', 'pending', 't'],
+      ['api', 'applied', 't'],
+      ['api', 'none'],
+      ['api', 'none'],
+    ] as const
+  ).map(
+    ([from, effect, transaction]) => ({ from, to: 'db', record: { effect, transaction, purpose: 'work' } }) as SeenSeam,
+  );
+  const found = seams.map((seam) => stretchesIn(seams).get(seam)?.mayHoldAlike);
+  expect(found).toEqual([undefined, true, true, true, undefined, true, true, undefined, false, false]);
+  const stretches = stretchesIn(seams);
+  const all = [...new Set(stretches.values())];
+  expect([...stretches.values()].map((one) => all.indexOf(one))).toEqual([0, 0, 1, 2, 2, 3, 3]);
+});

@@ -1,0 +1,36 @@
+/** Failures that come between two customers. The next one may fail, but then the system must serve them as before. */
+import type { PlannedFailure } from '../../explore/plan.ts';
+import type { ChangeLog } from './change-log.ts';
+import { Halt } from './halt.ts';
+import type { Instance } from './instance.ts';
+
+/** The trial says nothing about the services, and nor would any other on this instance. */
+export class DataLost extends Halt {}
+
+/** Resolves with why it had no effect. */
+export async function disturb(
+  instance: Instance,
+  changeLog: Pick<ChangeLog<unknown>, 'read'>,
+  { kind, seam }: PlannedFailure,
+): Promise<string | undefined> {
+  const { plane, nodes, settler } = instance.system;
+  if (kind.failure.name === 'close-idle') {
+    const closed = plane.closeIdle(({ from }) => instance.nodesOf(instance.roleOf(from)) > 0);
+    settler.activity.markChanged();
+    await instance.settle();
+    return closed === 0 ? 'no connection stays open between two customers' : undefined;
+  }
+  const removed = async (): Promise<number> =>
+    (await changeLog.read()).filter(({ is, kind: of }) => is === 'removed' && of === 'rows').length;
+  const before = await removed();
+  for (const { name } of nodes.filter(({ role }) => role === seam.to)) {
+    await instance.system.stop(name);
+    await instance.settle();
+  }
+  if (instance.isWhole && (await removed()) > before)
+    throw new DataLost(
+      'needs-reset',
+      `${seam.to} has lost data at a graceful restart, as on a tmpfs; the services are not to blame`,
+    );
+  return undefined;
+}

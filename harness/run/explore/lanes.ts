@@ -1,0 +1,51 @@
+/**
+ * Lanes are whole copies of the system, each explored by a process of its own. All plan the same trials, and a trial
+ * belongs to the lane that claims it first. So none waits while work is left, and the order of the trials is kept.
+ */
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { digestOf } from '../../explore/endings/masks.ts';
+import type { PreparedRun } from '../prepare/index.ts';
+import type { ExploreSettings } from './journal.ts';
+
+/** What the first lane knows of the others. */
+export interface OtherLanes {
+  /** Is called before its system starts. */
+  begin(first: FirstLane): Promise<void>;
+  /** Is called once the trials are planned, with how long they would take in one lane. */
+  planned(expectedMs: number): Promise<void>;
+  /** One of them has confirmed a finding. */
+  readonly haveFound: boolean;
+  /** Resolves with what they have explored. `atOnce`: they are stopped. */
+  join(atOnce: boolean): Promise<readonly LanePart[]>;
+}
+
+export interface LanePart extends Pick<ExploreSettings, 'done'> {
+  readonly exploration: Exploration;
+}
+
+export interface FirstLane {
+  readonly settings: ExploreSettings;
+  readonly prepared: PreparedRun;
+  readonly directory: string;
+  /** The folder of the claims, which is made with the second lane. */
+  shareAt(claims: string): void;
+  note(text: string): void;
+  notice(text: string): void;
+}
+
+/** Where a further lane keeps its run: beside the claims, in the run of the first. */
+export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
+  claims && lane && path.join(claims, '..', `lane-${lane.index}`);
+
+/** Returns whether the trial is this lane's. */
+export function claim(claims: string, lane: number, trial: string): boolean {
+  try {
+    writeFileSync(path.join(claims, digestOf(trial)), String(lane), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
+    throw error;
+  }
+}

@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest';
+import { plainShop } from './test-support/blueprints.ts';
+import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
+
+describe('an exploration', () => {
+  it('kills a service that has answered before its write', async () => {
+    const shop = { ...plainShop, race: { name: 'answers first', isRepaired: false } } as const;
+    const { verdict, endings } = await exploreSimulated(shop);
+    expect([verdict, endings[0]?.trial]).toEqual([
+      'invalid',
+      expect.stringMatching(/^order: (?:deploy|kill-before) api>db INSERT/),
+    ]);
+    expect((await exploreSimulated({ ...shop, race: { ...shop.race, isRepaired: true } })).verdict).toBe('valid');
+  });
+
+  it('takes the middle of a transaction to be like its ends, but not with a budget', async () => {
+    const shop = { ...plainShop, handOver: 'outbox', noise: ['counter', 'first use'] } as const;
+    const { verdict, trials } = await exploreSimulated(shop, { only: ['lost-request api>db'] });
+    const alike = trials.filter(({ leftOutBy }) => leftOutBy === 'sample').map(({ name, status }) => [name, status]);
+    expect([verdict, alike]).toEqual([
+      'valid',
+      ['INSERT outbox', 'UPDATE totals'].map((request) => [`order: lost-request api>db ${request}`, 'skipped']),
+    ]);
+    const all = await exploreSimulated(shop, { only: ['lost-request api>db'], budgetMs: 3_600_000 });
+    expect(madeIn(all)).toContain(alike[0]?.[0]);
+  });
+
+  it('tries first what is new since an earlier one', async () => {
+    const earlier = await exploreSimulated(plainShop);
+    const shop = { ...plainShop, noise: ['cache'] } as const;
+    const [usual, since] = [await exploreSimulated(shop), await exploreSimulated(shop, { earlier })];
+    expect([madeIn(usual)[0], madeIn(since)[0]]).toEqual([lostCharge, 'order: lost-response api>db SET cache']);
+    expect(madeIn(since).toSorted()).toEqual(madeIn(usual).toSorted());
+  });
+
+  it('leaves to another lane what that has claimed', async () => {
+    const { trials } = await exploreSimulated(plainShop, { claim: (name) => name !== lostCharge });
+    expect(trials.filter(({ leftOutBy }) => leftOutBy === 'shard')).toMatchObject([{ name: lostCharge, tries: 0 }]);
+  });
+
+  it("doesn't restart a store that keeps no data, and says so", async () => {
+    const explored = await exploreSimulated(plainShop, {
+      system: (one) => ({ ...one, state: { ...one.state, survives: new Map([['db', 'nothing']]) } }),
+    });
+    expect(madeIn(explored).filter((name) => name.includes('restart'))).toEqual([]);
+    expect(explored.notices).toContain('db is not restarted, since it was not told to keep its data');
+    expect(madeIn(await exploreSimulated(plainShop))).toContain('order: restart api>db INSERT orders');
+  });
+
+  it("doesn't blame the services if a store loses its data at a restart", async () => {
+    const { verdict, summary, trials } = await exploreSimulated(plainShop, {
+      only: ['restart', lostCharge],
+      system(one) {
+        const empty = one.state.save?.();
+        return {
+          ...one,
+          stop: (node) =>
+            empty?.then((saved) => saved.restore(() => false)).then(() => one.stop(node)) as Promise<void>,
+        };
+      },
+    });
+    expect(verdict, summary).toBe('valid');
+    expect(trials.find(({ name }) => name.includes('restart'))?.why).toContain(
+      'db has lost data at a graceful restart',
+    );
+  });
+});
