@@ -58,7 +58,7 @@ export function withPicks(
 ): readonly PlannedFault[] {
   const possible = trialsAt('', work, nodesOf)
     .flatMap(({ isReduced, planned }) => (isReduced ? planned : []))
-    .filter(({ kind }) => pickableFailures.includes(kind));
+    .filter(({ kind }) => pickableFailures.some((one) => one === kind));
   const seams = [...new Set(possible.map(({ seam }) => seam))];
   const left: SeenSeam[] = [];
   return faults.map((fault) => {
