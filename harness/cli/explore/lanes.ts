@@ -112,7 +112,7 @@ class Lanes implements OtherLanes {
         this.#first.note(`lane ${index}: ${line}`);
     });
     void closed.then((code) => {
-      this.haveFound ||= code === exitCodes.invalid.code;
+      this.haveFound ||= lane.folder !== undefined && code === exitCodes.invalid.code;
     });
     await Promise.race([once(child.stdout.resume(), 'data'), closed]);
     return lane;
