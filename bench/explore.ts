@@ -1,60 +1,79 @@
 /**
- * Measures the seconds of trials until `harness explore` first shows each mistake of the order service, its trials a
- * second, and the share of them that reach their seam. Beside it, one run of `random-pair` on each mistake: a pair
- * counts as a trial, and findings come only when the load has ended. It needs what examples/order-service needs.
+ * Measures the seconds from the command to the first finding of `harness explore`, and to its verdict, and where they
+ * go. By default it explores the order service, sound and with each of its mistakes, beside one run of `random-pair` on
+ * each: a pair counts as a trial, and findings come only when the load has ended. It needs what that example needs.
  *
- * The rows `seeded` compare a trial beside a million rows in 300 tables with one on the same tables without rows. The
- * rows `sound` tell what races add to an exploration, and `planted races` compares their schedules with `Promise.all`.
+ * The rows `seeded` compare a trial beside a million rows in 300 tables with one on the same tables without rows, and
+ * `planted races` compares their schedules with `Promise.all`.
  *
- * Try it: npm run bench:explore, or only the rows with a text in their name: npm run bench:explore -- OUTBOX
+ * Try it: npm run bench:explore; only the rows with a text in their name: npm run bench:explore -- OUTBOX; or any
+ * target that is installed: npm run bench:explore -- examples/gitea/target.ts
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { explore, run } from 'seamproof';
-import { breaksPromise, type Exploration } from '../core/evidence/exploration.ts';
+import { type ExploreOptions, explore, run } from 'seamproof';
+import { breaksPromise, type Exploration, type Trial } from '../core/evidence/exploration.ts';
+import { groupBy } from '../core/util/group-by.ts';
 import { measureRaces } from './explore/races.ts';
 
 interface Measured {
   readonly verdict: string;
   readonly trials: number;
-  readonly reached: number;
-  /** Absent: most of the time went into confirming a finding. */
-  readonly trialsMs: number | undefined;
+  /** Of all trials, in all lanes. */
+  readonly trialsMs: number;
   readonly foundAfterMs: number | undefined;
+  readonly lanes?: number;
 }
 
+const [wanted = ''] = process.argv.slice(2);
 const target = new URL('../examples/order-service/target.ts', import.meta.url);
 const runsDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-explore-'));
 const loadSeconds = 60;
 const rounded = (value: number): number => Number(value.toPrecision(3));
+const seconds = (ms: number): number => rounded(ms / 1000);
+const msOf = (trials: readonly Trial[]): number => trials.reduce((sum, { ms = 0 }) => sum + ms, 0);
 
-async function byExploring(targetOption: string, explored = target, skip: readonly string[] = []): Promise<Measured> {
-  const { verdict, runDirectory } = await explore({
-    target: explored,
-    runsDirectory,
-    targetOption,
-    skip: ['kill-broker', ...skip],
-    failFast: true,
-  });
-  const { trials, endings, trialsMs } = JSON.parse(
-    readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'),
-  ) as Exploration;
-  const sum = (count: 'tries' | 'reached'): number => trials.reduce((all, trial) => all + trial[count], 0);
-  const [foundAfterMs] = endings
-    .filter(breaksPromise)
-    .map((one) => one.foundAfterMs)
-    .sort((a, b) => a - b);
+async function byExploring(options: ExploreOptions): Promise<Measured> {
+  const beganAt = performance.now();
+  const { verdict, runDirectory } = await explore({ ...options, runsDirectory });
+  const wholeMs = performance.now() - beganAt;
+  const {
+    trials,
+    endings,
+    phasesMs = {},
+    lanes = 1,
+  } = JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8')) as Exploration;
+  const made = trials.filter(({ tries }) => tries > 0);
+  const phases = Object.entries(phasesMs);
+  // Loading the harness and writing the reports belong to no phase. All of that counts as if it came first.
+  const beforeTrialsMs =
+    wholeMs - phases.reduce((sum, [name, ms]) => sum + (name === 'deploy' || name === 'learn' ? 0 : ms), 0);
+  const found = endings.filter(breaksPromise).toSorted((a, b) => a.foundAfterMs - b.foundAfterMs);
+  const byFailure = [...groupBy(made, ({ failures }) => failures[0]?.failure)].toSorted(
+    ([, a], [, b]) => msOf(b) - msOf(a),
+  );
+  const races = made.filter(({ failures }) => failures[0]?.failure.startsWith('race'));
+  console.log(`  phases of the first lane: ${phases.map(([name, ms]) => `${name} ${seconds(ms)} s`).join(', ')}`);
+  console.log(
+    `  trials of all lanes: ${byFailure.map(([name, some]) => `${some.length} ${name} ${seconds(msOf(some))} s`).join(', ')}`,
+  );
+  console.log(
+    `  ${trials.filter(({ leftOutBy }) => leftOutBy === 'sample').length} were like their neighbours; races add ${rounded((100 * msOf(races)) / (msOf(made) - msOf(races)))} % to the other trials`,
+  );
+  for (const { foundAfterMs, trial, summary } of found)
+    console.log(`  after ${seconds(beforeTrialsMs + foundAfterMs)} s, ${trial}: ${summary}`);
   return {
     verdict,
-    trials: sum('tries'),
-    reached: sum('reached'),
-    trialsMs: foundAfterMs === undefined ? trialsMs : undefined,
-    foundAfterMs,
+    lanes,
+    trials: made.length,
+    trialsMs: msOf(made),
+    foundAfterMs: found[0] && beforeTrialsMs + found[0].foundAfterMs,
   };
 }
 
 async function byRandomPairs(targetOption: string): Promise<Measured> {
+  const beganAt = performance.now();
   const { verdict, checkers } = await run({
     target,
     runsDirectory,
@@ -65,57 +84,49 @@ async function byRandomPairs(targetOption: string): Promise<Measured> {
     seed: 1,
   });
   const picks = checkers['efficacy']?.evidence.filter(({ summary }) => /^random-pair-\d+-request /.test(summary)) ?? [];
-  const reached = picks.filter(({ kind }) => kind === 'proof').length;
-  const trialsMs = loadSeconds * 1000;
   return {
     verdict,
     trials: picks.length,
-    reached,
-    trialsMs,
-    foundAfterMs: verdict === 'invalid' ? trialsMs : undefined,
+    trialsMs: loadSeconds * 1000,
+    foundAfterMs: verdict === 'invalid' ? performance.now() - beganAt : undefined,
   };
 }
 
-const [sound, withoutRaces, planted] = ['explore, sound', 'explore, sound, --skip race', 'planted races'];
-const cases = new Map([
-  [sound, () => byExploring('OUTBOX=on')],
-  [withoutRaces, () => byExploring('OUTBOX=on', target, ['race'])],
-]);
+const planted = 'planted races';
+const cases = new Map([['explore, sound', () => byExploring({ target })]]);
 for (const mistake of ['PAYMENT_KEYS=off', 'OUTBOX=off', 'EVENT_IDS=off']) {
-  cases.set(`explore, ${mistake}`, () => byExploring(mistake));
+  cases.set(`explore, ${mistake}`, () => byExploring({ target, targetOption: mistake, failFast: true }));
   cases.set(`random-pair, ${mistake}`, () => byRandomPairs(mistake));
 }
 const seeded = new URL('explore/target.ts', import.meta.url);
 const [empty, large] = ['seeded, no rows', 'seeded, a million rows'];
-cases.set(empty, () => byExploring('ROWS=0', seeded));
-cases.set(large, () => byExploring('ROWS=3334', seeded));
+cases.set(empty, () => byExploring({ target: seeded, targetOption: 'ROWS=0', only: 'lost-' }));
+cases.set(large, () => byExploring({ target: seeded, targetOption: 'ROWS=3334', only: 'lost-' }));
+if (wanted.endsWith('.ts') && existsSync(wanted)) cases.set(wanted, () => byExploring({ target: wanted }));
 
-const [trialMs, wholeMs] = [new Map<string, number>(), new Map<string, number>()];
+const trialMs = new Map<string, number>();
 const rows: Record<string, object> = {};
 try {
-  const isChosen = (name: string): boolean => name.includes(process.argv[2] ?? '');
+  const isChosen = (name: string): boolean => name.includes(wanted);
   const names = [...cases.keys(), planted];
-  if (!names.some(isChosen)) throw new Error(`expected a part of one of these names: ${names.join('; ')}`);
+  if (!names.some(isChosen))
+    throw new Error(`expected a target's file, or a part of one of these names: ${names.join('; ')}`);
   for (const [name, measure] of [...cases].filter(([one]) => isChosen(one))) {
-    console.error(`${name} …`);
+    console.log(`${name} …`);
     const began = performance.now();
-    const { verdict, trials, reached, trialsMs, foundAfterMs } = await measure();
-    wholeMs.set(name, performance.now() - began);
-    if (trialsMs !== undefined) trialMs.set(name, trialsMs / trials);
+    const { verdict, trials, trialsMs, foundAfterMs, lanes = 1 } = await measure();
+    trialMs.set(name, trialsMs / trials);
     rows[name] = {
       verdict,
-      'first finding, s': foundAfterMs === undefined ? 'none' : rounded(foundAfterMs / 1000),
+      'first finding, s': foundAfterMs === undefined ? 'none' : seconds(foundAfterMs),
+      'verdict, s': seconds(performance.now() - began),
       trials,
-      ...(trialsMs !== undefined && { 'trials a second': rounded(trials / (trialsMs / 1000)) }),
-      'reached, %': rounded((100 * reached) / trials),
-      'whole run, s': Math.round((performance.now() - began) / 1000),
+      lanes,
     };
   }
   if (isChosen(planted)) await measureRaces(runsDirectory);
 } finally {
-  if (wholeMs.size > 0) console.table(rows);
-  const added = Number(wholeMs.get(sound)) / Number(wholeMs.get(withoutRaces));
-  if (!Number.isNaN(added)) console.log(`With races, an exploration takes ${rounded(added)} times as long.`);
+  if (trialMs.size > 0) console.table(rows);
   const ratio = Number(trialMs.get(large)) / Number(trialMs.get(empty));
   if (!Number.isNaN(ratio)) console.log(`With a million rows, a trial takes ${rounded(ratio)} times as long.`);
   rmSync(runsDirectory, { recursive: true });

@@ -1,7 +1,7 @@
 /** Joins the explorations of shards or lanes. A trial that none of them has made keeps the whole from being valid. */
 import type { Ending, Exploration, Trial } from '../../core/evidence/exploration.ts';
 import { defined } from '../../core/util/defined.ts';
-import { maxOf } from '../../core/util/extremes.ts';
+import { maxOf, minOf } from '../../core/util/extremes.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { seamName } from './seams.ts';
 
@@ -55,7 +55,10 @@ export function merged(
     }),
     journeys,
     trials,
-    endings: bestFirst.filter((ending) => bestFirst.find(({ id }) => id === ending.id) === ending),
+    endings: [...groupBy(bestFirst, ({ id }) => id).values()].map((same) => ({
+      ...(same[0] as Ending),
+      foundAfterMs: minOf(same.map(({ foundAfterMs }) => foundAfterMs)),
+    })),
     masks: all((part) => part.masks).sort(),
     notCompared: distinct(
       (part) => part.notCompared,

@@ -49,6 +49,7 @@ class Lanes implements OtherLanes {
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
   readonly #beganAt = performance.now();
+  #startedAfterMs = 0;
   #first!: FirstLane;
   #choose: ((expectedMs: number) => Promise<number>) | undefined;
 
@@ -125,8 +126,9 @@ class Lanes implements OtherLanes {
       mkdirSync(this.#claims);
       shareAt(this.#claims);
     }
+    this.#startedAfterMs = performance.now() - this.#beganAt;
     const budget = options.budgetMs !== undefined && {
-      budgetMs: options.budgetMs - (performance.now() - this.#beganAt),
+      budgetMs: options.budgetMs - this.#startedAfterMs,
     };
     for (const lane of this.#lanes) {
       if (lane.index > count) lane.child.stdin?.end();
@@ -180,6 +182,12 @@ class Lanes implements OtherLanes {
       this.#first.notice(`lane ${index} could not clean up; see ${folder}`);
     return exploration === undefined
       ? []
-      : [{ exploration, done: (await readJournal(path.join(folder, 'latest'))).done }];
+      : [
+          {
+            exploration,
+            beganAfterMs: this.#startedAfterMs,
+            done: (await readJournal(path.join(folder, 'latest'))).done,
+          },
+        ];
   }
 }

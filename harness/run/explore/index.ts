@@ -25,7 +25,7 @@ import { Findings } from './findings.ts';
 import { Halt } from './halt.ts';
 import { Instance } from './instance.ts';
 import { type ExploreSettings, openJournal, readEarlier } from './journal.ts';
-import { claim, folderOfLane, type LanePart, type OtherLanes } from './lanes.ts';
+import { claim, folderOfLane, type LanePart, type OtherLanes, seenFrom } from './lanes.ts';
 import { publish } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
 import { prepareSource } from './sources/index.ts';
@@ -181,6 +181,11 @@ export async function runExploration(
   // An ending may have come after its trial was first written down.
   for (const trial of findings.exploration.trials)
     if (trial.endings.length > 0 || (trial.suspects ?? trial.crashes)) journal(trial);
+  const hasInvalid = parts.some(({ exploration }) =>
+    exploration.endings.some((one) => verdictOfEnding(one) === 'invalid'),
+  );
+  if (others?.haveFound && !hasInvalid)
+    findings.doubt('a lane has ended as if it had found something, and left no finding');
   const own = { ...findings.exploration, ...defined({ unused }), phasesMs };
   for (const trial of parts.flatMap((part) => part.done)) journal(trial);
   const chosen = withPartsOfNames(options, own.trials);
@@ -188,7 +193,10 @@ export async function runExploration(
   return publish(
     run,
     isShared
-      ? merged([own, ...parts.map((part) => part.exploration)], (trial) => leftOutByName(trial, chosen) === undefined)
+      ? merged(
+          [own, ...parts.map((part) => seenFrom(own, part))],
+          (trial) => leftOutByName(trial, chosen) === undefined,
+        )
       : own,
     io,
     runner.leftovers,

@@ -23,6 +23,8 @@ export interface OtherLanes {
 
 export interface LanePart extends Pick<ExploreSettings, 'done'> {
   readonly exploration: Exploration;
+  /** After the first lane. */
+  readonly beganAfterMs: number;
 }
 
 export interface FirstLane {
@@ -38,6 +40,17 @@ export interface FirstLane {
 /** Where a further lane keeps its run: beside the claims, in the run of the first. */
 export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
+
+const startMsOf = ({ phasesMs = {} }: Exploration): number => (phasesMs['deploy'] ?? 0) + (phasesMs['learn'] ?? 0);
+
+/** With the times of its findings counted from the first trial of the first lane. */
+export function seenFrom(first: Exploration, { exploration, beganAfterMs }: LanePart): Exploration {
+  const lagMs = beganAfterMs + startMsOf(exploration) - startMsOf(first);
+  return {
+    ...exploration,
+    endings: exploration.endings.map((one) => ({ ...one, foundAfterMs: one.foundAfterMs + lagMs })),
+  };
+}
 
 /** Returns whether the trial is this lane's. */
 export function claim(claims: string, lane: number, trial: string): boolean {
