@@ -6,7 +6,6 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { deep } from './test-support/cases.ts';
 import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
 import {
   type FinishedRun,
@@ -80,23 +79,22 @@ describe.runIf(hasEngine())('with an engine', () => {
     });
   });
 
-  if (deep)
-    describe('a node that a user kills during the run', () => {
-      it('is reported with its last log lines, and makes the verdict unknown; Ctrl-C still removes all containers', async () => {
-        const harness = startHarness(directory.path, 'test --driver docker --nemesis none --time 120 --json');
-        await harness.seen(/clean-before/);
-        const [victim] = docker('ps', '--quiet', '--filter', 'label=seamproof.node=payment-1').split('\n');
-        docker('kill', victim ?? '');
-        await harness.seen(/payment-1 ended by itself \(SIGKILL\)/);
-        harness.child.kill('SIGINT');
-        const run = await harness.finished;
-        expect(run.code).toBe(130);
-        const { verdict, checkers } = run.report();
-        expect(verdict).toBe('unknown');
-        expect(JSON.stringify(checkers['course']?.evidence)).toContain('node.started');
-        expect(labelledThings()).toEqual([]);
-      });
+  describe('a node that a user kills during the run', () => {
+    it('is reported with its last log lines, and makes the verdict unknown; Ctrl-C still removes all containers', async () => {
+      const harness = startHarness(directory.path, 'test --driver docker --nemesis none --time 120 --json');
+      await harness.seen(/clean-before/);
+      const [victim] = docker('ps', '--quiet', '--filter', 'label=seamproof.node=payment-1').split('\n');
+      docker('kill', victim ?? '');
+      await harness.seen(/payment-1 ended by itself \(SIGKILL\)/);
+      harness.child.kill('SIGINT');
+      const run = await harness.finished;
+      expect(run.code).toBe(130);
+      const { verdict, checkers } = run.report();
+      expect(verdict).toBe('unknown');
+      expect(JSON.stringify(checkers['course']?.evidence)).toContain('node.started');
+      expect(labelledThings()).toEqual([]);
     });
+  });
 
   describe('a harness that is killed while a node is paused', () => {
     // `docker-own-networks.test.ts` shows that a guardian that survives removes them itself.
@@ -138,17 +136,16 @@ describe.runIf(hasEngine())('with an engine', () => {
     });
   });
 
-  if (deep)
-    describe('a node that needs more memory than it may use', () => {
-      it('ends the run before the load, with exit code 4 and a message that names the limit', async () => {
-        const run = await runHarness(
-          directory.path,
-          'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small',
-        );
-        expect(run.code).toBe(4);
-        expect(run.stderr).toContain('out of memory: its limit is 12 MB');
-        expect(existsSync(path.join(directory.path, 'runs/latest/logs'))).toBe(true);
-        expect(labelledThings()).toEqual([]);
-      });
+  describe('a node that needs more memory than it may use', () => {
+    it('ends the run before the load, with exit code 4 and a message that names the limit', async () => {
+      const run = await runHarness(
+        directory.path,
+        'test --driver docker --nemesis none --time 5 --node-memory-mb 12 --name small',
+      );
+      expect(run.code).toBe(4);
+      expect(run.stderr).toContain('out of memory: its limit is 12 MB');
+      expect(existsSync(path.join(directory.path, 'runs/latest/logs'))).toBe(true);
+      expect(labelledThings()).toEqual([]);
     });
+  });
 });

@@ -4,7 +4,6 @@
  */
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { deep } from './test-support/cases.ts';
 import { databaseImage } from './test-support/database-image.ts';
 import { docker, hasEngine, labelledThings } from './test-support/engine.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
@@ -24,21 +23,20 @@ describe.runIf(hasEngine() && hasOwnNetworksAnd('etcd') && findPostgresql() !== 
     });
     afterAll(() => directory.remove());
 
-    if (deep)
-      it('can be cut off from each other: an etcd node that answers reads from its own copy is then found out', async () => {
-        // If the leader is cut off, writes hang. With the usual deadline, all clients would wait in one for the whole
-        // partition.
-        const load = '--workload unique-registers --op-deadline 1s --time 12';
-        const line = `${command} --target ${examples}/etcd/serializable.ts --nemesis partition:targets=one ${load} --json`;
-        const run = await runHarness(directory.path, line);
-        const { verdict, checkers } = run.report();
-        expect([verdict, checkers['linearizable']?.verdict, checkers['efficacy']?.verdict], run.stderr).toEqual([
-          'invalid',
-          'invalid',
-          'valid',
-        ]);
-        expect(labelledThings()).toEqual([]);
-      });
+    it('can be cut off from each other: an etcd node that answers reads from its own copy is then found out', async () => {
+      // If the leader is cut off, writes hang. With the usual deadline, all clients would wait in one for the whole
+      // partition.
+      const load = '--workload unique-registers --op-deadline 1s --time 12';
+      const line = `${command} --target ${examples}/etcd/serializable.ts --nemesis partition:targets=one ${load} --json`;
+      const run = await runHarness(directory.path, line);
+      const { verdict, checkers } = run.report();
+      expect([verdict, checkers['linearizable']?.verdict, checkers['efficacy']?.verdict], run.stderr).toEqual([
+        'invalid',
+        'invalid',
+        'valid',
+      ]);
+      expect(labelledThings()).toEqual([]);
+    });
 
     it('can lose the response to a single command of PostgreSQL, and end with a harness that is killed', async () => {
       const flags = '--workload registers --nemesis lost-response:to=primary:kind=INSERT --time 60';

@@ -9,7 +9,6 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../drivers/index.ts';
-import { deep } from './test-support/cases.ts';
 import { impossible } from './test-support/needs.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 
@@ -90,7 +89,7 @@ async function canRunAsNobody(): Promise<boolean> {
 const isPossible = hasOwnNetworksAnd();
 const users = [
   { user: 'this user', as: [] },
-  ...(deep && isPossible && isRoot && (await canRunAsNobody()) ? [{ user: 'an ordinary user', as: asNobody }] : []),
+  ...(isPossible && isRoot && (await canRunAsNobody()) ? [{ user: 'an ordinary user', as: asNobody }] : []),
 ];
 
 describe.runIf(isPossible).each(users)('services that $user starts', ({ as }) => {
@@ -140,17 +139,16 @@ describe.runIf(isPossible).each(users)('services that $user starts', ({ as }) =>
   });
 });
 
-if (deep)
-  it.runIf(isPossible && isRoot)('keeps a project private that has a mount inside, as in a dev container', async () => {
-    const [project, volume] = [projectWith({ privateFiles: true }), folderIn('/var/tmp')];
-    writeFileSync(`${volume}/log`, 'volume');
-    own(`${volume}/log`);
-    const script = 'mount --bind "$1" kept && shift && exec "$@"';
-    const { api } = await start(project, ['unshare', '--mount', 'sh', '-c', script, 'sh', volume]);
-    for (const file of ['kept/log', 'data/orders', 'new']) expect(await api('append', file)).toBe('done');
-    expect([await api('read', 'kept/log'), readFileSync(`${volume}/log`, 'utf8')]).toEqual(['volume+test', 'volume']);
-    expect([readFileSync(`${project}/data/orders`, 'utf8'), existsSync(`${project}/new`)]).toEqual(['mine', false]);
-  });
+it.runIf(isPossible && isRoot)('keeps a project private that has a mount inside, as in a dev container', async () => {
+  const [project, volume] = [projectWith({ privateFiles: true }), folderIn('/var/tmp')];
+  writeFileSync(`${volume}/log`, 'volume');
+  own(`${volume}/log`);
+  const script = 'mount --bind "$1" kept && shift && exec "$@"';
+  const { api } = await start(project, ['unshare', '--mount', 'sh', '-c', script, 'sh', volume]);
+  for (const file of ['kept/log', 'data/orders', 'new']) expect(await api('append', file)).toBe('done');
+  expect([await api('read', 'kept/log'), readFileSync(`${volume}/log`, 'utf8')]).toEqual(['volume+test', 'volume']);
+  expect([readFileSync(`${project}/data/orders`, 'utf8'), existsSync(`${project}/new`)]).toEqual(['mine', false]);
+});
 
 it.runIf(isPossible)('hides the socket of a server in a container, which knows it under another path', async () => {
   const [shared, inside] = [folderIn('/var/tmp'), folderIn('/var/tmp')];

@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { controlFor, obstacleToSlowDisks } from '../drivers/hardware/disk-speed.ts';
 import { eventually } from '../drivers/test-support/index.ts';
-import { deep } from './test-support/cases.ts';
 import { impossible } from './test-support/needs.ts';
 import { canMountFiles, hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { findPostgresql } from './test-support/postgresql.ts';
@@ -38,37 +37,33 @@ describe.runIf(hasOwnNetworksAnd('mkfs.ext4', 'perl') && canMountFiles() && find
 
     const full = `${pair} --workload registers --nemesis disk-full:targets=primary`;
 
-    if (deep)
-      it('is valid while its disk is full, and works again afterwards', () =>
-        expectVerdicts(directory.path, `${full} --target-option history=true`, allValid));
+    it('is valid while its disk is full, and works again afterwards', () =>
+      expectVerdicts(directory.path, `${full} --target-option history=true`, allValid));
 
-    if (deep)
-      it('proves nothing by a full disk if it needs no more room', () =>
-        expectVerdicts(directory.path, full, { verdict: 'unknown', efficacy: 'unknown' }));
+    it('proves nothing by a full disk if it needs no more room', () =>
+      expectVerdicts(directory.path, full, { verdict: 'unknown', efficacy: 'unknown' }));
 
     const canSlowDisks =
       obstacleToSlowDisks() === undefined ||
       impossible('tests of slow disks', 'this machine cannot limit the speed of a disk');
 
-    if (deep)
-      it.runIf(canSlowDisks)('is valid while its disk is slow', () =>
-        expectVerdicts(directory.path, `${pair} --workload registers --nemesis disk-slow:targets=primary`, allValid),
-      );
+    it.runIf(canSlowDisks)('is valid while its disk is slow', () =>
+      expectVerdicts(directory.path, `${pair} --workload registers --nemesis disk-slow:targets=primary`, allValid),
+    );
 
-    if (deep)
-      it.runIf(canSlowDisks)('leaves no disk and no limit behind when the harness is killed', async () => {
-        const limits = () => readFileSync(controlFor(readFileSync('/proc/self/cgroup', 'utf8')).file, 'utf8');
-        const before = limits();
-        const { child, seen, finished } = startHarness(
-          directory.path,
-          `test ${pair} --workload registers --seed 3 --nemesis disk-slow:targets=primary:durationMs=5000`,
-        );
-        await seen(/at most 4 writes/);
-        expect(disksLeft()).toHaveLength(3);
-        expect(limits()).not.toBe(before);
-        child.kill('SIGKILL');
-        await finished;
-        await eventually(() => disksLeft().length === 0 && limits() === before, 'the end of all disks and limits');
-      });
+    it.runIf(canSlowDisks)('leaves no disk and no limit behind when the harness is killed', async () => {
+      const limits = () => readFileSync(controlFor(readFileSync('/proc/self/cgroup', 'utf8')).file, 'utf8');
+      const before = limits();
+      const { child, seen, finished } = startHarness(
+        directory.path,
+        `test ${pair} --workload registers --seed 3 --nemesis disk-slow:targets=primary:durationMs=5000`,
+      );
+      await seen(/at most 4 writes/);
+      expect(disksLeft()).toHaveLength(3);
+      expect(limits()).not.toBe(before);
+      child.kill('SIGKILL');
+      await finished;
+      await eventually(() => disksLeft().length === 0 && limits() === before, 'the end of all disks and limits');
+    });
   },
 );

@@ -1,5 +1,4 @@
 import { afterAll, describe, it } from 'vitest';
-import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { findPostgresql } from './test-support/postgresql.ts';
 import { allValid, exampleTarget, expectVerdicts } from './test-support/real-systems.ts';
@@ -15,15 +14,13 @@ describe.runIf(hasOwnNetworksAnd('faketime', 'etcd') && findPostgresql() !== und
   it('is shown by a query of the target', () =>
     expectVerdicts(directory.path, skew('postgresql-pair/target', 'targets=primary:offsetMs=-20000'), allValid));
 
-  if (deep)
-    it('is shown by the header `Date`', () =>
-      expectVerdicts(directory.path, skew('postgresql-pair/target', 'targets=service:offsetMs=-20000'), allValid));
+  it('is shown by the header `Date`', () =>
+    expectVerdicts(directory.path, skew('postgresql-pair/target', 'targets=service:offsetMs=-20000'), allValid));
 
-  if (deep)
-    it('proves nothing for a program in Go, which does not see it', () =>
-      expectVerdicts(directory.path, skew('etcd/target', 'targets=one'), {
-        verdict: 'unknown',
-        linearizable: 'valid',
-        efficacy: 'unknown',
-      }));
+  it('proves nothing for a program in Go, which does not see it', () =>
+    expectVerdicts(directory.path, skew('etcd/target', 'targets=one'), {
+      verdict: 'unknown',
+      linearizable: 'valid',
+      efficacy: 'unknown',
+    }));
 });
