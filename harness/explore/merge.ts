@@ -34,8 +34,9 @@ export function merged(
     };
   });
   const position = ({ trial }: Ending): number => trials.findIndex(({ name }) => name === trial);
+  const certaintyOf = ({ isConfirmed }: Ending): number => [undefined, false, true].indexOf(isConfirmed);
   const bestFirst = all((part) => part.endings).sort(
-    (a, b) => Number(b.isConfirmed ?? false) - Number(a.isConfirmed ?? false) || position(a) - position(b),
+    (a, b) => certaintyOf(b) - certaintyOf(a) || position(a) - position(b),
   );
   const journeys = [
     ...groupBy(

@@ -19,7 +19,7 @@ import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
 import type { Findings, TrialResult } from './findings.ts';
 import { withoutReset } from './halt.ts';
-import type { OtherLanes } from './lanes.ts';
+import { claimOf, type OtherLanes } from './lanes.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn/index.ts';
 import { isPossibleAt, precautionsFor } from './precautions.ts';
@@ -36,8 +36,8 @@ export interface ExplorerOptions extends ExploreOptions {
   /** What `since` names. */
   readonly earlier?: Earlier | undefined;
   readonly others?: Pick<OtherLanes, 'planned' | 'haveFound'> | undefined;
-  /** Returns whether no other lane has this trial. */
-  claim?(trial: string): boolean;
+  /** Returns whether no other lane has this trial, race or confirmation. */
+  claim?(what: string): boolean;
   /** Shows what it is doing. `left`: how many trials are still planned. */
   status(phase: string, left?: number): void;
 }
@@ -90,6 +90,10 @@ export class Explorer {
         for (const crash of runner.crashes) findings.crash({ ...crash, stack: stackIn((await crash.output) ?? []) });
       });
     }
+  }
+
+  #claims(what: string): boolean {
+    return this.#options.claim?.(what) ?? true;
   }
 
   get #isInvalid(): boolean {
@@ -149,7 +153,7 @@ export class Explorer {
     const [findings, queue] = [this.#findings, this.#queue];
     findings.beginTrials();
     for (let taken = queue.take(); taken.length > 0; taken = queue.take()) {
-      const own = taken.filter(({ name }) => findings.trial(name).tries > 0 || (this.#options.claim?.(name) ?? true));
+      const own = taken.filter((trial) => findings.trial(trial.name).tries > 0 || this.#claims(claimOf(trial)));
       for (const { name } of taken.filter((trial) => !own.includes(trial)))
         findings.revise(name, { isRequired: false, leftOutBy: 'shard', why: 'it belongs to another lane' });
       for (const { name } of await sample(own, (trial) => this.#endOf(trial)))
@@ -261,6 +265,7 @@ export class Explorer {
     for (const ending of this.#findings.endings.filter(isDue)) {
       const trial = this.#queue.planned.get(ending.trial);
       if (trial === undefined || (this.#options.failFast && this.#findings.isInvalid)) continue;
+      if (!this.#claims(`confirm ${ending.id}`)) continue;
       this.#options.status('confirm');
       const attempt = {
         learned: this.#learned.get(trial.journey) as Learned,

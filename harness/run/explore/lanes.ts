@@ -2,10 +2,11 @@
  * Lanes are whole copies of the system, each explored by a process of its own. All plan the same trials, and a trial
  * belongs to the lane that claims it first. So none waits while work is left, and the order of the trials is kept.
  */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { digestOf } from '../../explore/endings/masks.ts';
+import type { PlannedTrial } from '../../explore/plan.ts';
 import type { PreparedRun } from '../prepare/index.ts';
 import type { ExploreSettings } from './journal.ts';
 
@@ -52,13 +53,18 @@ export function seenFrom(first: Exploration, { exploration, beganAfterMs }: Lane
   };
 }
 
-/** Returns whether the trial is this lane's. */
-export function claim(claims: string, lane: number, trial: string): boolean {
+/** The schedules of a race go together, because they share what is learned of it. */
+export const claimOf = ({ name, journey, schedule }: PlannedTrial): string =>
+  schedule === undefined ? name : `${journey}: race ${schedule.race.repeated?.request ?? ''}`;
+
+/** Returns whether it is this lane's. */
+export function claim(claims: string, lane: number, what: string): boolean {
+  const file = path.join(claims, digestOf(what));
   try {
-    writeFileSync(path.join(claims, digestOf(trial)), String(lane), { flag: 'wx' });
+    writeFileSync(file, String(lane), { flag: 'wx' });
     return true;
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
-    throw error;
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    return readFileSync(file, 'utf8') === String(lane);
   }
 }

@@ -67,12 +67,8 @@ export class Queue {
       budgetMs === undefined &&
       !only.includes(name) &&
       !only.includes(alias);
-    const taken =
-      next === undefined
-        ? []
-        : isSampled(next)
-          ? [...this.planned.values()].filter((one) => isSampled(one) && this.#chosen.includes(one))
-          : [next];
+    if (next === undefined) return [];
+    const taken = isSampled(next) ? this.#chosen.filter(isSampled) : [next];
     this.#waiting.splice(0, this.length, ...this.#waiting.filter((trial) => !taken.includes(trial)));
     return taken.toSorted((a, b) => (a.planned[0]?.seam.atMs ?? 0) - (b.planned[0]?.seam.atMs ?? 0));
   }

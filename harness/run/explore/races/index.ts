@@ -76,9 +76,11 @@ export class Races {
       this.#findings.exploration.trials.flatMap(({ name, status }) => (status === 'made' ? name : [])),
     );
     const met = new Set(planned.flatMap(({ name, schedule }) => (schedule && made.has(name) ? schedule.race : [])));
-    for (const { name, schedule } of planned)
-      if (schedule && this.#apart.has(name) && met.has(schedule.race))
-        this.#findings.revise(name, { isRequired: false });
+    for (const { name, schedule } of planned.filter((trial) => this.#apart.has(trial.name))) {
+      const { isRequired, why } = this.#findings.trial(name);
+      if (schedule && met.has(schedule.race)) this.#findings.revise(name, { isRequired: false });
+      else if (schedule && isRequired) this.#findings.doubt(`${nameOf(schedule.race)} was not tried: ${why}`);
+    }
     if (this.#errors > 0)
       this.#findings.notice(
         counted`in ${this.#errors} schedule[s] of races, one of the two got a 5xx, which did no harm`,

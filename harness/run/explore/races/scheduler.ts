@@ -236,7 +236,9 @@ export class Scheduler {
     const choose = (seen: SeenResponse | undefined): Promise<Choice> | undefined => {
       actor.open.delete(request);
       actor.activeAt = system.clock.now();
-      this.#story.did(side, request, seen);
+      // A lock is released before the response to its COMMIT comes, so a frozen actor's row waits with its response.
+      if (actor.thaw === undefined) this.#story.did(side, request, seen);
+      else void actor.thaw.promise.then(() => this.#story.did(side, request, seen));
       if (
         (isPoint || spins) &&
         !this.#isFree &&
