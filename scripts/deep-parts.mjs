@@ -12,7 +12,6 @@ const patterns = {
   'explore/tickets': /explore-tickets/,
   'explore/races': /explore-(races|everyday)/,
   'explore/protocols': /explore-(mail|grpc|graphql)/,
-  'explore/races': /explore-races/,
   'explore/tests': /explore/,
   stores: /^tests\/(stores|postgresql|redis|etcd|database)/,
   protocols: /^tests\/(protocols\/|grpc)/,

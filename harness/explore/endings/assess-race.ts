@@ -8,7 +8,7 @@ import { judge, type Wrong } from './judge.ts';
 import { judgeRace } from './judge-race.ts';
 import { cellsIn } from './lines.ts';
 import { type Effect, minus } from './masks.ts';
-import { differencesFrom, type RaceSeen, raceWithout, sides } from './orders.ts';
+import { differencesFrom, type RaceSeen, raceWithout, sides } from './serial-orders.ts';
 
 /** `suspectsIn`: the names of what may be bookkeeping. */
 export function assessRace(

@@ -5,7 +5,7 @@ import type { Compared, Comparison, ToldStep } from './compare.ts';
 import type { Circumstances, Wrong } from './judge.ts';
 import { briefly } from './lines.ts';
 import { digestOf, type Effect, isOutside, linesOf } from './masks.ts';
-import type { RaceSeen } from './orders.ts';
+import type { RaceSeen } from './serial-orders.ts';
 
 /** What the judge is given: plain data, which is stored with an ending. */
 export interface Seen extends Circumstances {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { ToldStep } from './compare.ts';
 import { judgeRace } from './judge-race.ts';
 import type { Effect } from './masks.ts';
-import type { Order, Told } from './orders.ts';
+import type { Order, Told } from './serial-orders.ts';
 
 const rows = (...texts: string[]): Effect[] =>
   texts.map((text) => ({ table: text.split(' ')[0] ?? '', kind: 'rows', is: 'added', text }));

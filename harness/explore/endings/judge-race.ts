@@ -9,6 +9,7 @@ import { answerInWords, isDurable, tablesOf, textsOf } from './compare.ts';
 import { onlyAsks, type Wrong, weightOf } from './judge.ts';
 import { briefly, cellsIn, columnsBetween, headOf, pairsOf } from './lines.ts';
 import { type Effect, isOutside, linesOf } from './masks.ts';
+import { onlyLacksColumns } from './path.ts';
 import {
   differencesFrom,
   distanceFrom,
@@ -23,8 +24,7 @@ import {
   sides,
   type Told,
   winnersIn,
-} from './orders.ts';
-import { onlyLacksColumns } from './path.ts';
+} from './serial-orders.ts';
 import { differenceIn, listed, times } from './summary.ts';
 
 export interface JudgedRace {

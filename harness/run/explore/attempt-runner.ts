@@ -16,8 +16,8 @@ import { IdleChanges } from './idle-changes.ts';
 import type { Crash, Instance } from './instance.ts';
 import { type Learned, type Learning, learn } from './learn/index.ts';
 import { RaceLearner } from './races/learn.ts';
-import type { Orders } from './races/orders.ts';
 import { SameStart } from './races/same-start.ts';
+import type { Orders } from './races/serial-orders.ts';
 import { RestartControl } from './restarts.ts';
 import type { Visit } from './sources/source.ts';
 

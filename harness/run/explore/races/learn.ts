@@ -2,7 +2,7 @@
 import { type Change, withNames } from '../../../explore/endings/changes.ts';
 import { stepInWords, withoutPolls } from '../../../explore/endings/compare.ts';
 import { type Masks, minus } from '../../../explore/endings/masks.ts';
-import { answerOf, type Order, type Told } from '../../../explore/endings/orders.ts';
+import { answerOf, type Order, type Told } from '../../../explore/endings/serial-orders.ts';
 import { seamOfActor } from '../../../explore/races/plan.ts';
 import { type Race, type Side, serialSchedulesOf, type Trace, traceIn } from '../../../explore/races/race.ts';
 import { learningCalmMs } from '../../stage/patience.ts';
@@ -13,7 +13,7 @@ import { awaitCalm, awaitCheck, forgetLastRun, problemOf } from '../learn/clean-
 import { type Learned, type Learning, pauseMsOf } from '../learn/index.ts';
 import { Lateness } from '../learn/lateness.ts';
 import type { Visit } from '../sources/source.ts';
-import type { Orders } from './orders.ts';
+import type { Orders } from './serial-orders.ts';
 import { visitInRace } from './visit.ts';
 
 interface OrderRun {

@@ -11,7 +11,7 @@ import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { ToldStep } from '../../../explore/endings/compare.ts';
-import type { Told } from '../../../explore/endings/orders.ts';
+import type { Told } from '../../../explore/endings/serial-orders.ts';
 import { keyOf, otherSide, type Point, type Schedule, type Side } from '../../../explore/races/race.ts';
 import { requestName } from '../../../journeys/quiet/background.ts';
 import { raceMs } from '../../stage/patience.ts';

@@ -1,7 +1,6 @@
 /** Simulated services with a race each, and with its repair. They are right as long as no two requests overlap. */
 import type { Clients, Rows } from './backends.ts';
 import type { Process } from './nodes.ts';
-import type { Service } from './shop.ts';
 
 export interface Setting {
   readonly db: Clients;
@@ -209,7 +208,11 @@ export type RaceName = keyof typeof races;
 export const racing: Readonly<Record<RaceName, Racing>> = races;
 
 /** What a process of a simulated system runs. */
-export interface Program extends Pick<Service, 'startApi' | 'startWorker' | 'addToCart' | 'consume'> {
+export interface Program {
+  startApi(): void;
+  startWorker(): void;
+  addToCart(id: string): Promise<number>;
+  consume(id: string, ack: () => Promise<unknown>): Promise<void>;
   order(id: string, actor?: string): Promise<number>;
 }
 

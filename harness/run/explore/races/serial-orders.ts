@@ -1,6 +1,6 @@
 /** What is learned of a race. */
 import type { Masks } from '../../../explore/endings/masks.ts';
-import type { Order } from '../../../explore/endings/orders.ts';
+import type { Order } from '../../../explore/endings/serial-orders.ts';
 
 export interface Orders {
   readonly all: readonly Order[];
