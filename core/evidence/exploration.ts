@@ -241,3 +241,7 @@ export function questionsOf({ questions = [], trials }: Exploration): readonly Q
   }));
   return [...new Map([...ofTrials, ...questions].map((question) => [question.name, question])).values()];
 }
+
+/** Whether the ending makes the verdict invalid once it is confirmed. */
+export const wouldBeInvalid = (ending: Ending): boolean =>
+  ending.ruling === undefined ? breaksPromise(ending) : ending.ruling.is === 'rejected';

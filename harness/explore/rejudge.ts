@@ -1,5 +1,10 @@
 /** Judges a stored exploration again, by what its accept file says now. No trial is made. */
-import { breaksPromise, type Ending, type Exploration, type ExploredJourney } from '../../core/evidence/exploration.ts';
+import {
+  type Ending,
+  type Exploration,
+  type ExploredJourney,
+  wouldBeInvalid,
+} from '../../core/evidence/exploration.ts';
 import { hasMask } from '../../core/secrets/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Rulings } from './endings/accept-file.ts';
@@ -97,14 +102,14 @@ function reasonsToResume(
   { isCutShort, endings, trials, crashes = [] }: Exploration,
   rulings: Rulings,
 ): readonly string[] {
-  const counts = (ending: Ending): boolean =>
-    ending.ruling === undefined ? breaksPromise(ending) : ending.ruling.is === 'rejected';
   const named = new Set(trials.flatMap(({ suspects = [] }) => suspects).filter(rulings.isNamed));
-  const isInvalid = endings.some((ending) => counts(ending) && ending.isConfirmed);
+  const isInvalid = endings.some((ending) => wouldBeInvalid(ending) && ending.isConfirmed);
   const hasNewCrashes = rulings.forbidsCrashes && crashes.length > 0 && !endings.some(({ kind }) => kind === 'crashed');
   return [
     ...(isCutShort && !isInvalid ? ['the exploration was cut short by an ending that no longer counts'] : []),
-    ...(endings.some((one) => counts(one) && one.isConfirmed === undefined) ? ['an ending is not confirmed yet'] : []),
+    ...(endings.some((one) => wouldBeInvalid(one) && one.isConfirmed === undefined)
+      ? ['an ending is not confirmed yet']
+      : []),
     ...[...named].map((name) => `the accept file now speaks of ${name}, which was not compared`),
     ...(hasNewCrashes && !isInvalid ? ['crashes are invalid now, and not confirmed yet'] : []),
   ];

@@ -32,6 +32,19 @@ describe('a sample', () => {
   });
 });
 
+it('the next step makes early only the reads of the role that it calls', () => {
+  const seams = (
+    [
+      ['client', 'api', 'applied'],
+      ['api', 'db', 'applied'],
+      ['client', 'api', 'none'],
+      ['worker', 'db', 'none'],
+      ['api', 'db', 'none'],
+    ] as const
+  ).map(([from, to, effect]) => ({ from, to, record: { effect, purpose: 'work' } }) as SeenSeam);
+  expect([...stretchesIn(seams).values()].map(({ mayHoldAlike }) => mayHoldAlike)).toEqual([false, true]);
+});
+
 it('a stretch ends at a durable write, and reads behind one may not hold for each other', () => {
   const seams = (
     [

@@ -17,13 +17,15 @@ export interface Stretch {
 export function stretchesIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, Stretch> {
   const stretches = new Map<SeenSeam, Stretch>();
   const open = new Map<string, Map<string, Stretch>>();
-  let isEarly = true;
+  // After the first durable write, any role but the one that the step called may be at work for an earlier step.
+  let [early, hasWritten]: [string | undefined, boolean] = [undefined, false];
   for (const seam of seams) {
     const { from, to, record } = seam;
     if (record === undefined) continue;
     if (from === clients) open.clear();
     if (from === clients || isDurable(record) || record.purpose !== 'work') {
-      isEarly = from === clients;
+      early = from === clients ? to : undefined;
+      hasWritten ||= from !== clients;
       open.delete(from);
       continue;
     }
@@ -31,7 +33,7 @@ export function stretchesIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, S
       open.get(from) ?? new Map<string, Stretch>(),
       `${to} ${record.effect === 'none' || record.transaction}`,
     ];
-    const stretch = own.get(key) ?? { mayHoldAlike: isEarly || record.effect !== 'none' };
+    const stretch = own.get(key) ?? { mayHoldAlike: !hasWritten || from === early || record.effect !== 'none' };
     open.set(from, own.set(key, stretch));
     stretches.set(seam, stretch);
   }

@@ -171,10 +171,11 @@ export const exploreCommand: Command = {
     const others = lanesFor(settings, lanes, context);
     const elsewhere = await runInOwnNetworks([settings.config], context);
     if (elsewhere !== undefined) return elsewhere;
-    // A lane ends with the command that started it, which holds its input open.
+    // A lane ends with the command that started it, which holds its input open. A second signal would cut
+    // its clean-up short.
     if (settings.options.claims !== undefined)
       process.stdin
-        .once('end', () => process.kill(process.pid, 'SIGTERM'))
+        .once('end', () => io.signal.aborted || process.kill(process.pid, 'SIGTERM'))
         .resume()
         .unref();
     return exitCodeAfter((await runExploration(settings, registry, io, others)).exitCode, io.signal);

@@ -36,8 +36,9 @@ export function lanesFor(
       happened: 'a command as the journey, --attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  // Containers and hosts may have fixed ports and volumes, and their load doesn't show here.
-  const mayChoose = config.driver === 'local' && process.platform === 'linux';
+  // Containers and hosts may have fixed ports and volumes, and their load doesn't show here. Processes without networks
+  // of their own may all reach one database of this machine.
+  const mayChoose = config.driver === 'local' && isInside(context.environment);
   return isSingle || wanted === 1 || options.lane !== undefined || (wanted === undefined && !mayChoose)
     ? undefined
     : new Lanes(wanted, context);
@@ -45,6 +46,7 @@ export function lanesFor(
 
 class Lanes implements OtherLanes {
   haveFound = false;
+  readonly leftovers: string[] = [];
   readonly #wanted: number | undefined;
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
@@ -69,7 +71,8 @@ class Lanes implements OtherLanes {
       this.#lanes.push(await this.#prepare(index));
     if (this.#wanted !== undefined) return this.#start(this.#wanted);
     const files = target.project?.filesOf?.(optionValuesOf(target, config.targetOptions));
-    const shared = files === undefined ? [] : files.arePrivate ? files.asIs : files.writable;
+    const shared =
+      files === undefined ? [this.#context.workingDirectory] : files.arePrivate ? files.asIs : files.writable;
     const [changes, room] = [
       await watchFiles(
         shared.map((one) => path.resolve(one)),
@@ -160,12 +163,19 @@ class Lanes implements OtherLanes {
     const stop = (lanes: readonly Lane[]): void => {
       for (const { child } of lanes) child.stdin?.end();
     };
-    const atWork = working();
-    stop(this.#lanes.filter(({ index }) => atOnce || !atWork.has(index)));
-    this.#context.io.signal.addEventListener('abort', () => stop(this.#lanes));
+    const [atWork, { signal }] = [working(), this.#context.io];
+    stop(this.#lanes.filter(({ index }) => atOnce || signal.aborted || !atWork.has(index)));
+    signal.addEventListener('abort', () => stop(this.#lanes));
     for (const { closed } of started)
       void closed.then(() => this.haveFound && this.#first.settings.config.failFast && stop(started));
     await Promise.all(this.#lanes.map(({ closed }) => closed));
+    for (const { index, folder, closed, lastLine } of started) {
+      const code = await closed;
+      if (code === exitCodes.leftovers.code)
+        this.leftovers.push(`what lane ${index} could not clean up; see ${folder}`);
+      else if (!working().has(index) && (code === exitCodes.deploy.code || code === exitCodes.machine.code))
+        this.#first.notice(`lane ${index} could not start: ${lastLine}`);
+    }
     const parts = await Promise.all(
       started.filter(({ index }) => working().has(index)).map((lane) => this.#partOf(lane)),
     );
@@ -173,13 +183,11 @@ class Lanes implements OtherLanes {
     return parts.flat();
   }
 
-  /** The trials that a failed lane has claimed stay required. */
-  async #partOf({ index, folder = '', closed, lastLine }: Lane): Promise<readonly LanePart[]> {
+  async #partOf({ index, folder = '', lastLine }: Lane): Promise<readonly LanePart[]> {
     const run = await readRun(path.join(folder, 'latest'), this.#context.registry).catch(() => undefined);
     const exploration = run?.report.evidence.exploration;
-    if (exploration === undefined) this.#first.notice(`lane ${index} ended without a verdict: ${lastLine}`);
-    if ((await closed) === exitCodes.leftovers.code)
-      this.#first.notice(`lane ${index} could not clean up; see ${folder}`);
+    // It may have found something, also in a trial that is not required.
+    if (exploration === undefined) this.#first.doubt(`lane ${index} ended without a verdict: ${lastLine}`);
     return exploration === undefined
       ? []
       : [

@@ -49,6 +49,12 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       });
     const directory = path.resolve(context.workingDirectory, String(args['resume']));
     const { config, options, done: held } = await readJournal(directory, 'resumed');
+    if (options.claims !== undefined && !existsSync(options.claims))
+      throw new UsageError({
+        code: 'conflicting-settings',
+        happened: `${directory} is only one lane of an exploration`,
+        advice: `harness explore --resume ${path.dirname(options.claims)}`,
+      });
     // A run that was killed has stored only its journal.
     const stored = await readRun(directory, context.registry).then(
       ({ report }) => report.evidence.exploration,

@@ -121,7 +121,7 @@ export function judge(facts: Facts): Wrong | undefined {
     const found = find(facts);
     if (!found) continue;
     const wrong: Wrong = typeof found === 'string' ? { kind, summary: found } : { kind, ...found };
-    if (facts.forgetful === undefined || kind === 'doubled') return wrong;
+    if (facts.forgetful === undefined || ['doubled', 'crashed', 'died'].includes(kind)) return wrong;
     return {
       ...wrong,
       kind: 'review',

@@ -52,7 +52,9 @@ export class AttemptRunner {
   readonly #restarts = new RestartControl();
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
-  readonly #waited = { lasting: new Set<string>(), watched: new Set<string>() };
+  readonly #lasting = new Set<string>();
+  /** See `AttemptContext`. */
+  readonly watched = new Set<string>();
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
@@ -102,7 +104,8 @@ export class AttemptRunner {
       sameStart,
       masks,
       orders,
-      ...this.#waited,
+      lasting: this.#lasting,
+      watched: this.watched,
     };
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
@@ -195,6 +198,8 @@ export class AttemptRunner {
   needsResetAfter({ finding }: Outcome): boolean {
     return (
       finding?.kind === 'stuck' ||
+      // It may be stuck too, and is only to review because a store has lost its data.
+      finding?.seen.forgetful !== undefined ||
       this.#context?.instance.isWhole === false ||
       (finding?.hasFailedCheck === true && this.options.source.checksEverything)
     );

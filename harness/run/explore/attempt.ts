@@ -51,6 +51,8 @@ export interface Outcome extends Injected, Assessment {
   readonly changes: readonly Change[];
   /** The state was unexpected until its rows were aged. */
   readonly hasAged: boolean;
+  /** The ending has stayed for a whole horizon, without ageing. */
+  readonly wasWatched: boolean;
   readonly seams: readonly SeenSeam[];
   readonly late: readonly LateChange<Attempt>[];
   readonly subject: Subject;
@@ -70,8 +72,8 @@ export interface AttemptContext {
   readonly assessor: Assessor;
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
-  /** Those that have done so without ageing. To confirm one, it only has to come again. */
-  readonly watched: Set<string>;
+  /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
+  readonly watched: ReadonlySet<string>;
   /** Is called with an ending that has stayed for some seconds, while the wait goes on. */
   onSight(finding: Finding, attempt: Attempt): void;
 }
@@ -85,6 +87,10 @@ const restartsMax = 3;
 export const scheduleOf = ({ schedule, trial, learned: { race } }: Attempt): Schedule | undefined =>
   schedule ?? trial?.schedule ?? (race && { race, order: [0, 1], points: [] });
 
+/** What lasts in one trial may pass in another. */
+export const watchKey = ({ trial, retries }: Attempt, finding: Finding | undefined): string =>
+  JSON.stringify([trial?.name, retries, finding?.id]);
+
 const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined =>
   orders.get(scheduleOf(attempt)?.race as Race);
 
@@ -94,7 +100,7 @@ async function visitFor(context: AttemptContext, attempt: Attempt, ageing: Agein
   const schedule = scheduleOf(attempt);
   const [first] = trial?.planned ?? [];
   if (first?.kind.isBetween) {
-    const apart = await disturb(instance, context.changeLog, first);
+    const apart = await disturb(instance, context.changeLog, first, learned.states.at(-1) ?? []);
     return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };
   }
   if (trial?.overlap !== undefined) return visitWithOverlap(instance, learned, trial.overlap);
@@ -136,7 +142,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       finding,
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
-      isWatched: manner === 'watched' && !context.watched.has(finding?.id ?? ''),
+      isWatched: manner === 'watched' && !context.watched.has(watchKey(attempt, finding)),
       // Until its usual pause is over, the state may be a passing one.
       mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
       isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
@@ -155,8 +161,6 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       signal.throwIfAborted();
     } else if (next !== 'look again') {
       if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);
-      if (next === 'lasted' && finding !== undefined && look.isHorizonOver && !ageing.hasAged)
-        context.watched.add(finding.id);
       changeLog.close({ owner: attempt, changes, ids: visit.ids });
       const subject = { ...visit.subject, alone: { from, to: clock.now() } };
       const assessment = { seen, finding, compared, suspects: [...new Set([...suspects, ...reading.lateSuspects])] };
@@ -170,6 +174,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
         mistake,
         changes,
         hasAged,
+        wasWatched: next === 'lasted' && look.isHorizonOver && !hasAged,
         late,
         subject,
         seams: instance.seams.seen,

@@ -1,6 +1,6 @@
 /** The course of an exploration: learn, try single failures, try pairs, wait for late effects, confirm. */
 
-import { breaksPromise, type Ending } from '../../../core/evidence/exploration.ts';
+import { breaksPromise, type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../core/secrets/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { NodeCount } from '../../explore/failures.ts';
@@ -156,13 +156,16 @@ export class Explorer {
       const own = taken.filter((trial) => findings.trial(trial.name).tries > 0 || this.#claims(claimOf(trial)));
       for (const { name } of taken.filter((trial) => !own.includes(trial)))
         findings.revise(name, { isRequired: false, leftOutBy: 'shard', why: 'it belongs to another lane' });
-      for (const { name } of await sample(own, (trial) => this.#endOf(trial)))
-        if (findings.trial(name).tries === 0)
-          findings.revise(name, {
-            isRequired: false,
-            leftOutBy: 'sample',
-            why: 'like those before and after, which end alike; --budget makes all',
-          });
+      for (const { name, stretch } of await sample(own, (trial) => this.#endOf(trial))) {
+        if (findings.trial(name).tries > 0) continue;
+        findings.revise(name, {
+          isRequired: false,
+          leftOutBy: 'sample',
+          why: 'like those before and after, which end alike; --budget makes all',
+        });
+        // Once the ending of its neighbours is accepted, it must be made.
+        if (!stretch?.mayHoldAlike) findings.cutShort();
+      }
     }
     this.#races.conclude([...queue.planned.values()]);
     findings.endTrials();
@@ -187,7 +190,8 @@ export class Explorer {
       if (failFast || !this.#runner.options.canReset) await this.#confirm();
     }
     const { endings, suspects, isAged, status: state } = findings.trial(trial.name);
-    const mayStandForOthers = state === 'made' && (trial.stretch?.mayHoldAlike || endings.length > 0);
+    const isBroken = findings.endings.some((one) => endings.includes(one.id) && wouldBeInvalid(one));
+    const mayStandForOthers = state === 'made' && (trial.stretch?.mayHoldAlike || isBroken);
     return mayStandForOthers ? JSON.stringify([endings, suspects, isAged]) : undefined;
   }
 
@@ -259,9 +263,7 @@ export class Explorer {
    */
   async #confirm(): Promise<void> {
     await this.#races.control();
-    const isDue = (ending: Ending): boolean =>
-      ending.isConfirmed === undefined &&
-      (ending.ruling === undefined ? breaksPromise(ending) : ending.ruling.is === 'rejected');
+    const isDue = (ending: Ending): boolean => ending.isConfirmed === undefined && wouldBeInvalid(ending);
     for (const ending of this.#findings.endings.filter(isDue)) {
       const trial = this.#queue.planned.get(ending.trial);
       if (trial === undefined || (this.#options.failFast && this.#findings.isInvalid)) continue;

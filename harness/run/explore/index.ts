@@ -142,6 +142,7 @@ export async function runExploration(
       shareAt,
       note: observer.note,
       notice: (text) => findings.notice(text),
+      doubt: (text) => findings.doubt(text),
     });
     const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
     await new Explorer(runner, findings, {
@@ -158,7 +159,8 @@ export async function runExploration(
     if (findings.exploration.doubts.length === 0) keepThoseBefore(clock.now(), true);
     if (isWhole(options)) unused = rulings.unused();
   } catch (error) {
-    if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${directory}`);
+    const whole = options.claims === undefined ? directory : path.dirname(options.claims);
+    if (io.signal.aborted) findings.doubt(`it was stopped; go on with: harness explore --resume ${whole}`);
     else if (error instanceof Halt) findings.doubt(messageOf(error));
     else {
       await reportError(run, error, io);
@@ -199,7 +201,7 @@ export async function runExploration(
         )
       : own,
     io,
-    runner.leftovers,
+    [...runner.leftovers, ...(others?.leftovers ?? [])],
   );
 }
 

@@ -18,6 +18,7 @@ export interface OtherLanes {
   planned(expectedMs: number): Promise<void>;
   /** One of them has confirmed a finding. */
   readonly haveFound: boolean;
+  readonly leftovers: readonly string[];
   /** Resolves with what they have explored. `atOnce`: they are stopped. */
   join(atOnce: boolean): Promise<readonly LanePart[]>;
 }
@@ -36,6 +37,7 @@ export interface FirstLane {
   shareAt(claims: string): void;
   note(text: string): void;
   notice(text: string): void;
+  doubt(text: string): void;
 }
 
 /** Where a further lane keeps its run: beside the claims, in the run of the first. */

@@ -36,11 +36,15 @@ export class Queue {
 
   /** `isUrgent`: these go before the others of their round. Returns how many do. */
   add(trials: readonly PlannedTrial[], isUrgent?: (trial: PlannedTrial) => boolean): number {
-    const named = trials.map((given) => ({
-      ...given,
-      name: this.masked(given.name),
-      ...(given.alias && { alias: this.masked(given.alias) }),
-    }));
+    const named = trials.map(({ stretch, ...given }): PlannedTrial => {
+      const trial = {
+        ...given,
+        name: this.masked(given.name),
+        ...(given.alias && { alias: this.masked(given.alias) }),
+      };
+      // No neighbour stands for what has changed.
+      return stretch === undefined || isUrgent?.(trial) ? trial : { ...trial, stretch };
+    });
     for (const trial of named) this.planned.set(trial.name, trial);
     const options = this.#choice;
     // What must come first of all stays there.

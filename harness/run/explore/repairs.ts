@@ -8,7 +8,7 @@ import { groupBy } from '../../../core/util/group-by.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { Finding } from '../../explore/endings/finding.ts';
 import { lastLookAfterMs } from '../stage/patience.ts';
-import type { TrialAttempt } from './attempt.ts';
+import { type TrialAttempt, watchKey } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
 import type { TrialRunner } from './trial-runner.ts';
@@ -61,6 +61,7 @@ export class Repairs {
       if (afterMs > watchMsMaxOf(horizonMs)) continue;
       const watchMs = margin * afterMs + horizonMs;
       const outcome = await runner.attempt({ ...attempt, manner: 'left alone', watchMs });
+      if (outcome.finding === undefined) runner.watched.delete(watchKey(attempt, finding));
       const tookMs = msOf((outcome.subject.alone?.to ?? 0) - (outcome.subject.alone?.from ?? 0));
       if (outcome.finding !== undefined || (outcome.missed ?? outcome.mistake) !== undefined || tookMs < horizonMs) {
         this.#lasting.add(id);

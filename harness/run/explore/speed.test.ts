@@ -23,6 +23,8 @@ describe('an exploration', () => {
     ]);
     const all = await exploreSimulated(shop, { only: ['lost-request api>db'], budgetMs: 3_600_000 });
     expect(madeIn(all)).toContain(alike[0]?.[0]);
+    const earlier = await exploreSimulated(plainShop, { only: ['lost-request api>db'] });
+    expect(madeIn(await exploreSimulated(shop, { only: ['lost-request api>db'], earlier }))).toContain(alike[1]?.[0]);
   });
 
   it('tries first what is new since an earlier one', async () => {

@@ -1,7 +1,7 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 
 import { type Finding, isOpen } from '../../explore/endings/finding.ts';
-import type { Outcome, TrialAttempt } from './attempt.ts';
+import { type Outcome, type TrialAttempt, watchKey } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';
 
@@ -73,6 +73,7 @@ export class TrialRunner {
     if (isSound) this.#findings.suspect(attempt.trial, outcome.suspects);
     if (isSound && finding !== undefined) {
       this.unexpected.push({ attempt, finding, from: outcome.subject.alone?.from ?? 0 });
+      if (outcome.wasWatched && !isDisturbed(outcome)) this.#runner.watched.add(watchKey(attempt, finding));
       await this.#findings.add(finding, attempt, () => this.#runner.storyOf(outcome));
     }
     if (!this.#runner.needsResetAfter(outcome)) return;
