@@ -1,55 +1,126 @@
-# Tests a system with `harness test` in a GitHub workflow. docs/guides/ci.md shows how to use it.
+# Runs `harness explore` or `harness test` in a GitHub workflow. docs/guides/ci.md shows how to use it.
 name: Seamproof
 description: Test a distributed system while parts of it fail
 inputs:
+  explore:
+    description: "Flags of `harness explore`, for example: --target ./target.ts"
+    default: ""
+  shard:
+    description: "With `explore`: the part of the trials that this job makes, such as 2/4"
+    default: ""
+  merge:
+    description: "`true`: judge the shards that earlier jobs have made under this `name` as one exploration"
+    default: "false"
   test:
     description: "Flags of `harness test`, for example: --target ./target.ts --workload registers --nemesis partition --time 60"
-    required: true
+    default: ""
   name:
-    description: Folder of the runs, and name of the artifact. Give each test of a workflow its own.
+    description: Folder of the runs, and name of the artifact. Give each test or exploration of a workflow its own.
     default: seams
   working-directory:
-    description: Where to run the command, relative to the repository. Paths in `test` begin there.
+    description: Where to run the command, relative to the repository. Paths in the flags begin there.
     default: ""
+# Inputs reach a shell only as variables, and flags are split into words without a shell, so that nothing in them is run.
 runs:
   using: composite
   steps:
-    - id: paths
+    - id: plan
       shell: bash
       env:
         DIRECTORY: ${{ inputs.working-directory }}
-      run: echo "runs=${DIRECTORY:+${DIRECTORY%/}/}runs" >> "$GITHUB_OUTPUT"
+        NAME: ${{ inputs.name }}
+        SHARD: ${{ inputs.shard }}
+        MERGE: ${{ inputs.merge }}
+        COMMANDS: ${{ inputs.test != '' && 'test' || '' }}${{ inputs.explore != '' && 'explore' || '' }}
+      run: |
+        refuse() { echo "harness: $1" >&2; exit 64; }
+        case "$COMMANDS:$MERGE" in
+          test:false | explore:false) command=$COMMANDS ;;
+          :true) command=merge ;;
+          *) refuse 'the action takes exactly one of the inputs "explore", "test" and "merge: true"' ;;
+        esac
+        [[ -z $SHARD || ($command == explore && $SHARD =~ ^[0-9]+/[0-9]+$) ]] ||
+          refuse 'the input "shard" goes with "explore", and says which of how many, such as 2/4'
+        runs=${DIRECTORY:+${DIRECTORY%/}/}runs
+        if [ "$command" = test ]; then key=trend kept=trend.jsonl; else key=explore kept=.since/$NAME/exploration.json; fi
+        printf '%s\n' "command=$command" "runs=$runs" "key=$key-$NAME" "kept=$runs/$kept" \
+          "artifact=$NAME${SHARD:+-shard-${SHARD%/*}}" >> "$GITHUB_OUTPUT"
     - uses: actions/cache/restore@v5
+      if: ${{ steps.plan.outputs.command != 'merge' }}
       with:
-        path: ${{ steps.paths.outputs.runs }}/trend.jsonl
-        key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: trend-${{ inputs.name }}-
-    # The flags come as a variable, and are split into words without a shell, so that nothing in them is run.
-    - shell: bash
+        path: ${{ steps.plan.outputs.kept }}
+        key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: ${{ steps.plan.outputs.key }}-
+    - id: run
+      if: ${{ steps.plan.outputs.command != 'merge' }}
+      shell: bash
       working-directory: ${{ inputs.working-directory || '.' }}
       env:
-        FLAGS: ${{ inputs.test }}
+        COMMAND: ${{ steps.plan.outputs.command }}
+        FLAGS: ${{ inputs.test || inputs.explore }}
         NAME: ${{ inputs.name }}
+        SHARD: ${{ inputs.shard }}
       run: |
         words=$(mktemp)
         node "$GITHUB_ACTION_PATH/scripts/shell-words.mjs" "$FLAGS" > "$words"
         flags=()
         while IFS= read -r -d '' word; do flags+=("$word"); done < "$words"
         rm "$words"
-        npx --no-install harness test "${flags[@]}" --name "$NAME" --add-reporter github,trend
+        if [ "$COMMAND" != explore ]; then
+          exec npx --no-install harness test "${flags[@]}" --name "$NAME" --add-reporter github,trend
+        fi
+        # The merge reports for all shards, so that no finding is shown twice.
+        if [ -n "$SHARD" ]; then ours=(--shard "$SHARD"); else ours=(--add-reporter github); fi
+        if [ -f "runs/.since/$NAME/exploration.json" ]; then ours+=(--since "runs/.since/$NAME"); fi
+        # The user's flags come last, because they may end with -- and a command.
+        exec npx --no-install harness explore --name "$NAME" "${ours[@]}" "${flags[@]}"
+    - uses: actions/download-artifact@v7
+      if: ${{ steps.plan.outputs.command == 'merge' }}
+      with:
+        pattern: ${{ inputs.name }}-shard-*
+        path: ${{ steps.plan.outputs.runs }}/.shards/${{ inputs.name }}
+    - id: merge
+      if: ${{ steps.plan.outputs.command == 'merge' }}
+      shell: bash
+      working-directory: ${{ inputs.working-directory || '.' }}
+      env:
+        NAME: ${{ inputs.name }}
+      run: |
+        shopt -s nullglob
+        shards=("runs/.shards/$NAME"/*/"$NAME"/*/)
+        # Given a single run, the command would only write its reports again, and exit with 0 whatever its verdict is.
+        if [ "${#shards[@]}" -lt 2 ]; then
+          echo 'harness: fewer than two shards have left a run under this name; see the logs of their jobs' >&2
+          exit 64
+        fi
+        exec npx --no-install harness report "${shards[@]}" --reporter list,junit,html,github
+    # A shard knows only its own endings, so the next --since gets the whole exploration.
+    - id: keep
+      if: ${{ !cancelled() && steps.plan.outcome == 'success' && steps.plan.outputs.command != 'test' && inputs.shard == '' }}
+      shell: bash
+      env:
+        RUNS: ${{ steps.plan.outputs.runs }}/${{ inputs.name }}
+        KEPT: ${{ steps.plan.outputs.kept }}
+      run: |
+        shopt -s nullglob
+        # Runs are named by their time, so the newest is copied last.
+        for file in "$RUNS"/*/exploration.json; do mkdir -p -- "${KEPT%/*}"; cp -- "$file" "$KEPT"; done
     - uses: actions/cache/save@v5
-      if: ${{ !cancelled() }}
+      if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' }}
       with:
-        path: ${{ steps.paths.outputs.runs }}/trend.jsonl
-        key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
+        path: ${{ steps.plan.outputs.kept }}
+        key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
     # The disks and the logs of the nodes have their secrets in clear, and so has the log of a client if the run is killed.
+    # With trend.jsonl, even if there is none, the paths in the artifact begin at the runs directory.
     - uses: actions/upload-artifact@v6
-      if: ${{ !cancelled() }}
+      if: ${{ !cancelled() && steps.plan.outcome == 'success' }}
       with:
-        name: ${{ inputs.name }}
+        name: ${{ steps.plan.outputs.artifact }}
+        # If a shard's job is run again, the merge must get its new run.
+        overwrite: ${{ inputs.shard != '' }}
         path: |
-          ${{ steps.paths.outputs.runs }}/${{ inputs.name }}
-          !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/data/**
-          !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/logs/**
-          !${{ steps.paths.outputs.runs }}/${{ inputs.name }}/**/*.log
-          ${{ steps.paths.outputs.runs }}/trend.jsonl
+          ${{ steps.plan.outputs.runs }}/${{ inputs.name }}
+          !${{ steps.plan.outputs.runs }}/${{ inputs.name }}/**/data/**
+          !${{ steps.plan.outputs.runs }}/${{ inputs.name }}/**/logs/**
+          !${{ steps.plan.outputs.runs }}/${{ inputs.name }}/**/*.log
+          ${{ steps.plan.outputs.runs }}/trend.jsonl

@@ -12,7 +12,7 @@ function wordsOf(line) {
     if (at === line.length) break;
     part.lastIndex = at;
     const found = part.exec(line);
-    if (found === null) refuse(`the quote ${line[at]} in the input \`test\` is never closed; add the second one`);
+    if (found === null) refuse(`the quote ${line[at]} in the action's flags is never closed; add the second one`);
     const [, continued, blanks, escaped, single, double, plain] = found;
     if (continued !== undefined) continue;
     if (blanks === undefined) {

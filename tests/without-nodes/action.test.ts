@@ -1,32 +1,42 @@
 /**
- * The action for GitHub: its step runs here as GitHub would run it, with a stand-in for the command that prints its
- * arguments.
+ * The action for GitHub and the recipe for GitLab: their scripts run here as a runner would run them, with a stand-in
+ * for the command that prints its arguments.
  */
 import { execFileSync, type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+
+type Variables = Readonly<Record<string, string>>;
 
 const root = path.resolve(import.meta.dirname, '../..');
 const action = readFileSync(path.join(root, 'action.yml'), 'utf8');
-const [, indented = ''] = /run: \|\n((?: {8}.*\n)+)/.exec(action) ?? [];
-const script = indented.replaceAll(/^ {8}/gm, '');
+const guide = readFileSync(path.join(root, 'docs/guides/ci.md'), 'utf8');
+const steps: readonly { readonly id?: string; readonly run?: string }[] = parse(action).runs.steps;
 
-function step(flags: string): SpawnSyncReturns<string> {
-  const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-action-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const npx = path.join(directory, 'npx');
-  writeFileSync(npx, '#!/bin/sh\nprintf "%s|" "$@"\n');
-  chmodSync(npx, 0o755);
-  const env = {
-    PATH: `${directory}:${process.env['PATH'] ?? ''}`,
-    GITHUB_ACTION_PATH: root,
-    FLAGS: flags,
-    NAME: 'my seams',
-  };
+let directory = '';
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), 'seamproof-action-'));
+  writeFileSync(path.join(directory, 'npx'), '#!/bin/sh\nprintf "%s|" "$@"\nexit $EXIT\n', { mode: 0o755 });
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+const read = (file: string): string => readFileSync(path.join(directory, file), 'utf8');
+function write(file: string, text = ''): void {
+  mkdirSync(path.dirname(path.join(directory, file)), { recursive: true });
+  writeFileSync(path.join(directory, file), text);
+}
+
+function bash(script: string, variables: Variables): SpawnSyncReturns<string> {
+  const env = { PATH: `${directory}:${process.env['PATH'] ?? ''}`, GITHUB_ACTION_PATH: root, ...variables };
   return spawnSync('bash', ['-eo', 'pipefail', '-c', script], { cwd: directory, env, encoding: 'utf8' });
 }
+
+const run = (id: string, variables: Variables = {}): SpawnSyncReturns<string> =>
+  bash(steps.find((one) => one.id === id)?.run ?? 'false', { NAME: 'my seams', GITHUB_OUTPUT: 'output', ...variables });
+const step = (flags: string): SpawnSyncReturns<string> => run('run', { COMMAND: 'test', FLAGS: flags });
 
 const around = (words: string): string =>
   `--no-install|harness|test|${words}--name|my seams|--add-reporter|github,trend|`;
@@ -54,24 +64,87 @@ it('refuses a quote that is never closed, and starts nothing', () => {
   });
 });
 
+it('puts no expression into a script, where its text would be run', () => {
+  expect(steps.filter((one) => one.run?.includes('{{'))).toEqual([]);
+});
+
 it.each([
-  ['', 'runs'],
-  ['services/shop/', 'services/shop/runs'],
-])('looks for the runs of the working directory %j in %s', (directory, runs) => {
-  const [, line = ''] = /run: (echo "runs=.*") >>/.exec(action) ?? [];
-  expect(execFileSync('bash', ['-c', line], { env: { ...process.env, DIRECTORY: directory }, encoding: 'utf8' })).toBe(
-    `runs=${runs}\n`,
-  );
+  [{ COMMANDS: 'test' }, 'command=test runs=runs key=trend-a kept=runs/trend.jsonl artifact=a'],
+  [
+    { COMMANDS: 'explore', SHARD: '2/4', DIRECTORY: 'x/y/' },
+    'command=explore runs=x/y/runs key=explore-a kept=x/y/runs/.since/a/exploration.json artifact=a-shard-2',
+  ],
+  [{ MERGE: 'true' }, 'command=merge runs=runs key=explore-a kept=runs/.since/a/exploration.json artifact=a'],
+])('knows for %j what to run, to cache and to upload', (inputs, outputs) => {
+  run('plan', { NAME: 'a', MERGE: 'false', ...inputs });
+  expect(read('output').trim().split('\n')).toEqual(outputs.split(' '));
+});
+
+it.each<Variables>([
+  {},
+  { COMMANDS: 'testexplore' },
+  { COMMANDS: 'explore', MERGE: 'true' },
+  { COMMANDS: 'test', SHARD: '1/2' },
+  { COMMANDS: 'explore', SHARD: '1' },
+])('refuses the inputs %j', (inputs) => {
+  expect(run('plan', { MERGE: 'false', ...inputs })).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining('input'),
+  });
+});
+
+describe('an exploration', () => {
+  const explore = (variables: Variables): SpawnSyncReturns<string> => run('run', { COMMAND: 'explore', ...variables });
+  const start = '--no-install|harness|explore|--name|my seams|';
+
+  it('needs no cache, keeps its flags out of the command after --, and fails with the verdict', () => {
+    expect(explore({ FLAGS: '-- ./order.sh $(id)', EXIT: '1' })).toMatchObject({
+      stdout: `${start}--add-reporter|github|--|./order.sh|$(id)|`,
+      status: 1,
+    });
+  });
+
+  it('gives its newest run to the shards of the next', () => {
+    const kept = { RUNS: 'runs/my seams', KEPT: 'runs/.since/my seams/exploration.json' };
+    expect(run('keep', kept).status).toBe(0);
+    for (const time of ['2', '1']) write(`${kept.RUNS}/${time}/exploration.json`, time);
+    run('keep', kept);
+    expect(read(kept.KEPT)).toBe('2');
+    expect(explore({ SHARD: '2/4' }).stdout).toBe(`${start}--shard|2/4|--since|runs/.since/my seams|`);
+  });
+
+  it('is merged from several shards, and never from one, whose report always passes', () => {
+    const [first, second] = [1, 2].map((shard) => `runs/.shards/my seams/${shard}/my seams/time/`);
+    write(`${first}run.json`);
+    expect(run('merge')).toMatchObject({ status: 64, stdout: '' });
+    write(`${second}run.json`);
+    expect(run('merge', { EXIT: '2' })).toMatchObject({
+      stdout: `--no-install|harness|report|${first}|${second}|--reporter|list,junit,html,github|`,
+      status: 2,
+    });
+  });
+
+  it('goes the same way on GitLab', () => {
+    const jobs = parse(/## GitLab\n\n```yaml\n(.*?)```/s.exec(guide)?.[1] ?? '');
+    const job = (name: string): SpawnSyncReturns<string> =>
+      bash(['npm() { :; }', ...jobs[name].script].join('\n'), { CI_NODE_INDEX: '2', CI_NODE_TOTAL: '3' });
+    const shard = 'harness|explore|--target|./target.ts|--shard|2/3|';
+    expect(job('shards').stdout).toBe(shard);
+    write(jobs.seams.cache.paths[0]);
+    expect(job('shards').stdout).toBe(`${shard}--since|runs/whole|`);
+    write('runs/explore/1/run.json');
+    expect(job('seams').status).toBe(1);
+    write('runs/explore/2/run.json');
+    expect(job('seams').stdout).toBe('harness|report|runs/explore/1|runs/explore/2|');
+  });
 });
 
 it('is part of the package, and keeps what the reporters write, without the data and the logs of the nodes, at any depth', () => {
   const { files } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   expect(files).toEqual(expect.arrayContaining(['action.yml', 'scripts/shell-words.mjs']));
-  expect(action.match(/outputs\.runs }}\/trend\.jsonl/g)).toHaveLength(3);
-  const guide = readFileSync(path.join(root, 'docs/guides/ci.md'), 'utf8');
+  expect(action).toContain('outputs.runs }}/trend.jsonl');
   for (const pattern of ['**/data/**', '**/logs/**', '**/*.log']) {
     expect(action).toContain(`inputs.name }}/${pattern}\n`);
-    for (const line of [` !runs/${pattern}\n`, `- runs/${pattern}${pattern.endsWith('**') ? '/*' : ''}\n`])
-      expect(guide).toContain(line);
+    expect(guide).toContain(`- runs/${pattern}${pattern.endsWith('**') ? '/*' : ''}\n`);
   }
 });
