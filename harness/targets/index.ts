@@ -4,6 +4,7 @@ export type { Addresses } from '../../core/contracts/addresses.ts';
 export { completeTarget } from './complete-target.ts';
 export { readVariables } from './compose/env-file.ts';
 export { compose } from './compose/index.ts';
+export { type Obstacle, obstaclesIn } from './compose/obstacles.ts';
 export { type ProjectSurvey, surveyProject } from './compose/survey.ts';
 export type { TargetConventions } from './conventions.ts';
 export { findTarget } from './find-target.ts';

@@ -1,7 +1,7 @@
 /** Tests the command as a user runs it: each test starts the built file as a new process, in an empty directory. */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -62,6 +62,12 @@ describe('harness --help', () => {
     expect((await harness('--help', { FORCE_COLOR: '1' })).stdout).toContain('\u001b');
     expect((await harness('--help', { FORCE_COLOR: '1', NO_COLOR: '1' })).stdout).not.toContain('\u001b');
   });
+});
+
+it('writes a target for a compose file that refers to its own folder, also from the bundle', async () => {
+  writeFileSync(path.join(directory, 'compose.yaml'), 'services: { api: { build: ., ports: [80] } }');
+  await harness('init');
+  expect(readFileSync(path.join(directory, 'target.ts'), 'utf8')).toContain("URL('compose.yaml', import.meta.url),");
 });
 
 describe('mistakes in usage', () => {

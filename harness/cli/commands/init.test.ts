@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -36,7 +37,7 @@ async function init(file?: string, kind?: string): Promise<string> {
     { ...(file === undefined ? {} : { file }), ...(kind === undefined ? {} : { kind }) },
     {
       io,
-      environment: {},
+      environment: { PATH: directory },
       workingDirectory: directory,
       known: {
         commands: [],
@@ -92,6 +93,34 @@ describe('harness init', () => {
   });
 });
 
+describe('the .gitignore after harness init', () => {
+  const ignored = (): string => readFileSync(path.join(directory, '.gitignore'), 'utf8');
+
+  it.each([
+    ['*.pyc', '*.pyc\n/runs/\n/node_modules/\n'],
+    ['node_modules\r\n', 'node_modules\r\n/runs/\n'],
+    ['runs/\n/node_modules', 'runs/\n/node_modules'],
+  ])('keeps %j, and gets the lines that it lacks', async (before, after) => {
+    mkdirSync(path.join(directory, 'node_modules'));
+    writeFileSync(path.join(directory, '.gitignore'), before);
+    await init();
+    expect(ignored()).toBe(after);
+  });
+
+  it('gets nothing that git ignores already', async () => {
+    execFileSync('git', ['init', '-q', directory]);
+    writeFileSync(path.join(directory, '.gitignore'), 'run*\n');
+    await init();
+    expect(ignored()).toBe('run*\n');
+  });
+
+  it("doesn't hide a folder runs of the user's own", async () => {
+    mkdirSync(path.join(directory, 'runs'));
+    expect(await init()).toContain('--runs-directory');
+    expect(ignored).toThrow('ENOENT');
+  });
+});
+
 describe('harness init beside a compose file', () => {
   const write = (services: string, name = 'compose.yaml'): void =>
     writeFileSync(path.join(directory, name), `services: { ${services} }`);
@@ -99,11 +128,9 @@ describe('harness init beside a compose file', () => {
 
   it('writes a target that finds the file from its own folder, with a journey', async () => {
     write('web: { build: ., command: ./web, ports: [80] }', 'docker-compose.yml');
-    mkdirSync(path.join(directory, 'tests'));
-    expect(await init('tests/shop.mjs')).toContain(
-      'npx harness test --target ./tests/shop.mjs --workload visit --time',
-    );
-    const { project, clientRole } = await findTarget(path.join(directory, 'tests/shop.mjs'), registry);
+    mkdirSync(path.join(directory, 'my tests'));
+    expect(await init('my tests/shop.mjs')).toContain("npx harness explore --target './my tests/shop.mjs'");
+    const { project, clientRole } = await findTarget(path.join(directory, 'my tests/shop.mjs'), registry);
     expect(clientRole).toBe('web');
     expect(project?.files).toEqual([path.join(directory, 'docker-compose.yml')]);
   });
@@ -112,31 +139,70 @@ describe('harness init beside a compose file', () => {
     ['a database', `db: { image: mariadb, ports: ['3306:3306'] }, api: { image: shop, expose: [80] }`],
     ['an unpublished service', `stock: { build: ., expose: [80] }, ${api}`],
     ['a dashboard', `grafana: { image: grafana/grafana, ports: ['3000:3000'] }, ${api}`],
+    ['a catcher of mails', 'mail: { image: axllent/mailpit, ports: [8025] }, api: { build: ., expose: [80] }'],
     ['what it depends on', 'stock: { build: ., ports: [81] }, api: { build: ., ports: [80], depends_on: [stock] }'],
-  ])('prefers the API to %s, and names the driver that images need', async (_other, services) => {
+  ])('prefers the API to %s', async (_other, services) => {
     write(services);
-    expect(await init()).toMatch(/Clients call api.*--driver docker/s);
+    expect(await init()).toContain('Clients call api at port 80');
     expect(readFileSync(path.join(directory, 'target.ts'), 'utf8')).toContain("clientRole: 'api'");
   });
 
-  it.runIf(process.platform === 'linux')('says how to do without Docker if only commands are missing', async () => {
-    write('api: { build: ., ports: [80] }, mail-worker: { build: . }, db: { image: postgres }');
-    expect(await init()).toContain("{ privateFiles: true, commands: { api: 'exec …', 'mail-worker': 'exec …' } }");
+  it.runIf(process.platform === 'linux').each([
+    ['mail-worker: { build: . }', "commands: { 'mail-worker': 'exec …' }"],
+    ['db: { image: mongo }', "commands: { db: 'exec mongod"],
+    ['cache: { image: bitnami/redis }', 'set up differently'],
+    ['grafana: { image: grafana/grafana }', "without: ['grafana']"],
+    ['worker: { build: ., command: bin/work }', 'worker starts bin/work, which is no program on this machine'],
+    ['worker: { build: ., command: node, scale: 2 }', 'deploy: { replicas: 1 }'],
+  ])('names what keeps %s from running as a process, and the mend', async (other, advice) => {
+    write(`api: { build: ., command: node, ports: [80] }, ${other}`);
+    const printed = await init();
+    expect(printed).toContain(advice);
+    expect(printed).not.toMatch(/api:|api starts|target.ts --driver/);
+  });
+
+  it('has the command start containers if processes would not run, and there is Docker', async () => {
+    write('api: { image: shop, ports: [80], environment: { DB: db } }, db: { image: mysql }');
+    writeFileSync(path.join(directory, 'docker'), '');
+    const printed = await init();
+    expect(printed).toContain('--target ./target.ts --driver docker');
+    expect(printed).not.toContain('without:');
+  });
+
+  it('adds a stand-in for each outside host, with nothing else of its URL, and no guess about keys', async () => {
+    const environment = {
+      PAY_URL: 'https://shop:hunter2@API.pay.example/v1/hunter2',
+      EMAIL_HOST: 'relay.example:587',
+      MAILER_DSN: 'smtps://smtp.example',
+      MAIL_ADDRESS: 'shop@sender.example',
+      STOCK_URL: 'http://stock-1:80',
+      OWN_URL: 'http://localhost:80',
+      PUBLIC_URL: 'https://shop.example',
+      SENTRY_DSN: 'https://key@sentry.example/1',
+      DATABASE_URL: 'postgres://db.example/shop',
+    };
+    write(`api: { build: ., ports: [80], depends_on: [mail], environment: ${JSON.stringify(environment)} },
+      stock: { build: ., container_name: stock-1 }, mail: { image: 'mailhog/mailhog:v1' }`);
+    const printed = await init();
+    const file = path.join(directory, 'target.ts');
+    const { standIns, project } = await findTarget(file, registry);
+    const mail = { protocol: 'smtp', routes: {} };
+    expect(standIns).toEqual({
+      mail,
+      'api.pay.example': { routes: { 'POST /*': expect.any(Function) } },
+      'relay.example': mail,
+      'smtp.example': mail,
+    });
+    expect(project?.without).toEqual(['mail']);
+    expect(printed).toContain('api.pay.example (PAY_URL of api)');
+    expect(printed + readFileSync(file, 'utf8')).not.toContain('hunter2');
   });
 
   it.runIf(process.platform === 'linux')('takes the command and the port from a Dockerfile', async () => {
     write('worker: { build: ., command: node worker.js }, api: { build: . }');
     writeFileSync(path.join(directory, 'Dockerfile'), 'FROM node\nCOPY . .\nEXPOSE 3000\nCMD ["node", "api.js"]');
-    expect(await init()).toMatch(/Clients call api.*run as processes/s);
+    expect(await init()).toMatch(/Clients call api.*Services run as processes[^:]*Run:/s);
   });
-
-  it.each(['cache: { image: bitnami/redis }', 'db: { image: mysql }'])(
-    'offers no commands beside %s',
-    async (other) => {
-      write(`api: { build: ., ports: [80] }, ${other}`);
-      expect(await init()).not.toContain('commands');
-    },
-  );
 
   it('writes the template of --kind all the same', async () => {
     write(api);

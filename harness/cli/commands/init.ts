@@ -5,10 +5,12 @@ import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { exitCodes, isTargetFile, suggest, UsageError } from '../../config/index.ts';
+import { quoted } from '../../config/replay-command.ts';
 import { choose } from '../choose.ts';
 import type { LightCommand, LightContext } from '../command.ts';
-import type { Draft } from '../compose-draft.ts';
 import { composeFiles } from '../compose-files.ts';
+import type { Draft } from '../init/draft.ts';
+import { ignoreRuns } from '../init/gitignore.ts';
 import { packageFile, tutorialFrom } from '../package-file.ts';
 
 const defaultFile = 'target.ts';
@@ -52,7 +54,7 @@ const [defaultKind] = Object.keys(kinds);
 export const initCommand: LightCommand = {
   name: 'init',
   positionals: '[file]',
-  summary: `Write a template for testing your own system (default file: ${defaultFile})`,
+  summary: `Write a target for your own system (default file: ${defaultFile})`,
   flags: [
     {
       name: 'kind',
@@ -66,32 +68,37 @@ export const initCommand: LightCommand = {
     },
   ],
   examples: [
-    { line: 'harness init', explanation: 'beside a compose file: a target for its services, with a first journey' },
+    { line: 'harness init', explanation: 'beside a compose file: a target with its services, stand-ins and a journey' },
     {
       line: 'harness init shop.ts --kind http',
       explanation: 'then edit the file, and run: harness test --target ./shop.ts --workload registers',
     },
   ],
   isLight: true,
-  run: async (args, { io, workingDirectory }) => {
+  run: async (args, context) => {
+    const { io, workingDirectory } = context;
     const file = typeof args['file'] === 'string' ? args['file'] : defaultFile;
     const destination = path.resolve(workingDirectory, file);
     requireNewTargetFile(file, destination);
     const kind = typeof args['kind'] === 'string' ? args['kind'] : undefined;
     const composeFile = composeFiles.map((name) => path.join(workingDirectory, name)).find(existsSync);
-    const { text, edit, flags } =
+    const { text, found, steps, command, flags } =
       kind === undefined && composeFile !== undefined
-        ? await draftOfCompose(composeFile, destination, io)
+        ? await (await import('../init/draft.ts')).draftForCompose(composeFile, destination, context)
         : await draftOfKind(kind ?? (await askForKind(io)));
     // `wx` fails if the file exists by now, so that no work is overwritten.
     await writeFile(destination, text, { flag: 'wx' }).catch((cause: unknown) => {
       throw unwritable(`${file} cannot be written: ${messageOf(cause)}`);
     });
+    const target = quoted(path.isAbsolute(file) || /^\.\.?\//.test(file) ? file : `./${file}`);
+    const run = `Run:\n\n  ${['npx harness', command, '--target', target, ...flags].join(' ')}`;
     io.stdout(
       [
-        `Wrote ${file}. ${edit}${edit.endsWith('.') ? ' ' : '. '}Then run`,
+        `Wrote ${file}.`,
+        ...found,
+        ...ignoreRuns(workingDirectory),
         '',
-        `  npx harness test --target ${path.isAbsolute(file) || file.startsWith('.') ? file : `./${file}`} ${flags} --time 10`,
+        ...[...steps, run].map((step, at) => `${at + 1}. ${step.replace(/\n(?=.)/g, '\n   ')}`),
         '',
         `New here? The tutorial goes from a compose file to a bug and its fix: ${tutorialFrom(workingDirectory)}`,
         '',
@@ -121,14 +128,10 @@ function askForKind(io: LightContext['io']): Promise<string> {
   );
 }
 
-async function draftOfCompose(file: string, destination: string, io: LightContext['io']): Promise<Draft> {
-  const { draftForCompose } = await import('../compose-draft.ts');
-  return draftForCompose(await readFile(packageFile('examples/templates/compose.ts'), 'utf8'), file, destination, io);
-}
-
 async function draftOfKind(name: string): Promise<Draft> {
   const { template, edit, workload } = kindNamed(name);
-  return { text: await readFile(packageFile(`examples/${template}`), 'utf8'), edit, flags: `--workload ${workload}` };
+  const text = await readFile(packageFile(`examples/${template}`), 'utf8');
+  return { text, found: [], steps: [edit], command: 'test', flags: ['--workload', workload, '--time', '10'] };
 }
 
 function requireNewTargetFile(file: string, destination: string): void {

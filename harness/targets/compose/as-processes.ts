@@ -30,19 +30,19 @@ export function refuseOtherSystem(services: readonly Service[]): void {
   );
 }
 
-const hasNoCommand = (service: Service): boolean =>
+export const hasNoCommand = (service: Service): boolean =>
   service.command.length === 0 &&
   !service.hasOwnCommand &&
   serverOf(service) === undefined &&
   startInDockerfile(service) === undefined;
 
 /** An entry of `commands` to fill in, for each service that lacks a command for this machine. */
-export function commandsToGive(services: readonly Service[]): Readonly<Record<string, string>> {
+function commandsToGive(services: readonly Service[]): Readonly<Record<string, string>> {
   const lacking = services.filter((one) => hasNoCommand(one) || startInDockerfile(one)?.obstacle !== undefined);
   return Object.fromEntries(lacking.map(({ name }) => [name, 'exec …']));
 }
 
-function obstacleTo(service: Service): string | undefined {
+export function obstacleTo(service: Service): string | undefined {
   const { name, replicas, ports, given, hasOwnCommand } = service;
   if (replicas > 1) return `${name} has ${replicas} replicas, which share one name`;
   const inDockerfile = startInDockerfile(service)?.obstacle;

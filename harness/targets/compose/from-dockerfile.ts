@@ -139,7 +139,10 @@ function variablesOf(stage: Stage, find: (inside: string) => readonly string[]):
   return { ...Object.fromEntries(traced), ...search };
 }
 
-function isProgram(name: string, { directory, environment }: Pick<Service, 'directory' | 'environment'>): boolean {
+export function isProgram(
+  name: string,
+  { directory, environment }: Pick<Service, 'directory' | 'environment'>,
+): boolean {
   const folders = name.includes('/') ? ['.'] : (environment['PATH'] ?? process.env['PATH'] ?? '').split(':');
   return folders.some((folder) => {
     const file = path.resolve(directory, folder, name);

@@ -1,25 +1,28 @@
 /** What can be guessed about a compose project before it has a target. */
 
-import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { portsOfStores } from '../../../core/util/ports.ts';
-import { commandsToGive, refuseOtherSystem } from './as-processes.ts';
 import { exposedPortOf } from './from-dockerfile.ts';
+import { catchesMail, type OutsideHost, outsideHostsOf } from './outside-hosts.ts';
 import { openProject } from './project.ts';
 import type { Service } from './services.ts';
 
 export interface ProjectSurvey {
   /** The services with a port. The first is the one that clients most likely call. */
   readonly callable: readonly Pick<Service, 'name' | 'ports'>[];
-  readonly needsContainers: boolean;
-  /** The services whose Dockerfile has no command that runs here, if nothing else needs containers. */
-  readonly lackingCommands: readonly string[];
+  /** All that start, except `replaced`. */
+  readonly services: readonly Service[];
+  /** Services that only catch mail. A stand-in does that without their image. */
+  readonly replaced: readonly string[];
+  readonly outside: readonly OutsideHost[];
 }
 
 /** Throws if the file can't be used. */
 export function surveyProject(file: string): ProjectSurvey {
-  const services = openProject(file)
+  const started = openProject(file)
     .read({})
     .started.filter(({ replicas }) => replicas > 0);
+  const services = started.filter((service) => !catchesMail(service));
+  const replaced = started.filter(catchesMail).map(({ name }) => name);
   const callable = services
     .map((service) => ({ ...service, ports: [service.ports, exposedPortOf(service) ?? []].flat() }))
     .filter(({ ports }) => ports.length > 0);
@@ -33,21 +36,10 @@ export function surveyProject(file: string): ProjectSurvey {
       Boolean(given.build),
       !callable.some(({ dependsOn }) => dependsOn.has(name)),
     ].reduce((score, sign) => 2 * score + Number(sign), 0);
-  const lacking = Object.keys(commandsToGive(services.filter(({ given }) => Boolean(given.build))));
   return {
     callable: callable.toSorted((a, b) => likelihood(b) - likelihood(a)),
-    needsContainers: !runAsProcesses(services, []),
-    lackingCommands: runAsProcesses(services, lacking) ? lacking : [],
+    services,
+    replaced,
+    outside: outsideHostsOf(services, replaced),
   };
-}
-
-function runAsProcesses(services: readonly Service[], withCommands: readonly string[]): boolean {
-  if (process.platform !== 'linux') return false;
-  try {
-    refuseOtherSystem(services.map((service) => ({ ...service, hasOwnCommand: withCommands.includes(service.name) })));
-    return true;
-  } catch (error) {
-    if (error instanceof InfrastructureError) return false;
-    throw error;
-  }
 }

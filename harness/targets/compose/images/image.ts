@@ -10,6 +10,8 @@ import { withPaths } from '../shell.ts';
  * this machine.
  */
 export interface Image {
+  /** `folders`: where Debian keeps it outside of PATH. `debian`: its package. */
+  readonly program: { readonly program: string; readonly folders?: string; readonly debian: string };
   /** The port that others call, whether the compose file names it or not. */
   readonly port: Required<Pick<Port, 'port' | 'protocol'>>;
   /** Another port that the service chooses instead. */
@@ -39,12 +41,9 @@ export interface Image {
   ready?(url: string, signal: AbortSignal, service: Service): Promise<boolean>;
 }
 
-/**
- * Runs a script that needs `program`. Arguments after the script are `$1`, `$2` and so on. `folders`: where Debian
- * keeps it outside of PATH.
- */
+/** Runs a script that needs `program`. Arguments after the script are `$1`, `$2` and so on. */
 export function scriptWith(
-  { program, folders, debian }: { readonly program: string; readonly folders?: string; readonly debian: string },
+  { program, folders, debian }: Image['program'],
   script: string,
   ...given: readonly string[]
 ): readonly string[] {

@@ -73,6 +73,7 @@ const portOf = (service: Service): number =>
     (settingsFileOf(service) === undefined || service.ports.includes(3306) ? 3306 : (service.ports[0] ?? 3306)));
 
 export const mariadb: Image = {
+  program,
   port: { port: 3306, protocol: 'mysql' },
   portOf,
   optionsIn,

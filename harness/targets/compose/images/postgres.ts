@@ -36,6 +36,7 @@ function helloTo({ environment }: Service): Buffer {
 }
 
 export const postgres: Image = {
+  program,
   port: { port: 5432, protocol: 'postgres' },
   portOf,
   optionsIn,

@@ -11,6 +11,7 @@ const start = `
   exec rabbitmq-server`;
 
 export const rabbitmq: Image = {
+  program,
   port: { port: 5672, protocol: 'amqp' },
   optionsIn: (command) => optionsAfter('rabbitmq-server', command),
   inScript: { program: 'rabbitmq-server', start: /docker-entrypoint\.sh|\brabbitmq-server\b/ },

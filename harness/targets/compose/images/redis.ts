@@ -22,6 +22,7 @@ function withoutFolders(options: readonly string[]): readonly string[] {
 }
 
 export const redis: Image = {
+  program,
   port: { port: 6379, protocol: 'redis' },
   portOf: (service) =>
     chosenPort(service, /--port (\d+)/, 6379) ??

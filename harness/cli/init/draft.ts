@@ -1,0 +1,105 @@
+/** What `harness init` makes of a compose file: a target, and what is left to do before the first exploration. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { UsageError } from '../../config/index.ts';
+import { missingReaders } from '../../run/explore/state.ts';
+import { compose, type Obstacle, obstaclesIn, type ProjectSurvey, surveyProject } from '../../targets/index.ts';
+import { choose } from '../choose.ts';
+import type { LightContext } from '../command.ts';
+import { code, targetText } from './target-text.ts';
+
+export interface Draft {
+  readonly text: string;
+  /** What was guessed, for the user to check. */
+  readonly found: readonly string[];
+  /** What the user must do before the first run. */
+  readonly steps: readonly string[];
+  readonly command: 'explore' | 'test';
+  readonly flags: readonly string[];
+}
+
+export async function draftForCompose(
+  file: string,
+  destination: string,
+  { io, environment }: LightContext,
+): Promise<Draft> {
+  const { callable, services, replaced, outside } = surveyOf(file);
+  if (callable.length === 0)
+    throw unusable(
+      `no service of ${path.basename(file)} has a port`,
+      '`ports` or `expose` for the service that clients call, or EXPOSE in its Dockerfile',
+    );
+  const choices = callable.map(({ name, ports }) => [name, `port ${ports[0]}`] as const);
+  const clientRole = await choose(`Which service of ${path.basename(file)} do clients call?`, choices, io);
+  const name =
+    path
+      .basename(path.dirname(file))
+      .toLowerCase()
+      .match(/[a-z][a-z0-9]*/g)
+      ?.join('-') ?? 'my-system';
+  const url = path.relative(path.dirname(destination), file).split(path.sep).map(encodeURIComponent).join('/');
+  const isLinux = process.platform === 'linux';
+  const obstacles = isLinux ? obstaclesIn(services) : [];
+  const hasDocker = (environment['PATH'] ?? '')
+    .split(path.delimiter)
+    .some((one) => existsSync(path.join(one, 'docker')));
+  const inContainers = !isLinux || (obstacles.length > 0 && hasDocker);
+  const mending = obstacles.flatMap((one) => adviceOn(one, clientRole));
+  const missing = await missingReaders({ ports: compose(file).ports, file: destination }, () => false);
+  const providers = outside.filter(({ isMail }) => !isMail).map(({ host }) => host);
+  return {
+    text: targetText({ name, url, clientRole, replaced, outside, obstacles }),
+    found: [
+      `Clients call ${clientRole} at ${new Map(choices).get(clientRole)} (\`clientRole\`).`,
+      ...outside.map(
+        ({ host, isMail, source }) => `A stand-in ${isMail ? 'takes the mails' : 'answers'} for ${host} (${source}).`,
+      ),
+      ...(inContainers && isLinux
+        ? [
+            'With --driver docker, services run in containers. To run them as processes instead, mend these:',
+            ...mending,
+          ]
+        : []),
+      ...(inContainers
+        ? []
+        : ['Services run as processes of this machine, so build them and install their packages here.']),
+    ],
+    steps: [
+      ...(inContainers || mending.length === 0
+        ? []
+        : [['Mend these, or install Docker and add --driver docker:', ...mending].join('\n')]),
+      ...(missing.length === 0 ? [] : [`Let explore read your databases: npm install --save-dev ${missing.join(' ')}`]),
+      ...(providers.length === 0
+        ? []
+        : [
+            `Give ${providers.join(', ')} the answers that your services expect, and \`idempotency\` if the real one has it.`,
+          ]),
+      'Edit the journey to say what one customer does; it needs no assertion. A short `horizon` saves time.',
+    ],
+    command: 'explore',
+    flags: inContainers ? ['--driver', 'docker'] : [],
+  };
+}
+
+function adviceOn({ service, why, remedy, command, mayBeLeftOut }: Obstacle, clientRole: string): readonly string[] {
+  const ways = [
+    ...(remedy === undefined ? [] : [remedy]),
+    ...(command === undefined ? [] : [`in the target: commands: ${code({ [service]: command })}`]),
+    ...(mayBeLeftOut && service !== clientRole ? [`if no journey needs it: without: [${code(service)}]`] : []),
+  ];
+  return [`  ${why}`, ...ways.map((way, at) => `    ${at === 0 ? '' : 'or, '}${way}`)];
+}
+
+function surveyOf(file: string): ProjectSurvey {
+  try {
+    return surveyProject(file);
+  } catch (error) {
+    throw unusable(messageOf(error), 'a file that `docker compose config` accepts');
+  }
+}
+
+function unusable(happened: string, expected: string): UsageError {
+  const advice = 'harness init --kind http, for a target without the compose file';
+  return new UsageError({ code: 'invalid-value', happened, expected, advice });
+}
