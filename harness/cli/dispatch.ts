@@ -8,6 +8,8 @@ import { loadKnown } from './known.ts';
 const completionRequest = '--get-yargs-completions';
 
 const examples: readonly Example[] = [
+  { line: 'harness init', explanation: 'beside your compose file: write target.ts, and say what else is needed' },
+  { line: 'harness explore --target ./target.ts', explanation: 'try every failure at every request of its journeys' },
   {
     line: 'harness test --nemesis pause-leader --time 300',
     explanation: 'pause the leader again and again, for five minutes',

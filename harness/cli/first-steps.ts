@@ -5,6 +5,7 @@ import { tutorialFrom } from './package-file.ts';
 
 const steps = [
   ['npx harness init', 'begin beside your compose file'],
+  ['npx harness explore --target ./target.ts', 'then try every failure at every request'],
   ['npx harness test --nemesis pause-leader --time 30', 'pause the leaders of the reference pipeline'],
   ['npx harness serve', 'look at the runs on this machine'],
   ['npx harness --help', 'all commands'],

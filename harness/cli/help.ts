@@ -29,7 +29,7 @@ export function describeProgram(
       '',
       [
         'Seamproof tests what a distributed system does when parts of it fail. It starts the system',
-        '(the target), sends it load, injects faults, and checks the recorded operations for violations.',
+        '(the target), and then makes each request of a journey fail, or injects faults under load.',
       ],
     ],
     ['Usage', ['  harness <command> [flags]']],
@@ -46,16 +46,20 @@ export function describeCommand(command: CommandDescription, colour: boolean): s
   const leftWidth = Math.max(...flags.map((flag) => flagLabel(flag).length));
   return layout(colour, [
     ['', [command.summary]],
-    ['Usage', [`  harness ${signatureOf(command)} [flags]`]],
+    ['Usage', [`  harness ${usageOf(command)}`]],
+    ['Examples', describeExamples(command.examples)],
     ...groups.map(
       (group) => [group, columns(flags.filter((flag) => flag.group === group).map(flagRow), leftWidth)] as const,
     ),
-    ['Examples', describeExamples(command.examples)],
     ['Exit codes', describeExitCodes().split('\n')],
   ]);
 }
 
-export function signatureOf(command: CommandDescription): string {
+export function usageOf(command: CommandDescription): string {
+  return `${signatureOf(command)} [flags]${command.takesCommand ? ' [-- command]' : ''}`;
+}
+
+function signatureOf(command: CommandDescription): string {
   return command.positionals === '' ? command.name : `${command.name} ${command.positionals}`;
 }
 

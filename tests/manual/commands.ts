@@ -2,7 +2,7 @@
 import type { CommandDescription, Flag } from '../../harness/cli/command.ts';
 import { commandLoaders } from '../../harness/cli/commands.ts';
 import { settingFlags } from '../../harness/cli/config-of.ts';
-import { flagLabel, signatureOf } from '../../harness/cli/help.ts';
+import { flagLabel, usageOf } from '../../harness/cli/help.ts';
 import { exitCodes, settingGroups, worstExitCode } from '../../harness/config/index.ts';
 import { registry } from '../../harness/registry.ts';
 import { code, codes, paragraphs, prose, table } from './markdown.ts';
@@ -29,7 +29,7 @@ function section(command: CommandDescription): string {
   return paragraphs(
     `## harness ${command.name}`,
     `${prose(command.summary)}.`,
-    `Usage: ${code(`harness ${signatureOf(command)} [flags]${command.takesCommand ? ' [-- command]' : ''}`)}`,
+    `Usage: ${code(`harness ${usageOf(command)}`)}`,
     ...command.examples.map(({ line, explanation }) => `    # ${explanation}\n    ${line}`),
     flagTable(command.flags.filter((flag) => !isAmong(settingFlags, flag))),
     settings.length > 0 && `Settings: ${settings.join(', ')}.`,

@@ -1,0 +1,157 @@
+/** The flags of `harness explore`, in the order of its help: first what every user needs. */
+import { flagOf, pipelineSettings } from '../../config/index.ts';
+import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import { notForExplore } from '../../system/types.ts';
+import type { Flag } from '../command.ts';
+import { settingFlags } from '../config-of.ts';
+
+const own: readonly Omit<Flag, 'group'>[] = [
+  {
+    name: 'budget',
+    kind: 'value',
+    placeholder: 'duration',
+    description: 'Begin trials for so long: the reduced single failures, the other single ones, then pairs',
+    defaultText: 'only the reduced ones',
+  },
+  {
+    name: 'only',
+    kind: 'list',
+    placeholder: 'text',
+    description: 'Only trials with this in their name; * stands for any text. Can be given several times',
+  },
+  {
+    name: 'skip',
+    kind: 'list',
+    placeholder: 'text',
+    description: 'No trials with this in their name, such as kill-broker',
+  },
+  { name: 'fail-fast', kind: 'switch', description: 'Begin no trial after the first confirmed finding' },
+  {
+    name: 'lanes',
+    kind: 'value',
+    placeholder: 'count',
+    description: 'Whole copies of the system, side by side',
+    defaultText: 'as many as fit, up to 4',
+  },
+  {
+    name: 'since',
+    kind: 'value',
+    placeholder: 'run',
+    description: 'Try first what is new or has changed since that exploration',
+  },
+  {
+    name: 'shard',
+    kind: 'value',
+    placeholder: 'n/count',
+    description: 'One part of the trials; `harness report` merges the runs of all parts',
+  },
+  {
+    name: 'resume',
+    kind: 'value',
+    placeholder: 'run',
+    description: 'Go on with an exploration, without the trials that have held',
+  },
+  {
+    name: 'op-deadline',
+    kind: 'value',
+    placeholder: 'duration',
+    description: 'How long a customer waits for one answer, or a command may take',
+    defaultText: '5; 15 for a command',
+  },
+  {
+    name: 'horizon',
+    kind: 'value',
+    placeholder: 'duration',
+    description: "The system's longest timer: an ending must last so long to count",
+    defaultText: "the target's, or 25",
+  },
+  {
+    name: 'ageing',
+    kind: 'switch',
+    description: 'Set timestamps back, so that recovery jobs come sooner; --no-ageing waits instead',
+    defaultText: 'on',
+  },
+  {
+    name: 'compare-libraries',
+    kind: 'switch',
+    description: 'Compare all data of well-known job queues, and not only the state of their jobs',
+  },
+  {
+    name: 'allow-writes',
+    kind: 'switch',
+    description: 'With --attach: set timestamps back, although the run did not start the databases',
+  },
+  {
+    name: 'reset',
+    kind: 'value',
+    placeholder: 'command',
+    description: 'With --attach: a shell command that gives the system fresh data, after a trial has spoilt it',
+  },
+  {
+    name: 'kill-stores',
+    kind: 'switch',
+    description: 'With --attach: also kill stores and brokers, which may lose data that were there before',
+  },
+  {
+    name: 'crash-points',
+    kind: 'switch',
+    description: 'On Kubernetes: also the trials that kill, although the kubelet delays each restart more',
+  },
+  {
+    name: 'accept-file',
+    kind: 'value',
+    placeholder: 'path',
+    description: 'The endings that are accepted, and the tables that are ignored',
+    defaultText: usualAcceptFile,
+  },
+  {
+    name: 'review',
+    kind: 'switch',
+    description: 'Answer the questions of the last exploration, write the accept file, and judge it again',
+  },
+  {
+    name: 'rejudge',
+    kind: 'switch',
+    description: 'Judge the last exploration again by the accept file, with no new trials',
+  },
+];
+
+/** Where the words of `harness test` would be wrong. */
+const reworded: Readonly<Record<string, Partial<Flag>>> = {
+  name: { defaultText: 'explore' },
+  'target-option': {
+    description: 'Options of the target, such as the variables of its compose file',
+    defaultText: 'its own',
+  },
+  bug: { description: 'Turn on a seeded bug; see `harness list bugs`' },
+};
+
+/** A setting that is not named here stays under the heading that it has in `harness test`. */
+const headings: Readonly<Record<string, readonly string[]>> = {
+  'Your system': ['target', 'driver', 'horizon', 'op-deadline', 'target-option'],
+  Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
+  Endings: ['review', 'rejudge', 'accept-file', 'compare-libraries'],
+  Results: [],
+  General: ['use'],
+  Processes: ['network', 'base-port'],
+  'A system that is already running': ['attach', 'reset', 'allow-writes', 'kill-stores', 'crash-points'],
+  Containers: [],
+  Hosts: [],
+  'The reference pipeline': ['bug', ...pipelineSettings.map(flagOf)],
+};
+
+const leftOut = [...notForExplore.map(flagOf), ...own.map(({ name }) => name)];
+const all: readonly (Omit<Flag, 'group'> & Partial<Flag>)[] = [
+  ...own,
+  ...settingFlags.filter(({ name }) => !leftOut.includes(name)),
+];
+const named = Object.values(headings).flat();
+const others = all.filter(({ name }) => !named.includes(name));
+
+export const exploreFlags: readonly Flag[] = Object.entries(headings).flatMap(([group, names]) =>
+  [
+    ...names.flatMap((name) => all.filter((flag) => flag.name === name)),
+    // One without a place still is a flag.
+    ...others.filter((flag) => (Object.hasOwn(headings, flag.group ?? '') ? flag.group : 'General') === group),
+  ].map((flag) => ({ ...flag, ...reworded[flag.name], group })),
+);
