@@ -9,6 +9,7 @@ export default tseslint.config(
       'dist/',
       'runs/',
       'examples/*/runs/',
+      'examples/*/installed/',
       'coverage/',
       'reports/client/',
       '**/*.js',

@@ -6,7 +6,7 @@ import { SummaryReporter } from './tests/test-support/summary-reporter.ts';
 // anything.
 if (!deep) delete process.env['NODE_EXTRA_CA_CERTS'];
 
-const never = ['node_modules/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.deep.test.ts'])];
+const never = ['node_modules/**', '**/installed/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.deep.test.ts'])];
 const built = ['tests/test-support/build-once.ts'];
 const browser = ['reports/**/browser.test.ts'];
 /** It lies beside its code, but starts nodes and waits for them, as the files of `tests/` do. */

@@ -16,7 +16,7 @@ const pages = [
   ...['docs', 'examples'].flatMap((folder) =>
     readdirSync(path.join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => path.join(folder, name)),
   ),
-].filter((name) => name.endsWith('.md'));
+].filter((name) => name.endsWith('.md') && !name.includes('/installed/'));
 const textOf = (page: string): string => readFileSync(path.join(root, page), 'utf8');
 
 const shown = pages

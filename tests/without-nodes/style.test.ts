@@ -3,7 +3,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '../..');
-const skipped = new Set(['node_modules', 'dist', 'runs', 'coverage', '.git']);
+const skipped = new Set(['node_modules', 'dist', 'installed', 'runs', 'coverage', '.git']);
 const text = /\.(ts|js|mjs|cjs|json|md|yml|yaml|css|html)$/;
 
 function filesBelow(directory: string): readonly string[] {
