@@ -10,9 +10,23 @@ module.exports = defineConfig({
     http: { storeCors: '', adminCors: '', authCors: '', jwtSecret: 'test-only', cookieSecret: 'test-only' },
   },
   admin: { disable: true },
-  modules: redisUrl ? [
-    { resolve: '@medusajs/medusa/event-bus-redis', options: { redisUrl } },
-    { resolve: '@medusajs/medusa/workflow-engine-redis', options: { redis: { redisUrl } } },
-    { resolve: '@medusajs/medusa/locking', options: { providers: [{ resolve: '@medusajs/medusa/locking-redis', id: 'locking-redis', is_default: true, options: { redisUrl } }] } },
-  ] : [],
+  modules: redisUrl
+    ? [
+        { resolve: '@medusajs/medusa/event-bus-redis', options: { redisUrl } },
+        { resolve: '@medusajs/medusa/workflow-engine-redis', options: { redis: { redisUrl } } },
+        {
+          resolve: '@medusajs/medusa/locking',
+          options: {
+            providers: [
+              {
+                resolve: '@medusajs/medusa/locking-redis',
+                id: 'locking-redis',
+                is_default: true,
+                options: { redisUrl },
+              },
+            ],
+          },
+        },
+      ]
+    : [],
 });

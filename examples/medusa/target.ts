@@ -13,8 +13,19 @@ export const checkout = defineJourney({
   async run(t) {
     const seeded = JSON.parse(readFileSync(new URL('installed/seeded.json', import.meta.url), 'utf8'));
     const post = async (path: string, json: object, retry = false) =>
-      (await t.fetch(`/store${path}`, { method: 'POST', headers: { 'x-publishable-api-key': seeded.key }, json, retry })).json() as Promise<Record<'cart' | 'payment_collection', { id: string }>>;
-    const { cart } = await post('/carts', { region_id: seeded.region, email: `${t.id('customer')}@mail.example`, items: [{ variant_id: seeded.variant, quantity: 1 }] });
+      (
+        await t.fetch(`/store${path}`, {
+          method: 'POST',
+          headers: { 'x-publishable-api-key': seeded.key },
+          json,
+          retry,
+        })
+      ).json() as Promise<Record<'cart' | 'payment_collection', { id: string }>>;
+    const { cart } = await post('/carts', {
+      region_id: seeded.region,
+      email: `${t.id('customer')}@mail.example`,
+      items: [{ variant_id: seeded.variant, quantity: 1 }],
+    });
     const { payment_collection } = await post('/payment-collections', { cart_id: cart.id });
     await post(`/payment-collections/${payment_collection.id}/payment-sessions`, { provider_id: 'pp_system_default' });
     await post(`/carts/${cart.id}/complete`, {}, true);

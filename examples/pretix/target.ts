@@ -13,8 +13,20 @@ export const order = defineJourney({
   name: 'order',
   async run(t) {
     const headers = (key: string) => ({ authorization: 'Token test-only', 'x-idempotency-key': t.id(key) });
-    const json = { email: `${t.id('customer')}@mail.example`, locale: 'en', payment_provider: 'manual', positions: [{ item: 1 }] };
-    const { code } = (await (await t.fetch(orders, { method: 'POST', headers: headers('place'), json, retry: true })).json()) as { code: string };
-    await t.fetch(`${orders}${code}/mark_paid/`, { method: 'POST', headers: headers('pay'), json: { send_email: false }, retry: true });
+    const json = {
+      email: `${t.id('customer')}@mail.example`,
+      locale: 'en',
+      payment_provider: 'manual',
+      positions: [{ item: 1 }],
+    };
+    const { code } = (await (
+      await t.fetch(orders, { method: 'POST', headers: headers('place'), json, retry: true })
+    ).json()) as { code: string };
+    await t.fetch(`${orders}${code}/mark_paid/`, {
+      method: 'POST',
+      headers: headers('pay'),
+      json: { send_email: false },
+      retry: true,
+    });
   },
 });

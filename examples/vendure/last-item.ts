@@ -11,11 +11,19 @@ export const lastItem = defineJourney({
     const customer = async (who: string) => {
       let token = '';
       const gql = async (name: string, body: string) => {
-        const r = await t.fetch('/shop-api', { method: 'POST', credentials: 'omit', headers: token ? { authorization: `Bearer ${token}` } : {}, json: { operationName: name, query: `mutation ${name} { ${body} { __typename } }` } });
+        const r = await t.fetch('/shop-api', {
+          method: 'POST',
+          credentials: 'omit',
+          headers: token ? { authorization: `Bearer ${token}` } : {},
+          json: { operationName: name, query: `mutation ${name} { ${body} { __typename } }` },
+        });
         token = r.headers.get('vendure-auth-token') ?? token;
       };
       await gql('AddItem', 'addItemToOrder(productVariantId: 1, quantity: 1)');
-      await gql('SetCustomer', `setCustomerForOrder(input: { emailAddress: "${t.id(who)}@shop.example", firstName: "Ann", lastName: "Lee" })`);
+      await gql(
+        'SetCustomer',
+        `setCustomerForOrder(input: { emailAddress: "${t.id(who)}@shop.example", firstName: "Ann", lastName: "Lee" })`,
+      );
       await gql('SetAddress', 'setOrderShippingAddress(input: { streetLine1: "Main St 1", countryCode: "DE" })');
       await gql('SetShipping', 'setOrderShippingMethod(shippingMethodId: [1])');
       return async () => {

@@ -13,10 +13,19 @@ async function serve() {
   await V.bootstrap({
     apiOptions: { hostname: '127.0.0.1', port: Number(PORT) },
     authOptions: { tokenMethod: 'bearer', superadminCredentials: { identifier: 'superadmin', password: 'test-only' } },
-    dbConnectionOptions: { type: 'postgres', host: PGHOST, port: Number(PGPORT), username: PGUSER, database: PGDATABASE },
+    dbConnectionOptions: {
+      type: 'postgres',
+      host: PGHOST,
+      port: Number(PGPORT),
+      username: PGUSER,
+      database: PGDATABASE,
+    },
     paymentOptions: { paymentMethodHandlers: [V.dummyPaymentHandler] },
     logger: new V.DefaultLogger({ level: V.LogLevel.Error }),
-    plugins: [V.DefaultJobQueuePlugin.init({ useDatabaseForBuffer: true }), V.DefaultSearchPlugin.init({ indexStockStatus: true })],
+    plugins: [
+      V.DefaultJobQueuePlugin.init({ useDatabaseForBuffer: true }),
+      V.DefaultSearchPlugin.init({ indexStockStatus: true }),
+    ],
   });
   process.on('disconnect', () => process.exit());
   process.send('ready');
@@ -36,7 +45,9 @@ async function guestBefore(next) {
   const guest = { email: `${crypto.randomUUID()}@shop.example` };
   const headers = { 'content-type': 'application/json' };
   guest.send = async (step) => {
-    const body = JSON.stringify({ query: `mutation { result: ${steps[step](guest.email)} { __typename ... on Order { id } } }` });
+    const body = JSON.stringify({
+      query: `mutation { result: ${steps[step](guest.email)} { __typename ... on Order { id } } }`,
+    });
     const response = await fetch(`http://127.0.0.1:${PORT}/shop-api`, { method: 'POST', headers, body });
     headers.authorization ??= `Bearer ${response.headers.get('vendure-auth-token')}`;
     const result = (await response.json()).data?.result;
@@ -67,7 +78,10 @@ async function main() {
   const twice = (step, rows) => async (send) => {
     const guest = await guestBefore(step);
     const before = await count(rows);
-    await send(() => guest.send(step), () => guest.send(step));
+    await send(
+      () => guest.send(step),
+      () => guest.send(step),
+    );
     return (await count(rows)) - before > 1;
   };
   const races = {
@@ -76,20 +90,38 @@ async function main() {
     'two shipping lines': twice('shipping', 'shipping_line'),
     'an added item lost': async (send) => {
       const guest = await guestBefore('customer');
-      await send(() => guest.send('item'), () => guest.send('item'));
+      await send(
+        () => guest.send('item'),
+        () => guest.send('item'),
+      );
       return (await count('order_line where "orderId" = $1 and quantity = 2', guest.order)) > 0;
     },
     'the last item sold twice': async (send) => {
       await db.query('update stock_level set "stockOnHand" = "stockAllocated" + 1');
       const guests = [await guestBefore('arrange'), await guestBefore('arrange')];
-      await send(...guests.map(({ send }) => () => inTurn(() => send('arrange'), () => send('pay'))));
-      const paid = await count(`"order" where state = 'PaymentSettled' and id = any($1)`, guests.map(({ order }) => order));
+      await send(
+        ...guests.map(
+          ({ send }) =>
+            () =>
+              inTurn(
+                () => send('arrange'),
+                () => send('pay'),
+              ),
+        ),
+      );
+      const paid = await count(
+        `"order" where state = 'PaymentSettled' and id = any($1)`,
+        guests.map(({ order }) => order),
+      );
       await db.query('update stock_level set "stockOnHand" = 100000');
       return paid > 1;
     },
   };
   for (const [harm, race] of Object.entries(races))
-    for (const [how, send] of [['one after the other', inTurn], ['at once', atOnce]]) {
+    for (const [how, send] of [
+      ['one after the other', inTurn],
+      ['at once', atOnce],
+    ]) {
       let seen = 0;
       for (let i = 0; i < tries; i++) if (await race(send)) seen++;
       console.log(`${harm}, ${how}: ${seen} of ${tries}`);

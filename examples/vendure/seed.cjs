@@ -1,8 +1,24 @@
 const { bootstrap } = require('@vendure/core');
 const { populate } = require('@vendure/core/cli');
 const { config } = require('./vendure-config.cjs');
-populate(() => bootstrap({ ...config, dbConnectionOptions: { ...config.dbConnectionOptions, synchronize: true } }), {
-  defaultLanguage: 'en', defaultZone: 'Europe', countries: [{ name: 'Germany', code: 'DE', zone: 'Europe' }],
-  taxRates: [{ name: 'Standard Tax', percentage: 20 }], shippingMethods: [{ name: 'Standard', price: 500 }],
-  paymentMethods: [{ name: 'card', handler: { code: 'card', arguments: [] } }], collections: [],
-}, __dirname + '/products.csv').then((app) => app.close()).then(() => process.exit(0), (e) => { console.error(e); process.exit(1); });
+populate(
+  () => bootstrap({ ...config, dbConnectionOptions: { ...config.dbConnectionOptions, synchronize: true } }),
+  {
+    defaultLanguage: 'en',
+    defaultZone: 'Europe',
+    countries: [{ name: 'Germany', code: 'DE', zone: 'Europe' }],
+    taxRates: [{ name: 'Standard Tax', percentage: 20 }],
+    shippingMethods: [{ name: 'Standard', price: 500 }],
+    paymentMethods: [{ name: 'card', handler: { code: 'card', arguments: [] } }],
+    collections: [],
+  },
+  `${__dirname}/products.csv`,
+)
+  .then((app) => app.close())
+  .then(
+    () => process.exit(0),
+    (e) => {
+      console.error(e);
+      process.exit(1);
+    },
+  );
