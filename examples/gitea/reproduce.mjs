@@ -13,7 +13,7 @@ process.on('exit', () => {
   for (const child of children) child.kill('SIGKILL');
 });
 function start(program, ...args) {
-  children.push(spawn(program, args, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] }));
+  children.push(spawn(program, args, { cwd: folder, stdio: 'inherit' }));
   return children.at(-1);
 }
 async function listen(server) {
@@ -21,7 +21,7 @@ async function listen(server) {
   return `127.0.0.1:${server.address().port}`;
 }
 
-start('redis-server', '--port', '0', '--unixsocket', 'redis.sock', '--save', '');
+start('redis-server', '--port', '0', '--unixsocket', 'redis.sock', '--save', '', '--logfile', 'redis.log');
 let dropsNext = false;
 const relay = await listen(
   net.createServer((gitea) => {
@@ -67,7 +67,6 @@ ALLOWED_HOST_LIST = loopback
 ENABLED = false
 [log]
 LEVEL = Warn
-console.STDERR = true
 `,
 );
 const where = ['--work-path', folder, '--config', `${folder}/app.ini`];
