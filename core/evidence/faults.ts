@@ -5,7 +5,7 @@ export interface FaultRecord {
   /** Unique in a run, for example `pause-leader-1`. */
   readonly id: string;
   readonly nemesis: string;
-  /** Nodes or edges it hit. */
+  /** Nodes or links it hit. */
   readonly targets: readonly string[];
   readonly startedAt: number;
   readonly healedAt?: number;

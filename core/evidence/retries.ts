@@ -23,11 +23,11 @@ export interface RetryStormFacts {
   readonly budgetFloorPerSecond: number;
   /** τ: the time over which the budget counts. */
   readonly budgetWindowMs: number;
-  /** n: nodes that send requests over this edge. Each has its own budget. */
+  /** n: nodes that send requests over this link. Each has its own budget. */
   readonly clientProcesses: number;
   /** μ: requests a second that all callees together can carry out. */
   readonly capacityPerSecond: number;
-  /** λ: first attempts a second that the load causes on this edge. */
+  /** λ: first attempts a second that the load causes on this link. */
   readonly offeredPerSecond: number;
   /** Begin and end of the stall, in nanoseconds since the run began. */
   readonly stallStartedAt: number;
@@ -54,7 +54,7 @@ export interface RetryStormFacts {
   };
 }
 
-/** The limits that a target promises for its retries on one edge. They don't depend on the load or the machine. */
+/** The limits that a target promises for its retries on one link. They don't depend on the load or the machine. */
 export type RetryPromise = Pick<
   RetryStormFacts,
   | 'edge'

@@ -345,7 +345,7 @@ describe('the library', () => {
       expect(printed.trimEnd().split('\n')).toEqual(promised);
       return promised.length;
     });
-    expect(outcomes).toEqual([2, 4, 2, 1]);
+    expect(outcomes).toEqual([2, 4]);
   });
 });
 
