@@ -113,7 +113,7 @@ export class Scheduler {
     } finally {
       this.#isFree = true;
       for (const actor of this.#actors) actor.release();
-      await Promise.all(this.#actors.map(({ ending }) => ending)).finally(remove);
+      await Promise.all(this.#actors.flatMap(({ ending }) => ending ?? [])).finally(remove);
     }
     const [a, b] = this.#actors;
     return {
