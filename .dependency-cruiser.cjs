@@ -128,7 +128,8 @@ module.exports = {
       name: 'nothing-unresolved',
       severity: 'error',
       comment: 'An import that leads nowhere also hides what it would have led to.',
-      from: { path: ours },
+      // These run inside the product that their example installs, and import its packages.
+      from: { path: ours, pathNot: '^examples/(?:medusa|vendure)/[^/]+\\.cjs$' },
       to: { couldNotResolve: true },
     },
     {
@@ -146,7 +147,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '^(dist|runs|coverage)/' },
+    exclude: { path: '^(?:dist|runs|coverage|examples/[^/]+/installed)/' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
     enhancedResolveOptions: {

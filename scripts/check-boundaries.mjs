@@ -16,7 +16,7 @@ function sourceFiles(folder) {
   return readdirSync(path.join(root, folder), { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile() && entry.name.endsWith('.ts'))
     .map((entry) => path.relative(root, path.join(entry.parentPath, entry.name)).split(path.sep).join('/'))
-    .filter((file) => !file.includes('node_modules/'));
+    .filter((file) => !/node_modules\/|^examples\/[^/]+\/installed\//.test(file));
 }
 
 function fail(lines) {
