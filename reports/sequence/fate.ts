@@ -6,9 +6,16 @@ export const nameOf = ({ name, method, path }: TrafficRecord): string => name ??
 
 export const isHit = ({ faults }: TrafficRecord): boolean => faults.length > 0;
 
-/** The callee responded, but the caller never heard it. */
+/** The callee responded, but the caller didn't get all of the response. */
 export const lostResponse = ({ outcome, respondedAt }: TrafficRecord): boolean =>
   outcome !== 'completed' && respondedAt !== undefined;
+
+/**
+ * Of a `lostResponse`. The record doesn't say when a caller left: it may have timed out, or have read the status and
+ * not waited for the body.
+ */
+export const fateOfResponse = ({ outcome, faults }: TrafficRecord): string =>
+  outcome === 'caller-closed' && !faults.includes('response-dropped') ? 'the caller hung up before its end' : 'lost';
 
 export function neverArrived({ outcome, forwardedAt, status, faults }: TrafficRecord): boolean {
   if (faults.includes('ack-lost')) return true;

@@ -148,6 +148,15 @@ it('says whether a lost request was sent again', async () => {
   expect((await storyOf([publish, request(2, 'api->broker', 'publish paid', own)])).gist).toMatch(/sent twice\.$/);
 });
 
+it.each<[string, readonly string[]]>([
+  ['the caller hung up before its end', []],
+  ['the caller hung up before its end', ['held']],
+  ['lost', lost.faults],
+])('says "%s" of a response to a caller that left, with the faults %j', async (words, faults) => {
+  const { rows } = await storyOf([request(1, 'api->pay', 'POST /a', { ...own, outcome: 'caller-closed', faults })]);
+  expect(rows.map(({ fault, outcome }) => fault ?? outcome).at(-1)).toBe(words);
+});
+
 it('folds a long story, but not what a fault hit', async () => {
   const { rows, omitted } = await storyOf(
     Array.from({ length: 1500 }, (_, at) =>

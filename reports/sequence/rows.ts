@@ -7,7 +7,7 @@ import { NEMESIS, type Operation, type Process } from '../../core/history/index.
 import { defined } from '../../core/util/defined.ts';
 import { faultName } from '../story/index.ts';
 import { clip } from '../text/format.ts';
-import { faultOf, hasFailed, isHit, lostResponse, nameOf, neverArrived, outcomeOf } from './fate.ts';
+import { fateOfResponse, faultOf, hasFailed, isHit, lostResponse, nameOf, neverArrived, outcomeOf } from './fate.ts';
 import { type Attempts, isToReplica, type RoleOf, repeatText } from './repeats.ts';
 import { isAloneAt } from './search.ts';
 import { type StoryRow, weights } from './story.ts';
@@ -46,7 +46,7 @@ export function requestRows(
     }),
   };
   if (!lostResponse(record)) return [request];
-  const how = record.outcome === 'caller-closed' ? 'too late' : 'lost';
+  const how = fateOfResponse(record);
   const fate = isHit(record) ? { fault: how } : { outcome: how };
   const text = `response to ${nameOf(record)}`;
   return [
