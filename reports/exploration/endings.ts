@@ -8,7 +8,7 @@ import {
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
-import type { SubjectStory } from '../sequence/story.ts';
+import type { StoryRow, SubjectStory } from '../sequence/story.ts';
 import { formatDuration, shortenIds } from '../text/format.ts';
 
 export interface ShownEnding extends Ending {
@@ -58,7 +58,7 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
       const told = story as SubjectStory | undefined;
       return {
         ...ending,
-        ...(told !== undefined && told.rows.length > 0 && { story: told }),
+        ...(told !== undefined && told.rows.length > 0 && { story: { ...told, rows: told.rows.map(withArrows) } }),
         letter: letterOf(position),
         verdict: verdictOfEnding(ending),
         label: `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
@@ -69,6 +69,10 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
       };
     });
 }
+
+/** A stored story names the links of a fault as `faults.json` does. The table and the sentences write `api → db`. */
+const withArrows = (row: StoryRow): StoryRow =>
+  row.kind === 'fault' ? { ...row, text: row.text.replaceAll('->', ' → ') } : row;
 
 export const whenOf = ({ failures }: Trial): string => `When ${failures.map(({ inWords }) => inWords).join(', and ')}`;
 

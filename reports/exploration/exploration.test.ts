@@ -157,6 +157,24 @@ describe('an exploration in the terminal', () => {
     );
   });
 
+  it('writes a link in a story as in the table, and leaves the stored story as it is', async () => {
+    const rows = [{ kind: 'fault', at: 0, text: 'fault: late on api->payments', weight: 3 }];
+    const told = ended({ story: { title: 'place', rows, logLines: [], omitted: 0 } });
+    for (const text of [terminal(told), await page(told)]) expect(text).toContain('late on api → payments');
+    expect(JSON.stringify(jsonReport(told))).toContain('late on api->payments');
+  });
+
+  it('says where the table is if it has no room for it', () => {
+    const note = /--verbose have the table of seams/;
+    const trials = large.trials.map((trial, at) => ({ ...trial, journey: `j${at % 40}`, endings: [] }));
+    const journeys = large.journeys.flatMap((one) =>
+      trials.slice(0, 40).map(({ journey }) => ({ ...one, name: journey })),
+    );
+    const crowded = explored('valid', { ...large, trials, journeys, endings: [] });
+    expect(terminal(crowded)).toMatch(note);
+    for (const text of [terminal(crowded, true), terminal(input)]) expect(text).not.toMatch(note);
+  });
+
   it('names crashes with their stacks, and has the lines that answer its questions', () => {
     const trials = [trialOf('error', 'GET /a', { crashes: ['c'] }), trialOf('late', 'GET /a', { suspects: ['log'] })];
     const crashes = [{ id: 'c', role: 'api', exit: '1', stack: ['Error: reset', 'at pay (a.js:1)'] }];

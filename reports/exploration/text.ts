@@ -34,7 +34,7 @@ interface Layout {
   readonly noteLinesMax: number;
 }
 
-/** The first that fits is taken. */
+/** The first that fits is taken. The table goes before the worst ending's rows do, since those tell what to mend. */
 const layouts: readonly Layout[] = [
   { hasGrid: true, details: ['full', 'difference', 'difference', 'difference'], endingsMax: 26, noteLinesMax: 12 },
   { hasGrid: true, details: ['full'], endingsMax: 26, noteLinesMax: 2 },
@@ -78,14 +78,18 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
   const shown = groups.slice(0, layout.endingsMax);
   const more = view.endings.length - shown.flat().length;
   const isComplete = isWhole || view.worst === undefined || (view.endings.length === 1 && layout.details[0] === 'full');
-  const rest = `${more === 0 ? '' : `And ${plural(more, 'more ending')}. `}The HTML report and --verbose have the story and the test of each ending.`;
+  const leftOut = [
+    ...(layout.hasGrid ? [] : ['the table of seams']),
+    ...(isComplete ? [] : ['the story and the test of each ending']),
+  ];
+  const rest = `${more === 0 ? '' : `And ${plural(more, 'more ending')}. `}The HTML report and --verbose have ${leftOut.join(', and ')}.`;
   return [
     ...tableParagraphs(view, style, layout.hasGrid),
     ...shown.map(([ending, ...alike], at) => {
       const detail = ending?.verdict === 'valid' && !isWhole ? 'head' : (layout.details[at] ?? 'head');
       return endingLines(ending as ShownEnding, view, style, detail, alike);
     }),
-    isComplete ? [] : hanging('', 0, rest, quiet),
+    leftOut.length === 0 ? [] : hanging('', 0, rest, quiet),
     crashLines(view, style),
     [
       ...view.doubts.flatMap((text) => hanging(`${paint('doubt', verdictMark.unknown)} `, 2, text)),
