@@ -49,3 +49,7 @@ export function escapeHtml(text: string): string {
 export function scriptJson(value: unknown): string {
   return escapeUnseen(JSON.stringify(value)).replaceAll('<', '\\u003c');
 }
+
+/** A name such as `quorum_read_seconds` for a narrow column, where a browser would break it within a word. */
+export const breakable = (name: string): Markup =>
+  html`${name.split(/(?=[._][a-z])/i).map((part, at) => html`${at === 0 ? undefined : html`<wbr>`}${part}`)}`;

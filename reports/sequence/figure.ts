@@ -3,7 +3,7 @@
  * folded row can open without a script.
  */
 import { logLine } from '../html/evidence.ts';
-import { html, type Markup } from '../html/markup.ts';
+import { breakable, html, type Markup } from '../html/markup.ts';
 import { prose } from '../html/prose.ts';
 import { clip, formatCount, formatInstant, plural, shortenIds } from '../text/format.ts';
 import type { Featured } from './of-run.ts';
@@ -22,7 +22,7 @@ export function storyFigure({ title, gist, rows, logLines, omitted }: SubjectSto
       ? html`<li>${rowOf(row, lifelines)}</li>\n`
       : html`<li><details><summary>${rowOf(row, lifelines)}</summary><ol>${row.folded.map(item)}</ol></details></li>\n`;
   return html`<figure class="sequence"><figcaption><span class="small quiet">The story of ${shortenIds(title)}</span>${gist === undefined ? undefined : html`<b class="seq-gist">${prose(gist)}</b>`}</figcaption>
-<div class="seq-row seq-heads" aria-hidden="true"><span>${lifelines.map((name) => html`<b>${name.split(/(?=[._])/).map((part) => html`${part}<wbr>`)}</b>`)}</span></div>
+<div class="seq-row seq-heads" aria-hidden="true"><span>${lifelines.map((name) => html`<b>${breakable(name)}</b>`)}</span></div>
 <ol>${rows.map(item)}</ol>
 ${logLines.length === 0 ? undefined : html`<details${logLines.length <= openLogLinesMax ? html` open` : undefined}><summary>${plural(logLines.length, 'line')} of the logs</summary>${logLines.map(({ node, line }) => logLine(node, line))}</details>`}${
   omitted === 0 ? undefined : html`<p class="small quiet">and ${formatCount(omitted)} more in the run’s files</p>`

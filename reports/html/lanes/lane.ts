@@ -1,5 +1,5 @@
 /** One lane of a figure: its name, the faults as shaded areas, and its graph. */
-import { html, type Markup } from '../markup.ts';
+import { breakable, html, type Markup } from '../markup.ts';
 import { type Frame, shades } from './frame.ts';
 import { drawMarks, drawnWidth, headroomPx, type MarkLayer, type Scales } from './marks.ts';
 
@@ -61,7 +61,7 @@ export function laneRow(
     ([layer, text]) =>
       html`<small class="line-key"><svg viewBox="0 0 20 8" aria-hidden="true"><path class="${layer}" d="M0 4H20"/></svg>${text}</small>`,
   );
-  return html`<div class="lane"${id === undefined ? undefined : html` id="${id}"`}><div class="lane-name">${title}${note === undefined ? undefined : html` <small>${note}</small>`}${names}</div><svg class="plot" height="${heightPx}" role="img" aria-label="${description}">${body}</svg></div>
+  return html`<div class="lane"${id === undefined ? undefined : html` id="${id}"`}><div class="lane-name">${title}${note === undefined ? undefined : html` <small>${breakable(note)}</small>`}${names}</div><svg class="plot" height="${heightPx}" role="img" aria-label="${description}">${body}</svg></div>
 `;
 }
 

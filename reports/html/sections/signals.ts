@@ -15,7 +15,7 @@ import {
   signalLane,
   signalWords,
 } from '../lanes/signals.ts';
-import { html, type Markup } from '../markup.ts';
+import { breakable, html, type Markup } from '../markup.ts';
 import type { ReportModel } from '../model.ts';
 import type { Section } from '../section.ts';
 
@@ -75,7 +75,7 @@ function columnsOf(detections: readonly Detection[], { input }: ReportModel): re
 function signalRow(signal: JudgedSignal, drawn: Markup, columns: readonly Column[]): Markup {
   const { name, falseAlarms } = signal;
   const { title, note } = signalWords(name);
-  return html`<tr class="${falseAlarms > 0 ? 'off' : ''}"><th scope="row">${title}<br><span class="quiet mono">${note}</span>${falseAlarms > 0 ? html`<br><span class="quiet">also without a fault, so nobody trusts it</span>` : undefined}</th><td class="graph">${drawn}</td>${columns.map(({ detections }) => html`<td class="n">${cell(name, detections)}</td>`)}</tr>
+  return html`<tr class="${falseAlarms > 0 ? 'off' : ''}"><th scope="row">${title}<br><span class="quiet mono">${breakable(note)}</span>${falseAlarms > 0 ? html`<br><span class="quiet">also without a fault, so nobody trusts it</span>` : undefined}</th><td class="graph">${drawn}</td>${columns.map(({ detections }) => html`<td class="n">${cell(name, detections)}</td>`)}</tr>
 `;
 }
 
