@@ -48,7 +48,7 @@ export function prepareCrash({ does, node, when }: Readonly<Record<'does' | 'nod
   return {
     nodeOf: ({ edge }) => (isCaller ? edge.from : edge.to),
     request({ purpose }) {
-      // A delivery goes from the callee to the caller, and reaches nobody if either is gone.
+      // A delivery goes from the callee to the caller, so it is lost if either is gone.
       const isRequestLost = (): boolean => isLost() || (isGone && purpose === 'delivery');
       return isRequestLost()
         ? { label: crashLabel, does: 'silence', until }

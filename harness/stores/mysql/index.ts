@@ -8,7 +8,7 @@ import { together, unreadable } from '../state.ts';
 import { mysqlReader } from './reader.ts';
 import { saveMysql } from './save.ts';
 
-/** Not `innodb_lock_waits`: MariaDB refreshes it only after 100 ms in which nobody has asked. */
+/** Not `innodb_lock_waits`: MariaDB refreshes it only after 100 ms without a read, so a poll sees stale rows. */
 async function hasWaiter(query: Query): Promise<boolean> {
   const [rowLocks, otherLocks] = await Promise.all([
     query("show global status like 'Innodb_row_lock_current_waits'"),
