@@ -77,6 +77,16 @@ describe('services as processes', () => {
     expect(services({}).checkAsProcesses()).toEqual([]);
   });
 
+  it.each([
+    ['postgres', 'pg_isready -U shop', []],
+    ['redis', '[CMD, redis-cli, ping]', []],
+    ['postgres', '\'pg_isready && psql -c "table orders"\'', ['healthcheck of db']],
+    ['redis', '[CMD, redis-cli, get, seeded]', ['healthcheck of db']],
+  ])("have a note on a server's health check only if it asks for more than an answer: %s, %s", (image, test, notes) => {
+    const { services } = composed(`db: { image: ${image}, healthcheck: { test: ${test} } }`);
+    expect(services({}).checkAsProcesses()).toEqual(notes);
+  });
+
   it('have each key named that has none', () => {
     const { services } = composed(
       `api: { command: a, volumes: ['./logs:/logs'], secrets: [key], deploy: { resources: {} } },

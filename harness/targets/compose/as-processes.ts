@@ -1,7 +1,7 @@
 /** How far processes of this machine are the system that a compose file describes. */
 import { inspect } from 'node:util';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import { startInDockerfile } from './from-dockerfile.ts';
+import { startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
 import { imageOf, isOfficial, serverOf } from './images/index.ts';
 import { obstacleToScript } from './images/script.ts';
 import { healthCheckOf, millisecondsIn, stopSignalOf } from './life.ts';
@@ -19,14 +19,20 @@ export function refuseOtherSystem(services: readonly Service[]): void {
     obstacles.push(`neither the compose file nor a Dockerfile has a command for ${commandless.join(', ')}`);
   if (obstacles.length === 0) return;
   const commands = commandsToGive(services);
-  const otherwise =
-    Object.keys(commands).length === 0
-      ? ''
-      : `; or build or install the programs here, and say how each starts: compose(file, ${inspect({ commands }, { breakLength: Infinity })})`;
+  const remedies = new Set(services.flatMap((service) => startInDockerfile(service)?.remedy ?? []));
+  const ways = [
+    ...(remedies.size === 0 ? [] : [[...remedies].join('; ')]),
+    '--driver docker, which starts the containers',
+    ...(Object.keys(commands).length === 0
+      ? []
+      : [
+          `say how each starts here, in a target such as \`harness init\` writes: compose(file, ${inspect({ commands }, { breakLength: Infinity })})`,
+        ]),
+  ];
   throw new InfrastructureError(
     'deploy',
     `these services can't run as processes: ${obstacles.join('; ')}`,
-    `--driver docker, which starts the containers${otherwise}`,
+    ways.join('; or '),
   );
 }
 
@@ -79,10 +85,10 @@ function keysWithoutEffect(service: Service, all: readonly Service[]): readonly 
   const { hasOwnCommand } = service;
   const { volumes: _, configs: __, secrets: ___, deploy, ...given } = service.given;
   const server = hasOwnCommand ? undefined : serverOf(service);
+  const { directory } = startInDockerfile(service) ?? startInComposeFile(service);
   const isApplied: Readonly<Record<string, boolean>> = {
-    working_dir:
-      sourceOf(service, given.working_dir ?? '') === service.directory || startInDockerfile(service) !== undefined,
-    healthcheck: serverOf(service) === undefined || healthCheckOf(service) === undefined,
+    working_dir: sourceOf(service, given.working_dir ?? '') === directory || startInDockerfile(service) !== undefined,
+    healthcheck: serverOf(service) === undefined || !asksMoreThanReady(service),
     stop_signal: stopSignalOf(service) !== undefined,
     stop_grace_period: millisecondsIn(given.stop_grace_period ?? '') !== undefined,
     // Every process reaches every other.
@@ -98,11 +104,20 @@ function keysWithoutEffect(service: Service, all: readonly Service[]): readonly 
     const isNamed = pathsIn(service.command).includes(target);
     const isRead = source !== undefined && isNamed && imageOf(service) !== undefined && !hasOwnCommand;
     // A process runs in its folder, and the data of a server survive a restart.
-    const isAsGood = server === undefined ? source === service.directory : server.applies(target, source);
+    const isAsGood = server === undefined ? source === directory : server.applies(target, source);
     return isRead || isAsGood ? [] : [key];
   });
   const variables = Object.keys(service.environment).filter((name) => server?.unreadVariables?.test(name));
   return [...mounts, ...keys, ...variables];
+}
+
+/** The run asks a server itself whether it is ready, so the usual health check would tell nothing more. */
+function asksMoreThanReady(service: Service): boolean {
+  const check = [service.given.healthcheck?.test ?? []].flat().join(' ');
+  return (
+    healthCheckOf(service) !== undefined &&
+    (/&&|;/.test(check) || !/\b(?:pg_isready|ping|check_running)\b|--connect\b/i.test(check))
+  );
 }
 
 function networksOf({ given: { networks } }: Service): readonly string[] {

@@ -32,7 +32,7 @@ export interface Stage {
 
 type Instruction = readonly [keyword: string, rest: string];
 
-const empty: Stage = {
+export const emptyStage: Stage = {
   entrypoint: [],
   command: [],
   shell: ['/bin/sh', '-c'],
@@ -56,7 +56,7 @@ export function stageOf({ given: { build }, directory }: Service): Stage | undef
     const [base = '', , name] = expanded(from, global)
       .filter((word) => !word.startsWith('--'))
       .map((word) => word.toLowerCase());
-    const stage = built(stages.get(base) ?? empty, instructions, { stages, given, global });
+    const stage = built(stages.get(base) ?? emptyStage, instructions, { stages, given, global });
     stages.set(String(index), stage).set(name ?? String(index), stage);
   }
   return stages.get(build.target?.toLowerCase() || String(parts.length - 1));

@@ -1,6 +1,6 @@
 /** The files of this machine that services use, for nodes that are processes. */
 import type { ServiceFiles } from '../../../core/contracts/service-host.ts';
-import { startInDockerfile } from './from-dockerfile.ts';
+import { startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
 import type { Service } from './services.ts';
 
 export function filesOf(services: readonly Service[]): Pick<ServiceFiles, 'mounted' | 'writable'> {
@@ -9,7 +9,10 @@ export function filesOf(services: readonly Service[]): Pick<ServiceFiles, 'mount
     mounted: mounts.flatMap(({ source }) => source ?? []),
     writable: [
       // A process runs in its folder, where a container has the copy in its image.
-      ...services.flatMap((service) => [service.directory, startInDockerfile(service)?.directory ?? []].flat()),
+      ...services.flatMap((service) => [
+        service.directory,
+        (startInDockerfile(service) ?? startInComposeFile(service)).directory,
+      ]),
       ...mounts.flatMap(({ source, isWritable }) => (isWritable === true ? (source ?? []) : [])),
     ],
   };

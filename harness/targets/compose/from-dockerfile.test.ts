@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { StartOptions } from '../definition.ts';
 import type { NodePlacement } from '../target.ts';
-import { exposedPortOf, startInDockerfile } from './from-dockerfile.ts';
+import { exposedPortOf, startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
 import { compose } from './index.ts';
 import { openProject } from './project.ts';
 import type { Service } from './services.ts';
@@ -80,6 +80,19 @@ describe('the command of a Dockerfile', () => {
     );
   });
 
+  it.each([
+    [`${app} | CMD ["not-installed", "main:app"]`, /^install not-installed or put it on your PATH/],
+    [`${app} | CMD ["node", "/app/build/main.js"]`, /^build api here/],
+    [`${app} | FROM a | COPY --from=0 /app/server /server | CMD ["/server"]`, /^build api here/],
+    [`${app} | FROM a | COPY --from=0 /out/api /api | CMD ["/api"]`, /^--driver docker/],
+    [`${app} | FROM a | COPY --from=0 /out/api /usr/local/bin/my-api | CMD ["my-api"]`, /^--driver docker/],
+  ])('is refused with a remedy first, if there is one that would help: %s', (dockerfile, advice) => {
+    serviceOf(dockerfile);
+    expect(compose(file).services({}).checkAsProcesses).toThrow(
+      expect.objectContaining({ advice: expect.stringMatching(advice) }),
+    );
+  });
+
   it('gets the variables of its stage, below those of the compose file', () => {
     const dockerfile = `${app} | ENV A=1 B="two words" HOME=/srv | ENV OLD a b | ENV C=$A D='$A' LIB=/app/api:/lib | CMD node`;
     expect(startInDockerfile(serviceOf(dockerfile, 'build: ., environment: [A=own]'))?.environment).toEqual({
@@ -90,6 +103,36 @@ describe('the command of a Dockerfile', () => {
       D: '$A',
       LIB: `${root}/api:/lib`,
     });
+  });
+});
+
+describe('the command of a compose file', () => {
+  const mounted = "image: node, working_dir: /app, volumes: ['./api:/app']";
+  it.each([
+    [app, 'build: ., command: node /app/main.js /app/new.log', '~: node ~/main.js /app/new.log'],
+    [app, 'build: ., command: /app/tools/tool', '~: ~/tools/tool'],
+    [app, 'build: ., command: /bin/sh -c "cd /app/api && node"', "~: /bin/sh -c cd '~/api' && node"],
+    ['FROM node | WORKDIR /app | COPY api .', 'build: ., command: node server.js', '~/api: node server.js'],
+    ['', `${mounted}, command: node server.js dist`, '~/api: node server.js dist'],
+    ['', `${mounted}, command: node main.js`, '~: node main.js'],
+    [
+      'FROM a | WORKDIR /app | COPY main.js ./ | FROM a | WORKDIR /app | COPY --from=0 /app/bin bin',
+      'build: ., command: bin/api',
+      '~: bin/api',
+    ],
+    ['', 'image: node, command: node main.js', '~: node main.js'],
+  ])('finds the files that it has in the container: %s, %s', (dockerfile, keys, start) => {
+    const { directory, command } = startInComposeFile(serviceOf(dockerfile, keys));
+    expect(`${directory}: ${command.join(' ')}`.replaceAll(root, '~')).toBe(start);
+  });
+
+  it('starts in its mounted working directory, with no note, unless the target gives the command', () => {
+    serviceOf('', `${mounted}, command: node server.js`);
+    const folderOf = ({ start }: ReturnType<typeof compose>): string | undefined =>
+      start({ name: 'api', role: 'api' }, {} as NodePlacement, { targetOptions: {} } as StartOptions).argv.at(-1);
+    expect(compose(file).services({}).checkAsProcesses()).toEqual([]);
+    expect(folderOf(compose(file))).toBe(path.join(root, 'api'));
+    expect(folderOf(compose(file, { commands: { api: 'exec node' } }))).toBe(root);
   });
 });
 

@@ -4,15 +4,20 @@
  */
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { type Copy, type Stage, stageOf } from './dockerfile.ts';
-import { serverOf } from './images/index.ts';
-import { type Service, sourceOf } from './services.ts';
+import { type Copy, emptyStage, type Stage, stageOf } from './dockerfile.ts';
+import { imageOf, serverOf } from './images/index.ts';
+import { type Service, sourceOf, wordsRun } from './services.ts';
 import { withPaths, wordsOfScript } from './shell.ts';
 
 export interface Start extends Pick<Service, 'command' | 'directory' | 'environment'> {
   /** Why it can't run on this machine. */
   readonly obstacle: string | undefined;
+  /** What would remove the obstacle, if anything but another command can. */
+  readonly remedy?: string;
 }
+
+export const toInstall = (program: string): string =>
+  `install ${program} or put it on your PATH, as by activating a virtual environment`;
 
 /** The port that the image exposes, if the compose file lists none. A worker may share that image, and never listen. */
 export function exposedPortOf(service: Service): number | undefined {
@@ -37,6 +42,26 @@ export function startInDockerfile(service: Service): Start | undefined {
   return words.length === 0 ? undefined : onThisMachine(words, service, stage);
 }
 
+/**
+ * The compose file's own command, in the folder that is its working directory in the container. Such a command may well
+ * be meant for this machine, so whatever it already finds here stays as it is.
+ */
+export function startInComposeFile(service: Service): Pick<Service, 'command' | 'directory'> {
+  if (service.hasOwnCommand || imageOf(service) !== undefined) return service;
+  const { workdir, find, directory } = viewOf(service, stageOf(service) ?? emptyStage);
+  // `app` may be a module or a subcommand, so without a slash only the name of a file counts.
+  const isThere = (word: string): ((file: string) => boolean) => (word.includes('/') ? existsSync : isFile);
+  const isIn = (folder: string, word: string): boolean => isThere(word)(path.resolve(folder, word));
+  const words = wordsRun(service);
+  if (words.some((word) => isIn(service.directory, word) && !isIn(directory, word))) return service;
+  const here = (word: string): string =>
+    isIn(directory, word) ? word : (find(path.posix.resolve(workdir, word)).find(isThere(word)) ?? word);
+  const command = service.command.map((word, at, all) =>
+    at === 0 && !word.includes('/') ? word : withPaths(word, here, all[at - 1]),
+  );
+  return { command, directory };
+}
+
 /** Without a shell that only splits words, and without an init process, whose work the driver does. */
 function plain(words: readonly string[]): readonly string[] {
   const [program = '', flag, script = ''] = words;
@@ -46,14 +71,29 @@ function plain(words: readonly string[]): readonly string[] {
   return split === undefined ? words : plain(split);
 }
 
-function onThisMachine([program = '', ...rest]: readonly string[], service: Service, stage: Stage): Start {
+/** The files of a container, as far as this machine has them. */
+interface View {
+  readonly workdir: string;
+  readonly find: (inside: string) => readonly string[];
+  /** Where the process runs. */
+  readonly directory: string;
+  /** `workdir` comes from a folder of the project. */
+  readonly isInProject: boolean;
+}
+
+function viewOf(service: Service, stage: Stage): View {
   const workdir = path.posix.resolve(stage.workdir, service.given.working_dir ?? '.');
   const find = (inside: string): readonly string[] =>
     [sourceOf(service, inside) ?? [], sourcesOf(inside, stage, service.directory)].flat().filter(existsSync);
-  const folders = [...find(workdir), ...parentsOfCopies(workdir, stage, service.directory)];
+  const folders = [...find(workdir).filter(isFolder), ...parentsOfCopies(workdir, stage, service.directory)];
   const directory = folders.includes(service.directory) ? service.directory : (folders[0] ?? service.directory);
+  return { workdir, find, directory, isInProject: folders.length > 0 };
+}
+
+function onThisMachine([program = '', ...rest]: readonly string[], service: Service, stage: Stage): Start {
+  const { workdir, find, directory, isInProject } = viewOf(service, stage);
   const lacking: string[] = [];
-  let usesProject = folders.length > 0;
+  let usesProject = isInProject;
   const here = (word: string): string => {
     const inside = path.posix.resolve(workdir, word);
     const [found] = inside === workdir ? [directory] : find(inside);
@@ -83,7 +123,14 @@ function onThisMachine([program = '', ...rest]: readonly string[], service: Serv
       : usesProject || copied !== undefined
         ? undefined
         : `starts ${program} with none of the project's files, so it depends on the rest of its image`;
-  return { command, directory, environment, obstacle };
+  const [needed] = lacking;
+  if (needed === undefined) return { command, directory, environment, obstacle };
+  // A program that `RUN` leaves outside the copied folders, as in /out, has no place here at which it would be found.
+  const hasPlace = sourcesOf(path.posix.resolve(workdir, needed), stage, service.directory).length > 0;
+  const isOnPath = needed === program && !first.includes('/');
+  if (isOnPath ? !usesProject : !hasPlace) return { command, directory, environment, obstacle };
+  const remedy = isOnPath ? toInstall(first) : `build ${service.name} here, as its Dockerfile does`;
+  return { command, directory, environment, obstacle, remedy };
 }
 
 const isWithin = (inside: string, folder: string): boolean => `${inside}/`.startsWith(path.posix.join(folder, '/'));
@@ -114,8 +161,8 @@ function parentsOfCopies(workdir: string, { copies }: Stage, context: string): r
     const { source, target } = copy;
     if (![path.posix.resolve(target), path.posix.dirname(target)].includes(workdir) || workdir === '/') return [];
     const sources = behind(copy, source, context);
-    const isWhole = path.posix.resolve(target) === workdir && sources.some((one) => existsSync(one) && !isFile(one));
-    return isWhole ? [] : sources.map((one) => path.dirname(one)).filter(existsSync);
+    const isWhole = path.posix.resolve(target) === workdir && sources.some(isFolder);
+    return isWhole ? [] : sources.map((one) => path.dirname(one)).filter(isFolder);
   });
 }
 
@@ -125,6 +172,7 @@ const matches = (pattern: string, name: string): boolean =>
   ).test(name);
 
 const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
+const isFolder = (file: string): boolean => existsSync(file) && statSync(file).isDirectory();
 
 /** A service's home and data folder are the run's, and its PATH goes on with that of this machine. */
 function variablesOf(stage: Stage, find: (inside: string) => readonly string[]): Service['environment'] {

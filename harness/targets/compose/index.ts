@@ -13,7 +13,7 @@ import type { Ports } from '../ports.ts';
 import type { NodePlacement, Target, TargetNode } from '../target.ts';
 import { notApplied, portsMax, refuseOtherSystem } from './as-processes.ts';
 import { filesOf } from './files.ts';
-import { startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
+import { startInComposeFile, startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
 import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
 import { imageOf, serverOf } from './images/index.ts';
@@ -184,9 +184,10 @@ function startOf(service: Service, ownCommand: string | undefined, placement: No
       : server.start(service, placement);
   const start = startInDockerfile(service);
   if (start !== undefined) return processOf(start, exec(start.command), placement);
-  const words = imageOf(service) === undefined ? service.command : withMountedFiles(service, service.command);
+  const { command, directory } = startInComposeFile(service);
+  const words = imageOf(service) === undefined ? command : withMountedFiles(service, command);
   const environment = { ...variablesOfPort(service), ...service.environment };
-  return processOf({ ...service, environment }, ownCommand ?? exec(words), placement);
+  return processOf({ directory, environment }, ownCommand ?? exec(words), placement);
 }
 
 function processOf(
