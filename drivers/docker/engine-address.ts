@@ -29,6 +29,16 @@ export function engineAddress(environment: Environment = process.env): EngineAdd
   return context === '' || context === defaultContext ? usualAddress(environment) : addressOf(context, directory);
 }
 
+/** Without connecting. The command `docker` is often installed where no engine runs, or where the user may use none. */
+export function seemsToHaveEngine(environment: Environment): boolean {
+  try {
+    const address = engineAddress(environment);
+    return address.startsWith('unix://') ? mayUse(address.slice('unix://'.length)) : address.startsWith('tcp://');
+  } catch {
+    return false;
+  }
+}
+
 function addressOf(context: string, directory: string): EngineAddress {
   const file = path.join(directory, 'contexts/meta', createHash('sha256').update(context).digest('hex'), 'meta.json');
   try {

@@ -37,7 +37,7 @@ async function init(file?: string, kind?: string): Promise<string> {
     { ...(file === undefined ? {} : { file }), ...(kind === undefined ? {} : { kind }) },
     {
       io,
-      environment: { PATH: directory },
+      environment: { PATH: directory, DOCKER_HOST: `unix://${directory}/engine.sock` },
       workingDirectory: directory,
       known: {
         commands: [],
@@ -151,7 +151,8 @@ describe('harness init beside a compose file', () => {
     ['mail-worker: { build: . }', "commands: { 'mail-worker': 'exec …' }"],
     ['db: { image: mongo }', "commands: { db: 'exec mongod"],
     ['cache: { image: bitnami/redis }', 'set up differently'],
-    ['grafana: { image: grafana/grafana }', "without: ['grafana']"],
+    ['docs: { image: httpd }', "without: ['docs']"],
+    ['worker: { build: ., command: not-installed }', 'install not-installed or put it on your PATH'],
     ['worker: { build: ., command: bin/work }', 'worker starts bin/work, which is no program on this machine'],
     ['worker: { build: ., command: node, scale: 2 }', 'deploy: { replicas: 1 }'],
   ])('names what keeps %s from running as a process, and the mend', async (other, advice) => {
@@ -161,12 +162,37 @@ describe('harness init beside a compose file', () => {
     expect(printed).not.toMatch(/api:|api starts|target.ts --driver/);
   });
 
+  it('leaves out the dashboards that no service needs, and never takes one for the API', async () => {
+    write(`adminer: { image: 'adminer:4', ports: ['8081:8080'] }, grafana: { image: grafana/grafana, depends_on: [flower] },
+      flower: { image: mher/flower }, prometheus: { image: prom/prometheus },
+      api: { build: ., command: node, expose: [80], environment: { METRICS: 'http://prometheus:9090' } }`);
+    expect(await init()).toContain('Dashboards are left out: adminer, flower, grafana');
+    const { project, clientRole } = await findTarget(path.join(directory, 'target.ts'), registry);
+    expect([clientRole, project?.without]).toEqual(['api', ['adminer', 'flower', 'grafana']]);
+  });
+
+  it('keeps a dashboard that is all there is to call', async () => {
+    write('grafana: { image: grafana/grafana, ports: [3000] }, db: { image: postgres, ports: [5432] }');
+    expect(await init()).toContain('Clients call grafana');
+  });
+
+  it.runIf(process.platform === 'linux')('says how to do without a gateway that only its image can start', async () => {
+    write('nginx: { image: nginx, ports: [80], depends_on: [api] }, api: { build: ., command: node, expose: [81] }');
+    expect(await init()).toContain("without: ['nginx'] and clientRole: 'api'");
+  });
+
   it('has the command start containers if processes would not run, and there is Docker', async () => {
     write('api: { image: shop, ports: [80], environment: { DB: db } }, db: { image: mysql }');
-    writeFileSync(path.join(directory, 'docker'), '');
+    for (const name of ['docker', 'engine.sock']) writeFileSync(path.join(directory, name), '');
     const printed = await init();
     expect(printed).toContain('--target ./target.ts --driver docker');
     expect(printed).not.toContain('without:');
+  });
+
+  it.runIf(process.platform === 'linux')('has it start processes if the command docker has no engine', async () => {
+    write('api: { image: shop, ports: [80] }');
+    writeFileSync(path.join(directory, 'docker'), '');
+    expect(await init()).toMatch(/or start Docker.*--target .\/target.ts\n/s);
   });
 
   it('adds a stand-in for each outside host, with nothing else of its URL, and no guess about keys', async () => {
@@ -211,6 +237,7 @@ describe('harness init beside a compose file', () => {
 
   it.each([
     ['worker: { build: . }', 'has a port'],
+    ['db: { image: postgres, ports: [5432] }, cache: { image: redis, ports: [7000] }', 'only stores have a port'],
     ['api: { build: ., depends_on: [db] }', 'db, which is no service'],
   ])('writes nothing for %s, and says why', async (services, why) => {
     write(services);

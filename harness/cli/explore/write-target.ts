@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { UsageError } from '../../config/index.ts';
-import { surveyProject } from '../../targets/index.ts';
+import { type ProjectSurvey, surveyProject } from '../../targets/index.ts';
 import { composeFiles } from '../compose-files.ts';
 
 /** Writes the target of the working directory's compose file beside the runs, and returns its path. */
@@ -17,21 +17,31 @@ export function writeTarget(directory: string, runsDirectory: string): string {
       happened: `there is no compose file in ${directory}`,
       advice,
     });
-  let clientRole: string | undefined;
-  try {
-    clientRole = surveyProject(compose).callable[0]?.name;
-    if (clientRole === undefined)
-      throw new Error(`no service of ${path.basename(compose)} has \`ports\` that the command could call`);
-  } catch (cause) {
-    throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
-  }
+  const { callable, viewers } = surveyOf(compose);
+  const clientRole = callable[0]?.name;
   const name = path.basename(directory).replace(/[^\w-]/g, '-');
   const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);
   const parts = JSON.stringify({ name, clientRole });
+  const options = JSON.stringify({ privateFiles: true, ...(viewers.length > 0 && { without: viewers }) });
+  const runs = path.resolve(directory, runsDirectory);
+  const isNew = !existsSync(runs);
   mkdirSync(path.dirname(file), { recursive: true });
+  // Runs have secrets in clear, and without `harness init` nothing else keeps them out of the user's repository.
+  if (isNew) writeFileSync(path.join(runs, '.gitignore'), '*\n');
   writeFileSync(
     file,
-    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}, { privateFiles: true }), ...${parts} };\n`,
+    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}, ${options}), ...${parts} };\n`,
   );
   return file;
+}
+
+function surveyOf(compose: string): ProjectSurvey {
+  try {
+    const survey = surveyProject(compose);
+    if (survey.callable.length === 0)
+      throw new Error(`no service of ${path.basename(compose)} has \`ports\` that the command could call`);
+    return survey;
+  } catch (cause) {
+    throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
+  }
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { seemsToHaveEngine } from '../../../drivers/docker/engine-address.ts';
 import { UsageError } from '../../config/index.ts';
 import { missingReaders } from '../../run/explore/state.ts';
 import { compose, type Obstacle, obstaclesIn, type ProjectSurvey, surveyProject } from '../../targets/index.ts';
@@ -24,11 +25,17 @@ export async function draftForCompose(
   destination: string,
   { io, environment }: LightContext,
 ): Promise<Draft> {
-  const { callable, services, replaced, outside } = surveyOf(file);
+  const { callable, services, replaced, viewers, outside } = surveyOf(file);
   if (callable.length === 0)
     throw unusable(
       `no service of ${path.basename(file)} has a port`,
       '`ports` or `expose` for the service that clients call, or EXPOSE in its Dockerfile',
+    );
+  // Many compose files have only the databases, and a journey's HTTP would find nobody there.
+  if (callable.every(({ isStore }) => isStore))
+    throw unusable(
+      `in ${path.basename(file)}, only stores have a port: ${callable.map(({ name }) => name).join(', ')}`,
+      'the service that clients call, such as api: { build: ., command: python api.py, ports: [8000] }',
     );
   const choices = callable.map(({ name, ports }) => [name, `port ${ports[0]}`] as const);
   const clientRole = await choose(`Which service of ${path.basename(file)} do clients call?`, choices, io);
@@ -44,14 +51,19 @@ export async function draftForCompose(
   const hasDocker = (environment['PATH'] ?? '')
     .split(path.delimiter)
     .some((one) => existsSync(path.join(one, 'docker')));
-  const inContainers = !isLinux || (obstacles.length > 0 && hasDocker);
-  const mending = obstacles.flatMap((one) => adviceOn(one, clientRole));
-  const missing = await missingReaders({ ports: compose(file).ports, file: destination }, () => false);
+  const inContainers = !isLinux || (obstacles.length > 0 && hasDocker && seemsToHaveEngine(environment));
+  const behind = callable.find(({ name, isStore }) => name !== clientRole && !isStore)?.name;
+  const mending = obstacles.flatMap((one) => adviceOn(one, clientRole, behind));
+  if (obstacles.some(({ command }) => command?.includes('…')))
+    mending.push('  For …, write what starts the service in its build folder, such as bin/api.');
+  const without = [...replaced, ...viewers];
+  const missing = await missingReaders({ ports: compose(file, { without }).ports, file: destination }, () => false);
   const providers = outside.filter(({ isMail }) => !isMail).map(({ host }) => host);
   return {
-    text: targetText({ name, url, clientRole, replaced, outside, obstacles }),
+    text: targetText({ name, url, clientRole, without, outside, obstacles }),
     found: [
       `Clients call ${clientRole} at ${new Map(choices).get(clientRole)} (\`clientRole\`).`,
+      ...(viewers.length === 0 ? [] : [`Dashboards are left out: ${viewers.join(', ')} (\`without\`).`]),
       ...outside.map(
         ({ host, isMail, source }) => `A stand-in ${isMail ? 'takes the mails' : 'answers'} for ${host} (${source}).`,
       ),
@@ -68,7 +80,11 @@ export async function draftForCompose(
     steps: [
       ...(inContainers || mending.length === 0
         ? []
-        : [['Mend these, or install Docker and add --driver docker:', ...mending].join('\n')]),
+        : [
+            [`Mend these, or ${hasDocker ? 'start' : 'install'} Docker and add --driver docker:`, ...mending].join(
+              '\n',
+            ),
+          ]),
       ...(missing.length === 0 ? [] : [`Let explore read your databases: npm install --save-dev ${missing.join(' ')}`]),
       ...(providers.length === 0
         ? []
@@ -82,11 +98,19 @@ export async function draftForCompose(
   };
 }
 
-function adviceOn({ service, why, remedy, command, mayBeLeftOut }: Obstacle, clientRole: string): readonly string[] {
+/** `behind`: the service that clients could call instead, if `clientRole` is only a gateway. */
+function adviceOn(
+  { service, why, remedy, command, mayBeLeftOut }: Obstacle,
+  clientRole: string,
+  behind: string | undefined,
+): readonly string[] {
   const ways = [
     ...(remedy === undefined ? [] : [remedy]),
     ...(command === undefined ? [] : [`in the target: commands: ${code({ [service]: command })}`]),
     ...(mayBeLeftOut && service !== clientRole ? [`if no journey needs it: without: [${code(service)}]`] : []),
+    ...(mayBeLeftOut && service === clientRole && behind !== undefined
+      ? [`if it only forwards requests: without: [${code(service)}] and clientRole: ${code(behind)}`]
+      : []),
   ];
   return [`  ${why}`, ...ways.map((way, at) => `    ${at === 0 ? '' : 'or, '}${way}`)];
 }

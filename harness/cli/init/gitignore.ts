@@ -10,7 +10,7 @@ import { defaults } from '../../config/index.ts';
 export function ignoreRuns(directory: string): readonly string[] {
   const has = (...names: readonly string[]): boolean => existsSync(path.join(directory, ...names));
   const { runsDirectory: runs } = defaults;
-  const isUsers = has(runs) && !has(runs, 'latest');
+  const isUsers = has(runs) && !has(runs, 'latest') && !has(runs, '.gitignore');
   const notes = isUsers ? [`${runs}/ exists already. To keep runs out of it, give them a --runs-directory.`] : [];
   // Git also knows the files of the folders above. It fails outside a repository.
   const missing = [...(isUsers ? [] : [runs]), ...(has('node_modules') ? ['node_modules'] : [])].filter(

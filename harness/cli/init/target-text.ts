@@ -2,11 +2,12 @@
 import { inspect } from 'node:util';
 import type { Obstacle, ProjectSurvey } from '../../targets/index.ts';
 
-interface Parts extends Pick<ProjectSurvey, 'replaced' | 'outside'> {
+interface Parts extends Pick<ProjectSurvey, 'outside'> {
   readonly name: string;
   /** Of the compose file, relative to the target. */
   readonly url: string;
   readonly clientRole: string;
+  readonly without: readonly string[];
   readonly obstacles: readonly Obstacle[];
 }
 
@@ -19,7 +20,7 @@ const indented = (lines: readonly string[]): readonly string[] => lines.map((lin
 const block = (head: string, lines: readonly string[], end = '},'): readonly string[] =>
   lines.length === 0 ? [] : [head, ...indented(lines), end];
 
-export function targetText({ name, url, clientRole, replaced, outside, obstacles }: Parts): string {
+export function targetText({ name, url, clientRole, without, outside, obstacles }: Parts): string {
   const imports = [
     'compose, defineJourney, defineTarget',
     ...(outside.some(({ isMail }) => isMail) ? ['mailStandIn'] : []),
@@ -30,7 +31,7 @@ export function targetText({ name, url, clientRole, replaced, outside, obstacles
   );
   const options = [
     'privateFiles: true,',
-    ...(replaced.length === 0 ? [] : [`without: [${replaced.map(code).join(', ')}],`]),
+    ...(without.length === 0 ? [] : [`without: [${without.map(code).join(', ')}],`]),
     ...block('commands: {', commands),
   ];
   const target = [

@@ -1,7 +1,7 @@
 /** For `harness init`: what keeps each service from running as a process of this machine, and what would mend it. */
 import { spawnSync } from 'node:child_process';
 import { hasNoCommand, obstacleTo, portsMax } from './as-processes.ts';
-import { isProgram, startInDockerfile } from './from-dockerfile.ts';
+import { isProgram, startInComposeFile, startInDockerfile, toInstall } from './from-dockerfile.ts';
 import { scriptWith } from './images/image.ts';
 import { serverOf } from './images/index.ts';
 import type { Service } from './services.ts';
@@ -11,7 +11,7 @@ export interface Obstacle {
   /** Names the service. */
   readonly why: string;
   /** What to do outside the target. */
-  readonly remedy?: string;
+  readonly remedy?: string | undefined;
   /** The entry of `commands` that would start it. `…` is for the user to fill in. */
   readonly command?: string;
   /** It is somebody else's image, and no service depends on it, as with a dashboard. */
@@ -26,7 +26,7 @@ export function obstaclesIn(services: readonly Service[]): readonly Obstacle[] {
   });
 }
 
-const calls = ({ dependsOn, environment }: Service, name: string): boolean =>
+export const calls = ({ dependsOn, environment }: Service, name: string): boolean =>
   dependsOn.has(name) || Object.values(environment).some((value) => value.split(/[^\w-]/).includes(name));
 
 function obstacleOf(service: Service): Omit<Obstacle, 'service'> | undefined {
@@ -39,9 +39,12 @@ function obstacleOf(service: Service): Omit<Obstacle, 'service'> | undefined {
   if (hasNoCommand(service)) return { why: `only the image of ${name} knows its command`, command };
   const server = serverOf(service)?.program;
   if (server === undefined) {
-    const start = startInDockerfile(service) ?? service;
+    const inDockerfile = startInDockerfile(service);
+    if (inDockerfile !== undefined && why !== undefined) return { why, remedy: inDockerfile.remedy, command };
+    const start = inDockerfile ?? { ...service, ...startInComposeFile(service) };
     const [program = ''] = start.command;
-    const remedy = 'build or install it, or put it on your PATH';
+    const toBuild = program.startsWith('/') ? undefined : 'build it here';
+    const remedy = program.includes('/') ? toBuild : toInstall(program);
     if (!isProgram(program, start))
       return { why: `${name} starts ${program}, which is no program on this machine`, remedy, command };
   }

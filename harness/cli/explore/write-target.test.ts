@@ -1,0 +1,30 @@
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { writeTarget } from './write-target.ts';
+
+let directory = '';
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), 'seamproof-write-target-'));
+  const services = 'adminer: { image: adminer, ports: [8080] }, api: { build: ., command: node, ports: [80] }';
+  writeFileSync(path.join(directory, 'compose.yaml'), `services: { ${services} }`);
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+describe('the target of a command without a target file', () => {
+  it('leaves out a dashboard, as harness init does', () => {
+    expect(readFileSync(writeTarget(directory, 'runs'), 'utf8')).toMatch(/"without":\["adminer"\].*"clientRole":"api"/);
+  });
+
+  it('keeps the folder that it makes out of git', () => {
+    writeTarget(directory, 'runs');
+    expect(readFileSync(path.join(directory, 'runs/.gitignore'), 'utf8')).toBe('*\n');
+  });
+
+  it("doesn't hide a folder of the user's own", () => {
+    mkdirSync(path.join(directory, 'runs'));
+    writeTarget(directory, 'runs');
+    expect(existsSync(path.join(directory, 'runs/.gitignore'))).toBe(false);
+  });
+});
