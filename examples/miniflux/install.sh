@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds Miniflux in installed/. Needs Go.
+# Builds Miniflux in installed/. Needs Go 1.26.
 set -euo pipefail
 umask 022 # Under root, nodes run as nobody.
 cd "$(dirname "$0")"

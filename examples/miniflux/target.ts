@@ -22,7 +22,7 @@ export default defineTarget({
   },
 });
 
-const headers = { authorization: `Basic ${btoa('admin:test123')}` };
+const headers = { authorization: `Basic ${btoa('admin:test-only')}` };
 export const subscribe = defineJourney({
   name: 'subscribe',
   async run(t) {
