@@ -1,4 +1,4 @@
-// The plugins and options of a fresh `@vendure/create` project, with a payment handler and a mail sender that use HTTP.
+// After a fresh `@vendure/create` project, with a payment handler and a mail sender that use HTTP.
 const V = require('@vendure/core');
 const post = async (url, body, headers = {}) => {
   const r = await fetch(url, {
