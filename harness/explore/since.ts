@@ -6,13 +6,18 @@ import { type SeenSeam, seamName } from './seams.ts';
 export type Earlier = Pick<Exploration, 'journeys' | 'trials'>;
 
 /**
- * The trials that the earlier exploration didn't have, whose request has another text now, or that had an ending there.
+ * The trials that the earlier exploration didn't make, whose request has another text now, or that had an ending there.
+ * One that its neighbours stood for counts as made, or every second exploration would sample nothing.
  */
 export function changedSince(
   { journeys, trials }: Earlier,
   seamsOf: (journey: string) => readonly SeenSeam[],
 ): (trial: PlannedTrial) => boolean {
-  const known = new Map(trials.map((trial) => [trial.name, trial]));
+  const held = new Set(
+    trials.flatMap(({ name, status, leftOutBy, endings }) =>
+      (status === 'made' || leftOutBy === 'sample') && endings.length === 0 ? name : [],
+    ),
+  );
   const shapes = new Map(
     journeys.flatMap(({ name, seams }) => seams.map((seam) => [`${name} ${seamName(seam)}`, seam.shape])),
   );
@@ -21,6 +26,6 @@ export function changedSince(
       const was = shapes.get(`${journey} ${seamName(seam)}`);
       return was !== undefined && was !== seamsOf(journey).find((one) => seamName(one) === seamName(seam))?.view?.shape;
     });
-    return isRewritten || known.get(name)?.endings.length !== 0;
+    return isRewritten || !held.has(name);
   };
 }

@@ -139,7 +139,7 @@ export class Explorer {
     const changed = this.#queue.add(inOrder(all.flatMap(trialsOf).filter(isPossible)), isChanged);
     if (earlier)
       this.#findings.notice(
-        `since the earlier exploration, ${changed} of ${this.#queue.length} trials are new, changed or had an ending; they came first`,
+        `since the earlier exploration, ${changed} of ${this.#queue.length} trials are untried, changed or had an ending; they came first`,
       );
     const runMs = all.reduce((sum, learned) => sum + learned.runMs, 0) / all.length;
     if (this.#queue.length > 0)

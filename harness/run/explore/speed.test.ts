@@ -35,6 +35,13 @@ describe('an exploration', () => {
     expect(madeIn(since).toSorted()).toEqual(madeIn(usual).toSorted());
   });
 
+  it('tries first what the earlier one has not made', async () => {
+    const only = ['lost-response'];
+    const last = madeIn(await exploreSimulated(plainShop, { only })).at(-1) ?? '';
+    const earlier = await exploreSimulated(plainShop, { only, skip: [last] });
+    expect(madeIn(await exploreSimulated(plainShop, { only, earlier }))[0]).toBe(last);
+  });
+
   it('leaves to another lane what that has claimed', async () => {
     const { trials } = await exploreSimulated(plainShop, { claim: (name) => name !== lostCharge });
     expect(trials.filter(({ leftOutBy }) => leftOutBy === 'shard')).toMatchObject([{ name: lostCharge, tries: 0 }]);
