@@ -38,8 +38,11 @@ export interface Trial {
   readonly status: 'made' | 'not reached' | 'skipped';
   /** Why it was not made. */
   readonly why?: string;
-  /** A flag, or the lack of one, has skipped it; it belongs to another shard or lane; or its neighbours end alike. */
-  readonly leftOutBy?: 'flag' | 'shard' | 'sample';
+  /**
+   * A flag, or the lack of one, has skipped it; it belongs to another shard or lane; its neighbours end alike; or it is
+   * not among the reduced failures.
+   */
+  readonly leftOutBy?: 'flag' | 'shard' | 'sample' | 'reduction';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
   /** Tables and columns that differed, and are suspected to be bookkeeping. Each is a question. */

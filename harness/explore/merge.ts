@@ -22,8 +22,13 @@ export function merged(
       ({ name }) => name,
     ),
   ].map(([, same]): Trial => {
+    // Each part has learned for itself, so they may differ in what is due. The stricter one is right.
     const { leftOutBy, ...one } =
-      same.find(({ tries }) => tries > 0) ?? same.find((trial) => trial.leftOutBy !== 'shard') ?? (same[0] as Trial);
+      same.find(({ tries }) => tries > 0) ??
+      same.find(({ isRequired }) => isRequired) ??
+      same.find((trial) => trial.leftOutBy !== 'shard' && trial.leftOutBy !== 'reduction') ??
+      same.find((trial) => trial.leftOutBy === 'shard') ??
+      (same[0] as Trial);
     const isOrphan = leftOutBy === 'shard' && !one.isOptional && isOwn(one);
     return {
       ...one,

@@ -72,7 +72,8 @@ export function select(trial: PlannedTrial, options: ExploreOptions, precautions
   const { isReduced, isOptional, planned, failures } = trial;
   const isAskedFor = options.only.some((pattern) => leadsTo(trial, pattern));
   const isDue = isAskedFor || (isReduced && failures.length === 1);
-  if (!isDue && options.budgetMs === undefined) return { isRequired: false, why: 'only with --budget' };
+  if (!isDue && options.budgetMs === undefined)
+    return { isRequired: false, leftOutBy: 'reduction', why: 'only with --budget' };
   const precaution = precautions.find(({ covers, isHarmless }) => !(isHarmless && isAskedFor) && planned.some(covers));
   const leftOut = precaution === undefined ? leftOutByName(trial, options) : byFlag(`without ${precaution.flag}`);
   return { ...leftOut, isRequired: (isAskedFor || (isDue && !isOptional)) && leftOut === undefined };
