@@ -87,10 +87,10 @@ runs:
         NAME: ${{ inputs.name }}
       run: |
         shopt -s nullglob
-        shards=("runs/.shards/$NAME"/*/"$NAME"/*/)
-        # Given a single run, the command would only write its reports again, and exit with 0 whatever its verdict is.
-        if [ "${#shards[@]}" -lt 2 ]; then
-          echo 'harness: fewer than two shards have left a run under this name; see the logs of their jobs' >&2
+        # If there is only one artifact, it gets no folder of its own.
+        shards=("runs/.shards/$NAME"/{,*/}"$NAME"/*/)
+        if [ "${#shards[@]}" -eq 0 ]; then
+          echo 'harness: no shard has left a run under this name; see the logs of their jobs' >&2
           exit 64
         fi
         exec npx --no-install harness report "${shards[@]}" --reporter list,junit,html,github

@@ -59,7 +59,15 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
     ...[...undone].map(([why, some]) => `${counted`${some.length} trial[s] [was|were]`} ${why}`),
   ];
   if (doubts.length > 0) return result('unknown', `${doubts.join('; ')}.`);
-  if (made === 0) return result('unknown', 'No trial was made.');
+  const part =
+    shards !== undefined && shards.made.length < shards.of
+      ? `this is shard ${shards.made.join(', ')} of ${shards.of}`
+      : undefined;
+  // A shard speaks only for its own trials. That some shard has made one is asked when they are merged.
+  if (made === 0)
+    return part !== undefined && trials.some(({ leftOutBy }) => leftOutBy === 'shard')
+      ? result('valid', `No trial was due here; ${part}.`)
+      : result('unknown', 'No trial was made.');
   const [leftOut = 0, alike = 0] = ['flag', 'sample'].map(
     (by) => trials.filter(({ leftOutBy }) => leftOutBy === by).length,
   );
@@ -67,9 +75,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
     counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
     ...(alike > 0 ? [counted`${alike} [was|were] taken to be like [its|their] neighbours`] : []),
-    ...(shards !== undefined && shards.made.length < shards.of
-      ? [`this is shard ${shards.made.join(', ')} of ${shards.of}`]
-      : []),
+    ...(part === undefined ? [] : [part]),
   ];
   return result('valid', `${parts.join('; ')}.`);
 }

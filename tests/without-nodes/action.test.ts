@@ -113,13 +113,15 @@ describe('an exploration', () => {
     expect(explore({ SHARD: '2/4' }).stdout).toBe(`${start}--shard|2/4|--since|runs/.since/my seams|`);
   });
 
-  it('is merged from several shards, and never from one, whose report always passes', () => {
-    const [first, second] = [1, 2].map((shard) => `runs/.shards/my seams/${shard}/my seams/time/`);
-    write(`${first}run.json`);
+  it.each([
+    ['a folder for each artifact', ['1/my seams/time/', '2/my seams/time/']],
+    ['the only artifact, which gets no folder', ['my seams/time/']],
+  ])('is merged from %s, and fails with the verdict', (_, folders) => {
+    const runs = folders.map((folder) => `runs/.shards/my seams/${folder}`);
     expect(run('merge')).toMatchObject({ status: 64, stdout: '' });
-    write(`${second}run.json`);
+    for (const one of runs) write(`${one}run.json`);
     expect(run('merge', { EXIT: '2' })).toMatchObject({
-      stdout: `--no-install|harness|report|${first}|${second}|--reporter|list,junit,html,github|`,
+      stdout: `--no-install|harness|report|${runs.join('|')}|--reporter|list,junit,html,github|`,
       status: 2,
     });
   });
@@ -128,14 +130,13 @@ describe('an exploration', () => {
     const jobs = parse(/## GitLab\n\n```yaml\n(.*?)```/s.exec(guide)?.[1] ?? '');
     const job = (name: string): SpawnSyncReturns<string> =>
       bash(['npm() { :; }', ...jobs[name].script].join('\n'), { CI_NODE_INDEX: '2', CI_NODE_TOTAL: '3' });
-    const shard = 'harness|explore|--target|./target.ts|--shard|2/3|';
+    const shard = '--no-install|harness|explore|--target|./target.ts|--shard|2/3|';
     expect(job('shards').stdout).toBe(shard);
     write(jobs.seams.cache.paths[0]);
     expect(job('shards').stdout).toBe(`${shard}--since|runs/whole|`);
     write('runs/explore/1/run.json');
-    expect(job('seams').status).toBe(1);
     write('runs/explore/2/run.json');
-    expect(job('seams').stdout).toBe('harness|report|runs/explore/1|runs/explore/2|');
+    expect(job('seams').stdout).toBe('--no-install|harness|report|runs/explore/1|runs/explore/2|');
   });
 });
 

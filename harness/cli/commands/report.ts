@@ -1,6 +1,7 @@
 /**
  * `harness report` writes the reports of a run again. It reads the stored verdict and checks nothing again. Only a run
- * that never finished has no verdict yet, and is judged by what it recorded.
+ * that never finished has no verdict yet, and is judged by what it recorded. Shards are merged, even if there is only
+ * one, since a CI job gives the command whichever have survived.
  */
 import path from 'node:path';
 import { runReporters } from '../../../reports/index.ts';
@@ -8,6 +9,7 @@ import { defaults, exitCodes, resolveReporters } from '../../config/index.ts';
 import { isCutOff, judgeCutOff } from '../../run/judge/cut-off.ts';
 import { forReports, readRun } from '../../run/stored/saved-run.ts';
 import type { Command } from '../command.ts';
+import { isShard, mergeShards } from '../explore/shards.ts';
 
 export const reportCommand: Command = {
   name: 'report',
@@ -36,20 +38,23 @@ export const reportCommand: Command = {
     const { io, registry, loadCatalogue, workingDirectory } = context;
     const reporters = resolveReporters(args, (await loadCatalogue()).reporters);
     const [directory = '', ...others] = [args['run']].flat().map((run) => path.resolve(workingDirectory, String(run)));
-    if (others.length > 0)
-      return (await import('../explore/shards.ts')).mergeShards([directory, ...others], { reporters }, context);
+    if (others.length > 0) return mergeShards([directory, ...others], { reporters }, context);
     const { report } = isCutOff(directory)
       ? await judgeCutOff(directory, registry)
       : forReports(await readRun(directory, registry));
     const { runDirectory } = report.run;
-    const failures = await runReporters(registry.reporters, reporters, report, {
+    const isMerged = report.evidence.exploration?.shards !== undefined && (await isShard(runDirectory));
+    // The files of a shard are written again, but only the verdict of the whole is shown.
+    const own = isMerged ? reporters.filter((name) => ['html', 'junit', 'markdown'].includes(name)) : reporters;
+    const failures = await runReporters(registry.reporters, own, report, {
       runDirectory,
       colour: io.colour,
       stdout: io.stdout,
       stderr: io.stderr,
       verbose: args['verbose'] === true,
-      reporters,
+      reporters: own,
     });
+    if (isMerged) return mergeShards([runDirectory], { reporters }, context);
     // The exit code says only whether the reports were written. The verdict of the run doesn't matter here.
     return failures.length === 0 ? exitCodes.valid.code : exitCodes.internal.code;
   },

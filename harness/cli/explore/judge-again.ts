@@ -22,8 +22,9 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
   const folder = path.resolve(workingDirectory, runsDirectory, String(args['name'] ?? 'explore'));
   const runs = (existsSync(folder) ? readdirSync(folder) : []).sort().map((name) => path.join(folder, name));
   const last = args['resume']?.toString() ?? runs.findLast((run) => existsSync(path.join(run, runFiles.run)));
-  const stored = last === undefined ? undefined : (await readRun(last, registry)).report.evidence.exploration;
-  if (last === undefined || stored === undefined)
+  const report = last === undefined ? undefined : (await readRun(last, registry)).report;
+  const stored = report?.evidence.exploration;
+  if (last === undefined || report === undefined || stored === undefined)
     throw new UsageError({
       code: 'run-not-found',
       happened: `there is no exploration in ${last ?? folder}`,
@@ -47,7 +48,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
     runsDirectory: path.resolve(workingDirectory, runsDirectory),
   };
   const options = { ...earlier.options, acceptFile };
-  const whole = beginRun({ config, options, done: earlier.done });
+  const whole = beginRun({ config, options, done: earlier.done }, report.run.durationMs);
   carryOverSettings(directory, whole.directory, { acceptFile });
   const { exitCode } = await publish(
     { ...whole, config, registry, again: commandFor(config, options) },

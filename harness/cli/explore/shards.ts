@@ -3,29 +3,32 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
+import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { merged } from '../../explore/merge.ts';
 import { leftOutByName, withPartsOfNames } from '../../explore/selection.ts';
 import { type ExploreSettings, openJournal, readJournal } from '../../run/explore/journal.ts';
 import { publish } from '../../run/explore/publish.ts';
 import { commandFor } from '../../run/explore/repeat.ts';
+import type { Identity } from '../../run/judge/summary.ts';
 import { createRunDirectory } from '../../run/stored/run-directory.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
-import { type RunClock, startRunClock } from '../../run/time.ts';
+import { startRunClock } from '../../run/time.ts';
 import type { RegistryContext } from '../command.ts';
+
+export const isShard = async (run: string): Promise<boolean> => (await readJournal(run)).options.shard !== undefined;
 
 /** The result is a new run. */
 export async function mergeShards(
   given: readonly string[],
   output: Partial<ResolvedConfig>,
-  context: RegistryContext,
+  { io, registry }: RegistryContext,
 ): Promise<number> {
   // `runs/latest` is about to lead elsewhere.
   const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
-  const [first, ...others] = (await Promise.all(runs.map((run) => readJournal(run)))) as [
-    ExploreSettings,
-    ...ExploreSettings[],
-  ];
+  const journals = await Promise.all(runs.map((run) => readJournal(run)));
+  const [first, ...others] = journals as [ExploreSettings, ...ExploreSettings[]];
   const identity = ({
     config: { target, targetOptions, bug },
     options: { command, only, skip, shard },
@@ -36,35 +39,40 @@ export async function mergeShards(
       happened: 'these runs are no shards of one exploration',
       expected: 'the same target, options and number of shards',
     });
-  const settings = {
-    config: { ...first.config, ...output },
-    options: { ...first.options, shard: undefined },
-    done: [],
-  };
-  return finish(settings, beginRun(settings), runs, context);
+  const stored = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report));
+  const gaps = gapsIn(journals);
+  // A job that was lost may have found something, so `--allow-unknown` doesn't cover it.
+  const allowUnknown = gaps.length === 0 && journals.every((one) => one.config.allowUnknown);
+  const config = { ...first.config, ...output, allowUnknown };
+  const options = { ...first.options, shard: undefined };
+  const parts = stored.map(({ evidence }) => evidence.exploration) as [Exploration];
+  const chosen = withPartsOfNames(options, parts[0].trials);
+  const exploration = merged(parts, (trial) => leftOutByName(trial, chosen) === undefined);
+  const whole = beginRun(
+    { config, options, done: journals.flatMap(({ done }) => done) },
+    maxOf(stored.map(({ run }) => run.durationMs)),
+  );
+  const { exitCode } = await publish(
+    { ...whole, config, registry, again: commandFor(config, options) },
+    { ...exploration, doubts: [...gaps, ...exploration.doubts] },
+    io,
+  );
+  return exitCode;
 }
 
-export interface Whole {
-  readonly clock: RunClock;
-  readonly directory: string;
-  readonly journal: ReturnType<typeof openJournal>;
+/** The trials alone don't show every gap: a shard may have only races, which are not required. */
+function gapsIn(journals: readonly ExploreSettings[]): readonly string[] {
+  const of = journals[0]?.options.shard?.of ?? 0;
+  return Array.from({ length: of }, (_, at) => at + 1).flatMap((index) => {
+    const { length } = journals.filter(({ options }) => options.shard?.index === index);
+    return length === 1 ? [] : `there is ${length === 0 ? 'no' : 'more than one'} run of shard ${index}/${of}`;
+  });
 }
 
-export function beginRun(settings: ExploreSettings): Whole {
-  const clock = startRunClock();
+/** For a run that makes no trial. `durationMs`: how long its trials took where they were made. */
+export function beginRun(settings: ExploreSettings, durationMs: number): Pick<Identity, 'clock' | 'directory'> {
+  const clock = { ...startRunClock(), now: () => nsOf(durationMs) };
   const directory = createRunDirectory(settings.config.runsDirectory, settings.config.name, clock.startedAtIso);
-  return { clock, directory, journal: openJournal(directory, settings) };
-}
-
-async function finish(
-  { config, options }: ExploreSettings,
-  whole: Whole,
-  runs: readonly string[],
-  { io, registry }: RegistryContext,
-): Promise<number> {
-  const parts = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report.evidence.exploration));
-  const chosen = withPartsOfNames(options, parts[0]?.trials ?? []);
-  const exploration = merged(parts as [Exploration], (trial) => leftOutByName(trial, chosen) === undefined);
-  for (const run of runs) for (const trial of (await readJournal(run)).done) whole.journal(trial);
-  return (await publish({ ...whole, config, registry, again: commandFor(config, options) }, exploration, io)).exitCode;
+  openJournal(directory, settings);
+  return { clock, directory };
 }

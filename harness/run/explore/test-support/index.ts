@@ -66,7 +66,12 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
   };
   const findings = new Findings({
-    fixed: { horizonMs, acceptFile: options.acceptFile, ignored: rulings.ignored },
+    fixed: {
+      horizonMs,
+      acceptFile: options.acceptFile,
+      ignored: rulings.ignored,
+      ...(options.shard && { shards: { made: [options.shard.index], of: options.shard.of } }),
+    },
     done: [],
     repeat: ({ name }) => ({ command: name, test: name }),
     nowMs: time.nowMs,

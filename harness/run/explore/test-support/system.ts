@@ -116,7 +116,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     stop: (node) => nodes.driver.stop(node),
     silentNodes: () => [],
     calledOutside: async () => [],
-    storyOf: async () => ({}),
+    storyOf: async () => ({ rows: [] }),
     async close() {
       nodes.stop();
       return { remarks: [], leftovers: [] };

@@ -1,0 +1,105 @@
+/** `harness report` of stored shards, each of which has explored a simulated shop. */
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { resolveForTest, testCatalogue } from '../../config/test-support/index.ts';
+import { registry } from '../../registry.ts';
+import { openJournal } from '../../run/explore/journal.ts';
+import { publish } from '../../run/explore/publish.ts';
+import { type Blueprint, plainShop } from '../../run/explore/test-support/blueprints.ts';
+import { exploreSimulated, lostCharge, madeIn } from '../../run/explore/test-support/index.ts';
+import type { RunIo } from '../../run/io.ts';
+import { createRunDirectory } from '../../run/stored/run-directory.ts';
+import { readRun } from '../../run/stored/saved-run.ts';
+import { startRunClock } from '../../run/time.ts';
+import type { CommandContext } from '../command.ts';
+import { reportCommand } from '../commands/report.ts';
+
+const runsDirectory = mkdtempSync(path.join(tmpdir(), 'seamproof-shards-'));
+afterAll(() => rmSync(runsDirectory, { recursive: true }));
+
+const io = { stdout: () => undefined, stderr: () => undefined, colour: false } as unknown as RunIo;
+const context = { io, registry, workingDirectory: runsDirectory, loadCatalogue: async () => testCatalogue };
+const brokenShop: Blueprint = { ...plainShop, mistake: 'fresh key' };
+
+interface Shard {
+  readonly directory: string;
+  readonly exitCode: number;
+  readonly made: number;
+}
+
+interface Settings {
+  readonly shop?: Blueprint;
+  readonly of?: number;
+  readonly skip?: string[];
+  readonly allowUnknown?: boolean;
+}
+
+/** They share a single trial, and the shard that has it comes first. Shard n took n minutes. */
+async function shards({ shop = plainShop, of = 2, skip = [], allowUnknown = false }: Settings = {}): Promise<Shard[]> {
+  const config = { ...resolveForTest(), runsDirectory, reporters: [], allowUnknown };
+  const usual = { hasNoTargetFile: false, only: [lostCharge], skip, acceptFile: '', ages: true, allowWrites: false };
+  const all: Shard[] = [];
+  for (let index = 1; index <= of; index += 1) {
+    const options = { ...usual, shard: { index, of } };
+    const explored = await exploreSimulated(shop, options);
+    const clock = { ...startRunClock(), now: () => index * 60e9 };
+    const directory = createRunDirectory(runsDirectory, config.name, clock.startedAtIso);
+    openJournal(directory, { config, options, done: [] });
+    const { exitCode } = await publish({ config, registry, clock, directory, again: '' }, explored, io);
+    all.push({ directory, exitCode, made: madeIn(explored).length });
+  }
+  return all.sort((a, b) => b.made - a.made);
+}
+
+const report = (given: readonly Shard[]): Promise<number> =>
+  reportCommand.run(
+    { run: given.map(({ directory }) => directory), reporter: 'junit' },
+    context as unknown as CommandContext,
+  );
+const latest = async (): Promise<Awaited<ReturnType<typeof readRun>>['report']> =>
+  (await readRun(path.join(runsDirectory, 'latest'), registry)).report;
+
+describe('shards', () => {
+  it('pass if they get no trial, but not all together', async () => {
+    const some = await shards();
+    expect(some).toMatchObject([
+      { made: 1, exitCode: 0 },
+      { made: 0, exitCode: 0 },
+    ]);
+    expect(await report(some)).toBe(0);
+    expect(await report(await shards({ skip: [lostCharge] }))).toBe(2);
+  });
+
+  it('took as long as the slowest', async () => {
+    await report(await shards());
+    expect((await latest()).run.durationMs).toBe(120_000);
+  });
+
+  it('do not pass alone, and still get their reports', async () => {
+    const [own] = (await shards()) as [Shard];
+    expect(await report([own])).toBe(2);
+    expect(existsSync(path.join(own.directory, 'junit.xml'))).toBe(true);
+    expect(await report((await shards({ shop: brokenShop })).slice(0, 1))).toBe(1);
+    expect(await report(await shards({ shop: brokenShop, of: 1 }))).toBe(1);
+  });
+
+  // It may have found something in a race, which no verdict requires.
+  it.each([false, true])(
+    'do not pass without one that has no required trial (allowUnknown: %s)',
+    async (allowUnknown) => {
+      expect(await report((await shards({ of: 3, allowUnknown })).slice(0, 2))).toBe(2);
+      expect((await latest()).verdict.checkers['endings']?.summary).toMatch(/^there is no run of shard \d\/3/);
+    },
+  );
+
+  it('do not pass with two runs of one, since the older would speak for the newer', async () => {
+    expect(await report([...(await shards()), ...(await shards()).slice(0, 1)])).toBe(2);
+  });
+
+  it('give a run whose reports can be written again, whatever its verdict is', async () => {
+    expect(await report(await shards({ shop: brokenShop }))).toBe(1);
+    expect(await report([{ directory: (await latest()).run.runDirectory, exitCode: 1, made: 1 }])).toBe(0);
+  });
+});
