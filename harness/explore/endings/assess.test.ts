@@ -146,6 +146,12 @@ describe('an ending', () => {
     expect([waiting, running].map(kindOf)).toEqual(['review', 'lost']);
   });
 
+  it('stays apart from one with the same state, if more would be left of it once that is settled', () => {
+    const idOf = (rest: Partial<Seen>): string | undefined =>
+      assess(success, { ...done, again: done.charge }, rest).finding?.id;
+    expect(new Set([{}, { died: ['api'] }, { unanswered: 'POST /orders' }].map(idOf)).size).toBe(3);
+  });
+
   it('is not accepted as lost by the entry for its late repair', () => {
     const entry = acceptanceOf(assess(success, running, { repairedAfterMs: 9000 }).finding as never);
     expect(assess(success, running, {}, entry).finding?.ruling).toBeUndefined();

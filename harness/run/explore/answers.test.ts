@@ -41,6 +41,13 @@ describe('a stored exploration', () => {
     expect(await judgedAgain(found, ['ignore:', ...answers.slice(1)].join('\n'))).toMatch(/^unknown/);
   });
 
+  it('asks about bookkeeping that only the new judgement finds in an ending', async () => {
+    const shop = { ...plainShop, handOver: 'saga', noise: ['attempt log'] } as const;
+    const found = await exploreSimulated(shop, { rulings, only: ['lost-responses api>pay'] });
+    const trials = found.trials.map(({ suspects: _, ...trial }) => trial);
+    expect(questionsOf(rejudge({ ...found, trials }, rulings))).toMatchObject([{ name: 'attempts' }]);
+  });
+
   it('is valid with the entries that it suggests, and needs a confirmation if they reject', async () => {
     const found = await exploreSimulated({ ...plainShop, handOver: 'saga' }, { rulings });
     const entries = found.endings.map(({ acceptance = '' }) => acceptance.replace('accept:\n', '')).join('\n');

@@ -51,6 +51,23 @@ describe('the explorer', () => {
     expect(endings).toMatchObject([{ kind: 'doubled', retries: true, isConfirmed: true }]);
   });
 
+  it('sees that a step still fails after the failure, also with the status 200 as in GraphQL', async () => {
+    const system = (simulated: RunningSystem): RunningSystem => ({
+      ...simulated,
+      async visit(journey, customer) {
+        const visit = await simulated.visit(journey, customer);
+        if (visit.steps.every(({ attempts }) => attempts === 1)) return visit;
+        const steps = visit.steps.map((step) => ({ ...step, outcome: 'no answer', status: 200 }) as const);
+        return { ...visit, steps, mayRetry: true };
+      },
+    });
+    const only = ['order: lost-response client>api POST /orders'];
+    expect(await exploreSimulated({ ...plainShop, hasRetry: true }, { system, only })).toMatchObject({
+      verdict: 'unknown',
+      endings: [{ summary: 'POST /orders still gets no answer after the failure is over' }],
+    });
+  });
+
   it('tries second failures only within a budget', async () => {
     const pair = `${lostCharge} + error api>pay.example POST /charges #2`;
     expect(madeIn(await exploreSimulated(plainShop))).not.toContain(pair);

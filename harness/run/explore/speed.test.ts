@@ -27,6 +27,15 @@ describe('an exploration', () => {
     expect(madeIn(await exploreSimulated(shop, { only: ['lost-request api>db'], earlier }))).toContain(alike[1]?.[0]);
   });
 
+  it('lets no ending that a person may accept stand for the reads behind a write', async () => {
+    const shop = { ...plainShop, mistake: 'no recovery', lookups: ['prices', 'taxes', 'coupons'] } as const;
+    const found = await exploreSimulated(shop, { only: ['lost-request api>db SELECT'] });
+    expect([found.verdict, madeIn(found)]).toEqual([
+      'unknown',
+      shop.lookups.map((table) => `order: lost-request api>db SELECT ${table}`),
+    ]);
+  });
+
   it('tries first what is new since an earlier one', async () => {
     const earlier = await exploreSimulated(plainShop);
     const shop = { ...plainShop, noise: ['cache'] } as const;

@@ -86,6 +86,8 @@ export interface Blueprint {
   readonly abandonedAfterMs: number;
   /** Between two tries on a timer. Default: 1.5 s. */
   readonly retryMs?: number;
+  /** Tables that it reads once an order is stored. */
+  readonly lookups?: readonly string[];
   /** Takes the place of the shop's services. */
   readonly race?: { readonly name: RaceName; readonly isRepaired: boolean };
   readonly latencyMs: number;

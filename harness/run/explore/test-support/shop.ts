@@ -91,6 +91,7 @@ export class Service {
         await this.#clients.write(order, ['INSERT lines', (rows) => put(rows, order, { order })]);
       throw error;
     });
+    for (const table of this.#shop.lookups ?? []) await this.#clients.select(table, () => undefined, order);
     if (this.#has('blind retry')) await this.#retrying(() => this.#clients.write(order, count('stock', 'left', -1)));
     if (
       this.#has('error means declined') &&
