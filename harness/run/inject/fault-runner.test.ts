@@ -166,6 +166,14 @@ describe('runFaults', () => {
     expect(injected).toEqual(['pause-1']);
   });
 
+  it('injects the first fault of each nemesis, however late a slow machine has made it', async () => {
+    const nemeses = ['pause', 'kill'].map((name) => nemesisOf(name, async (fault) => recordOf(fault)));
+    const { records } = run([planned('pause', 1), planned('kill', 1), planned('pause', 2)], nemeses, {
+      hasTimeFor: () => false,
+    });
+    expect((await records).map(({ id }) => id).sort()).toEqual(['kill-1', 'pause-1']);
+  });
+
   it('stops a fault that does not end, and adds a failed proof', async () => {
     const pause = nemesisOf('pause', async (fault, _context, signal) => {
       await aborted(signal);

@@ -70,7 +70,8 @@ async function runInTurn(
       if (!signal.aborted) throw error;
       break;
     }
-    if (!options.hasTimeFor(fault)) break;
+    // The first is made even if it is late, and the load waits for it. Without it, the run would prove nothing.
+    if (records.length > 0 && !options.hasTimeFor(fault)) break;
     records.push(await runOne(fault, entryNamed(options.nemeses, 'nemesis', fault.nemesis), options));
     try {
       await options.healthy(signal);
