@@ -44,6 +44,8 @@ export function createRemarks(onAdded: (remark: Remark) => void): Remarks {
 
 const question = 'Did the run go as planned, and did nodes stop only because of faults?';
 
+const ended = (text: string): string => (text.endsWith('?') ? text : `${text}.`);
+
 /** A checker that is never `invalid`: it only prevents the verdict `valid` when the run did not go as planned. */
 export function courseChecker(remarks: readonly Remark[]): Checker {
   const doubts = remarks.filter(({ preventsValid }) => preventsValid);
@@ -51,7 +53,7 @@ export function courseChecker(remarks: readonly Remark[]): Checker {
     question,
     examined: { remarks: remarks.length, spoiling: doubts.length },
     evidence: remarks.map(
-      ({ text, logLines }): Evidence => ({ kind: 'context', summary: `${text}.`, ...defined({ logLines }) }),
+      ({ text, logLines }): Evidence => ({ kind: 'context', summary: ended(text), ...defined({ logLines }) }),
     ),
   };
   return {
@@ -61,7 +63,7 @@ export function courseChecker(remarks: readonly Remark[]): Checker {
     check: () =>
       doubts.length === 0
         ? { ...result, verdict: 'valid', summary: 'The run went as planned.' }
-        : { ...result, verdict: 'unknown', summary: `${doubts.map(({ text }) => text).join('; ')}.` },
+        : { ...result, verdict: 'unknown', summary: ended(doubts.map(({ text }) => text).join('; ')) },
   };
 }
 
