@@ -38,7 +38,7 @@ describe('the source', () => {
   it.each([
     ['a test that silences all others', /\b(it|test|describe)\.only\(/, "it.only('x')"],
     ['a type error swept away', /@ts-(ignore|nocheck)/, '// @ts-ignore'],
-    ['a lint rule switched off', /(biome|eslint|prettier)-(ignore|disable)/, '// eslint-disable-next-line'],
+    ['a lint rule switched off', /(biome|eslint|oxlint|prettier)-(ignore|disable)/, '// eslint-disable-next-line'],
     ['work left for later', /\b(TODO|FIXME|XXX)\b/, '// TODO: later'],
     ['a breakpoint', /^\s*debugger;/, '  debugger;'],
   ])('has nowhere %s', (_, pattern, example) => {
