@@ -25,9 +25,11 @@ const runs = {
   'driver-run': { maxWorkers: 1, include: ['tests/{docker-*,kubernetes*,ssh}.test.ts'] },
 };
 
-/** Runs with a few nodes and little load, which mostly wait. */
+/**
+ * Runs with a few nodes and little load. They mostly wait, but each takes some seconds of CPU to start and to report.
+ */
 const light = {
-  maxWorkers: 3,
+  maxWorkers: 2,
   include: ['tests/*.test.ts', 'tests/protocols/**/*.test.ts', wholeRuns],
   exclude: [...never, ...Object.values(runs).flatMap(({ include }) => include)],
 };

@@ -97,7 +97,7 @@ describe.runIf(hasEngine())('with an engine', () => {
   });
 
   describe('a harness that is killed while a node is paused', () => {
-    // `docker-own-networks.test.ts` shows that a guardian that survives removes them itself.
+    // `docker-own-networks.deep.test.ts` shows that a guardian that survives removes them itself.
     it('leaves, if its guardian is killed too, containers that `harness recover` finds by their labels and removes, without touching any others', async () => {
       const harness = startHarness(
         directory.path,

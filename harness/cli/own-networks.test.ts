@@ -1,4 +1,4 @@
-/** Which runs get networks of their own, and which are refused. Real ones are in `tests/own-networks.test.ts`. */
+/** Which runs get networks of their own, and which are refused. Real ones are in `tests/own-networks.deep.test.ts`. */
 import { expect, it, vi } from 'vitest';
 import type { Obstacle } from '../../drivers/index.ts';
 import { resolvedConfigSchema } from '../config/index.ts';

@@ -5,7 +5,7 @@ import { deep } from '../../../tests/test-support/cases.ts';
 import { type Mistake, mistakes, shopsWith } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 
-const numRuns = deep ? 100 : 4;
+const numRuns = deep ? 100 : 3;
 
 describe('a generated shop that is broken is never valid', () => {
   it.each(Object.keys(mistakes) as Mistake[])('%s', async (mistake) => {

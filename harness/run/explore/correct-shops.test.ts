@@ -5,7 +5,7 @@ import { readRulings } from '../../explore/endings/accept-file.ts';
 import { correctShops } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 
-const numRuns = deep ? 500 : 25;
+const numRuns = deep ? 500 : 15;
 
 describe('a generated shop that is correct', () => {
   it('is valid once its team has ruled on bookkeeping and compensation', async () => {

@@ -1,5 +1,4 @@
 import { afterAll, describe, it } from 'vitest';
-import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { findPostgresql } from './test-support/postgresql.ts';
 import { exampleTarget, expectVerdicts } from './test-support/real-systems.ts';
@@ -10,8 +9,7 @@ afterAll(() => directory.remove());
 
 describe.runIf(hasOwnNetworksAnd() && findPostgresql() !== undefined)('a PostgreSQL server and its replica', () => {
   it.each([
-    // `disk-faults.test.ts` has a valid run of this pair too.
-    ...(deep ? [['the primary answers reads', 'primary', 'valid']] : []),
+    ['the primary answers reads', 'primary', 'valid'],
     ['the replica answers them', 'replica', 'invalid'],
   ])('whose link is delayed: where %s', async (_, readFrom, verdict) => {
     const load = `--target ${exampleTarget('postgresql-pair/target')} --workload registers --time 12 --rate 60`;
