@@ -183,6 +183,18 @@ describe('an exploration in the terminal', () => {
     );
   });
 
+  it('gives a second ending its command too, where there is no room for a story', () => {
+    const other = trialOf('late', 'POST /mails', { endings: ['b'] });
+    const endings = [struck, other].map((trial, at) =>
+      endingOf(trial, { id: 'ab'.charAt(at), summary: `row ${at} is there twice`, isConfirmed: true }),
+    );
+    const withoutStory = Array.from({ length: 40 }, (_, length) => {
+      const doubts = Array.from({ length }, (_, at) => `doubt ${at}`);
+      return terminal(explored('invalid', explorationOf([struck, other], { endings, doubts })));
+    }).find((text) => !text.includes('The same as a test'));
+    expect(withoutStory?.match(/Repeat this trial/g)).toHaveLength(2);
+  });
+
   it('fits 100 seams and 16 failures into 80 lines, and with --verbose into 100 columns', () => {
     const [short, whole] = [terminal(explored('invalid', large)), terminal(explored('invalid', large), true)];
     expect(short.split('\n').length).toBeLessThanOrEqual(80);

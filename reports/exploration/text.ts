@@ -38,6 +38,7 @@ interface Layout {
 const layouts: readonly Layout[] = [
   { hasGrid: true, details: ['full', 'difference', 'difference', 'difference'], endingsMax: 26, noteLinesMax: 12 },
   { hasGrid: true, details: ['full'], endingsMax: 26, noteLinesMax: 2 },
+  { hasGrid: true, details: ['difference', 'difference', 'difference'], endingsMax: 26, noteLinesMax: 2 },
   { hasGrid: true, details: ['difference'], endingsMax: 26, noteLinesMax: 2 },
   { hasGrid: false, details: ['full'], endingsMax: 26, noteLinesMax: 2 },
   ...[26, 8, 5, 3].map((endingsMax) => ({
