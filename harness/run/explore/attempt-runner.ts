@@ -195,9 +195,10 @@ export class AttemptRunner {
   }
 
   /** Would this ending show in later trials too, whatever the next customer would find? */
-  needsResetAfter({ finding }: Outcome): boolean {
+  needsResetAfter({ finding, laterDifference }: Outcome): boolean {
     return (
       finding?.kind === 'stuck' ||
+      laterDifference !== undefined ||
       // It may be stuck too, and is only to review because a store has lost its data.
       finding?.seen.forgetful !== undefined ||
       this.#context?.instance.isWhole === false ||
@@ -215,6 +216,9 @@ export class AttemptRunner {
       if (compared.told === 'success' && !isOpen(finding)) return undefined;
       // A circuit breaker may stay open for a while.
       if (made >= probes && clock.now() > until) {
+        // A state may also drift with the number of customers, so what is no harm in a trial is none here.
+        if (compared.told === 'success' && finding?.kind === 'review' && !finding.ruling && !finding.seen.busy)
+          return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
         const laterCustomers = finding?.summary ?? compared.steps.at(-1) ?? 'no answer';
         // A race in which neither succeeds has been played all the same.
         const { missed: _, ...played } = before;

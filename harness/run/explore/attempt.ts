@@ -56,6 +56,8 @@ export interface Outcome extends Injected, Assessment {
   readonly seams: readonly SeenSeam[];
   readonly late: readonly LateChange<Attempt>[];
   readonly subject: Subject;
+  /** Later customers were served, but left a state that is only to review. */
+  readonly laterDifference?: string;
 }
 
 export interface AttemptContext {

@@ -18,6 +18,15 @@ describe('the explorer', () => {
     expect([found.verdict, found.endings]).toMatchObject(['invalid', [{ kind: 'stuck', trial: lostCharge }]]);
   });
 
+  it.each([8, 9, 10, 11, 12])(
+    'takes no system for stuck whose rows look different from order %i on',
+    async (driftsAt) => {
+      const found = await exploreSimulated({ ...plainShop, mistake: 'fresh key', driftsAt }, { only: [lostCharge] });
+      expect(found.endings.map(({ kind }) => kind)).not.toContain('stuck');
+      expect(found.verdict, found.summary).not.toBe('valid');
+    },
+  );
+
   it('is not valid if a node dies once while a customer without faults is served', async () => {
     const system = (simulated: RunningSystem): RunningSystem => {
       const ends: NodeEnd[] = [];

@@ -46,7 +46,7 @@ export class TrialRunner {
         : undefined;
     if (stuck !== undefined && !this.#runner.options.canReset) {
       const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
-      this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.finding?.summary}`);
+      this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`);
       await this.#keep(attempt, stuck, true);
       return stuck;
     }
@@ -63,6 +63,10 @@ export class TrialRunner {
     const first = await this.#runner.attempt(attempt);
     const outcome =
       (this.#runner.needsResetAfter(first) ? undefined : await this.#runner.probe(attempt.learned, first)) ?? first;
+    if (outcome.laterDifference !== undefined)
+      this.#findings.doubt(
+        `after ${attempt.trial.name}, ${outcome.laterDifference}; if that comes without a fault too, ignore it in the accept file`,
+      );
     await this.#keep(attempt, outcome, true);
     return outcome;
   }

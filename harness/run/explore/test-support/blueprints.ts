@@ -88,6 +88,8 @@ export interface Blueprint {
   readonly retryMs?: number;
   /** Tables that it reads once an order is stored. */
   readonly lookups?: readonly string[];
+  /** From this order on, a column has another value, as the length of a stored response has once ids get longer. */
+  readonly driftsAt?: number;
   /** Takes the place of the shop's services. */
   readonly race?: { readonly name: RaceName; readonly isRepaired: boolean };
   readonly latencyMs: number;

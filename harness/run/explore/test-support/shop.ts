@@ -79,8 +79,8 @@ export class Service {
   /** `POST /orders`. */
   async order(order: string): Promise<number> {
     if (this.#isBroken) return 503;
-    if (this.#has('ends every few orders') && ++this.#orders === 8)
-      void this.#process.sleep(20).then(this.#process.exit);
+    this.#orders += 1;
+    if (this.#has('ends every few orders') && this.#orders === 8) void this.#process.sleep(20).then(this.#process.exit);
     const { handOver, noise } = this.#shop;
     const store = (): Promise<unknown> => this.#store(order);
     const storing = this.#has('statement after rollback') ? store() : this.#retrying(store);
@@ -129,6 +129,7 @@ export class Service {
       order,
       at: this.#time.nowMs(),
       ...(handOver !== 'outbox' && { state: 'pending' }),
+      ...(this.#shop.driftsAt && { encoding: this.#orders < this.#shop.driftsAt ? 'short' : 'long' }),
       ...(noise.includes('pooled column') && { backend: this.#connections++ % 2 }),
     };
     const statements: Statement[] = [['INSERT orders', (rows) => !rows.has(key) && put(rows, key, row)]];
