@@ -51,7 +51,7 @@ describe('a run that is interrupted while a node is paused heals, reports, and l
   it('after SIGINT, with exit code 130', () => interrupt('SIGINT', 130));
   if (deep) it('after SIGTERM, with exit code 143', () => interrupt('SIGTERM', 143));
   // The run is then in another process than the one that gets the signal.
-  it.runIf(hasOwnNetworksAnd())('with networks of its own', () => interrupt('SIGTERM', 143, '--network own'));
+  if (deep) it.runIf(hasOwnNetworksAnd())('with networks of its own', () => interrupt('SIGTERM', 143, '--network own'));
 });
 
 describe('a run whose harness is killed together with its guardian', () => {

@@ -105,21 +105,23 @@ describe('pause-leader against a replica that skips the fence', () => {
   });
 });
 
-describe('read-no-write-back with --fail-fast', () => {
-  it('is caught by linearizable, which ends a run of ten minutes there, with the operations that contradict each other', async () => {
-    const run = await runHarness(
-      directory.path,
-      `test --workload registers --nemesis ${slowReplicas} --time 10m --seed 23 --bug read-no-write-back --fail-fast --json`,
-    );
-    expect(run.code).toBe(1);
-    expect(run.stderr).toContain('stopped early');
-    const { checkers, runDirectory } = run.report();
-    const named = checkers['linearizable']?.evidence.find(({ data }) => data?.['core'] !== undefined)?.operations ?? [];
-    // Their number depends on chance. It is one if a read saw the value of a cas that failed in the end.
-    const operations = readHistoryOf(path.resolve(directory.path, runDirectory)).filter(({ index }) =>
-      named.includes(index),
-    );
-    expect(oracle(operations, casRegister)).toBe(false);
-    expect(nodesLeft(directory.path)).toEqual([]);
+if (deep)
+  describe('read-no-write-back with --fail-fast', () => {
+    it('is caught by linearizable, which ends a run of ten minutes there, with the operations that contradict each other', async () => {
+      const run = await runHarness(
+        directory.path,
+        `test --workload registers --nemesis ${slowReplicas} --time 10m --seed 23 --bug read-no-write-back --fail-fast --json`,
+      );
+      expect(run.code).toBe(1);
+      expect(run.stderr).toContain('stopped early');
+      const { checkers, runDirectory } = run.report();
+      const named =
+        checkers['linearizable']?.evidence.find(({ data }) => data?.['core'] !== undefined)?.operations ?? [];
+      // Their number depends on chance. It is one if a read saw the value of a cas that failed in the end.
+      const operations = readHistoryOf(path.resolve(directory.path, runDirectory)).filter(({ index }) =>
+        named.includes(index),
+      );
+      expect(oracle(operations, casRegister)).toBe(false);
+      expect(nodesLeft(directory.path)).toEqual([]);
+    });
   });
-});

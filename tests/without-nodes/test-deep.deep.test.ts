@@ -39,13 +39,13 @@ it('takes a name for all parts that begin with it, and refuses an unknown one', 
 });
 
 it.each([
-  ['says that it skipped tests', '', 0, 'Tests were skipped in: tests tests/etcd.test.ts.'],
-  ['fails with CI_REQUIRE_ALL=1', '1', 1, 'FAILED: tests tests/etcd.test.ts.'],
+  ['says that it skipped tests', '', 0, 'Tests were skipped in: tests tests/etcd.deep.test.ts.'],
+  ['fails with CI_REQUIRE_ALL=1', '1', 1, 'FAILED: tests tests/etcd.deep.test.ts.'],
 ])('without a program, %s', async (_, required, exitCode, lastLine) => {
   const programs = temporaryDirectory();
   onTestFinished(programs.remove);
   symlinkSync('/bin/sh', path.join(programs.path, 'sh'));
-  const run = await testDeep('tests tests/etcd.test.ts', { PATH: programs.path, CI_REQUIRE_ALL: required });
+  const run = await testDeep('tests tests/etcd.deep.test.ts', { PATH: programs.path, CI_REQUIRE_ALL: required });
   expect([run.exitCode, run.stdout.at(-1)]).toEqual([exitCode, `${lastLine} TEST_SEED=7 draws the same cases.`]);
 });
 
