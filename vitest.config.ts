@@ -9,6 +9,8 @@ if (!deep) delete process.env['NODE_EXTRA_CA_CERTS'];
 const never = ['node_modules/**', '**/installed/**', 'dist/**', 'runs/**', ...(deep ? [] : ['**/*.deep.test.ts'])];
 const built = ['tests/test-support/build-once.ts'];
 const browser = ['reports/**/browser.test.ts'];
+/** They compare the manual, the help and the import rules with the code. */
+const repository = ['tests/without-nodes/{boundaries,docs,docs-types,saved-output}.test.ts'];
 /** It lies beside its code, but starts nodes and waits for them, as the files of `tests/` do. */
 const wholeRuns = 'harness/run/exercise.test.ts';
 
@@ -54,7 +56,13 @@ export default defineConfig({
         setupFiles: ['tests/test-support/seed-properties.ts'],
       },
       { name: 'browser', include: browser },
-      { name: 'without-nodes', include: ['tests/without-nodes/*.test.ts'], exclude: never, globalSetup: built },
+      { name: 'repository', include: repository, globalSetup: built },
+      {
+        name: 'without-nodes',
+        include: ['tests/without-nodes/*.test.ts'],
+        exclude: [...never, ...repository],
+        globalSetup: built,
+      },
       ...Object.entries({ ...runs, 'light-run': light }).map(([name, project], index) => ({
         name,
         exclude: never,
