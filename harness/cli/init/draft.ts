@@ -31,7 +31,7 @@ export async function draftForCompose(
       `no service of ${path.basename(file)} has a port`,
       '`ports` or `expose` for the service that clients call, or EXPOSE in its Dockerfile',
     );
-  // Many compose files have only the databases, and a journey's HTTP would find nobody there.
+  // Many compose files have only the databases, and those can't answer a journey's HTTP requests.
   if (callable.every(({ isStore }) => isStore))
     throw unusable(
       `in ${path.basename(file)}, only stores have a port: ${callable.map(({ name }) => name).join(', ')}`,
