@@ -174,6 +174,12 @@ export interface Question {
   readonly text: string;
 }
 
+/**
+ * The key under `ignore` that covers only this name. A `*` in a name stands for an id, but in a key for any text.
+ * Several in a row are the mask of a secret, and must go on matching it.
+ */
+export const ignoreKeyOf = (name: string): string => name.replace(/(?<!\*)\*(?!\*)/g, '\\*');
+
 /** A service has ended by itself after a fault. */
 export interface Crash {
   readonly id: string;

@@ -30,7 +30,7 @@ export function whyOutdated(stored: Exploration, rulings: Rulings): readonly str
   const isShown = (name: string): boolean => shown.some((table) => `${name}.`.startsWith(`${table}.`));
   return [
     ...ignored.flatMap((name) =>
-      rulings.isIgnored(name) ? [] : `${name} is no longer under \`ignore\`, and was not read`,
+      rulings.stillIgnores(name) ? [] : `${name} is no longer under \`ignore\`, and was not read`,
     ),
     ...rulings.rejected.flatMap((name) =>
       !rejected.includes(name) && !isShown(name) && wasLeftOut(name)
@@ -63,7 +63,7 @@ export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
   });
   const questions = (stored.questions ?? []).filter(({ name }) => !rulings.isIgnored(name));
   const again = { ...stored, endings, trials, questions };
-  const removed = (stored.ignored ?? []).filter((name) => !rulings.isIgnored(name));
+  const removed = (stored.ignored ?? []).filter((key) => !rulings.stillIgnores(key));
   return {
     ...again,
     ignored: [...new Set([...rulings.ignored, ...removed])],

@@ -4,6 +4,7 @@ import {
   type Ending,
   type Exploration,
   endingKinds,
+  ignoreKeyOf,
   type Trial,
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
@@ -132,7 +133,7 @@ export function differenceOf(ending: Ending, isWhole = false): readonly Differen
 }
 
 export const differenceTitle = ({ isOfRace }: Ending): string =>
-  `Compared with ${isOfRace ? 'the nearest order' : 'a run without faults'} (+ more, - missing)`;
+  `Compared with ${isOfRace ? 'the nearest serial order' : 'a run without faults'} (+ more, - missing)`;
 
 const stepsMax = 3;
 
@@ -155,8 +156,11 @@ export function rulingsFor({ acceptance, ignorable, ruling }: Ending, acceptFile
   return [accept, { title: 'Or, for what is only bookkeeping, such as a log of attempts', code: ignoring(ignorable) }];
 }
 
+/** YAML needs no quotes for it. */
+const isPlain = /^[a-z_](?:[\w./\\*-]|:(?=.))*$/i;
+
 /** Lines for the accept file. */
 export function ignoring(names: readonly string[]): string {
-  const keys = names.map((name) => (/^[a-z_][\w./-]*$/i.test(name) ? name : JSON.stringify(name)));
+  const keys = names.map(ignoreKeyOf).map((key) => (isPlain.test(key) ? key : JSON.stringify(key)));
   return ['ignore:', ...keys.map((key) => `  ${key}: say why this is only bookkeeping`)].join('\n');
 }

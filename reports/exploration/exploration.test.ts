@@ -247,8 +247,8 @@ describe('the other reports of an exploration', () => {
   });
 
   it('quote the name of a table where YAML needs it', () => {
-    const ignorable = ['db/log', '*', 'cache/order: #1'];
+    const ignorable = ['db/log', '*', 'cache/order: #1', 'redis/*', 'redis/rate:*', 'redis/end:'];
     const { ignore } = parse(rulingsFor(endingOf(struck, { ignorable }), '')[1]?.code ?? '') as { ignore: object };
-    expect(Object.keys(ignore)).toEqual(ignorable);
+    expect(Object.keys(ignore)).toEqual(ignorable.map((name) => name.replace('*', '\\*')));
   });
 });

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type Document, parseDocument, stringify } from 'yaml';
 import { z } from 'zod';
-import { type Ending, endingKinds, kindsWith } from '../../../core/evidence/exploration.ts';
+import { type Ending, endingKinds, ignoreKeyOf, kindsWith } from '../../../core/evidence/exploration.ts';
 import { decodeText } from '../../../core/history/text-file.ts';
 import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -38,6 +38,8 @@ type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'br
 export interface Rulings {
   /** Takes a store, a table, or `table.column`. */
   isIgnored(name: string): boolean;
+  /** Is all that this key of an earlier file has ignored still ignored? */
+  stillIgnores(key: string): boolean;
   /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
   isNamed(name: string): boolean;
   rulingOn(ending: Ruled): Ending['ruling'];
@@ -51,6 +53,10 @@ export interface Rulings {
   unused(): readonly string[];
 }
 
+/** Stands in for a `*` that is part of a name, while `*` is the wildcard. */
+const star = '\0';
+const withStars = (key: string): string => key.replaceAll('\\*', star);
+
 /** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
 export function readRulings(file: string, secrets = new Secrets()): Rulings {
   const { ignore, accept, reject, crashes } = open(file).content;
@@ -61,6 +67,10 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
     if (found !== undefined) used.add(found);
     return found;
   };
+  const patterns = new Map(ignored.map((key) => [key, asWildcards(withStars(key))]));
+  const isCovered = (name: string): boolean =>
+    first(ignored, (key) => ['.', '/'].some((next) => beginsLike(name + next, `${patterns.get(key)}${next}`))) !==
+    undefined;
   const entries = [...(accept ?? []), ...(reject ?? [])];
   const named = new Set(namesIn(entries));
   return {
@@ -68,9 +78,8 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
     rejected: [...new Set(namesIn(reject ?? []))],
     forbidsCrashes: crashes !== undefined,
     isNamed: (name) => named.has(name),
-    isIgnored: (name) =>
-      first(ignored, (pattern) => ['.', '/'].some((next) => beginsLike(name + next, asWildcards(pattern) + next))) !==
-      undefined,
+    isIgnored: (name) => isCovered(name.replaceAll('*', star)),
+    stillIgnores: (key) => isCovered(withStars(key)),
     rulingOn(ending) {
       const rejected = first(reject ?? [], (entry) => matches(entry, ending, secrets));
       const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, secrets));
@@ -150,7 +159,7 @@ export function addRuling(
   const part = 'ignore' in ruling ? 'ignore' : ruling.list;
   if (document.toJS() === null) document.contents = document.createNode({});
   if (!content[part]) document.set(part, document.createNode(part === 'ignore' ? {} : []));
-  if ('ignore' in ruling) document.setIn([part, ruling.ignore], because);
+  if ('ignore' in ruling) document.setIn([part, ignoreKeyOf(ruling.ignore)], because);
   else document.addIn([part], document.createNode(entryFor(ruling.ending, because)));
   writeFileSync(file, document.toString({ lineWidth: 0 }));
 }

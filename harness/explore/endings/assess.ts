@@ -2,6 +2,7 @@
  * From what an attempt has seen to its finding. A run does this at each look, and `rejudge.ts` does it again from the
  * stored run once the accept file has changed.
  */
+import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
 import type { Rulings } from './accept-file.ts';
 import { assessRace } from './assess-race.ts';
 import { countsTries, effectsWithout, holdsRetries, type IsLeftOut, lineWithout, suspectsIn } from './bookkeeping.ts';
@@ -71,8 +72,9 @@ export class Assessor {
     if (whole.extra.some(({ table, is }) => is === 'added' && holdsRetries(table))) return true;
     // Without its count of tries, a job that waits for the next one looks as if it had never begun.
     const isUncounted = ({ table, text }: Effect): boolean =>
-      this.#rulings.ignored.some((name) => name.startsWith(`${table}.`) && countsTries(name.slice(table.length))) &&
-      judged.path.some(({ forms }) => forms.length > 1 && forms[0] === text);
+      this.#rulings.ignored.some((key) =>
+        [table, ignoreKeyOf(table)].some((head) => key.startsWith(`${head}.`) && countsTries(key.slice(head.length))),
+      ) && judged.path.some(({ forms }) => forms.length > 1 && forms[0] === text);
     return (
       judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, path, suspects))
     );

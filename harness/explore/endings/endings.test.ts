@@ -183,6 +183,18 @@ describe('the accept file', () => {
     expect(readFileSync(file, 'utf8')).toContain('# ours');
   });
 
+  it('ignores only the table that was asked about, if its name has a `*` for an id', () => {
+    const names = ['redis/*', 'redis/*.value', 'redis/orders', 'redis/cart:*', 'redis/cart:*:paid'];
+    expect(names.filter(rulingsIn('ignore: { redis/*: all }').isIgnored)).toEqual(names);
+    rulingsIn('');
+    for (const ignore of ['redis/*', 'redis/cart:*']) addRuling(file, { ignore }, 'a cache');
+    const { isIgnored, stillIgnores } = readRulings(file);
+    expect(names.filter(isIgnored)).toEqual(['redis/*', 'redis/*.value', 'redis/cart:*']);
+    expect(['redis/\\*', 'redis/*'].map(stillIgnores)).toEqual([true, false]);
+    addRuling(file, { ignore: 'redis/key:***API_KEY***' }, 'a cache');
+    expect(readRulings(file).isIgnored('redis/key:hunter')).toBe(true);
+  });
+
   it('is refused with the place of its mistake', () => {
     expect(() => rulingsIn('accept: [{ with: [a] }]')).toThrow('accept: 0: because: expected the reason');
   });
