@@ -1,5 +1,6 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
 import type { Question } from '../../../core/evidence/exploration.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
 import { seamName } from '../../explore/seams.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
@@ -44,8 +45,14 @@ export async function describeBlindSpots(
         name: role,
         text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target; if it has no part in the journeys, ignore it`,
       });
-  for (const link of new Set(seams.flatMap(({ from, to, view }) => (view ? [] : `${from} → ${to}`))))
-    notice(`the requests of ${link} can't be read, so it is explored by turns, and only responses are lost there`);
+  for (const [link, ofLink] of groupBy(seams, ({ from, to }) => `${from} → ${to}`)) {
+    if (ofLink.every(({ view }) => view)) continue;
+    // As on Redis, where a connection that has subscribed is a stream.
+    const which = ofLink.some(({ view }) => view) ? 'some' : 'the';
+    notice(
+      `${which} requests of ${link} can't be read, so they are explored by turns, and only their responses are lost`,
+    );
+  }
   for (const { name, states, hasCheck, unsteady, steps } of journeys) {
     if (!hasCheck && states.flat().length === 0) {
       const refused = steps.find(({ outcome }) => outcome === 'refused');
