@@ -98,7 +98,8 @@ if (deep)
 
     it('is valid once a person has accepted the open ending', async () => {
       const options = { command: buying('refuses'), only: 'error api>' };
-      expect(await explored(options)).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
+      const first = await explored(options);
+      expect(first).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
       const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
       const judge = (flag: string, input = '') =>
         execa('node', [main, 'explore', flag, '--accept-file', 'ours.yaml'], {
@@ -112,9 +113,23 @@ if (deep)
         stdout: expect.stringContaining('✓ VALID'),
       });
       expect((await judge('--rejudge')).exitCode).toBe(0);
+      const durationOf = (run: string) =>
+        JSON.parse(readFileSync(path.join(run, 'run.json'), 'utf8')).summary.durationMs;
+      expect(durationOf(path.join(runsDirectory, 'latest'))).toBeCloseTo(durationOf(first.runDirectory), -1);
       expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe(
         'valid',
       );
+    });
+
+    it('is not valid if a lane dies', async () => {
+      const run = startHarness(directory.path, `explore --target ${target} --lanes 2 --horizon 300ms --verbose`);
+      await run.seen(/lane 2: .*: held/);
+      const { stdout } = await execa('pgrep', ['--newest', '--full', `explore --resume ${directory.path}/.*/lane-2$`]);
+      process.kill(Number(stdout), 'SIGKILL');
+      expect(await run.finished).toMatchObject({
+        code: 2,
+        stdout: expect.stringContaining('lane 2 ended without a verdict'),
+      });
     });
 
     it('makes the same trials in lanes, in shards, and when it is stopped and resumed', async () => {

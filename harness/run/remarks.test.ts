@@ -46,6 +46,14 @@ describe('the checker of the course of a run', () => {
     expect(checkers['course']?.evidence).toEqual([expect.objectContaining({ logLines: crash.logLines })]);
   });
 
+  it('puts no full stop after a question', async () => {
+    const { checkers } = await verdictWith('valid', [{ text: 'is the port right?', preventsValid: true }]);
+    expect(checkers['course']).toMatchObject({
+      summary: 'is the port right?',
+      evidence: [{ summary: 'is the port right?' }],
+    });
+  });
+
   it('never hides a violation', async () => {
     expect((await verdictWith('invalid', [crash])).verdict).toBe('invalid');
   });

@@ -97,6 +97,8 @@ describe.skipIf(executable === undefined)('the HTML report in a browser', () => 
 
   it.each([
     { width: 1280, colorScheme: 'light' },
+    { width: 1280, colorScheme: 'dark' },
+    { width: 390, colorScheme: 'light' },
     { width: 390, colorScheme: 'dark' },
   ] as const)(
     'opens from disk at $width pixels, $colorScheme, without errors, requests or barriers',
