@@ -179,6 +179,38 @@ describe('stop', () => {
     expect(await run.driver.status('a')).toMatchObject({ state: 'exited', exit: 'SIGKILL' });
   });
 
+  test('tells a node that drains from one that has no signal yet, works, or has ended', async () => {
+    const run = openRun();
+    const go = path.join(temporaryDirectory(), 'go');
+    const works = `console.log('works'); while (!require('node:fs').existsSync(${JSON.stringify(go)}));`;
+    await run.driver.start(scriptNode('a', `process.on('SIGTERM', () => { ${works} }); ${runsForever}`));
+    await run.printed('a', 'up');
+    const isDraining = async () => (await run.driver.isDraining?.('a')) === true;
+    expect(await isDraining()).toBe(false);
+    await stopWithGrace(run, 'a', async () => {
+      await run.printed('a', 'works');
+      expect(await isDraining()).toBe(false);
+      writeFileSync(go, '');
+      await eventually(isDraining, 'the rest');
+      await run.driver.kill('a');
+    });
+    expect(await isDraining()).toBe(false);
+  });
+
+  test.each([
+    ['has no handler', runsForever, true, [expect.stringMatching(/^a has no handler for SIGTERM.*as PID 1/)]],
+    ['has an init process', runsForever, false, []],
+    ['has a handler', `process.on('SIGTERM', () => process.exit()); ${runsForever}`, true, []],
+  ])('says whether a container would ignore the signal if the service %s', async (_, script, isPid1, expected) => {
+    const run = openRun();
+    const remarks: string[] = [];
+    await run.driver.prepare({ nodes: [], files: [], remark: (text) => remarks.push(text) });
+    await run.driver.start({ ...scriptNode('a', script), stop: { signal: 'SIGTERM', graceMs: 60_000, isPid1 } });
+    await run.printed('a', 'up');
+    await run.driver.stop('a');
+    expect(remarks).toEqual(expected);
+  });
+
   test('ends a paused node with SIGTERM', async () => {
     const run = openRun();
     await run.driver.start(scriptNode('a', runsForever));

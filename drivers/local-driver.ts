@@ -31,7 +31,7 @@ import { kill, type ProcessGroup, signalUntil, terminate } from './process-group
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
 import { runBeside } from './run-beside.ts';
 import { findCaller } from './socket-owner.ts';
-import { askToStop } from './stop-service.ts';
+import { askToStop, isIdle, isOneProgram, remarkOnPid1 } from './stop-service.ts';
 import { killStrays } from './strays.ts';
 
 export interface LocalDriverOptions {
@@ -91,6 +91,7 @@ class LocalProcesses implements RunDriver {
   readonly #listeners = new Set<(node: string, exit: NodeExit) => void>();
   /** Present if nodes run as another user than the harness. */
   #user: User | undefined;
+  #remark: Preparation['remark'];
   #disposed = false;
 
   constructor({ runDirectory, journal, basePort, host, networking, disks, clocks, graceMs }: LocalDriverOptions) {
@@ -122,6 +123,7 @@ class LocalProcesses implements RunDriver {
 
   async prepare({ nodes, asOrdinaryUser, ...around }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
     this.#user = asOrdinaryUser === true ? ordinaryUser() : undefined;
+    this.#remark = around.remark;
     const bindings = await this.#networking.open(nodes, around, this.#user);
     const places = new Map(
       [...bindings].map(([name, { host, ports }]) => {
@@ -199,6 +201,11 @@ class LocalProcesses implements RunDriver {
   async stop(name: string): Promise<void> {
     const node = this.#find(name);
     await enqueue(node, () => this.#stop(node));
+  }
+
+  async isDraining(name: string): Promise<boolean> {
+    const { ending, process } = this.#find(name);
+    return ending && process !== undefined && isIdle(process.group);
   }
 
   async kill(name: string): Promise<void> {
@@ -340,14 +347,17 @@ class LocalProcesses implements RunDriver {
     });
   }
 
-  #stop(node: Node): Promise<void> {
-    const { stop } = node.spec;
-    return this.#end(node, async (group) => {
+  async #stop(node: Node): Promise<void> {
+    const { name, stop } = node.spec;
+    let wouldBePid1 = false;
+    await this.#end(node, async (group) => {
       if (stop === undefined) return terminate(group, this.#graceMs);
+      wouldBePid1 = stop.isPid1 === true && (await isOneProgram(group));
       if (await askToStop(group, stop)) return true;
       node.isOverdue = true;
       return kill(group);
     });
+    if (wouldBePid1 && stop !== undefined && node.exit === stop.signal) this.#remark?.(remarkOnPid1(name, stop));
   }
 
   /** Resolves once the whole process group is gone and the exit code is known. */

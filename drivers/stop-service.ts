@@ -2,6 +2,7 @@
  * Stops a service as an engine stops its container: only the main process gets the signal. The workers of Celery or of
  * a Node.js cluster would die of it, while their parent means to let them finish.
  */
+import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { StopPolicy } from '../core/contracts/driver.ts';
 import { becomes, type ProcessGroup, send } from './process-group.ts';
@@ -37,6 +38,35 @@ export async function askToStop(group: ProcessGroup, { signal, graceMs }: StopPo
     return group.isGone();
   }, graceMs);
 }
+
+/** Do processes of the node live, and is none of their threads running, ready to run, or waiting for a disk? */
+export async function isIdle(group: ProcessGroup): Promise<boolean> {
+  const members = await group.members();
+  const states = members.flatMap(({ pid }) => threadsOf(pid).map((thread) => statFieldsOf(thread)?.[0]));
+  return members.length > 0 && !states.includes('R') && !states.includes('D');
+}
+
+function threadsOf(pid: number): readonly number[] {
+  try {
+    return readdirSync(`/proc/${pid}/task`).map(Number);
+  } catch {
+    // The process has just ended, or the machine has no /proc.
+    return [];
+  }
+}
+
+/** A launcher such as npm passes the signal on, and then ends as its child did. As PID 1 it would do the same. */
+export async function isOneProgram(group: ProcessGroup): Promise<boolean> {
+  return (await group.ofGroup()).filter(({ pid }) => !isDeafShell(pid, 'SIGTERM')).length === 1;
+}
+
+/**
+ * The kernel gives PID 1 only the signals that it has a handler for. Processes can't imitate that, since runtimes such
+ * as Node.js catch the signal and raise it again. But the kill after the grace period may come at any moment, so a
+ * container can end just as this process did.
+ */
+export const remarkOnPid1 = (node: string, { signal, graceMs }: StopPolicy): string =>
+  `${node} has no handler for ${signal}, so it ended at once; as PID 1 of a container it would ignore the signal, and be killed ${graceMs / 1000} s later in whatever it does then; add a handler, or \`init: true\``;
 
 /** A shell without a `trap` for the signal. Shells catch SIGINT by themselves, so a trap for that can't be seen. */
 function isDeafShell(pid: number, signal: NodeJS.Signals): boolean {

@@ -116,6 +116,25 @@ describe.runIf(hasEngine())('a container that calls the harness', () => {
     await callsGoOn();
   });
 
+  it('drains only once it has got its signal, and while it waits', async () => {
+    const waits =
+      "process.on('SIGTERM', () => console.log('draining')); console.log('waits'); setTimeout(() => {}, 1e6)";
+    await driver.stop('caller');
+    await driver.start({ ...spec, argv: ['node', '-e', waits] });
+    const container = docker('ps', '--quiet', '--filter', 'label=seamproof.node=caller');
+    await until('its handler', () => docker('logs', container).includes('waits'));
+    const isDraining = async () => (await driver.isDraining?.('caller')) === true;
+    await until('its rest', () => !/ R/.test(docker('top', container, '-eL', '-o', 'pid,stat')));
+    expect(await isDraining()).toBe(false);
+    // Unlike a stop, this has no grace period that a slow machine could use up.
+    docker('kill', '--signal', 'SIGTERM', container);
+    await until('the drain', isDraining);
+    await driver.kill('caller');
+    expect(await isDraining()).toBe(false);
+    await driver.start(spec);
+    await callsGoOn();
+  });
+
   it('runs the other command that it is started with, and its log has the output of both', async () => {
     await driver.stop('caller');
     await driver.start({ ...spec, argv: ['sh', '-c', 'echo another version; exec "$@"', 'sh', ...spec.argv] });

@@ -26,6 +26,8 @@ export interface StopPolicy {
   /** Such as `SIGTERM`. */
   readonly signal: string;
   readonly graceMs: number;
+  /** In its container, no init process would come before the main process. */
+  readonly isPid1?: boolean;
 }
 
 export type NodeState = 'running' | 'paused' | 'exited' | 'absent';
@@ -121,6 +123,11 @@ export interface Driver {
   readonly name: string;
   /** Sends the node's stop signal, by default SIGTERM, and SIGKILL if the node still runs after the grace period. */
   stop(node: string): Promise<void>;
+  /**
+   * During `stop`: has the node got its signal, does it still run, and do all its threads wait for something other than
+   * the CPU or the disk? Absent: the driver can't tell.
+   */
+  isDraining?(node: string): Promise<boolean>;
   kill(node: string): Promise<void>;
   /** Stops the node if it runs, and starts it again with the same data directory. */
   restart(node: string): Promise<void>;

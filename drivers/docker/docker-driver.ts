@@ -151,6 +151,10 @@ class DockerContainers implements RunDriver {
     return this.#containers.stop(name);
   }
 
+  isDraining(name: string): Promise<boolean> {
+    return this.#containers.isDraining(name);
+  }
+
   kill(name: string): Promise<void> {
     return this.#containers.kill(name);
   }

@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import type { NodeExit, NodeStatus } from '../../core/contracts/driver.ts';
 import { within } from '../../core/util/deadline.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
+import { isDraining } from './draining.ts';
 import { explainEngineError } from './engine-error.ts';
 import { NodeContainer } from './node-container.ts';
 
@@ -56,6 +57,10 @@ export class NodeContainers {
   stop(name: string): Promise<void> {
     const graceMs = this.#graceMsOf(name);
     return this.verb(`${name} could not be stopped`, () => this.#find(name).stop(graceMs), graceMs);
+  }
+
+  isDraining(name: string): Promise<boolean> {
+    return within(verbTimeoutMs, isDraining(this.#find(name).container));
   }
 
   kill(name: string): Promise<void> {

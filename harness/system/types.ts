@@ -154,7 +154,7 @@ export interface RequestFailures {
   thenKill(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   thenPause(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   /**
-   * The node gets its stop signal, and the response 300 ms later if it still runs. Once it has ended, it starts again.
+   * The node gets its stop signal, and the response if it then idles for 300 ms. Once it has ended, it starts again.
    */
   thenDeploy(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
   /** Before the request arrives. */

@@ -5,14 +5,15 @@ import { AimedFault, type Failure } from './index.ts';
 
 type Point = Pick<Extract<Failure, { name: 'crash-point' }>, 'node' | 'when' | 'wholeRole'>;
 
-/** One request meets a deploy, and each node takes `endsAfterMs` to end. */
-async function deployAt(point: Point, endsAfterMs: number, exit = '0') {
+/** One request meets a deploy, and each node takes `endsAfterMs` to end. It waits idly after `worksMs`. */
+async function deployAt(point: Point, endsAfterMs: number, exit = '0', worksMs?: number) {
   const world = createWorld({ target: { healthy: async () => void steps.push('all ready') } });
   const steps = world.verbs as string[];
   const { context, signal } = world;
   const { stop, status } = context.driver;
   context.driver.stop = (node) => context.sleep(endsAfterMs).then(() => stop(node));
   context.driver.status = async (node) => ({ ...(await status(node)), exit });
+  if (worksMs !== undefined) context.driver.isDraining = async () => context.now() / 1e6 > 100 + worksMs;
   const link = { from: 'order-2', to: 'replica-1' };
   const fault = new AimedFault({
     failure: { name: 'crash-point', does: 'deploy', durationMs: 0, ...point },
@@ -43,6 +44,16 @@ it.each([
     expect(details).toContain(`it ended by itself after ${endsAfterMs} ms`);
   },
 );
+
+it.each([
+  ['works until it ends, as on a slow machine', 2000, 2000, { outcome: 'dropped', heldMs: 2000 }],
+  ['works, and then waits', 4000, 1000, { outcome: 'completed', heldMs: 1300 }],
+  ['never rests', 10_000, 10_000, { outcome: 'completed', heldMs: 5000 }],
+])('a deploy waits for a caller that %s', async (_, endsAfterMs, worksMs, expected) => {
+  const { request } = await deployAt({ node: 'caller', when: 'before' }, endsAfterMs, '0', worksMs);
+  expect(request?.outcome).toBe(expected.outcome);
+  expect(((request?.endedAt ?? 0) - (request?.receivedAt ?? 0)) / 1e6).toBeCloseTo(expected.heldMs, -2);
+});
 
 it('a deploy of a whole role begins at the request, and goes on once all are ready', async () => {
   const { steps, details } = await deployAt({ node: 'caller', when: 'after', wholeRole: true }, 10_000, 'SIGKILL');

@@ -1,6 +1,7 @@
 /** Holds a message until the node at one of its ends stands still, and then lets happen what would have. */
 import type { Choice, FaultAction, RequestView } from '../../core/contracts/links.ts';
 import { deferred } from '../../core/util/deferred.ts';
+import { msOf } from '../../core/util/nanoseconds.ts';
 import { type OutageContext, takeNodesDown } from '../outage.ts';
 import { pauseNodes } from '../pausing.ts';
 import { inTurn, redeploy } from '../rolling.ts';
@@ -8,10 +9,11 @@ import { inTurn, redeploy } from '../rolling.ts';
 export const crashLabel = 'crash-point';
 
 /**
- * After a stop signal the message waits so long: enough for a service that just exits, and no time-out for one that
- * drains.
+ * After a stop signal the message is held until the node has ended, or has done nothing but wait for `idle`: then it
+ * drains. While it works, the time doesn't count, since a slow machine would make a node that just exits look like one
+ * that drains. `atMost` is for one that drains and never rests.
  */
-const drainMs = 300;
+const drainMs = { look: 50, idle: 300, atMost: 5000 };
 
 export interface Crash {
   nodeOf(request: RequestView): string;
@@ -36,12 +38,8 @@ export function prepareCrash({ does, node, when }: Readonly<Record<'does' | 'nod
   const deploy = (one: string, durationMs: number, outage: OutageContext, isAtRequest: boolean): Promise<void> =>
     redeploy(one, durationMs, outage, (ending) => {
       if (!isAtRequest) return;
-      const hasEnded = ending.then(
-        () => true,
-        () => false,
-      );
-      void Promise.race([hasEnded, outage.context.sleep(drainMs).then(() => false)]).then((ended) => {
-        isGone = ended;
+      void endsWithoutDraining(one, ending, outage).then((hasEnded) => {
+        isGone = hasEnded;
         stopped.resolve();
       });
     });
@@ -71,4 +69,21 @@ export function prepareCrash({ does, node, when }: Readonly<Record<'does' | 'nod
       over.resolve();
     },
   };
+}
+
+async function endsWithoutDraining(node: string, ending: Promise<void>, { context }: OutageContext): Promise<boolean> {
+  const beganAt = context.now();
+  const hasEnded = ending.then(
+    () => true,
+    () => false,
+  );
+  let idleMs = 0;
+  for (;;) {
+    const result = await Promise.race([hasEnded, context.sleep(drainMs.look).then(() => undefined)]);
+    if (result !== undefined) return result;
+    // A driver that can't tell leaves only the clock.
+    const isIdle = await context.driver.isDraining?.(node).catch(() => undefined);
+    if (isIdle !== false) idleMs += drainMs.look;
+    if (idleMs >= drainMs.idle || msOf(context.now() - beganAt) >= drainMs.atMost) return false;
+  }
 }

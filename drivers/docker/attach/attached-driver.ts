@@ -158,6 +158,10 @@ class AttachedContainers implements AttachedDriver {
     return this.#runWithRemedy(name, 'start', () => this.#containers.stop(name));
   }
 
+  isDraining(name: string): Promise<boolean> {
+    return this.#containers.isDraining(name);
+  }
+
   kill(name: string): Promise<void> {
     return this.#runWithRemedy(name, 'start', () => this.#containers.kill(name));
   }

@@ -102,6 +102,10 @@ export class ComposeDriver implements ProjectDriver {
     return this.#watched.stop(node);
   }
 
+  isDraining(node: string): Promise<boolean> {
+    return this.#watched.isDraining(node);
+  }
+
   /** After this, the engine applies no restart policy until the node is started again. */
   kill(node: string): Promise<void> {
     return this.#watched.kill(node);

@@ -63,7 +63,16 @@ describe('services as processes', () => {
     ['command: a, stop_signal: SIGRTMIN+3', 'SIGTERM', 10_000, ['stop_signal of app']],
   ])('are stopped as their containers would be: %s', (keys, signal, graceMs, notApplied) => {
     const { lives, checkAsProcesses } = composed(`app: { ${keys} }`).services({});
-    expect([lives.get('app')?.stop, checkAsProcesses()]).toEqual([{ signal, graceMs }, notApplied]);
+    expect([lives.get('app')?.stop, checkAsProcesses()]).toEqual([{ signal, graceMs, isPid1: true }, notApplied]);
+  });
+
+  it.each([
+    ['command: a, init: true', false],
+    ["command: a, init: 'false'", true],
+    ['command: tini -- a', false],
+    ['command: a, build: { dockerfile_inline: "FROM a\\nENTRYPOINT dumb-init" }', false],
+  ])('know whether they would be PID 1: %s', (keys, isPid1) => {
+    expect(composed(`app: { ${keys} }`).services({}).lives.get('app')?.stop).toMatchObject({ isPid1 });
   });
 
   it('have no note if every key has its effect', () => {

@@ -16,9 +16,16 @@ export function lifeOf(service: Service): ServiceLife {
     stop: {
       signal: stopSignalOf(service) ?? 'SIGTERM',
       graceMs: millisecondsIn(service.given.stop_grace_period ?? '') ?? usualGraceMs,
+      isPid1: !hasInitProcess(service),
     },
     dockerfile: { port: exposedPortOf(service), givesCommand: startInDockerfile(service) !== undefined },
   };
+}
+
+function hasInitProcess(service: Service): boolean {
+  const { entrypoint = [], command = [] } = stageOf(service) ?? {};
+  const words = [...service.command, ...entrypoint, ...command].join(' ');
+  return service.given.init === true || /\b(?:tini|dumb-init|catatonit)\b/.test(words);
 }
 
 function restartPolicyOf({ restart = 'no', deploy }: GivenService): RestartPolicy | undefined {

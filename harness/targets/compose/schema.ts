@@ -88,6 +88,7 @@ const serviceSchema = z.looseObject({
   links: listOf(z.string()),
   networks: z.record(z.string(), z.looseObject({ aliases: listOf(z.string()) }).nullable()).nullish(),
   restart: scalar.optional(),
+  init: flag.nullish(),
   stop_signal: scalar.nullish(),
   stop_grace_period: scalar.nullish(),
   healthcheck: z.looseObject({ test: words, timeout: scalar.optional(), disable: flag.optional() }).nullish(),
