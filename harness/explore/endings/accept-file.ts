@@ -12,6 +12,7 @@ import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
+import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
 import { cellsIn, tableOf } from './lines.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
@@ -42,7 +43,8 @@ export interface Rulings {
   stillIgnores(key: string): boolean;
   /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
   isNamed(name: string): boolean;
-  rulingOn(ending: Ruled): Ending['ruling'];
+  /** `leftOut`: the tables that the readers of stores have left out on purpose. */
+  rulingOn(ending: Ruled, leftOut?: readonly string[]): Ending['ruling'];
   /** The keys under `ignore`. */
   readonly ignored: readonly string[];
   /** The tables and columns that entries under `reject` speak of. */
@@ -80,9 +82,10 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
     isNamed: (name) => named.has(name),
     isIgnored: (name) => isCovered(name.replaceAll('*', star)),
     stillIgnores: (key) => isCovered(withStars(key)),
-    rulingOn(ending) {
-      const rejected = first(reject ?? [], (entry) => matches(entry, ending, secrets));
-      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, secrets));
+    rulingOn(ending, leftOut = []) {
+      // What was rejected may have been harmless without the rows that are left out now.
+      const rejected = first(reject ?? [], (entry) => matches(entry, ending, [], secrets));
+      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, leftOut, secrets));
       return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
     },
     unused: () =>
@@ -94,32 +97,43 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
   };
 }
 
+const tidied = (line: string): string => line.trim().replace(/\s+/g, ' ');
+
 const namesIn = (entries: readonly Entry[]): readonly string[] =>
   entries
     .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
-    .map((line) => line.trim().replace(/\s+/g, ' '))
+    .map(tidied)
     .flatMap((line) => [tableOf(line), ...[...cellsIn(line).keys()].map((column) => `${tableOf(line)}.${column}`)]);
 
 const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
 
-function matches(entry: Entry, ending: Ruled, secrets: Secrets): boolean {
+function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secrets: Secrets): boolean {
   const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;
-  return (
-    isAbout &&
-    entry.kind === hiddenKindOf(ending) &&
-    pairUp(entry.with ?? [], ending.with, secrets) &&
-    pairUp(entry.without ?? [], ending.without, secrets)
-  );
+  const listsRows = namesIn([entry]).length > 0;
+  const hasRows = ending.with.length + ending.without.length > 0;
+  if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;
+  return (['with', 'without'] as const).every((side) => {
+    const given = (entry[side] ?? []).map(tidied);
+    // A masked balance must not accept a second debit, which the first version couldn't see.
+    const mayBeEarlier = side === 'without' || ending.kind !== 'doubled';
+    return (
+      pairUp(given, ending[side], secrets, isLike) ||
+      (mayBeEarlier && pairUp(inTodaysForm(given, leftOut), ending[side], secrets, wasLike))
+    );
+  });
 }
 
+/** Does a word of an entry fit this word of an ending's line? */
+type Likeness = (cell: string, word: string, line: string) => boolean;
+
 /** One line for each pattern, and none left over: a perfect matching, by augmenting paths. */
-function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets): boolean {
+function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets, isAlike: Likeness): boolean {
   if (patterns.length !== lines.length) return false;
   const forms = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
   const verbOf = (words: readonly string[]): string => words.filter((word) => !word.includes('=')).join();
   const fits = (words: readonly string[], ofLine: readonly string[][]): boolean =>
     ofLine.some((line) => verbOf(line) === verbOf(words)) &&
-    words.every((word) => ofLine.some((line) => line.some((cell) => isLike(cell, word))));
+    words.every((word) => ofLine.some((line) => line.some((cell) => isAlike(cell, word, line.join(' ')))));
   const taken = new Map<number, readonly string[]>();
   const place = (words: readonly string[], tried: Set<number>): boolean =>
     forms.some((ofLine, at) => {
@@ -127,11 +141,17 @@ function pairUp(patterns: readonly string[], lines: readonly string[], secrets: 
       const rival = taken.get(at);
       return (rival === undefined || place(rival, tried.add(at))) && Boolean(taken.set(at, words));
     });
-  return patterns.every((pattern) => place(pattern.trim().split(/\s+/), new Set()));
+  return patterns.every((pattern) => place(pattern.split(' '), new Set()));
 }
 
 /** `*` stands for any time, also for one that is shown as an offset. */
 const isLike = (cell: string, word: string): boolean => [cell, cell.replace(/=[+-]\d+[mhd]$/, '=*')].includes(word);
+
+function wasLike(cell: string, word: string, line: string): boolean {
+  const valueAt = cell.indexOf('=') + 1;
+  const isSameColumn = valueAt > 0 && word.startsWith(cell.slice(0, valueAt));
+  return isLike(cell, word) || (isSameColumn && wasShownAs(cell.slice(valueAt), word.slice(valueAt), line));
+}
 
 function entryFor(ending: Ruled, because: string): Entry {
   const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);

@@ -168,6 +168,46 @@ describe('the accept file', () => {
     expect(['ends=*', 'ends=+60d', 'ends=+30d'].map(accepts)).toEqual([true, true, false]);
   });
 
+  describe('of the first version', () => {
+    const ruling = (entry: string, rest: object, leftOut: string[] = [], list = 'accept') =>
+      rulingsIn(`${list}: [{ ${entry}, because: x }]`).rulingOn({ ...ending, with: [], without: [], ...rest }, leftOut)
+        ?.is;
+
+    it.each([
+      ["'wallet changed balance=$*'", ['wallet changed balance=-10']],
+      ["'wallet changed balance=$*,*'", ['wallet changed balance=-10']],
+      ["'wallet changed points=*'", ['wallet changed points=+2.5']],
+      ["'orders total=$1,200.50'", ['orders state=new total=1200.5']],
+      ["'orders total=-$5.00'", ['orders total=-5']],
+      ['stock item=mug, stock removed item=mug', ['stock changed left=-1']],
+    ])('still matches with %s', (lines, without) => {
+      expect(ruling(`without: [${lines}]`, { without })).toBe('accepted');
+    });
+
+    it.each([
+      ["'orders total=$12.50'", ['orders total=25']],
+      ["'orders total=*'", ['orders total=-5']],
+      ["'wallet changed balance=$*'", ['wallet changed state=-10']],
+      ["'wallet changed state=*'", ['wallet changed state=closed']],
+    ])('does not match with %s', (lines, without) => {
+      expect(ruling(`without: [${lines}]`, { without })).toBeUndefined();
+    });
+
+    it('accepts no second debit by a masked balance', () => {
+      const debited = { with: ['wallet changed balance=-20'], kind: 'doubled' };
+      expect(ruling("with: ['wallet changed balance=$*']", debited)).toBeUndefined();
+    });
+
+    it('may list keys that are no longer compared, but then rejects nothing', () => {
+      const entry = "without: [invoices, 'cache/lock:* value=1']";
+      const rest = { without: ['invoices'] };
+      expect(ruling(entry, rest, ['cache/lock:*'])).toBe('accepted');
+      expect(ruling(entry, rest)).toBeUndefined();
+      expect(ruling(entry, rest, ['cache/lock:*'], 'reject')).toBeUndefined();
+      expect(ruling("without: ['cache/lock:*']", {}, ['cache/lock:*'])).toBeUndefined();
+    });
+  });
+
   it('takes the lines that a report prints', () =>
     expect(rulingsIn(acceptanceOf(ending)).rulingOn(ending)?.is).toBe('accepted'));
 

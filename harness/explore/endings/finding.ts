@@ -14,6 +14,8 @@ export interface Seen extends Circumstances {
   readonly effects: readonly Effect[];
   /** Then its orders take the place of the journey's reference. */
   readonly race?: RaceSeen;
+  /** The tables that the readers of stores have left out on purpose. */
+  readonly leftOut?: readonly string[];
 }
 
 export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
@@ -62,7 +64,7 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
     seen,
     ...(seen.race && { isOfRace: true as const }),
   };
-  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found);
+  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found, seen.leftOut);
   return { ...found, ...(ruling && { ruling }) };
 }
 

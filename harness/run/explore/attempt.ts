@@ -281,6 +281,7 @@ function seenIn(
           orders: orders.all,
         },
       }),
+    leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: rolesThat('died'),
