@@ -92,6 +92,8 @@ export interface ProxyPlane extends FaultPlane {
   isConnected(connection: number): boolean;
   /** Has this node connected to another since it last started? */
   hasCalled(node: string): boolean;
+  /** The nodes, stand-ins and outside hosts to which it has. */
+  calleesOf(node: string): readonly string[];
   /** This node's process ended. Callers are refused until it accepts connections again. */
   nodeEnded(node: string): void;
   /**
@@ -238,6 +240,9 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     isConnected: (connection) => [...routes.values()].some(({ recorder }) => recorder.isOpen(connection)),
 
     hasCalled: (node) => [...routes.values()].some(({ edge, wasUsed }) => edge.from === node && wasUsed),
+
+    calleesOf: (node) =>
+      [...routes.values()].flatMap(({ edge, wasUsed }) => (edge.from === node && wasUsed ? edge.to : [])),
 
     watches: ({ from, to }) => [...routes.values()].some(({ name }) => name === `${from}->${to}`),
 

@@ -92,6 +92,8 @@ export interface Run extends PreparedRun, RunPlace {
   /** Aborted when the run is interrupted, and when evidence is lost. */
   readonly signal: AbortSignal;
   readonly driver: RunDriver | AttachedDriver | ProjectDriver;
+  /** By its clock. No node is older, unless the run attaches to it. */
+  readonly openedAt: number;
   /** Marks the processes of the run. */
   readonly runId: string;
   /** Recovers the run if the harness is killed. */
@@ -208,6 +210,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
       recovery: undefined,
       leftovers: [],
     },
+    openedAt: clock.now(),
     enter(name) {
       windows.enter(name);
       observer.phase(name);

@@ -24,9 +24,18 @@ export interface StoreKind {
   mayRemoveData(text: string): boolean;
   /** The same for two services if one only passes requests on to the other, as PgBouncer does. */
   serverOf?(place: StorePlace): Promise<string>;
+  /** Of the server that answers in the end. See `origin.ts`. */
+  describeServer(place: StorePlace): Promise<Server>;
   /** Absent: its data survive a kill. */
   survivalOf?(place: StorePlace): Promise<Survival>;
   openReader(place: StorePlace): Promise<StoreReader> | StoreReader;
+}
+
+export interface Server {
+  /** It has run at least so long. One that counts whole seconds may claim a second too many. */
+  readonly minUptimeMs: number;
+  /** The connection on which it was asked, as it sees that. */
+  readonly isOverTcp: boolean;
 }
 
 export interface Login {

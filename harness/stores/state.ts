@@ -55,6 +55,8 @@ export interface StateReader extends StoreReader {
   readonly stores: readonly string[];
   /** Of the stores without the brokers: what each was told to keep its data through. */
   readonly survives: ReadonlyMap<string, Survival>;
+  /** The stores whose nodes may lead to a server that the run did not start, each with the reason. */
+  readonly foreign: ReadonlyMap<string, string>;
 }
 
 export interface StoreReader {

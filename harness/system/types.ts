@@ -88,11 +88,11 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly shard?: `${number}/${number}`;
   /** Sets timestamps back, so that recovery jobs come sooner. Default: on. */
   readonly ageing?: boolean;
-  /** With `attach`: sets timestamps back, although the run didn't start the databases. */
+  /** Sets timestamps back also in databases that the run didn't start, as with `attach`. */
   readonly allowWrites?: boolean;
   /** With `attach`: a shell command that gives the system fresh data, after a trial has spoilt it. */
   readonly reset?: string;
-  /** With `attach`: also kills stores and brokers, which may lose data that were there before. */
+  /** Also kills stores and brokers that the run didn't start, which may lose their data. */
   readonly killStores?: boolean;
   /** Compares all data of well-known job queues, and not only the state of their jobs. */
   readonly compareLibraries?: boolean;

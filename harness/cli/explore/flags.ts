@@ -79,7 +79,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
   {
     name: 'allow-writes',
     kind: 'switch',
-    description: 'With --attach: set timestamps back, although the run did not start the databases',
+    description: 'Set timestamps back also in databases that the run did not start, as with --attach',
   },
   {
     name: 'reset',
@@ -90,7 +90,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
   {
     name: 'kill-stores',
     kind: 'switch',
-    description: 'With --attach: also kill stores and brokers, which may lose data that were there before',
+    description: 'Also kill stores and brokers that the run did not start, which may lose their data',
   },
   {
     name: 'crash-points',

@@ -239,6 +239,7 @@ export class AttemptRunner {
     if (instance === undefined) return;
     this.takeLateCrashes(instance);
     await sameStart?.forget(false);
+    if (sameStart?.notice !== undefined) this.remarks.push({ text: sameStart.notice, preventsValid: false });
     instance.seams.stop();
     instance.polls.stop();
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);

@@ -13,26 +13,24 @@ import { flush } from '../system/verdicts.ts';
 import { reteller } from './retell.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import type { JourneySource } from './sources/source.ts';
-import { openState } from './state.ts';
+import { openState, type StoreAccess } from './state.ts';
 
-/** `isIgnored`: stores and tables that need not be read. */
 export async function deploySystem(
   prepared: PreparedRun,
   place: RunPlace,
   source: JourneySource,
-  isIgnored: (name: string) => boolean,
+  access: StoreAccess,
 ): Promise<RunningSystem> {
   mkdirSync(place.directory);
-  const startedAt = place.clock.now();
   const run = openRun(prepared, place);
   const [ready, closing] = [deferred<Connected>(), deferred()];
   const ended = exercise(run, async (_run, deployment) => {
-    ready.resolve(await connect(run, deployment, source, isIgnored));
+    ready.resolve(await connect(run, deployment, source, access));
     await closing.promise;
   });
   return {
     ...(await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))])),
-    startedAt,
+    startedAt: run.openedAt,
     async close() {
       closing.resolve();
       await ended;
@@ -52,7 +50,7 @@ export async function connect(
   run: Run,
   deployment: Deployment,
   source: JourneySource,
-  isIgnored: (name: string) => boolean,
+  access: StoreAccess,
 ): Promise<Connected> {
   const { clock, signal, driver } = run;
   let ends: NodeEnd[] = [];
@@ -65,7 +63,7 @@ export async function connect(
     ends.push({ node, exit, how, at: clock.now(), ...(!expected && { output: lastLines() }) });
   });
   const { stage, isSparing, visit } = await source.open(run, deployment);
-  const state = await openState(run, deployment, stage, isIgnored);
+  const state = await openState(run, deployment, stage, access);
   const { nodes } = deployment;
   // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
   ends = ends.filter((end) => nodes.some(({ name }) => name === end.node));

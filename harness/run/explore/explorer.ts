@@ -22,7 +22,7 @@ import { withoutReset } from './halt.ts';
 import { claimOf, type OtherLanes } from './lanes.ts';
 import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
 import type { Learned } from './learn/index.ts';
-import { isPossibleAt, precautionsFor } from './precautions.ts';
+import { isPossibleAt, noticesOnForeignStores, precautionsFor } from './precautions.ts';
 import { Queue } from './queue.ts';
 import { Races } from './races/index.ts';
 import { Repairs } from './repairs.ts';
@@ -109,6 +109,8 @@ export class Explorer {
     const context = await this.#runner.open();
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
+    for (const text of noticesOnForeignStores(instance.system.state, this.#options.allowWrites))
+      this.#findings.notice(text);
     this.#options.status('learn');
     const isWanted = (journey: string): boolean =>
       !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));

@@ -19,18 +19,27 @@ export function precautionsFor(
       notice: () => 'mistakes that only a crash shows need --crash-points',
       covers: (failure) => stoppedBy(failure) !== undefined,
     });
-  if (isAttached && killStores !== true)
+  if (killStores !== true)
     precautions.push({
       flag: '--kill-stores',
       notice: (failure) =>
         `${stoppedBy(failure)} is not killed, since it may lose data that are not the run's; --kill-stores allows that`,
       covers(failure) {
         const role = stoppedBy(failure);
-        return role !== undefined && (state.stores.includes(role) || mayKeepData(role, seams));
+        if (role === undefined || !isAttached) return state.foreign.has(role ?? '');
+        return state.stores.includes(role) || mayKeepData(role, seams);
       },
     });
   return precautions;
 }
+
+export const noticesOnForeignStores = ({ foreign }: RunningSystem['state'], allowWrites: boolean): readonly string[] =>
+  [...foreign].map(([store, why]) => {
+    const spared = allowWrites
+      ? 'it is never restored'
+      : 'it is neither restored nor aged; --allow-writes lets it set timestamps back';
+    return `the run may not have started ${store}, since ${why}; so ${spared}`;
+  });
 
 /** Only stores are restarted between customers, and only those that were told to keep their data. */
 export function isPossibleAt(

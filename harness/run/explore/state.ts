@@ -1,12 +1,14 @@
 /** Finds the stores of a target by the protocol or the number of their main ports. Brokers show in the traffic. */
 import path from 'node:path';
 import { within } from '../../../core/util/deadline.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import { missingLibraries } from '../../client/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { brokerReader } from '../../explore/brokers.ts';
 import { rememberingAgeing } from '../../stores/ageing.ts';
 import type { StoreKind, StorePlace } from '../../stores/kind.ts';
 import { kindAtPort } from '../../stores/login.ts';
+import { type StoreNode, whyForeign, withoutWrites } from '../../stores/origin.ts';
 import { openReader } from '../../stores/reader.ts';
 import { type StateReader, type Survival, together } from '../../stores/state.ts';
 import { mainPortOf, optionValuesOf, type Target } from '../../targets/index.ts';
@@ -15,6 +17,13 @@ import type { Run } from '../run.ts';
 import type { Stage } from '../stage/index.ts';
 
 type IsIgnored = (name: string) => boolean;
+
+export interface StoreAccess {
+  /** Stores and tables that need not be read. */
+  readonly isIgnored: IsIgnored;
+  /** Stores that the run did not start may be aged. */
+  readonly allowWrites: boolean;
+}
 
 interface FoundStore {
   readonly store: string;
@@ -47,11 +56,12 @@ export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored)
 }
 
 export async function openState(
-  { target, config, links, driver }: Run,
+  run: Run,
   { nodes }: Deployment,
   { stores, activity, horizonMs }: Stage,
-  isIgnored: IsIgnored,
+  { isIgnored, allowWrites }: StoreAccess,
 ): Promise<StateReader> {
+  const { target, config, links, driver } = run;
   const placeOf = ({ store, kind }: FoundStore, prefix = ''): StorePlace => ({
     store,
     prefix,
@@ -63,8 +73,17 @@ export async function openState(
   const hasCalled = (store: string): boolean => nodes.some(({ name, role }) => role === store && links.hasCalled(name));
   const found = await withoutPoolers(running, placeOf, hasCalled);
   const areSeveral = found.filter(({ kind }) => !kind.namesItsStore).length > 1;
+  const foreign = new Map<string, string>();
+  // All of a system that the run attaches to is foreign, which `attached.ts` handles.
+  for (const one of config.attach === undefined ? found : []) {
+    const why = await whyForeign(one.kind, placeOf(one), nodeOf(one.store, run, nodes));
+    if (why !== undefined) foreign.set(one.store, why);
+  }
   const readers = await Promise.all(
-    found.map((one) => openReader(one.kind, placeOf(one, areSeveral ? `${one.store}/` : ''))),
+    found.map(async (one) => {
+      const reader = await openReader(one.kind, placeOf(one, areSeveral ? `${one.store}/` : ''));
+      return foreign.has(one.store) ? withoutWrites(reader, one.store, allowWrites) : reader;
+    }),
   );
   const roleOf = (node: string): string => nodes.find(({ name }) => name === node)?.role ?? node;
   const queues = brokerReader(links, roleOf, (record) => activity.background.includes(record));
@@ -92,9 +111,22 @@ export async function openState(
   };
   return {
     ...rememberingAgeing(all),
+    foreign,
     survives: new Map(await Promise.all(found.map(survivalOf))),
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];
+    },
+  };
+}
+
+function nodeOf(store: string, { clock, openedAt, links }: Run, nodes: Deployment['nodes']): StoreNode {
+  return {
+    ageMs: () => msOf(clock.now() - openedAt),
+    calledOutside() {
+      // The loop also visits what it adds.
+      const reached = new Set(nodes.flatMap(({ name, role }) => (role === store ? name : [])));
+      for (const caller of reached) for (const callee of links.calleesOf(caller)) reached.add(callee);
+      return [...reached].find((host) => !nodes.some(({ name }) => name === host));
     },
   };
 }

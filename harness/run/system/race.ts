@@ -54,8 +54,9 @@ export async function exploreRaces(
   });
   // The nodes belong to the tests, which go on using them.
   const close = async () => ({ remarks: [], leftovers: [] });
+  const access = { isIgnored: rulings.isIgnored, allowWrites: false };
   const start = async (): Promise<Instance> =>
-    new Instance({ ...(await connect(run, deployment, source, rulings.isIgnored)), startedAt, close });
+    new Instance({ ...(await connect(run, deployment, source, access)), startedAt, close });
   const runner = new AttemptRunner({
     source,
     rulings,

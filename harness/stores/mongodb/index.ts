@@ -2,6 +2,7 @@ import type * as driver from 'mongodb';
 import { firstOf, poolSize, type StoreKind } from '../kind.ts';
 import { documentReader } from './reader.ts';
 import { saveMongodb } from './save.ts';
+import { describeServer } from './server.ts';
 
 const connectMs = 5000;
 
@@ -36,6 +37,7 @@ export const mongodb: StoreKind = {
       library,
     };
   },
+  describeServer,
   // A query only finds documents.
   mayRemoveData: () => false,
   openReader: async (place) => ({

@@ -7,6 +7,7 @@ import { mayRemoveRows, type Query, queryOf } from '../sql.ts';
 import { together, unreadable } from '../state.ts';
 import { mysqlReader } from './reader.ts';
 import { saveMysql } from './save.ts';
+import { describeServer } from './server.ts';
 
 /** Not `innodb_lock_waits`: MariaDB refreshes it only after 100 ms without a read, so a poll sees stale rows. */
 async function hasWaiter(query: Query): Promise<boolean> {
@@ -40,6 +41,7 @@ export const mysql: StoreKind = {
       client: pool,
     };
   },
+  describeServer,
   mayRemoveData: (text) => mayRemoveRows(text, mysqlDialect),
   async openReader(place) {
     // Only root sees the databases of all services.

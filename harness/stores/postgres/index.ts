@@ -4,6 +4,7 @@ import { firstOf, poolSize, type StoreKind } from '../kind.ts';
 import { mayRemoveRows, queryOf } from '../sql.ts';
 import { together } from '../state.ts';
 import { postgresReader } from './reader.ts';
+import { describeServer } from './server.ts';
 
 const databases =
   'select datname, datname = current_database() as is_usual from pg_database where datallowconn and not datistemplate';
@@ -32,6 +33,7 @@ export const postgres: StoreKind = {
     };
   },
   mayRemoveData: (text) => mayRemoveRows(text, postgresDialect),
+  describeServer,
   serverOf: async (place) =>
     JSON.stringify(await queryOf(place)('select extract(epoch from pg_postmaster_start_time())::text')),
   async openReader(place) {

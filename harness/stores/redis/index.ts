@@ -2,6 +2,7 @@ import type { Redis } from 'ioredis';
 import { defined } from '../../../core/util/defined.ts';
 import { firstOf, type StoreKind } from '../kind.ts';
 import { keyValueReader } from './reader.ts';
+import { describeServer } from './server.ts';
 
 export const redis: StoreKind = {
   name: 'redis',
@@ -25,6 +26,7 @@ export const redis: StoreKind = {
       client,
     };
   },
+  describeServer,
   mayRemoveData: (command) => /^(?:flush\w+|del|unlink)$/i.test(command),
   async survivalOf(place) {
     const pool = await place.pool();

@@ -17,12 +17,22 @@ export class SameStart {
   #saved: Saved | undefined;
   /** When the last trial ended whose changes have stayed. */
   #changedAt: number | undefined;
+  #wasAsked = false;
 
   constructor(instance: Instance, changeLog: ChangeLog<unknown>, checksEverything: boolean) {
     this.#instance = instance;
     this.#changeLog = changeLog;
     if (instance.system.isAttached) this.obstacle = 'the run did not start them';
     else if (checksEverything) this.obstacle = '`checkAll` would miss the rows of earlier runs';
+  }
+
+  /** Tells the user what was done to the stores. `undefined`: no race has asked for anything. */
+  get notice(): string | undefined {
+    const stores = [...this.#instance.system.state.survives.keys()].join(', ');
+    if (!this.#wasAsked || stores === '') return undefined;
+    return this.obstacle === undefined
+      ? `after each run of a race, the data of ${stores} were restored`
+      : `the stores are not restored after a run of a race, since ${this.obstacle}`;
   }
 
   /** Follows a run whose changes stay. */
@@ -35,6 +45,7 @@ export class SameStart {
   /** Restores the stores after the run, unless there is an obstacle. */
   async around<Result extends { readonly changes: readonly Change[] }>(run: () => Promise<Result>): Promise<Result> {
     const { state, settler, signal } = this.#instance.system;
+    this.#wasAsked = true;
     if (this.obstacle === undefined && this.#saved === undefined) {
       // Work that is put back would be done again, and its outside effects with it.
       if (this.#changedAt !== undefined) await settler.outlastTimers(this.#changedAt, signal);

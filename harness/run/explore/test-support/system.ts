@@ -87,7 +87,12 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     nodes: nodes.all,
     ends: nodes.ends,
     standIns: { calls: backends.calls, mistakes: [], pendingWork },
-    state: { ...together([backends, queues]), stores: ['db', 'broker'], survives: new Map([['db', 'a kill']]) },
+    state: {
+      ...together([backends, queues]),
+      stores: ['db', 'broker'],
+      survives: new Map([['db', 'a kill']]),
+      foreign: new Map(),
+    },
     isAttached: false,
     restartsSlowly: false,
     isSparing: () => false,
