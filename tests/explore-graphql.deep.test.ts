@@ -25,3 +25,14 @@ it('finds a hidden error in a trial that is asked for by its name in HTTP', asyn
     endings: [{ kind: 'lost', trial: 'buy: error api>pay.example mutation charge' }],
   });
 });
+
+it.each([
+  ['a journey', { target: shop.target, use: path.join(folder, 'coupon.ts') }],
+  ['a command', { ...shop, command: [...shop.command, 'with-coupon'] }],
+])('is valid if %s gets errors without faults too', async (_, options) => {
+  const { verdict, summary, notices } = await explored(options);
+  expect([verdict, notices], summary).toEqual([
+    'valid',
+    expect.arrayContaining([expect.stringMatching(/mutation Redeem of \w+ gets only errors/)]),
+  ]);
+});

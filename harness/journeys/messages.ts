@@ -59,6 +59,8 @@ export interface Attempted {
   readonly response?: HttpResponse;
   /** See `GraphqlAnswer`. */
   readonly result?: string;
+  /** The response has only errors, which the journey gets without faults too. */
+  readonly expectedError?: string;
 }
 
 export interface StepOrder {

@@ -1,55 +1,19 @@
 /** `t.race`, through the real performer and host, against a server that keeps sessions in a cookie. */
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { idLengths } from '../../core/evidence/journeys.ts';
-import type { Remote } from '../../core/util/channel.ts';
+import { describe, expect, it } from 'vitest';
 import { deferred } from '../../core/util/deferred.ts';
 import type { Journey, RunContext } from './definition.ts';
-import { type HostOptions, JourneyHost, type Manner } from './host/index.ts';
-import { Routes } from './host/routes.ts';
-import { type Host, outlineOf, type Performer } from './messages.ts';
-import { createPerformer } from './performer/index.ts';
+import type { Manner } from './host/index.ts';
+import { performerOf, serve } from './test-support/index.ts';
 
 /** `/as/NAME` signs in. Every response is `NODE NAME`, with the name that the request's cookie had. */
-async function replica(node: string) {
-  const server = createServer(({ url = '', headers }, response) => {
+const replica = (node: string) =>
+  serve(node, ({ url = '', headers }, response) => {
     if (url.startsWith('/as/')) response.setHeader('set-cookie', `name=${url.slice(4)}; Path=/`);
     response.end(`${node} ${headers.cookie?.replace('name=', '') ?? 'nobody'}`);
-  }).listen(0, '127.0.0.1');
-  onTestFinished(() => void server.close());
-  await once(server, 'listening');
-  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  return { node, role: 'api', port: 80, direct: origin, proxied: origin, shown: origin };
-}
-
-const remoteOf = <Api>(api: () => Api): Remote<Api> =>
-  (async (name: keyof Api, ...args: unknown[]) =>
-    (api()[name] as (...all: unknown[]) => unknown)(...args)) as Remote<Api>;
+  });
 
 async function perform(run: Journey['run'], manner?: Manner, nodes = ['api-1']) {
-  const journey = { name: 'race', run };
-  const routes = new Routes(await Promise.all(nodes.map(replica)), 'api');
-  const idPrefix = 'q'.repeat(idLengths.prefix);
-  const performer = createPerformer(
-    remoteOf<Host>(() => host),
-    new Map([[journey.name, journey]]),
-  );
-  const host: JourneyHost = new JourneyHost({
-    performer: remoteOf<Performer>(() => performer),
-    idPrefix,
-    routes,
-    stores: { close: async () => undefined },
-    activity: { markChanged: () => undefined },
-    recorder: { append: () => undefined },
-    now: () => 0,
-    deadlineMs: 60_000,
-  } as unknown as HostOptions);
-  onTestFinished(() => host.close());
-  performer.enter({ idPrefix, addresses: routes.addresses, standIns: new Map() });
-  const { record, steps, hasOverlap } = await host.perform(outlineOf(journey), manner);
-  return { ...record, steps, hasOverlap, result: performer.resultOf(record.key) };
+  return performerOf(run, await Promise.all(nodes.map(replica)))(manner);
 }
 
 const get = async (t: RunContext, path = '/'): Promise<string> => (await t.fetch(path)).text();

@@ -162,5 +162,5 @@ const isPlain = /^[a-z_](?:[\w./\\*-]|:(?=.))*$/i;
 /** Lines for the accept file. */
 export function ignoring(names: readonly string[]): string {
   const keys = names.map(ignoreKeyOf).map((key) => (isPlain.test(key) ? key : JSON.stringify(key)));
-  return ['ignore:', ...keys.map((key) => `  ${key}: say why this is only bookkeeping`)].join('\n');
+  return ['ignore:', ...keys.map((key) => `  ${key}: say why this does not matter`)].join('\n');
 }

@@ -72,7 +72,7 @@ describe('an exploration in the terminal', () => {
                  because: say why this is right
            Or, for what is only bookkeeping, such as a log of attempts:
              ignore:
-               payments: say why this is only bookkeeping
+               payments: say why this does not matter
 
         ?B HALF DONE, TO REVIEW  1 trial of place
            When POST /charges meets error, something is missing in invoices.

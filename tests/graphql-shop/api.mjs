@@ -23,6 +23,7 @@ http
   .createServer(async (request, response) => {
     const { query = '' } = await json(request).catch(() => ({}));
     const failed = ({ message }) => ({ data: { pay: null }, errors: [{ message }] });
+    if (query.includes('redeem')) return response.end(JSON.stringify(failed({ message: 'the coupon has expired' })));
     response.end(JSON.stringify(query.startsWith('mutation') ? await pay().catch(failed) : { data: { cart: 1 } }));
   })
   .listen(8080);

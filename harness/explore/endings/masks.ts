@@ -26,6 +26,8 @@ export class Masks {
   /** By `table.column`. */
   readonly #masks = new Map<string, 'digits' | 'all'>();
   readonly #written = new Set<string>();
+  /** The same with the tables of which nothing that a run changes is compared. */
+  readonly #touched = new Set<string>();
   /** Tables and columns that vary without faults. */
   readonly #suspected = new Set<string>();
   /** Those whose bookkeeping was left out. */
@@ -57,6 +59,13 @@ export class Masks {
     return this.#written.has(table);
   }
 
+  /**
+   * Is nothing of this table compared, or only what a library's jobs need, or does a run change only ignored columns?
+   */
+  leavesOut(table: string): boolean {
+    return this.#isIgnored(table) || this.isOfLibrary(table) || (this.#touched.has(table) && !this.isWritten(table));
+  }
+
   isOfLibrary(name: string): boolean {
     return !this.#comparesLibraries && libraryOf(name) !== undefined;
   }
@@ -77,6 +86,7 @@ export class Masks {
   #learn(runs: readonly (readonly Change[])[], counted: (values: string[]) => string[]): void {
     const columns = new Map<string, string[][]>();
     for (const [at, changes] of runs.entries()) {
+      for (const { table } of changes) this.#touched.add(table);
       for (const { table, cells } of this.compared(changes)) {
         this.#written.add(table);
         for (const [column, value] of cells) {

@@ -3,6 +3,7 @@
  * at all. An order fits if it has the answers that the actors got. One who was refused may as well be absent from it,
  * and one without an answer was promised nothing.
  */
+import { errorsResult } from '../../journeys/host/expected-errors.ts';
 import { isRead } from '../../journeys/is-read.ts';
 import { withoutCodes } from '../codes.ts';
 import { effectsWithout, type IsLeftOut } from './bookkeeping.ts';
@@ -48,7 +49,9 @@ const isUnanswered = (steps: Told[0]): boolean => steps?.some(({ outcome }) => o
 
 /** GraphQL has no statuses, so there the name of the result tells. */
 export const isRefused = (steps: Told[0]): boolean =>
-  steps?.some(({ outcome, result = '' }) => outcome === 'refused' || /Error\b/.test(result)) === true;
+  steps?.some(
+    ({ outcome, result = '' }) => outcome === 'refused' || result === errorsResult || /Error\b/.test(result),
+  ) === true;
 
 export const hasFailed = (steps: Told[0]): boolean => isUnanswered(steps) || isRefused(steps);
 

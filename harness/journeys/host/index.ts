@@ -10,6 +10,7 @@ import type { Stores } from '../../stores/index.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
 import type { Activity } from '../quiet/index.ts';
 import { keepTrying } from './attempts.ts';
+import { ExpectedErrors } from './expected-errors.ts';
 import { HttpClient, judgedAsGraphql } from './http.ts';
 import { type Browser, type Performance, type RecordStep, stepRecorder, type ToldStep, toldIn } from './performance.ts';
 import type { Routes } from './routes.ts';
@@ -33,6 +34,8 @@ export interface Manner {
   readonly afterSpared?: () => Promise<unknown>;
   /** `false`: the customer gives up at the first attempt without an answer. */
   readonly retries?: boolean;
+  /** No fault has hit so far, so the errors of GraphQL that it gets are ones that it expects. */
+  isFaultFree?(): boolean;
   beforeStep?(name: string): Promise<void>;
   onNoAnswer?(): void;
   /** Directs its race. Absent: both actors begin at once. */
@@ -55,6 +58,7 @@ export class JourneyHost implements Host {
   readonly #running = new Map<Performance, Manner & { end(reason: string): void; over: Promise<void> }>();
   readonly #options: HostOptions;
   readonly #http = new HttpClient();
+  readonly #expectedErrors = new ExpectedErrors();
   readonly #recordStep: RecordStep;
   readonly #ofCheckAll = { position: 0 };
   #latest: Performance | undefined;
@@ -149,7 +153,12 @@ export class JourneyHost implements Host {
     const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
     Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
     const send = this.#sender(journey.actors?.get(order.actor ?? '') ?? journey, request, way);
-    const attempt: Attempt = graphql ? async (signal) => judgedAsGraphql(await send(signal), graphql) : send;
+    if (graphql === undefined) return this.#take(journey, order, { name, f: name }, send);
+    const attempt: Attempt = async (signal) => {
+      const attempted = judgedAsGraphql(await send(signal), graphql);
+      const isFaultFree = this.#running.get(journey)?.isFaultFree?.() === true;
+      return this.#expectedErrors.judge(attempted, `${journey.record.name} ${name}`, isFaultFree);
+    };
     return this.#take(journey, order, { name, f: name }, attempt);
   }
 

@@ -29,18 +29,25 @@ interface OpenStep {
 
 export interface Steps extends Pick<Performer, 'attempt' | 'abortAttempt'> {
   of(key: string): Pick<RunContext, 'fetch' | 'step' | 'withoutFaults'>;
+  /** Is called when `run` has returned. Throws if its last step got errors of GraphQL, and it never looked at them. */
+  end(key: string): void;
 }
 
 export function createSteps(host: Remote<Host>): Steps {
   const open = new Map<number, OpenStep>();
+  /** By journey, while that is its latest step. */
+  const withErrors = new Map<string, { readonly response: Response; readonly message: string }>();
   let lastStep = 0;
-  const orderOf = (key: string, options: StepOptions): StepOrder => ({
-    key,
-    step: ++lastStep,
-    retryMs: retryMsOf(options),
-    actor: actorNow.getStore(),
-  });
+  const orderOf = (key: string, options: StepOptions): StepOrder => {
+    withErrors.delete(key);
+    return { key, step: ++lastStep, retryMs: retryMsOf(options), actor: actorNow.getStore() };
+  };
   return {
+    end(key) {
+      const last = withErrors.get(key);
+      withErrors.delete(key);
+      if (last?.response.bodyUsed === false) throw new Error(`${last.message}; if it expects them, read the body`);
+    },
     async attempt(step) {
       const opened = open.get(step) as OpenStep;
       const attempt: OpenStep['attempt'] = { controller: new AbortController() };
@@ -63,7 +70,13 @@ export function createSteps(host: Remote<Host>): Steps {
         options.signal?.throwIfAborted();
         options.signal?.addEventListener('abort', giveUp);
         try {
-          return answerOf(`${request.method} ${request.url}`, await host('fetch', order, request));
+          const what = `${request.method} ${request.url}`;
+          const attempted = await host('fetch', order, request);
+          const response = answerOf(what, attempted);
+          // The loser of a race is meant to get errors.
+          if (attempted.expectedError !== undefined && order.actor === undefined)
+            withErrors.set(key, { response, message: `${what} got ${attempted.expectedError}` });
+          return response;
         } finally {
           options.signal?.removeEventListener('abort', giveUp);
         }

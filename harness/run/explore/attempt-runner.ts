@@ -1,6 +1,6 @@
 /** Makes attempts on one instance of the system, and replaces that when a trial has left it unfit. */
 
-import type { Ending, Exploration } from '../../../core/evidence/exploration.ts';
+import type { Ending, Exploration, Question } from '../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import type { Rulings } from '../../explore/endings/accept-file.ts';
 import { Assessor } from '../../explore/endings/assess.ts';
@@ -113,10 +113,13 @@ export class AttemptRunner {
     return this.#context;
   }
 
-  /** `isWanted`: is the `t.race` of this journey to be tried? */
-  async learn(isWanted: (journey: string) => boolean): Promise<Learning> {
+  /** `isWanted`: is the `t.race` of this journey to be tried? `announce` gets what a first run suggests to ask. */
+  async learn(isWanted: (journey: string) => boolean, announce: (question: Question) => void): Promise<Learning> {
     const context = await this.open();
-    this.#learning = await learn(context, this.options.source.journeys)
+    const onFirstVisit = ({ failedExit }: Visit): void => {
+      if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name)) announce(failedExit);
+    };
+    this.#learning = await learn({ ...context, onFirstVisit }, this.options.source.journeys)
       .then((learning) => new RaceLearner(context, this.late).addTo(learning, isWanted, this.orders))
       .finally(() => this.#doubtCrashes(context.instance));
     this.#context = { ...context, assessor: assessorOf(this.#learning.journeys, context.rulings) };

@@ -1,7 +1,7 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
 import type { Question } from '../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
-import { seamName } from '../../explore/seams.ts';
+import { errorsResult } from '../../journeys/host/expected-errors.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import type { AttemptContext } from './attempt.ts';
@@ -11,8 +11,6 @@ export interface BlindSpots {
   readonly remarks: Remark[];
   readonly questions: Question[];
 }
-
-const listedMax = 5;
 
 export async function describeBlindSpots(
   journeys: readonly Learned[],
@@ -53,7 +51,10 @@ export async function describeBlindSpots(
       `${which} requests of ${link} can't be read, so they are explored by turns, and only their responses are lost`,
     );
   }
-  for (const { name, states, hasCheck, unsteady, steps } of journeys) {
+  for (const { name, states, hasCheck, steps, failedExit } of journeys) {
+    if (failedExit !== undefined && !rulings.isIgnored(failedExit.name)) questions.push(failedExit);
+    for (const step of steps.filter(({ result }) => result === errorsResult))
+      notice(`without faults, ${step.name} of ${name} gets only errors, so they count as its answer`);
     if (!hasCheck && states.flat().length === 0) {
       const refused = steps.find(({ outcome }) => outcome === 'refused');
       remarks.push({
@@ -61,11 +62,6 @@ export async function describeBlindSpots(
         preventsValid: true,
       });
     }
-    const more = unsteady.length > listedMax ? `, and ${unsteady.length - listedMax} more` : '';
-    if (unsteady.length > 0)
-      notice(
-        `not tried, since only some fault-free runs of ${name} have them: ${unsteady.slice(0, listedMax).map(seamName).join(', ')}${more}`,
-      );
   }
   return { remarks, questions };
 }

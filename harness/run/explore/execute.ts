@@ -1,6 +1,7 @@
 /** Runs a user's program in a process group of its own. */
 import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
 
 export interface Execution {
   /** The file for its output. */
@@ -12,19 +13,25 @@ export interface Execution {
 
 export interface Executed {
   readonly isSuccess: boolean;
+  /** Its exit code, the name of a signal, or `deadline` if the harness has ended it. */
+  readonly exit: string;
   /** Such as `ended with 3`. */
   readonly how: string;
+  /** The end of what it printed, without empty lines. */
+  readonly lastLines: readonly string[];
 }
+
+const tailBytes = 2000;
 
 /** Nothing of its process group is left when this resolves. */
 export function execute(
   [program = '', ...args]: readonly string[],
   { log: file, signal, deadlineMs, variables }: Execution,
 ): Promise<Executed> {
-  const log = openSync(file, 'a');
+  const log = openSync(file, 'a+');
+  const earlierBytes = fstatSync(log).size;
   const env = { ...process.env, ...variables };
   const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true, env });
-  closeSync(log);
   const kill = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
@@ -32,21 +39,34 @@ export function execute(
       // The group is empty already.
     }
   };
-  const timer = setTimeout(kill, deadlineMs);
+  let isOverdue = false;
+  const timer = setTimeout(() => {
+    isOverdue = true;
+    kill();
+  }, deadlineMs);
   signal.addEventListener('abort', kill);
   return new Promise<Executed>((resolve) => {
-    child.on('error', ({ message }) =>
-      resolve({ isSuccess: false, how: `could not start (${message}), and so ended` }),
-    );
-    child.on('exit', (code) =>
-      resolve({
-        isSuccess: code === 0,
-        how: code === null ? `was ended after ${deadlineMs / 1000} s` : `ended with ${code}`,
-      }),
-    );
+    const end = (exit: string, how: string): void =>
+      resolve({ isSuccess: exit === '0', exit, how, lastLines: linesBehind(log, earlierBytes) });
+    child.on('error', ({ message }) => end('error', `could not start (${message}), and so ended`));
+    child.on('exit', (code, killedBy) => {
+      if (code === null && isOverdue) end('deadline', `was ended after ${deadlineMs / 1000} s`);
+      else end(String(code ?? killedBy), `ended with ${code ?? killedBy}`);
+    });
   }).finally(() => {
     clearTimeout(timer);
     signal.removeEventListener('abort', kill);
     kill();
+    closeSync(log);
   });
+}
+
+function linesBehind(descriptor: number, offset: number): readonly string[] {
+  const { size } = fstatSync(descriptor);
+  const tail = Buffer.alloc(Math.max(0, Math.min(tailBytes, size - offset)));
+  readSync(descriptor, tail, 0, tail.length, size - tail.length);
+  const lines = stripVTControlCharacters(tail.toString()).split(/[\r\n]/);
+  // A line that is cut may begin within a secret, which could then not be masked.
+  if (size - offset > tailBytes) lines.shift();
+  return lines.map((line) => line.trim()).filter(Boolean);
 }

@@ -28,6 +28,7 @@ import { Races } from './races/index.ts';
 import { Repairs } from './repairs.ts';
 import { stackIn } from './stack.ts';
 import { isDisturbed, TrialRunner } from './trial-runner.ts';
+import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
@@ -114,7 +115,12 @@ export class Explorer {
     this.#options.status('learn');
     const isWanted = (journey: string): boolean =>
       !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
-    const { journeys: all, doubts, questions, racing } = await this.#runner.learn(isWanted);
+    const {
+      journeys: all,
+      doubts,
+      questions,
+      racing,
+    } = await this.#runner.learn(isWanted, (question) => this.#findings.announce(question));
     for (const name of racing.keys())
       if (!isWanted(name)) this.#findings.notice(`the race of ${name} is left out by --skip`);
     this.#hasDropped = doubts.length > 0;
@@ -139,6 +145,11 @@ export class Explorer {
     const { earlier, others } = this.#options;
     const isChanged = earlier && changedSince(earlier, (journey) => this.#learned.get(journey)?.seams ?? []);
     const changed = this.#queue.add(inOrder(all.flatMap(trialsOf).filter(isPossible)), isChanged);
+    for (const learned of all) {
+      const notice = noticeOnUnsteadySeams(learned);
+      if (notice !== undefined) this.#findings.notice(notice);
+      this.#findings.ask(questionsOnUnsteadyWrites(learned, context, this.#queue.isChosen));
+    }
     if (earlier)
       this.#findings.notice(
         `since the earlier exploration, ${changed} of ${this.#queue.length} trials are untried, changed or had an ending; they came first`,

@@ -39,6 +39,7 @@ export class Findings {
   /** How and when each ending was first shown. */
   readonly #sighted = new Map<string, { readonly text: string; readonly afterMs: number }>();
   readonly #questions = new Map<string, Question>();
+  readonly #announced = new Set<string>();
   readonly #crashes = new Map<string, Crash>();
   readonly #remarks: Remark[] = [];
   readonly #distrusted = new Set<string>();
@@ -96,9 +97,15 @@ export class Findings {
 
   ask(questions: readonly Question[]): void {
     for (const question of questions) {
-      if (!this.#questions.has(question.name)) this.#options.note(question.text);
+      this.announce(question);
       this.#questions.set(question.name, this.#questions.get(question.name) ?? question);
     }
+  }
+
+  /** Shows it at once, although it may yet settle itself. */
+  announce({ name, text }: Question): void {
+    if (!this.#announced.has(name)) this.#options.note(text);
+    this.#announced.add(name);
   }
 
   suspect({ name }: PlannedTrial, names: readonly string[]): void {

@@ -34,6 +34,14 @@ export class Queue {
     return withPartsOfNames({ ...this.#options, ...this.masked({ only, skip }) }, [...this.planned.values()]);
   }
 
+  /** Would the flags let it be made, in any shard, if it were planned? */
+  readonly isChosen = (trial: PlannedTrial): boolean => {
+    const named = { ...trial, name: this.masked(trial.name) };
+    const { only, skip } = this.#options;
+    const options = { ...this.#options, ...this.masked({ only, skip }), shard: undefined };
+    return select(named, withPartsOfNames(options, [named, ...this.planned.values()]), []).isRequired;
+  };
+
   /** `isUrgent`: these go before the others of their round. Returns how many do. */
   add(trials: readonly PlannedTrial[], isUrgent?: (trial: PlannedTrial) => boolean): number {
     const named = trials.map(({ stretch, ...given }): PlannedTrial => {

@@ -3,6 +3,7 @@
 import type { Recorder } from '../../../core/history/index.ts';
 import { longestDurationMs } from '../../config/duration.ts';
 import type { StepOutcome } from '../../journeys/definition.ts';
+import { errorsResult } from '../../journeys/host/expected-errors.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import { isRead } from '../../journeys/is-read.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
@@ -60,7 +61,7 @@ async function dryRun(
   };
   for (const outline of outlines) {
     const { name } = outline;
-    const journey = await pastBrokenPools(run, () => host.perform(outline));
+    const journey = await pastBrokenPools(run, () => host.perform(outline, { isFaultFree: () => true }));
     journey.record.isDryRun = true;
     const problem = problemWithoutFaults(run, journey);
     if (problem !== undefined) return problem;
@@ -73,6 +74,7 @@ async function dryRun(
     for (const step of journey.steps)
       if (step.outcome === 'refused')
         remark(`without any fault, ${step.name} of ${name} was refused${step.status ? ` with ${step.status}` : ''}`);
+      else if (step.result === errorsResult) remark(`without any fault, ${step.name} of ${name} got only errors`);
     if (!outline.hasCheck && !outline.hasCheckAll) remark(`${name} has no \`check\`, so its effects are not judged`);
   }
   const writes = [...host.performed.values()].flatMap(({ steps }) => steps).filter(({ name }) => !isRead(name));

@@ -31,6 +31,7 @@ interface Test {
   readonly told: Problem[];
   /** How many the stand-ins had made before it. */
   readonly earlierMistakes: number;
+  readonly earlierFaults: number;
 }
 
 export class TestSession implements Tests {
@@ -110,18 +111,19 @@ export class TestSession implements Tests {
 
   async performAlone(outline: JourneyOutline): ReturnType<Tests['performAlone']> {
     const { host, activity } = this.#stage;
-    const { journeys, ending } = this.#test;
+    const { journeys, ending, earlierFaults } = this.#test;
     const quietIf = async (mustBe: boolean): Promise<unknown> =>
       mustBe && activity.untilQuiet(requestWaitMs.inTest, ending.signal);
     const afterSpared = (): Promise<unknown> => quietIf(this.#faults.armed.size > 0);
+    const isFaultFree = (): boolean => this.#run.seen.faults.length === earlierFaults && !this.#hasFaultAtWork();
     // What the test has prepared with a client of its own is no effect of this journey.
-    const performed = quietIf(this.#hasOwnWork()).then(() => host.perform(outline, { afterSpared }));
+    const performed = quietIf(this.#hasOwnWork()).then(() => host.perform(outline, { afterSpared, isFaultFree }));
     this.#isSettled = false;
     const judged = await this.#judged(async () => {
       const journey = await performed;
       journeys.push(journey);
       const lost = journey.steps.find(hasNoRoute);
-      if (lost !== undefined && ![...this.#faults.armed].some(({ fault }) => fault.hits > 0))
+      if (lost !== undefined && !this.#hasFaultAtWork())
         this.#doubts.push(`${lost.name} got ${lost.status} without a fault; is its path right?`);
       const isWhole = await this.#settle();
       if (ending.signal.aborted) return undefined;
@@ -216,6 +218,10 @@ export class TestSession implements Tests {
     return this.#judged(() => strike(this.#run, this.#deployment, nemesis, planned, signal));
   }
 
+  #hasFaultAtWork(): boolean {
+    return [...this.#faults.armed].some(({ fault }) => fault.hits > 0);
+  }
+
   #hasOwnWork(): boolean {
     return !this.#stage.host.isRunning && this.#stage.activity.changedAt > this.#settledAt;
   }
@@ -229,6 +235,7 @@ export class TestSession implements Tests {
       journeys: [],
       told: [],
       earlierMistakes,
+      earlierFaults: this.#run.seen.faults.length,
     };
   }
 

@@ -17,6 +17,8 @@ export interface Study {
   readonly instance: Instance;
   readonly changeLog: ChangeLog<unknown>;
   readonly masks: Masks;
+  /** Gets the visit of each warm-up, as soon as that has ended. */
+  onFirstVisit?(visit: Visit): void;
 }
 
 /**
@@ -68,12 +70,13 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
   instance.names.isWarmingUp = manner === 'cold';
   let visit: Visit;
   try {
-    visit = await instance.visit(name, { retries: true, ...(isPaced && { beforeStep }) });
+    visit = await instance.visit(name, { retries: true, isFaultFree: true, ...(isPaced && { beforeStep }) });
     // A server may listen long before it has loaded the application.
     for (let left = coldTriesMax - 1; manner === 'cold' && left > 0 && visit.steps.some(isTimedOut); left -= 1) {
       await instance.settle();
-      visit = await instance.visit(name, { retries: true });
+      visit = await instance.visit(name, { retries: true, isFaultFree: true });
     }
+    if (manner === 'cold') study.onFirstVisit?.(visit);
     const problem = await problemOf(instance, visit, manner);
     if (problem !== undefined)
       throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);

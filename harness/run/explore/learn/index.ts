@@ -23,6 +23,8 @@ export interface Learned extends Reference {
   /** Those that only some runs had. */
   readonly unsteady: readonly SeenSeam[];
   readonly hasCheck: boolean;
+  /** Of a command that has failed in a plain run. */
+  readonly failedExit?: Question | undefined;
   /** For so long its work may pause without any fault. */
   readonly pauseMs: number;
   /** How long a run takes until the system is quiet. */
@@ -171,6 +173,7 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: Journe
       .map((seam) => withDoubt(afterAnswers.has(seamName(seam)) ? { ...seam, isAfterAnswer: true } : seam)),
     unsteady: seams.filter((seam) => !isSteady(seam)),
     hasCheck: warmUp.visit.check !== undefined,
+    failedExit: plain.find(({ visit }) => visit.failedExit)?.visit.failedExit,
     pauseMs: pauseMsOf(lateness),
     runMs: plain[0].ms,
   };

@@ -132,6 +132,53 @@ describe('learning', () => {
     });
   });
 
+  describe('of a command that fails without faults', () => {
+    const failedExit = { name: 'exit-1', text: 'it ended with 1' };
+    const failingIn =
+      (isFailing: (visit: number) => boolean) =>
+      (simulated: RunningSystem): RunningSystem => {
+        let visits = 0;
+        return {
+          ...simulated,
+          visit: async (...given) => ({
+            ...(await simulated.visit(...given)),
+            ...(isFailing(++visits) && { failedExit }),
+          }),
+        };
+      };
+    const always = { system: failingIn(() => true), only: [lostCharge] };
+
+    it('is not valid until the user expects that, but its findings count', async () => {
+      expect(await exploreSimulated(plainShop, always)).toMatchObject({ verdict: 'unknown', questions: [failedExit] });
+      const expecting = { ...rulings, isIgnored: (name: string) => name === 'exit-1' };
+      expect((await exploreSimulated(plainShop, { ...always, rulings: expecting })).verdict).toBe('valid');
+      expect((await exploreSimulated({ ...plainShop, mistake: 'fresh key' }, always)).verdict).toBe('invalid');
+    });
+
+    it.each([
+      [1, 'valid'],
+      [3, 'unknown'],
+    ])('only in run %i is %s', async (failing, verdict) => {
+      const system = failingIn((visit) => visit === failing);
+      expect((await exploreSimulated(plainShop, { system, only: [lostCharge] })).verdict).toBe(verdict);
+    });
+  });
+
+  describe('of a write that only some runs have', () => {
+    const shop = { ...plainShop, takesTurns: true, abandonedAfterMs: 200 } as const;
+    const names = ['api>pay.example POST /charges', 'worker>pay.example POST /charges'];
+
+    it('asks about it, since it gets no trial', async () => {
+      const { verdict, questions = [] } = await exploreSimulated(shop, { only: ['lost-response '] });
+      expect([verdict, questions.map(({ name }) => name)]).toEqual(['unknown', expect.arrayContaining(names)]);
+    });
+
+    it('does not ask if the flags leave it out', async () => {
+      const found = await exploreSimulated(shop, { only: ['lost-response client>api'] });
+      expect(found.verdict, found.summary).toBe('valid');
+    });
+  });
+
   it('is not valid while a service has shown no sign of life', async () => {
     const system = (simulated: RunningSystem) => ({ ...simulated, silentNodes: () => ['worker-1'] });
     expect(await exploreSimulated(plainShop, { system, only: [lostCharge] })).toMatchObject({

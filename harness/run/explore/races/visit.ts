@@ -34,10 +34,11 @@ export async function visitInRace(
     await atStart?.();
     return new Scheduler(instance, schedule, acts).play();
   };
+  const isFaultFree = schedule.points.length === 0;
   instance.seams.begin();
   const visit =
     repeated === undefined
-      ? await instance.visit(name, { retries: false, race: ([a, b]) => (playing = play([a.act, b.act])) })
+      ? await instance.visit(name, { retries: false, isFaultFree, race: ([a, b]) => (playing = play([a.act, b.act])) })
       : await visitUntil(instance, name, repeated, pauseMs).then(({ visit: stopped, acts }) => {
           playing = acts && play(acts);
           return stopped;

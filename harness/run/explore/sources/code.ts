@@ -24,7 +24,11 @@ export function codeSource(
         isSparing: () => stage.host.isSparing,
         async visit(name, customer) {
           const outline = outlines.find((one) => one.name === name) as JourneyOutline;
-          const journey = await stage.host.perform(outline, { race: () => Promise.resolve(), ...customer });
+          const journey = await stage.host.perform(outline, {
+            race: () => Promise.resolve(),
+            ...customer,
+            isFaultFree: () => customer.isFaultFree === true,
+          });
           const { key, words, thrown } = journey.record;
           const checks = [...checksOf([journey]), ...totalsOf(outlines)];
           const ask = async (some: readonly Check[]): Promise<CheckOutcome> => {

@@ -1,15 +1,17 @@
 /**
  * Explores a program as the journey. Its steps are the requests on the clients' links, and it was told what the proxies
- * passed back, whatever its exit code is.
+ * passed back. Its exit code matters only without faults: a test that fails then may have left out steps.
  */
 
 import path from 'node:path';
 import type { Delivered } from '../../../../core/contracts/links.ts';
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import { copyLabel, type TrafficRecord } from '../../../../core/evidence/index.ts';
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { StepOutcome } from '../../../journeys/definition.ts';
+import { errorsResult } from '../../../journeys/host/expected-errors.ts';
 import { workloadOf } from '../../../journeys/workload.ts';
 import type { Run } from '../../run.ts';
 import { setUp } from '../../stage/in-thread.ts';
@@ -23,6 +25,7 @@ const usualDeadlineMs = 15_000;
 export function commandSource(argv: readonly string[]): JourneySource {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
   const name = path.parse(script).name.replace(/[^\w-]/g, '-') || 'command';
+  const expectedErrors = new Set<string>();
   return {
     workload: workloadOf(name, 'A command as the journey.', []),
     journeys: [name],
@@ -55,15 +58,32 @@ export function commandSource(argv: readonly string[]): JourneySource {
               ? undefined
               : `it ${executed.how} without a request to a published port or to $SEAMPROOF_URL; its output is in ${log}`;
           return {
-            steps,
+            steps: withExpectedErrors(steps, expectedErrors, customer),
             mayRetry: false,
             subject: { title: name, journey: key, words: [] },
             ids: new Map([['id', id]]),
-            ...defined({ mistake }),
+            ...defined({ mistake, failedExit: questionOn(name, executed, run) }),
           };
         },
       };
     },
+  };
+}
+
+const shownLines = 3;
+const shownLengthMax = 300;
+
+function questionOn(
+  name: string,
+  { isSuccess, exit, how, lastLines }: Executed,
+  { secrets }: Run,
+): Question | undefined {
+  if (isSuccess) return undefined;
+  const output = secrets.shown(lastLines.slice(-shownLines).join(' ⏎ ')).slice(-shownLengthMax);
+  const advice = exit === 'deadline' ? 'raise --op-deadline' : 'mend it';
+  return {
+    name: `exit-${exit}`,
+    text: `without faults, ${name} ${how}${output && ` ("${output}")`}, so it may not get to all its steps; ${advice}, or ignore exit-${exit} if that is expected`,
   };
 }
 
@@ -111,6 +131,23 @@ function stepsOf(
     steps.push({ name, ...told, outcome, attempts: (retried?.attempts ?? 0) + 1 });
   }
   return steps;
+}
+
+/**
+ * Errors of GraphQL are an answer if the command gets them without faults too, and then goes on with success. In its
+ * last step, they may as well mean that it never pays. `expected`: such steps, by position and name.
+ */
+function withExpectedErrors(
+  steps: readonly StepOutcome[],
+  expected: Set<string>,
+  { isFaultFree }: Customer,
+): readonly StepOutcome[] {
+  return steps.map((step, at) => {
+    const { name, outcome, status = 500 } = step;
+    if (outcome !== 'no answer' || status >= 300) return step;
+    if (isFaultFree && steps.at(-1)?.outcome === 'ok') expected.add(`${at} ${name}`);
+    return expected.has(`${at} ${name}`) ? { ...step, outcome: 'ok', result: errorsResult } : step;
+  });
 }
 
 /** What the proxy has passed back. */

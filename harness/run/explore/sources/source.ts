@@ -1,4 +1,5 @@
 /** What can be explored: journeys in code, a command, or the customers that a workload brings. */
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
 import type { Actor } from '../../../journeys/host/index.ts';
 import type { ToldStep } from '../../../journeys/host/performance.ts';
@@ -11,6 +12,8 @@ import type { Stage } from '../../stage/index.ts';
 export interface Customer {
   /** Otherwise it gives up at the first step without an answer. */
   readonly retries: boolean;
+  /** It meets no fault and no race, so the errors of GraphQL that it gets are ones that the journey expects. */
+  readonly isFaultFree?: boolean;
   /** Is awaited before each step is sent. */
   beforeStep?(name: string): Promise<void>;
   /** Is called after each attempt without an answer. */
@@ -34,6 +37,8 @@ export interface Visit {
   readonly ids: ReadonlyMap<string, string>;
   /** The journey's own code went wrong, so nothing can be concluded. */
   readonly mistake?: string;
+  /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
+  readonly failedExit?: Question;
   /** What its first step that was not ok got. */
   readonly firstError?: string;
   /** Asks once. Absent: nothing but the state judges it. */

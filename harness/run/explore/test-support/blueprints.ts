@@ -90,6 +90,10 @@ export interface Blueprint {
   readonly lookups?: readonly string[];
   /** From this order on, a column has another value, as the length of a stored response has once ids get longer. */
   readonly driftsAt?: number;
+  /**
+   * Of a sweeper: it leaves every other order to the worker, so the same call comes now from one, now from the other.
+   */
+  readonly takesTurns?: true;
   /** Takes the place of the shop's services. */
   readonly race?: { readonly name: RaceName; readonly isRepaired: boolean };
   readonly latencyMs: number;

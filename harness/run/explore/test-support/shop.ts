@@ -103,6 +103,7 @@ export class Service {
       await this.#retrying(() => this.#move(order, 'pending', 'declined'));
       return 402;
     }
+    if (this.#shop.takesTurns && this.#orders % 2 === 0) return 201;
     if (handOver === 'sweeper') await this.#retrying(() => this.#fulfil(order));
     if (handOver === 'saga' && !(await this.#payOrCancel(order))) return 503;
     if (this.#has('no outbox')) await this.#clients.publish(order).catch(() => undefined);
