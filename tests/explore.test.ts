@@ -1,5 +1,5 @@
 /** Explorations of a shop of one process, whose only state is at its stand-in. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
 import { type ExploreOptions, explore } from 'seamproof';
@@ -47,6 +47,56 @@ describe('explore', () => {
     ]);
   });
 
+  it('is valid once a person has accepted the open ending', async () => {
+    const options = { command: buying('refuses'), only: 'error api>' };
+    const first = await explored(options);
+    expect(first).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
+    const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
+    const judge = (flag: string, input = '') =>
+      execa('node', [main, 'explore', flag, '--accept-file', 'ours.yaml'], {
+        cwd: directory.path,
+        input,
+        reject: false,
+      });
+    expect((await judge('--rejudge')).exitCode).toBe(2);
+    expect(await judge('--review', 'x\na\nit is told\n')).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining('✓ VALID'),
+    });
+    expect((await judge('--rejudge')).exitCode).toBe(0);
+    const durationOf = (run: string) => JSON.parse(readFileSync(path.join(run, 'run.json'), 'utf8')).summary.durationMs;
+    expect(durationOf(path.join(runsDirectory, 'latest'))).toBeCloseTo(durationOf(first.runDirectory), -1);
+    expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe('valid');
+  });
+
+  it('makes the same trials in two lanes, and when it is stopped and resumed', async () => {
+    const only = 'lost-re';
+    // A lane counts once it has made a trial. The slow failures keep the first from making them all.
+    const inLanes = await explored({ only: [only, 'late ', 'link-down', 'kill-'], lanes: 2 });
+    const lost = madeIn(inLanes).filter((name) => name.includes(only));
+    expect([inLanes.verdict, inLanes.lanes, lost.length > 3], inLanes.summary).toEqual(['valid', 2, true]);
+    const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --horizon 300ms --verbose`);
+    await stopped.seen(/(: held.*){3}/s);
+    stopped.child.kill('SIGINT');
+    expect((await stopped.finished).code).toBe(130);
+    const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
+    expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, lost]);
+    expect(resumed.stderr.match(/: held/g)?.length).toBeLessThan(lost.length);
+  });
+
+  it('is not valid while the command fails without faults, and shows how', async () => {
+    const [node = '', flag = '', buys = ''] = buying('');
+    const command = [node, flag, `${buys}.finally(() => { console.error('no button "Pay"'); process.exit(77); })`];
+    const first = await explored({ command, only: 'lost-response api>' });
+    expect(first).toMatchObject({
+      verdict: 'unknown',
+      questions: [{ name: 'exit-77', text: expect.stringContaining('ended with 77 ("no button "Pay"")') }],
+    });
+    const acceptFile = path.join(directory.path, 'exit.yaml');
+    writeFileSync(acceptFile, 'ignore: { exit-77: it always does }');
+    expect((await runHarness(directory.path, `explore --rejudge --accept-file ${acceptFile}`)).code).toBe(0);
+  });
+
   test.explore(checkout, deep ? {} : { only: 'lost-response ' });
 });
 
@@ -58,6 +108,15 @@ if (deep)
         verdict: 'unknown',
         summary,
         trials: [],
+      });
+    });
+
+    it('is not valid if the command is ended before it is done', async () => {
+      const [node = '', flag = '', buys = ''] = buying('');
+      const command = [node, flag, `${buys}; setInterval(() => {}, 1000)`];
+      expect(await explored({ command, opDeadline: '4s', only: 'lost-response api>' })).toMatchObject({
+        verdict: 'unknown',
+        questions: [{ name: 'exit-deadline', text: expect.stringContaining('raise --op-deadline') }],
       });
     });
 
@@ -96,31 +155,6 @@ if (deep)
       expect(verdict, summary).toBe('valid');
     });
 
-    it('is valid once a person has accepted the open ending', async () => {
-      const options = { command: buying('refuses'), only: 'error api>' };
-      const first = await explored(options);
-      expect(first).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'review' }] });
-      const main = path.join(import.meta.dirname, '../dist/harness/cli/main.js');
-      const judge = (flag: string, input = '') =>
-        execa('node', [main, 'explore', flag, '--accept-file', 'ours.yaml'], {
-          cwd: directory.path,
-          input,
-          reject: false,
-        });
-      expect((await judge('--rejudge')).exitCode).toBe(2);
-      expect(await judge('--review', 'x\na\nit is told\n')).toMatchObject({
-        exitCode: 0,
-        stdout: expect.stringContaining('✓ VALID'),
-      });
-      expect((await judge('--rejudge')).exitCode).toBe(0);
-      const durationOf = (run: string) =>
-        JSON.parse(readFileSync(path.join(run, 'run.json'), 'utf8')).summary.durationMs;
-      expect(durationOf(path.join(runsDirectory, 'latest'))).toBeCloseTo(durationOf(first.runDirectory), -1);
-      expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe(
-        'valid',
-      );
-    });
-
     it('is not valid if a lane dies', async () => {
       const run = startHarness(directory.path, `explore --target ${target} --lanes 2 --horizon 300ms --verbose`);
       await run.seen(/lane 2: .*: held/);
@@ -132,24 +166,13 @@ if (deep)
       });
     });
 
-    it('makes the same trials in lanes, in shards, and when it is stopped and resumed', async () => {
+    it('makes the same trials in shards as in lanes', async () => {
       const only = 'lost-re';
       const inLanes = await explored({ only, lanes: 2 });
-      expect([inLanes.verdict, madeIn(inLanes).length > 3]).toEqual(['valid', true]);
       const [first, second] = [await explored({ only, shard: '1/2' }), await explored({ only, shard: '2/2' })];
       expect([...madeIn(first), ...madeIn(second)].sort()).toEqual(madeIn(inLanes));
       const merge = async (other: string) =>
         (await runHarness(directory.path, `report ${first.runDirectory} ${other}`)).code;
       expect([await merge(second.runDirectory), await merge(first.runDirectory)]).toEqual([0, 2]);
-      const stopped = startHarness(
-        directory.path,
-        `explore --target ${target} --only ${only} --horizon 300ms --verbose`,
-      );
-      await stopped.seen(/(: held.*){3}/s);
-      stopped.child.kill('SIGINT');
-      expect((await stopped.finished).code).toBe(130);
-      const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
-      expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, madeIn(inLanes)]);
-      expect(resumed.stderr.match(/: held/g)?.length).toBeLessThan(madeIn(inLanes).length);
     });
   });

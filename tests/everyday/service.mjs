@@ -16,6 +16,9 @@ async function oneConnection() {
   return client;
 }
 
+const takeItem = (client) => client.query('update stock set left_over = left_over - 1');
+const addLine = (id, client) => client.query('insert into lines values ($1)', [id]);
+
 async function order(id, client) {
   for (let isTaken = false; ; ) {
     try {
@@ -23,13 +26,22 @@ async function order(id, client) {
       // The mistake goes on behind the statements that had succeeded, although the deadlock has rolled them back.
       if (!isTaken) await client.query('insert into orders values ($1)', [id]);
       isTaken = has('resumes-transaction');
-      await client.query('update stock set left_over = left_over - 1');
+      await takeItem(client);
+      await addLine(id, client);
       return await client.query('commit');
     } catch (error) {
       await client.query('rollback');
       if (error.code !== '40P01') throw error;
+      if (has('repeats-last-statement')) await addLine(id, client).then(() => Promise.reject(error));
     }
   }
+}
+
+/** Resolves with the status. */
+async function book(customer) {
+  if ((await pool.query('select from seats where owner is null')).rowCount === 0) return 409;
+  const condition = has('checks-then-books') ? '' : 'where owner is null';
+  return (await pool.query(`update seats set owner = $1 ${condition}`, [customer])).rowCount === 1 ? 201 : 409;
 }
 
 async function serve() {
@@ -38,9 +50,15 @@ async function serve() {
     const client = only ?? (await pool.connect());
     await work(client).finally(() => client.release?.());
   };
+  const handle = async ([, route, id]) => {
+    if (route === 'seats') return book(id);
+    const place = () => withClient((client) => order(id, client));
+    await (has('takes-again') ? place().catch(() => takeItem(pool)) : place());
+    return 201;
+  };
   createServer((request, response) =>
-    withClient((client) => order(request.url.slice('/orders/'.length), client)).then(
-      () => response.writeHead(201).end(),
+    handle(request.url.split('/')).then(
+      (status) => response.writeHead(status).end(),
       (error) => response.writeHead(error.code === '23505' ? 201 : 503).end(),
     ),
   ).listen(8080);
