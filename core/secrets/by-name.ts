@@ -14,8 +14,14 @@ const bare = String.raw`[^\s"'](?:\S*[^\s"',;)\]}])?`;
 /** What stands before a secret, and the secret. Without a `name` in it, what follows is always one. */
 const places = [
   [String.raw`\w://[^\s/:@]{0,200}:`, String.raw`[^\s/?#"]{1,500}(?=@)`],
+  // A token in place of the user. With other schemes, as in `postgres://shop@db`, that is only a name.
+  [String.raw`\b(?:https?|wss?|nats)://`, String.raw`[^\s/:@?#"]{1,500}(?=:?@)`],
+  // The driver of MySQL for Go: `user:password@tcp(db:3306)/shop`.
+  [String.raw`(?<![\w.:/-])[\w.-]{1,200}:(?!//)`, String.raw`[^\s"]{1,500}?(?=@(?:tcp[46]?|unix)\()`],
   [`(?<=^|[?&;"])${name}=`, String.raw`[^&"'\s]+`],
   [`(?<![?&;"]|^)${word}=`, bare],
+  // In `AccountName=a;AccountKey=b`, the rules above take all that follows `AccountName=` for its value.
+  [`(?<=^|; ?)${name} ?= ?`, String.raw`[^;&"'\s]+(?=;|$)`],
   ...['"', "'"].map((quote) => [String.raw`${word}["'\x60]? ?(?::|=>?)\s{0,9}${quote}`, inQuotes(quote)]),
   // JSON in a string of JSON, as loggers print bodies.
   [String.raw`${word}\\": ?\\"`, String.raw`(?:(?!\\").){0,10000}`],
@@ -31,7 +37,7 @@ const places = [
 const listLengthMax = 1000;
 const separator = /[ =:<]/;
 const stem = new RegExp(secretStems, 'i');
-const withoutName = /bearer|:\/\/|-u |--user /i;
+const withoutName = /bearer|:\/\/|@\w+\(|-u |--user /i;
 const words = new RegExp(`${letter}+`, 'g');
 const longWord = /[\w+/=-]{20}/;
 

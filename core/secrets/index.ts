@@ -8,7 +8,8 @@
  */
 import { maskByName, mayNameSecret } from './by-name.ts';
 import { isDistinctive, KnownValues } from './by-value.ts';
-import { type NameRule, nameRule } from './names.ts';
+import { likelySecretsIn } from './in-variables.ts';
+import { kindOf, type NameRule, nameRule } from './names.ts';
 import { mapStrings } from './strings.ts';
 
 const plainMask = '***';
@@ -29,6 +30,8 @@ export class Secrets {
   readonly #known = new KnownValues();
   /** The masks of known values, which have the names of their variables. */
   readonly #named = new Map<string, string>();
+  /** Those of them that only `likelySecretsIn` has found. */
+  readonly #guessed = new Set<string>();
   /** The masks that `stored` has given out, and the same the other way round. */
   readonly #masks = new Map<string, string>();
   readonly #originals: Map<string, string>;
@@ -58,11 +61,14 @@ export class Secrets {
     for (const [name, value] of Object.entries(variables)) {
       if (typeof value !== 'string' || name === 'PWD') continue;
       // The secret of a webhook's URL is its path.
-      if (this.#strict(name, value)) this.#add(name, /^https?:\/\/[^/]+\/(.{16,})$/.exec(value)?.[1] ?? value);
+      if (kindOf(name) !== 'mention' && this.#strict(name, value))
+        this.#add(name, /^https?:\/\/[^/]+\/(.{16,})$/.exec(value)?.[1] ?? value);
       maskByName(value, this.#usual, (secret) => {
         for (const form of [secret, decoded(secret)]) this.#add(name, form);
         return plainMask;
       });
+      for (const secret of likelySecretsIn(name, value, this.#strict))
+        for (const form of [secret, decoded(secret)]) this.#add(name, form, 'guessed');
     }
   }
 
@@ -127,15 +133,22 @@ export class Secrets {
     return createHmac('sha256', this.#salt).update(secret).digest('hex').slice(0, 16);
   }
 
-  #add(variable: string, value: string): void {
-    if (!isDistinctive(value) || this.#named.has(value) || this.#publicNames.some((name) => name.includes(value)))
-      return;
+  /**
+   * With `API_KEY_MAPS: ${MAPS_API_KEY}`, two variables have one value. The one that is certainly a secret names the
+   * mask, whichever comes first, so that better guesses don't change the masks that accept files have.
+   */
+  #add(variable: string, value: string, how?: 'guessed'): void {
+    if (!isDistinctive(value) || this.#publicNames.some((name) => name.includes(value))) return;
+    const isKnown = this.#named.has(value);
+    if (isKnown && (how === 'guessed' || !this.#guessed.delete(value))) return;
+    if (how === 'guessed') this.#guessed.add(value);
+    this.#named.delete(value);
     const label = variable.replace(/[^\w.-]|^\d/g, '_');
     const taken = new Set(this.#named.values());
     let mask = maskOf(label);
     for (let count = 2; taken.has(mask); count += 1) mask = maskOf(`${label}-${count}`);
     this.#named.set(value, mask);
-    this.#known.add(value);
+    if (!isKnown) this.#known.add(value);
   }
 }
 

@@ -1,7 +1,10 @@
 /** Tells by their names which variables, columns, fields, headers and parameters hold secrets. */
 
-/** What a name says of its value. Tokens and keys are often no credentials: fencing tokens, the keys of a store. */
-type Kind = 'credential' | 'token' | 'key' | 'other';
+/**
+ * What a name says of its value. Tokens and keys are often no credentials: fencing tokens, the keys of a store. A
+ * `mention` has such a word before its end, as both `api_key_maps` and `key_prefix` have.
+ */
+type Kind = 'credential' | 'token' | 'key' | 'mention' | 'other';
 
 /** Every secret name has one of these in it. A pattern without groups, for a search that ignores case. */
 export const secretStems = 'pass|pwd|secret|token|key|auth|cookie|credential|sig|assertion';
@@ -13,15 +16,28 @@ const evidence = /idempoten|fenc|dedup|routing|partition|public|(?:lock|lease|ca
 const aboutOne =
   / (?:file|path|dir|url|uri|endpoint|host|port|method|type|name|header|user|id|ttl|at|in|count|length|enabled|required|status|state)$/;
 
-function kindOf(name: string): Kind {
-  const words = name
+const mention = /\b(?:pass|pwd|auth|sig)\b|key\b/;
+
+/** `api key maps`, for `API_KEY_MAPS` and `apiKeyMaps`. */
+export const wordsOf = (name: string): string =>
+  name
     .replace(/%5[bd]/gi, ' ')
     .replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ')
     .trim()
     .toLowerCase();
-  if (evidence.test(words) || aboutOne.test(words)) return 'other';
+
+/** These words name no secret, whichever secret word is among them. */
+export const isAboutSecret = (words: string): boolean =>
+  aboutOne.test(words) || (evidence.test(words) && !/passw|secret|api ?key/.test(words));
+
+export function kindOf(name: string): Kind {
+  const words = wordsOf(name);
+  if (isAboutSecret(words)) return 'other';
+  if (evidence.test(words)) return 'mention';
   if (credential.test(words)) return 'credential';
-  return words.includes('token') ? 'token' : words.endsWith('key') ? 'key' : 'other';
+  if (words.includes('token')) return 'token';
+  if (words.endsWith('key')) return 'key';
+  return mention.test(words) ? 'mention' : 'other';
 }
 
 /** Nothing, a switch, a mask, or a placeholder such as `$1`, `${KEY}`, and the `*` and `$order` of an effect. */
@@ -50,6 +66,7 @@ export function nameRule(isStrict: boolean): NameRule {
       if (kinds.size < namesMax) kinds.set(name, kind);
     }
     if (kind === 'other') return false;
+    if (kind === 'mention') return generated.test(value);
     const fits = isStrict || kind === 'credential' || (kind === 'token' ? !counter.test(value) : generated.test(value));
     const isMethod = method.test(value) && !/pass|pwd|secret/i.test(name);
     return fits && !noValue.test(value) && !difference.test(value) && !isMethod;

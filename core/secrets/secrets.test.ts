@@ -27,6 +27,10 @@ describe('by name', () => {
     "select * from users where `api_token` = '#' and name = 'me'",
     "INSERT INTO users (name, api_token, note) VALUES (lower('a,b'), '#', 'c'), ('d', '#', 'e')",
     'cannot reach postgres://shop:#@db/shop, nor redis://:#@cache',
+    'cloning https://#@git.example/a and https://#:@git.example/b',
+    'dial shop:#@tcp(db:3306)/shop, or dsn=shop:#@unix(/run/db.sock)/shop',
+    'Endpoint=sb://bus.example/;SharedAccessKeyName=root;SharedAccessKey=#;EntityPath=orders',
+    'Server=db; Password = #; Database=shop',
     'redis-server --requirepass # --port 1',
     "curl -u me:# -H 'Authorization: Bearer #' -H 'X-Api-Key: #' --password=# a.example",
     'DB_PASSWORD=# ./order.sh',
@@ -46,8 +50,18 @@ describe('by name', () => {
     'UPDATE users SET password = $1 WHERE token = ?',
     '{"key":"0b9f2a52-3c1d-4e7a-9b1e-5f6a7c8d9e0f","token":17}',
     'harness test --ssh-key ~/.ssh/id --nemesis lost-response:key=stock http://api:8080/a@b',
+    'postgres://order_service@db/shop ssh://git@git.example/a mailto:me@a.example shop@tcp(db:3306)/shop',
+    'passes key_prefix=orders boarding_pass_seat=12A auth_provider=github',
   ])('leaves %j alone', (text) => {
     expect(new Secrets().shown(text)).toBe(text);
+  });
+
+  it('masks what looks generated under any name with a secret word in it', () => {
+    const texts = (value: string) => [
+      `/route?api_key_maps=${value}`,
+      `AccountName=a;AccountKey=${value};Suffix=b.example`,
+    ];
+    expect(new Secrets().shown(texts('MadeUpMadeUpMadeUp1234=='))).toEqual(texts('***'));
   });
 
   it('masks properties, and the word after a flag', () => {
@@ -71,7 +85,7 @@ describe('by name', () => {
   });
 
   it('ends on a megabyte that nearly matches everywhere', () => {
-    for (const piece of ['token', 'key=', 'a://b:', '--pass ', '(key', "key:'\\"])
+    for (const piece of ['token', 'key=', 'a://b:', '--pass ', '(key', "key:'\\", ';key ', 'http://a', ' a:@tcp'])
       expect(new Secrets().shown(piece.repeat(200_000))).toBeTypeOf('string');
   });
 });
@@ -109,6 +123,55 @@ describe('by value', () => {
       cache: 'redis --requirepass Hunter2000',
     });
     expect(known.shown('p@ss-1234 Hunter2000 db/shop')).toBe('***DATABASE_URL-2*** ***cache*** db/shop');
+  });
+
+  it.each([
+    ['API_KEY_MAPS', '#', 'made-up-maps-key'],
+    ['STRIPE_KEY_TEST', '#', 'sk_test_made_up_key'],
+    ['DB_PASS_REPORTS', '#', 'Made#Up!'],
+    ['KEY_OF_MAPS', '#', 'madeup1234'],
+    ['ROUTING_SECRET', '#', 'made-up-routing-secret'],
+    ['SLACK_WEBHOOK_URL', 'https://hooks.example/services/T0/B0/#', 'MadeUp1234'],
+    ['ALERTS', 'https://hooks.example/services/#/send', 'MadeUpHookZxQwErTyUi'],
+    ['PING_URL', 'https://ping.example/#', '0000aaaa-1111-4222-8333-4444bbbb5555'],
+    ['FUNCTION_URL', 'https://run.example/api/send?format=json&code=#', 'MadeUp1234MadeUp1234'],
+    ['api', 'node main.js --notify https://hooks.example/# --port 80', 'MadeUp1234MadeUp1234'],
+    ['REPOSITORY', 'https://#@git.example/a', 'MadeUp1234'],
+    ['REPOSITORY', 'https://#:x-oauth-basic@git.example/a', 'MadeUp1234MadeUp1234'],
+    ['DSN', 'shop:#@tcp(db:3306)/shop', 'Made@Up/1234'],
+    ['DSN', 'shop:#@/shop', 'MadeUp1234'],
+    ['DSN', 'shop:#@db:5432/shop', 'MadeUp1234'],
+    ['DSN', 'jdbc:oracle:thin:shop/#@db:1521/shop', 'MadeUp1234'],
+    ['DSN', 'Server=db;Password=#;Database=shop', 'MadeUp1234'],
+    ['DSN', 'Driver={SQL Server};Pwd={#};Database=shop', 'Made;Up 1234'],
+    ['STORAGE', 'AccountName=shop;AccountKey=#;EndpointSuffix=blob.example', 'MadeUp+1234=='],
+  ])('learns the secret of %s=%s, and masks it where it stands alone', (name, template, secret) => {
+    const known = knowing({ [name]: template.replace('#', secret) });
+    expect(known.shown(`POST /a/${secret}/b`)).toMatch(new RegExp(`^POST /a/\\*{3}${name}(-2)?\\*{3}/b$`));
+  });
+
+  it.each([
+    ['CACHE_KEY_PREFIX', 'orders'],
+    ['KEY_PREFIX', 'shop:orders:v2:'],
+    ['API_KEY_PREFIX', 'shop_live_'],
+    ['KAFKA_KEY_SERIALIZER', 'org.apache.kafka.common.serialization.StringSerializer'],
+    ['AUTH_SERVICE', 'auth-service-1.internal'],
+    ['AUTH0_DOMAIN', 'dev-ab12cd34.login.example'],
+    ['SSH_AUTH_SOCK', '/tmp/ssh-Ab12Cd34Ef56/agent.17'],
+    ['WEBHOOK_URL', 'http://api/hooks/paid'],
+    ['WEBHOOK_URL', 'https://shop.example/v1beta1/oauth2/paymentIntentSucceeded?source=payment-provider'],
+    ['QUEUE_URL', 'https://queue.example/2012-11-05/000000000000/order-confirmations-v2'],
+    ['DATABASE_URL', 'postgres://order_service_2@db/orders2024'],
+    ['IMAGE', 'shop/order-service2@sha256:0123456789abcdef'],
+    ['CONTACT', 'mailto:support-2@shop.example'],
+  ])('finds no secret in %s=%s', (name, value) => {
+    expect(knowing({ [name]: value }).shown(value)).toBe(value);
+  });
+
+  it('names a mask after the variable that is plainly a secret, as accept files have it', () => {
+    const known = knowing({ API_KEY_MAPS: 'MadeUp1234', HOOK_URL: 'https://hooks.example/MadeUp5678' });
+    known.learn({ MAPS_API_KEY: 'MadeUp1234', HOOK_TOKEN: 'MadeUp5678' });
+    expect(known.shown('MadeUp1234 MadeUp5678')).toBe('***MAPS_API_KEY*** ***HOOK_TOKEN***');
   });
 
   it('leaves ordinary words, numbers, paths and the names of nodes alone', () => {

@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 
-const { PORT, PROVIDER, SHOP, STRIPE_KEY } = process.env;
+const { API_KEY_MAPS, CHAT_WEBHOOK_URL, PORT, PROVIDER, SHOP, STRIPE_KEY } = process.env;
 
 createServer(async (request, response) => {
   if (request.method === 'GET') return response.end();
@@ -15,5 +15,6 @@ createServer(async (request, response) => {
   await charge()
     .catch(charge)
     .catch(() => undefined);
+  await fetch(`${CHAT_WEBHOOK_URL}/${API_KEY_MAPS}`).catch(() => undefined);
   return response.end();
 }).listen(Number(PORT), '127.0.0.1');

@@ -18,10 +18,16 @@ export default defineTarget({
       PORT: String(port),
       PROVIDER: peers('pay.example').get('pay.example') ?? '',
       STRIPE_KEY: 'SECRETstripe',
+      CHAT_WEBHOOK_URL: `${peers('pay.example').get('pay.example')}/hooks/SECRETinAPathOfOnlyLetters`,
+      API_KEY_MAPS: 'SECRETmaps1',
       SHOP: String(targetOptions?.['API_KEY']),
     },
   }),
-  standIns: { 'pay.example': standIn({ routes: { 'POST /*': (_request, { id }) => Response.json({ id }) } }) },
+  standIns: {
+    'pay.example': standIn({
+      routes: { 'POST /*': (_request, { id }) => Response.json({ id }), 'GET /hooks/*': () => Response.json({}) },
+    }),
+  },
 });
 
 export const order = defineJourney({
