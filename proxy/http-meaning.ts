@@ -14,7 +14,8 @@ export function meaningOfHttp(
 ): RequestMeaning {
   const query = path.indexOf('?');
   const { text, ids } = masked(query === -1 ? path : path.slice(0, query), '/');
-  if (graphql !== undefined) return { name: graphql.name, alias: `${method} ${text}`, mayWrite: graphql.mayWrite, ids };
+  if (graphql?.name !== undefined)
+    return { name: graphql.name, alias: `${method} ${text}`, mayWrite: graphql.mayWrite, ids };
   const mayWrite = !safeMethods.has(method);
   return { name: `${method} ${text}`, purpose: !mayWrite && probe.test(text) ? 'idle' : 'work', mayWrite, ids };
 }

@@ -15,6 +15,8 @@ export function answerIn(body: Uint8Array, request: GraphqlRequest): GraphqlAnsw
   const responses = responsesIn(body);
   if (responses.length === 0) return undefined;
   const failed = responses.filter((one) => errorsOf(one).length > 0 && rootsOf(one).every((root) => root === null));
+  // REST may have `data` and `errors` too. But to take a failure for a success would report its effect as lost.
+  if (request.name === undefined && !failed.flatMap(errorsOf).some(hasMessage)) return undefined;
   if (failed.length === 0) {
     const result = responses.flatMap(resultOf).filter(Boolean).join(', ').slice(0, resultLengthMax);
     return { outcome: 'ok', result };
@@ -25,7 +27,7 @@ export function answerIn(body: Uint8Array, request: GraphqlRequest): GraphqlAnsw
 
 export function firstErrorIn(body: Uint8Array): string {
   const [error] = responsesIn(body).flatMap(errorsOf);
-  return isObject(error) && typeof error['message'] === 'string' ? error['message'] : JSON.stringify(error ?? '');
+  return hasMessage(error) ? error.message : JSON.stringify(error ?? '');
 }
 
 function responsesIn(body: Uint8Array): readonly JsonObject[] {
@@ -33,6 +35,8 @@ function responsesIn(body: Uint8Array): readonly JsonObject[] {
   return all.every((one) => isObject(one) && ('data' in one || 'errors' in one)) ? (all as JsonObject[]) : [];
 }
 
+const hasMessage = (error: unknown): error is { readonly message: string } =>
+  isObject(error) && typeof error['message'] === 'string';
 const errorsOf = ({ errors }: JsonObject): readonly unknown[] => (Array.isArray(errors) ? errors : []);
 const rootsOf = ({ data }: JsonObject): readonly unknown[] => (isObject(data) ? Object.values(data) : []);
 

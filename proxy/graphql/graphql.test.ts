@@ -6,9 +6,13 @@ const post = (body: unknown, type = 'application/json; charset=utf-8') =>
     { method: 'POST', path: '/api', headers: { 'content-type': type } },
     typeof body === 'string' ? body : JSON.stringify(body),
   );
+const postTo = (path: string, body: unknown, accept = '*/*') =>
+  graphqlIn({ method: 'POST', path, headers: { 'content-type': 'application/json', accept } }, JSON.stringify(body));
 const get = (search: Record<string, string>) =>
   graphqlIn({ method: 'GET', path: `/api?${new URLSearchParams(search)}`, headers: {} });
 const extensions = { persistedQuery: { version: 1, sha256Hash: 'ecf4edb46db40b5132295c0291d62fb6' } };
+const md5 = 'ecf4edb46db40b5132295c0291d62fb6';
+const documentId = `sha256:${md5}${md5}`;
 const two = 'query Cart { cart { id } } mutation Pay { pay { id } }';
 
 describe('a request', () => {
@@ -23,6 +27,14 @@ describe('a request', () => {
     ['operation Pay', true, () => post({ operationName: 'Pay', extensions })],
     ['operation ecf4edb4', true, () => post({ extensions })],
     ['query Cart', false, () => get({ operationName: 'Cart', extensions: JSON.stringify(extensions) })],
+    ['operation ecf4edb4', true, () => post({ documentId })],
+    ['query ecf4edb4', false, () => get({ documentId })],
+    ['operation ecf4edb4', true, () => post({ doc_id: md5, variables: {} })],
+    ['operation Pay', true, () => post({ documentId: 'd1', operationName: 'Pay' })],
+    ['operation Pay', true, () => post({ id: 'd1', operationName: 'Pay', variables: {} })],
+    ['operation d1', true, () => postTo('/api/graphql', { doc_id: 'd1' })],
+    ['operation d1', true, () => postTo('/graphql?a=b', { id: 'd1', variables: {} })],
+    ['operation d1', true, () => postTo('/', { documentId: 'd1' }, 'application/graphql-response+json')],
     ['query cart', false, () => get({ query: '{ cart }' })],
     ['mutation pay', true, () => post('mutation { pay }', 'application/graphql')],
     ['mutation b, query a', true, () => post([{ query: '{ a }' }, { query: 'mutation { b }' }, { query: '{ a }' }])],
@@ -36,6 +48,8 @@ describe('a request', () => {
     ["Prometheus's selector", () => get({ query: '{job="api"}' })],
     ['a document by its id', () => post({ documentId: 'd1', title: 'x' })],
     ['an operation of something else', () => post({ operationName: 'transfer', amount: 5 })],
+    ['a record by its id', () => post({ id: md5, variables: {} })],
+    ['a named operation on a record', () => post({ id: 'a1', operationName: 'transfer', amount: 5 })],
     ['an empty list', () => post([])],
     ['a list of which only a part is GraphQL', () => post([{ query: '{ a }' }, 1])],
     ['text', () => post({ query: '{ a }' }, 'text/plain')],
@@ -43,6 +57,26 @@ describe('a request', () => {
     ['a document that is too deep', () => post({ query: `${'{a'.repeat(50_000)}${'}'.repeat(50_000)}` })],
   ])('is no GraphQL: %s', (_, read) => {
     expect(read()).toBeUndefined();
+  });
+});
+
+describe('a request that may be REST or a persisted query', () => {
+  it.each([
+    { documentId: 'invoice-17', variables: { name: 'Ann' } },
+    { documentId: '0000aaaa1111422283334444bbbb5555', variables: {} },
+    { doc_id: md5 },
+    [{ documentId: 'd1' }, { query: '{ a }' }],
+  ])('keeps its name in HTTP, and may write: %j', (body) => {
+    expect(post(body)).toEqual({ name: undefined, mayWrite: true, isSingle: false });
+  });
+
+  it.each([
+    [{ data: null, errors: [{ message: 'try again' }] }, { outcome: 'no answer' }],
+    [{ data: { document: { id: 1 } } }, undefined],
+    [{ errors: ['a font is missing'], url: '/a.pdf' }, undefined],
+  ])('has failed only if the response is a failure of GraphQL: %j', (body, answer) => {
+    const request = post({ documentId: 'd1', variables: {} }) as GraphqlRequest;
+    expect(answerIn(Buffer.from(JSON.stringify(body)), request)).toEqual(answer);
   });
 });
 

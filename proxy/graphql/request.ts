@@ -3,10 +3,14 @@ import { createRequire } from 'node:module';
 import type { DocumentNode, FieldNode, OperationDefinitionNode } from 'graphql';
 import type { RequestView } from '../../core/contracts/links.ts';
 import { isName, isObject, type JsonObject, parsed } from './json.ts';
+import { isForGraphql, persistedIn } from './persisted.ts';
 
 export interface GraphqlRequest {
-  /** Of a batch, the writes come first. So a name that begins with `query` is a read. */
-  readonly name: string;
+  /**
+   * Of a batch, the writes come first. So a name that begins with `query` is a read. `undefined`: the request may as
+   * well be REST, so it keeps its name in HTTP, and only its response can show that it is GraphQL.
+   */
+  readonly name: string | undefined;
   readonly mayWrite: boolean;
   /** It has one root field, so no other can have taken effect when that one fails. */
   readonly isSingle: boolean;
@@ -39,13 +43,14 @@ export function mayBecomeGraphql({ method, headers }: Head, body: Buffer): boole
 
 /** `undefined`: it is no GraphQL. */
 export function graphqlIn(head: Head, body: string | Uint8Array = ''): GraphqlRequest | undefined {
-  const operations = parametersIn(head, body).map((one) => (isObject(one) ? operationIn(one, head.method) : undefined));
+  const operations = parametersIn(head, body).map((one) => (isObject(one) ? operationIn(one, head) : undefined));
   if (!operations.every((one) => one !== undefined)) return undefined;
   if (operations.length <= 1) return operations[0];
   const inOrder = operations.toSorted((a, b) => Number(b.mayWrite) - Number(a.mayWrite));
   const names = [...new Set(inOrder.map(({ name }) => name))];
+  const shown = [...names.slice(0, namedMax), ...(names.length > namedMax ? ['…'] : [])];
   return {
-    name: [...names.slice(0, namedMax), ...(names.length > namedMax ? ['…'] : [])].join(', '),
+    name: names.includes(undefined) ? undefined : shown.join(', '),
     mayWrite: operations.some(({ mayWrite }) => mayWrite),
     isSingle: false,
   };
@@ -54,7 +59,7 @@ export function graphqlIn(head: Head, body: string | Uint8Array = ''): GraphqlRe
 /** One object for each operation. */
 function parametersIn(head: Head, body: string | Uint8Array): readonly unknown[] {
   if (head.method === 'GET') {
-    if (!/[?&](?:query|extensions|documentId)=/.test(head.path)) return [];
+    if (!/[?&](?:query|extensions|documentId|doc_id)=/.test(head.path)) return [];
     const search = new URLSearchParams(head.path.slice(head.path.indexOf('?')));
     return [{ ...Object.fromEntries(search), extensions: parsed(search.get('extensions') ?? '') }];
   }
@@ -63,10 +68,11 @@ function parametersIn(head: Head, body: string | Uint8Array): readonly unknown[]
   if (!mayBecomeGraphql(head, bytes)) return [];
   const text = bytes.toString();
   if (graphqlTypes.exec(head.headers['content-type'] ?? '')?.[1] !== undefined) return [{ query: text }];
-  return /"(?:query|operationName|extensions|documentId|doc_id)"/.test(text) ? [parsed(text)].flat() : [];
+  const mayBeGraphql = /"(?:query|operationName|extensions|documentId|doc_id)"/.test(text) || isForGraphql(head);
+  return mayBeGraphql ? [parsed(text)].flat() : [];
 }
 
-function operationIn(parameters: JsonObject, method: string): GraphqlRequest | undefined {
+function operationIn(parameters: JsonObject, head: Head): GraphqlRequest | undefined {
   const { query, operationName } = parameters;
   const name = isName(operationName) ? operationName : undefined;
   if (typeof query === 'string' && query !== '') {
@@ -76,9 +82,11 @@ function operationIn(parameters: JsonObject, method: string): GraphqlRequest | u
     if (name === undefined) return undefined;
     return named(new RegExp(`\\b(query|mutation|subscription)\\s+${name}\\b`).exec(query)?.[1] ?? 'operation', name);
   }
-  const id = persistedIdIn(parameters);
+  const persisted = persistedIn(parameters, head);
+  if (persisted === undefined) return undefined;
   // Only the server has the document. It refuses a mutation by GET, but by POST this may be anything.
-  return id === undefined ? undefined : named(method === 'GET' ? 'query' : 'operation', name ?? id);
+  const request = named(head.method === 'GET' ? 'query' : 'operation', name ?? persisted.id);
+  return persisted.isCertain ? request : { ...request, name: undefined };
 }
 
 const named = (type: string, name: string, isSingle = false): GraphqlRequest => ({
@@ -106,22 +114,4 @@ function definitionIn(query: string, name: string | undefined): OperationDefinit
     (one): one is OperationDefinitionNode => one.kind === 'OperationDefinition',
   );
   return operations.length === 1 ? operations[0] : operations.find((one) => name && one.name?.value === name);
-}
-
-/**
- * The beginning of the id of a persisted query, as Apollo, Relay and the specification of GraphQL over HTTP send it.
- */
-function persistedIdIn({
-  extensions,
-  documentId,
-  doc_id,
-  id,
-  operationName,
-  variables,
-}: JsonObject): string | undefined {
-  const persisted = isObject(extensions) ? extensions['persistedQuery'] : undefined;
-  // Any JSON may have an `id`, and a `documentId` too.
-  const own = variables === undefined ? undefined : (documentId ?? doc_id ?? (isName(operationName) ? id : undefined));
-  const given = isObject(persisted) ? persisted['sha256Hash'] : own;
-  return typeof given === 'string' ? /\w{1,8}/.exec(given.replace(/^sha256:/, ''))?.[0] : undefined;
 }

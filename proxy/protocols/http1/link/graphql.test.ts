@@ -37,6 +37,17 @@ test('rules see the operation of a body that comes in parts, and the callee gets
   expect(seen).toEqual([0, 1].map(() => ['mutation Pay', 'POST /graphql']));
 });
 
+test('requests of REST about different documents have one name', async () => {
+  const [proxy, callee] = [openPlane(), await serveLedger()];
+  const caller = await callTcp(await proxy.edgeTo(callee.port));
+  for (const documentId of ['d1', 'd2']) {
+    const text = JSON.stringify({ documentId, variables: {} });
+    caller.socket.write(head(`Content-Length: ${text.length}`).replace('/graphql', '/render') + text);
+  }
+  const record = { name: 'POST /render', effect: 'applied' };
+  expect(await proxy.recorded(2)).toMatchObject([record, record]);
+});
+
 test('a caller who sends its body only after the response gets that response', async () => {
   const callee = await serveHttp((_, response) => answer(response, 'go on'));
   const caller = await callTcp(await openPlane().edgeTo(callee.port));
