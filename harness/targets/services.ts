@@ -25,7 +25,7 @@ export interface ServiceLife {
   /** For nodes that are processes. The engine knows how to stop containers. */
   readonly stop?: StopPolicy;
   /** For nodes that are processes: what the service takes from its Dockerfile, because the compose file lacks it. */
-  readonly dockerfile?: { readonly port: number | undefined; readonly givesCommand: boolean };
+  readonly dockerfile?: { readonly ports: readonly number[]; readonly givesCommand: boolean };
 }
 
 export interface Services {

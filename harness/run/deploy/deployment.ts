@@ -12,7 +12,7 @@ import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import { attachNodes } from './attach-nodes.ts';
 import { clientCaller, clientLinkTo, hasTls } from './client-links.ts';
 import { awaitHealth } from './health.ts';
-import { refuseUnlistedPort } from './listeners.ts';
+import { otherPortOf, refuseUnlistedPort } from './listeners.ts';
 import { changeMembers } from './membership.ts';
 import type { DeployOptions } from './options.ts';
 import { createReadiness } from './readiness.ts';
@@ -82,10 +82,26 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       site.calleeOf?.(node.name) ?? addressOf(node),
       clientLinkTo(mainPortOf(target.ports?.[node.role]), options.protocols, site.identityOf),
     );
-  for (const node of ofRole(target.clientRole)) {
-    const { url } = await clientLink(node).listen();
-    clientUrls.push({ node: node.name, url });
-  }
+  const openClientLinks = async (): Promise<void> => {
+    for (const [at, node] of ofRole(target.clientRole).entries()) {
+      const { url } = await clientLink(node).listen();
+      clientUrls[at] = { node: node.name, url };
+    }
+  };
+  await openClientLinks();
+  /** Returns whether the node is called at another port from now on. */
+  const followPort = (node: TargetNode): boolean => {
+    const guessed = portOf(node);
+    const port = otherPortOf(options, node, guessed);
+    if (port === undefined) return false;
+    prepared?.callAt(node.name, { ...addressOf(node), port });
+    urls.set(node.name, urlOf(node));
+    if (node.role === target.clientRole)
+      options.remark(
+        `${node.name} has not opened the port ${guessed} of its Dockerfile, so clients call it at ${port}; add \`expose: [${port}]\` to it in the compose file, and the run starts sooner`,
+      );
+    return true;
+  };
   const hostOf = (node: string): string | undefined =>
     'prepare' in driver ? driver.addresses?.nameOf(node) : undefined;
   let ofSite: Promise<Redirects> | undefined;
@@ -130,9 +146,16 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       (() => Promise.reject(new Error('the harness did not start these nodes, so it cannot start another version'))),
     comesBack: (node) => ends.restartedAfter(node) !== undefined,
     async healthy(signal, timeoutMs) {
-      await ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs }));
-      if (ends.isBeforeLoad)
-        for (const node of ofRole(target.clientRole)) refuseUnlistedPort(options, node, portOf(node));
+      const awaitAll = (): Promise<void> =>
+        ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs }));
+      await awaitAll();
+      if (!ends.isBeforeLoad) return;
+      if (present().filter(followPort).length > 0) {
+        await openClientLinks();
+        // Readiness must see the new port open once, or it won't wait for that port after a restart.
+        await awaitAll();
+      }
+      for (const node of ofRole(target.clientRole)) refuseUnlistedPort(options, node, portOf(node));
     },
   };
 }

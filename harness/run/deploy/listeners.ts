@@ -26,6 +26,21 @@ export function openPortOf(options: Options, node: string): number | undefined {
     .sort((a, b) => a - b)[0];
 }
 
+/** Where a service without a Dockerfile is called. */
+const usualPort = 8080;
+
+/**
+ * `EXPOSE` is only documentation, and may be out of date. If a service that lists no port has not opened `port`, this
+ * is the next guess that it has opened.
+ */
+export function otherPortOf(options: Options, { name, role }: TargetNode, port: number): number | undefined {
+  const exposed = options.lives.get(role)?.dockerfile?.ports ?? [];
+  if (exposed.length === 0 || options.target.ports?.[role] !== undefined) return undefined;
+  const listeners = listenersOf(options, name);
+  if (listeners.some((one) => one.port === port)) return undefined;
+  return [usualPort, ...exposed].find((guess) => listeners.some((one) => one.port === guess && isOpen(one)));
+}
+
 /** `undefined` if the node listens at `port`, or nowhere. */
 export function wrongPlaceOf(options: Options, { name, role }: TargetNode, port: number): WrongPlace | undefined {
   const listeners = listenersOf(options, name);

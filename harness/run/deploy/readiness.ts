@@ -145,7 +145,7 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     if (target.ports?.[role] !== undefined) return undefined;
     if ('up' in driver && urls.get(name) !== httpUrl(nowhere)) return byExposedPort(node, status, signal);
     if (!('prepare' in driver) || driver.addresses === undefined) return byWaiting(name, status);
-    const { port, givesCommand = false } = life.dockerfile ?? {};
+    const { ports: [port] = [], givesCommand = false } = life.dockerfile ?? {};
     if (role === target.clientRole)
       return byExposedPort(node, status, signal, port === undefined ? withoutSignMs : Number.POSITIVE_INFINITY);
     return port === undefined

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { type Outside, trusting } from '../../../core/contracts/outside.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
-import type { NodePlace, NodePorts, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
+import type { NodeAddress, NodePlace, NodePorts, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
 import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import type { DeployOptions } from './options.ts';
@@ -21,6 +21,8 @@ type StartOptions = DeployOptions & { readonly driver: RunDriver };
 export interface PreparedNodes extends Site {
   /** See `NodePlacement`. */
   hostOf(node: string): string;
+  /** The harness calls this node at another address from now on. */
+  callAt(node: string, address: NodeAddress): void;
   /** Starts a node that is down with an empty disk. `joins`: see `DeploymentOptions`. */
   startAnew(node: string, joins: readonly string[]): Promise<void>;
   /**
@@ -38,7 +40,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   const services = servicesOf(options);
   const outside = outsideOf(options);
   const portsOf = (role: string): NodePorts | undefined => {
-    const port = options.lives.get(role)?.dockerfile?.port;
+    const port = options.lives.get(role)?.dockerfile?.ports[0];
     return portNumbers(target.ports?.[role] ?? (port === undefined ? undefined : { port }));
   };
   const places = await driver.prepare({
@@ -61,8 +63,9 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   const placed = { ...options, nodes, places, identityOf };
   // First, so that no proxy takes one of their numbers by chance.
   if (services !== undefined) await publishPorts(services.hosts, placed);
+  const addresses = new Map([...places].map(([node, { reachedAt }]) => [node, reachedAt]));
   const calleeOf = ({ name, role }: TargetNode) =>
-    services !== undefined && portsOf(role) === undefined ? undefined : places.get(name)?.reachedAt;
+    services !== undefined && portsOf(role) === undefined ? undefined : addresses.get(name);
   const standIns = await deployStandIns(options, { nodes, certificate, identityOf, calleeOf });
   const peers = await openPeers(placed, standIns);
   const asGiven = commandsIn(places, peers, options, installs);
@@ -81,7 +84,8 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     return node;
   };
   return {
-    addresses: new Map([...places].map(([node, { reachedAt }]) => [node, reachedAt])),
+    addresses,
+    callAt: (node, address) => void addresses.set(node, address),
     identityOf,
     standIns,
     async start(awaitReady) {

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { linesOfHereDocuments } from './here-documents.ts';
 import { type Service, wordsIn } from './services.ts';
 import { interpolate, type Values } from './variables.ts';
 
@@ -74,20 +75,16 @@ function textOf(file: string): string {
 function instructionsIn(text: string): readonly Instruction[] {
   const continued = /^(?:#.*\n)*#\s*escape\s*=\s*`/i.test(text) ? /`\s*$/ : /\\\s*$/;
   const instructions: Instruction[] = [];
-  /** The words that end the here-documents which are still open. Their lines are no instructions. */
-  let ends: string[] = [];
+  const lines = text.split(/\r?\n/);
   let whole = '';
-  for (const line of text.split(/\r?\n/)) {
-    if (ends.length > 0) ends = ends.slice(line.trim() === ends[0] ? 1 : 0);
-    else if (!/^\s*(?:#|$)/.test(line)) {
-      whole += line.replace(continued, '');
-      if (continued.test(line)) continue;
-      const [, keyword = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(whole.trim()) ?? [];
-      instructions.push([keyword.toUpperCase(), rest]);
-      if (/^(?:RUN|COPY|ADD)$/i.test(keyword))
-        ends = [...rest.matchAll(/(?:^|\s)<<-?["']?([A-Za-z_]\w*)/g)].map(([, end = '']) => end);
-      whole = '';
-    }
+  for (let line = lines.shift(); line !== undefined; line = lines.shift()) {
+    if (/^\s*(?:#|$)/.test(line)) continue;
+    whole += line.replace(continued, '');
+    if (continued.test(line)) continue;
+    const [, keyword = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(whole.trim()) ?? [];
+    instructions.push([keyword.toUpperCase(), rest]);
+    lines.splice(0, linesOfHereDocuments(whole.trim(), lines));
+    whole = '';
   }
   return instructions;
 }

@@ -19,10 +19,20 @@ export interface Start extends Pick<Service, 'command' | 'directory' | 'environm
 export const toInstall = (program: string): string =>
   `install ${program} or put it on your PATH, as by activating a virtual environment`;
 
-/** The port that the image exposes, if the compose file lists none. A worker may share that image, and never listen. */
-export function exposedPortOf(service: Service): number | undefined {
-  return service.ports.length > 0 || serverOf(service) !== undefined ? undefined : stageOf(service)?.ports[0];
+/** Of Node.js, the JVM, debugpy and Delve. A debugger listens before the service does, and serves no client. */
+const portsOfDebuggers: readonly number[] = [9229, 5005, 5678, 2345];
+
+/**
+ * The ports that the image exposes, if the compose file lists none, with the likeliest first. A worker may share that
+ * image, and never listen.
+ */
+export function exposedPortsOf(service: Service): readonly number[] {
+  if (service.ports.length > 0 || serverOf(service) !== undefined) return [];
+  const rankOf = (port: number): number => Number(portsOfDebuggers.includes(port));
+  return (stageOf(service)?.ports ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
 }
+
+export const exposedPortOf = (service: Service): number | undefined => exposedPortsOf(service)[0];
 
 /** For a service with a command of its own: `ENV PORT=3000` is what makes it listen on the exposed port. */
 export function variablesOfPort(service: Service): Service['environment'] {
@@ -66,9 +76,17 @@ export function startInComposeFile(service: Service): Pick<Service, 'command' | 
 function plain(words: readonly string[]): readonly string[] {
   const [program = '', flag, script = ''] = words;
   if (/(?:^|\/)(?:tini(?:-static)?|dumb-init|catatonit)$/.test(program))
-    return plain(words.slice(words.includes('--') ? words.indexOf('--') + 1 : 1));
+    return plain(afterOptionsOfInit(words.slice(1)));
   const split = /(?:^|\/)(?:ba|a)?sh$/.test(program) && flag === '-c' ? wordsOfScript(script) : undefined;
   return split === undefined ? words : plain(split);
+}
+
+/** They end at the program, so a later `--` is the program's own. `-p`, `-e` and `-r` take a value. */
+function afterOptionsOfInit(words: readonly string[]): readonly string[] {
+  const [first = ''] = words;
+  if (first === '--') return words.slice(1);
+  if (!first.startsWith('-')) return words;
+  return afterOptionsOfInit(words.slice(/^-[a-z]*[per]$|^--rewrite$/.test(first) ? 2 : 1));
 }
 
 /** The files of a container, as far as this machine has them. */

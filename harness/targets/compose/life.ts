@@ -2,7 +2,7 @@
 import { constants } from 'node:os';
 import type { HealthCheck, RestartPolicy, ServiceLife } from '../services.ts';
 import { stageOf } from './dockerfile.ts';
-import { exposedPortOf, startInDockerfile } from './from-dockerfile.ts';
+import { exposedPortsOf, startInDockerfile } from './from-dockerfile.ts';
 import { serverOf } from './images/index.ts';
 import type { GivenService } from './schema.ts';
 import type { Service } from './services.ts';
@@ -18,7 +18,7 @@ export function lifeOf(service: Service): ServiceLife {
       graceMs: millisecondsIn(service.given.stop_grace_period ?? '') ?? usualGraceMs,
       isPid1: !hasInitProcess(service),
     },
-    dockerfile: { port: exposedPortOf(service), givesCommand: startInDockerfile(service) !== undefined },
+    dockerfile: { ports: exposedPortsOf(service), givesCommand: startInDockerfile(service) !== undefined },
   };
 }
 
