@@ -1,4 +1,4 @@
-/** The failures of every working day, each against a service with the mistake that only it shows. */
+/** The failures of every working day, beyond those of `explore-endings.test.ts`. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { explored } from './test-support/explored.ts';
@@ -8,18 +8,13 @@ const target = path.join(import.meta.dirname, 'everyday/target.ts');
 const failures = ['deploy', 'deadlock', 'restart', 'close-idle'];
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a service', () => {
-  it.each([
-    ['finishes-at-stop', 'deploy', 'lost'],
-    ['resumes-transaction', 'deadlock', 'lost'],
-    ['one-connection', 'restart', 'stuck'],
-    ['worker-connects-once', 'close-idle', 'stuck'],
-  ])('that %s is invalid after %s', async (mistake, failure, kind) => {
-    const options = { target, targetOption: `MISTAKE=${mistake}`, only: `order: ${failure} `, failFast: true };
+  it('whose worker connects only once is stuck after close-idle', async () => {
+    const options = { target, targetOption: 'MISTAKE=worker-connects-once', only: 'order: close-idle ', failFast: true };
     const { verdict, summary, endings } = await explored(options);
-    expect([verdict, endings.find(({ isConfirmed }) => isConfirmed)?.kind], summary).toEqual(['invalid', kind]);
+    expect([verdict, endings.find(({ isConfirmed }) => isConfirmed)?.kind], summary).toEqual(['invalid', 'stuck']);
   });
 
-  it('without these mistakes is valid after all of them', async () => {
+  it('without mistakes is valid after all of them', async () => {
     const { verdict, summary, trials } = await explored({ target, only: failures.map((name) => `order: ${name} `) });
     const made = trials.filter(({ status }) => status === 'made').map((trial) => trial.failures[0]?.failure);
     expect([verdict, new Set(made)], summary).toEqual(['valid', new Set(failures)]);

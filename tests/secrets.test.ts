@@ -49,7 +49,6 @@ describe('the secrets of a system', () => {
     expect((await runHarness(directory, `replay ${stored}`)).stderr).toContain('set the variable API_KEY');
   });
 
-  if (deep)
     it('are masked by `explore`, whose masked entries can be pasted', async () => {
       const directory = folder();
       const explore = (flags: string) => runHarness(directory, `explore ${flags} --json`);
