@@ -9,7 +9,12 @@ const failures = ['deploy', 'deadlock', 'restart', 'close-idle'];
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a service', () => {
   it('whose worker connects only once is stuck after close-idle', async () => {
-    const options = { target, targetOption: 'MISTAKE=worker-connects-once', only: 'order: close-idle ', failFast: true };
+    const options = {
+      target,
+      targetOption: 'MISTAKE=worker-connects-once',
+      only: 'order: close-idle ',
+      failFast: true,
+    };
     const { verdict, summary, endings } = await explored(options);
     expect([verdict, endings.find(({ isConfirmed }) => isConfirmed)?.kind], summary).toEqual(['invalid', 'stuck']);
   });
