@@ -84,7 +84,7 @@ describe('a captured request of HTTP/1', () => {
     const { copies } = await captured(callee.port, post('/graphql', JSON.stringify({ query: 'mutation Pay { pay }' })));
     expect([(await copies[0]?.())?.answer, (await copies[1]?.())?.answer]).toEqual([
       { outcome: 'ok', result: 'Order' },
-      { outcome: 'no answer' },
+      { outcome: 'no answer', error: '{}' },
     ]);
   });
 

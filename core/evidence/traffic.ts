@@ -38,6 +38,8 @@ export interface GraphqlAnswer {
   readonly outcome: 'ok' | 'refused' | 'no answer';
   /** The types of the root fields, such as `Order`. */
   readonly result?: string;
+  /** Of `no answer`: its first error, without the words that may be values. */
+  readonly error?: string;
 }
 
 export interface PublishedMessage {

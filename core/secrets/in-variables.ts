@@ -25,6 +25,8 @@ function looksRandom(text: string): boolean {
 
 const asWhole: Finder = (name, value, isSecret) => {
   const words = wordsOf(name);
+  // That of a broker is a name. That of an alerting service is generated, and lets its owner raise alarms.
+  if (words.endsWith('routing key') && /^[A-Za-z\d]{32}$/.test(value)) return [value];
   if (isAboutSecret(words) || aboutSetting.test(words) || hostName.test(value)) return [];
   // Not even a password is a secret if it is a switch or a placeholder.
   if (!isSecret('password', value)) return [];
@@ -33,18 +35,22 @@ const asWhole: Finder = (name, value, isSecret) => {
 
 const urls = /\b(?<scheme>[a-z][a-z\d+]*):\/\/(?:(?<user>[^\s/:@]*)(?::[^\s/@]*)?@)?[^\s/?#]*(?<rest>[^\s"'#]*)/gi;
 
+const shortCode = /^(?!v\d)(?=.*\d[a-z])[a-z\d]{6,7}$/i;
+
 /**
- * Whoever knows the URL of a webhook may call it. Each segment counts by itself, because the name of a seam has `:id`
+ * The URL of a webhook is all that a caller needs. Each segment counts by itself, because the name of a seam has `:id`
  * for some of them, and the record of its request lists those apart.
  */
 const inUrls: Finder = (name, value) => {
-  const lengthMin = /hook|secret/i.test(name) ? 8 : 16;
+  const isHook = /hook|secret/i.test(name);
+  const lengthMin = isHook ? 8 : 16;
   return [...value.matchAll(urls)].flatMap(({ groups: { scheme = '', user = '', rest = '' } = {} }) => {
     // For other schemes, the path names a database or a queue.
     const segments = /^(?:http|ws)s?$/i.test(scheme) ? rest.split(/[?&][^=&]*=|[/?&]/) : [];
-    return [user, ...segments]
-      .filter((part) => part.length >= lengthMin && looksRandom(part))
-      .sort((a, b) => b.length - a.length);
+    const secrets = [user, ...segments].filter((part) => part.length >= lengthMin && looksRandom(part));
+    // A code too short to be masked wherever it stands is masked with the rest of its path.
+    const hasShortCode = isHook && secrets.length === 0 && segments.some((part) => shortCode.test(part));
+    return hasShortCode ? [rest.slice(1)] : secrets.sort((a, b) => b.length - a.length);
   });
 };
 

@@ -132,6 +132,8 @@ describe('by value', () => {
     ['KEY_OF_MAPS', '#', 'madeup1234'],
     ['ROUTING_SECRET', '#', 'made-up-routing-secret'],
     ['SLACK_WEBHOOK_URL', 'https://hooks.example/services/T0/B0/#', 'MadeUp1234'],
+    ['ZAP_WEBHOOK_URL', 'https://hooks.example/#', 'hooks/catch/1234567/0made0u'],
+    ['PAGER_ROUTING_KEY', '#', 'madeup00madeup00madeup00madeup00'],
     ['ALERTS', 'https://hooks.example/services/#/send', 'MadeUpHookZxQwErTyUi'],
     ['PING_URL', 'https://ping.example/#', '0000aaaa-1111-4222-8333-4444bbbb5555'],
     ['FUNCTION_URL', 'https://run.example/api/send?format=json&code=#', 'MadeUp1234MadeUp1234'],

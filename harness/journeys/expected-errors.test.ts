@@ -24,9 +24,21 @@ it('returns the errors that a run without faults has got, and ends the journey a
   expect(await perform()).toMatchObject({ ok: false, steps: [{ outcome: 'no answer' }], result: undefined });
 });
 
-it('takes errors in the last step for a mistake if the journey never looks at them', async () => {
-  const perform = performerOf((t) => send(t, 'Pay'), await answering('no such field'));
-  expect((await perform(withoutFaults)).thrown?.message).toMatch(/no such field; if it expects them, read the body/);
+it.each<[string, (t: RunContext) => Promise<unknown>]>([
+  ['never reads the body', (t) => send(t, 'Pay')],
+  ['only parses the body', async (t) => (await send(t, 'Pay')).json()],
+  ['then only reads', (t) => send(t, 'Pay').then(() => t.fetch('/status'))],
+])('takes errors in the last write for a mistake if the journey %s', async (_, run) => {
+  const perform = performerOf(run, await answering('no such table'));
+  expect((await perform(withoutFaults)).thrown?.message).toMatch(/no such table; if the journey expects that/);
+});
+
+it('does not expect an error that a retry gets past', async () => {
+  const json = { query: 'mutation Pay { field }' };
+  const pay = (t: RunContext) => t.fetch('/graphql', { method: 'POST', json, retry: true });
+  const perform = performerOf(pay, await answering('db is gone', '', 'db is gone'));
+  expect(await perform(withoutFaults)).toMatchObject({ ok: true, steps: [{ attempts: 2 }] });
+  expect(await perform({ retries: false })).toMatchObject({ ok: false, steps: [{ outcome: 'no answer' }] });
 });
 
 it('lets a journey pass over the errors of a step that only prepares', async () => {

@@ -55,12 +55,14 @@ export interface HttpResponse {
 /** How one attempt ended, or a whole step. */
 export interface Attempted {
   readonly outcome: StepOutcome['outcome'];
-  readonly error?: { readonly code: ErrorCode; readonly message: string };
+  readonly error?: { readonly code: ErrorCode; readonly message: string } | undefined;
   readonly response?: HttpResponse;
   /** See `GraphqlAnswer`. */
   readonly result?: string;
-  /** The response has only errors, which the journey gets without faults too. */
-  readonly expectedError?: string;
+  /** The response has only errors of GraphQL: the `error` of its `GraphqlAnswer`. */
+  readonly graphqlError?: string | undefined;
+  /** Of a step of `t.fetch` that changes nothing. */
+  readonly isRead?: boolean;
 }
 
 export interface StepOrder {

@@ -22,7 +22,13 @@ export function answerIn(body: Uint8Array, request: GraphqlRequest): GraphqlAnsw
     return { outcome: 'ok', result };
   }
   const isRefused = responses.length === 1 && failed.flatMap(errorsOf).every((error) => isRefusal(error, request));
-  return { outcome: isRefused ? 'refused' : 'no answer' };
+  if (isRefused) return { outcome: 'refused' };
+  return {
+    outcome: 'no answer',
+    error: firstErrorIn(body)
+      .replace(/\S*[\d@]\S*/g, '*')
+      .slice(0, resultLengthMax),
+  };
 }
 
 export function firstErrorIn(body: Uint8Array): string {

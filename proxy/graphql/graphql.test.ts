@@ -71,7 +71,10 @@ describe('a request that may be REST or a persisted query', () => {
   });
 
   it.each([
-    [{ data: null, errors: [{ message: 'try again' }] }, { outcome: 'no answer' }],
+    [
+      { data: null, errors: [{ message: 'try in 5s' }] },
+      { outcome: 'no answer', error: 'try in *' },
+    ],
     [{ data: { document: { id: 1 } } }, undefined],
     [{ errors: ['a font is missing'], url: '/a.pdf' }, undefined],
   ])('has failed only if the response is a failure of GraphQL: %j', (body, answer) => {
@@ -101,10 +104,11 @@ describe('a response', () => {
     [forbidden('pay', 'customer'), 'no answer'],
     [{ hits: [] }, undefined],
   ])('%j is %s', (body, outcome, result) => {
-    expect(answerTo('mutation { pay }', body)).toEqual(outcome && { outcome, result });
+    const error = outcome === 'no answer' ? expect.any(String) : undefined;
+    expect(answerTo('mutation { pay }', body)).toEqual(outcome && { outcome, result, error });
   });
 
   it('is no refusal if an earlier mutation may have run', () => {
-    expect(answerTo('mutation { reserve pay }', forbidden('pay'))).toEqual({ outcome: 'no answer' });
+    expect(answerTo('mutation { reserve pay }', forbidden('pay'))?.outcome).toBe('no answer');
   });
 });

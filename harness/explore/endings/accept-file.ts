@@ -13,7 +13,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
-import { cellsIn, tableOf } from './lines.ts';
+import { cellsIn, headOf, tableOf } from './lines.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
 
@@ -114,8 +114,10 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
   if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;
   return (['with', 'without'] as const).every((side) => {
     const given = (entry[side] ?? []).map(tidied);
-    // A masked balance must not accept a second debit, which the first version couldn't see.
-    const mayBeEarlier = side === 'without' || ending.kind !== 'doubled';
+    // A masked balance stands for the usual debit, and must not accept a second one.
+    const isUnusual = (line: string): boolean =>
+      headOf(line).endsWith(' changed') && !ending.brief?.stoppedAt.includes(line);
+    const mayBeEarlier = side === 'without' || !ending.with.some(isUnusual);
     return (
       pairUp(given, ending[side], secrets, isLike) ||
       (mayBeEarlier && pairUp(inTodaysForm(given, leftOut), ending[side], secrets, wasLike))

@@ -193,9 +193,14 @@ describe('the accept file', () => {
       expect(ruling(`without: [${lines}]`, { without })).toBeUndefined();
     });
 
-    it('accepts no second debit by a masked balance', () => {
-      const debited = { with: ['wallet changed balance=-20'], kind: 'doubled' };
-      expect(ruling("with: ['wallet changed balance=$*']", debited)).toBeUndefined();
+    it.each([
+      ["'wallet changed balance=$*'", 'wallet changed balance=-10', 'accepted'],
+      ["'wallet changed balance=$*'", 'wallet changed balance=-20', undefined],
+      ['wallet, wallet removed', 'wallet changed balance=-10', 'accepted'],
+      ['wallet, wallet removed', 'wallet changed owner=bob', undefined],
+    ])('with %s takes only the usual change for %s', (lines, line, expected) => {
+      const brief = { stoppedAt: ['wallet changed balance=-10'] };
+      expect(ruling(`with: [${lines}]`, { with: [line], brief })).toBe(expected);
     });
 
     it('may list keys that are no longer compared, but then rejects nothing', () => {

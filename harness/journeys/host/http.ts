@@ -3,6 +3,7 @@
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { Cookie, CookieJar } from 'tough-cookie';
 import { Agent, type Dispatcher } from 'undici';
+import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { answerIn, firstErrorIn, type GraphqlRequest, masked } from '../../../proxy/index.ts';
 import type { Attempted, HttpRequest, HttpResponse } from '../messages.ts';
@@ -144,9 +145,11 @@ function judged(response: HttpResponse, mayRefuse: boolean): Attempted {
 export function judgedAsGraphql(attempted: Attempted, request: GraphqlRequest): Attempted {
   const { response } = attempted;
   const answer = response !== undefined && response.status < 300 ? answerIn(response.body, request) : undefined;
-  if (response === undefined || answer === undefined || answer.outcome === 'ok') return { ...attempted, ...answer };
+  if (response === undefined || answer === undefined) return attempted;
+  if (answer.outcome === 'ok') return { ...attempted, ...defined({ result: answer.result }) };
   const message = `${response.status} with errors: ${firstErrorIn(response.body).slice(0, excerptBytes).replace(/\s+/g, ' ')}`;
-  return { ...answer, response, error: { code: answer.outcome === 'refused' ? 'refused' : 'server-error', message } };
+  const code = answer.outcome === 'refused' ? 'refused' : 'server-error';
+  return { outcome: answer.outcome, response, graphqlError: answer.error, error: { code, message } };
 }
 
 const outcomeField = /"(state|status|ok|success|result|errors?)"\s*:\s*(?:"([^"\d]{1,30})"|(true|false|\[\s*[{"]))/g;

@@ -7,9 +7,10 @@ import { deferred } from '../../../core/util/deferred.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { graphqlIn, masked } from '../../../proxy/index.ts';
 import type { Stores } from '../../stores/index.ts';
+import { isRead } from '../is-read.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
 import type { Activity } from '../quiet/index.ts';
-import { keepTrying } from './attempts.ts';
+import { type Attempts, keepTrying } from './attempts.ts';
 import { ExpectedErrors } from './expected-errors.ts';
 import { HttpClient, judgedAsGraphql } from './http.ts';
 import { type Browser, type Performance, type RecordStep, stepRecorder, type ToldStep, toldIn } from './performance.ts';
@@ -153,13 +154,14 @@ export class JourneyHost implements Host {
     const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
     Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
     const send = this.#sender(journey.actors?.get(order.actor ?? '') ?? journey, request, way);
-    if (graphql === undefined) return this.#take(journey, order, { name, f: name }, send);
-    const attempt: Attempt = async (signal) => {
-      const attempted = judgedAsGraphql(await send(signal), graphql);
-      const isFaultFree = this.#running.get(journey)?.isFaultFree?.() === true;
-      return this.#expectedErrors.judge(attempted, `${journey.record.name} ${name}`, isFaultFree);
-    };
-    return this.#take(journey, order, { name, f: name }, attempt);
+    const step = `${journey.record.name} ${name}`;
+    const attempt: Attempt = graphql
+      ? async (signal) => this.#expectedErrors.judge(step, judgedAsGraphql(await send(signal), graphql))
+      : send;
+    return this.#take(journey, order, { name, f: name }, attempt, (ended) => {
+      if (this.#running.get(journey)?.isFaultFree?.()) this.#expectedErrors.learn(step, ended);
+      return Object.assign(this.#expectedErrors.judge(step, ended), { isRead: isRead(name) });
+    });
   }
 
   step(order: StepOrder, name: string): Promise<Attempted> {
@@ -237,6 +239,7 @@ export class JourneyHost implements Host {
     order: StepOrder,
     names: Parameters<RecordStep>[1],
     attempt: Attempt,
+    afterRetries?: (ended: Attempts) => Attempts,
   ): Promise<Attempted> {
     const { retries = true, beforeStep, onNoAnswer } = this.#running.get(journey) ?? {};
     if (beforeStep !== undefined) await beforeStep(names.name);
@@ -247,7 +250,7 @@ export class JourneyHost implements Host {
     const result = this.#recordStep(journey, actor === undefined ? names : { ...names, actor }, () => {
       const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs, onNoAnswer });
       giveUp = trying.giveUp;
-      return trying.result;
+      return afterRetries ? trying.result.then(afterRetries) : trying.result;
     }).finally(() => journey.open.delete(step));
     journey.retryMs = Math.max(journey.retryMs, retryMs);
     journey.open.set(step, { result, giveUp });

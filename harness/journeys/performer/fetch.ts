@@ -52,3 +52,26 @@ export function responseOf({ url, redirected, status, headers, body }: HttpRespo
   });
   return Object.defineProperties(response, { url: { value: url }, redirected: { value: redirected } });
 }
+
+/**
+ * Calls `onLook` when the journey reads `errors` of the parsed body, or takes the body in a way that can't be watched.
+ */
+export function watchingErrors(response: Response, onLook: () => void): Response {
+  const copy = response.clone();
+  const json = async (): Promise<unknown> =>
+    new Proxy((await copy.json()) as object, {
+      get(body, name) {
+        if (name === 'errors' || Array.isArray(body)) onLook();
+        return Reflect.get(body, name);
+      },
+    });
+  for (const name of ['text', 'arrayBuffer', 'blob', 'clone'] as const) {
+    const read = response[name].bind(response);
+    const value = (): unknown => {
+      onLook();
+      return read();
+    };
+    Object.defineProperty(response, name, { value });
+  }
+  return Object.defineProperty(response, 'json', { value: json });
+}

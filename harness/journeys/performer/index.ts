@@ -25,7 +25,7 @@ export interface LocalPerformer extends Performer {
 /** `journeys`: by handle. */
 export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string, Journey>): LocalPerformer {
   const performances = new Map<string, Performance>();
-  const { of: stepsOf, end: endSteps, ...attempts } = createSteps(host);
+  const { of: stepsOf, overlookedErrors, ...attempts } = createSteps(host);
   const { of: raceOf, act } = createRaces(host);
   /** What checks of single journeys have looked for. */
   const wanted = { effects: new Map<string, (call: StandInCall) => boolean>(), topics: new Set<string | undefined>() };
@@ -105,7 +105,10 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
       const t: RunContext = { ...access, ...identityOf(key, performance), ...stepsOf(key), race: raceOf(key, () => t) };
       try {
         performance.result = await performance.journey.run(t);
-        endSteps(key);
+        const errors = overlookedErrors(key);
+        // A check may look at them later.
+        if (errors !== undefined && performance.journey.check === undefined)
+          throw new Error(`${errors}; if the journey expects that, assert on \`errors\``);
       } catch (error) {
         if (!isUsualEnd(error)) return { thrown: outcomeOf(error), words: attribution.followedBy(key) };
       }

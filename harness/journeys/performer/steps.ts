@@ -6,7 +6,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { Refusal } from '../../client/refusal.ts';
 import type { RunContext, StepOptions } from '../definition.ts';
 import type { Attempted, Host, Performer, StepOrder } from '../messages.ts';
-import { requestOf, responseOf, retryMsOf } from './fetch.ts';
+import { requestOf, responseOf, retryMsOf, watchingErrors } from './fetch.ts';
 
 /** Ends a journey in the usual way: the customer doesn't know what has happened. */
 export class NoAnswer extends Error {
@@ -29,24 +29,26 @@ interface OpenStep {
 
 export interface Steps extends Pick<Performer, 'attempt' | 'abortAttempt'> {
   of(key: string): Pick<RunContext, 'fetch' | 'step' | 'withoutFaults'>;
-  /** Is called when `run` has returned. Throws if its last step got errors of GraphQL, and it never looked at them. */
-  end(key: string): void;
+  /** Is called when `run` has ended. The errors of GraphQL that its last write got, if it never looked at them. */
+  overlookedErrors(key: string): string | undefined;
 }
 
 export function createSteps(host: Remote<Host>): Steps {
   const open = new Map<number, OpenStep>();
-  /** By journey, while that is its latest step. */
-  const withErrors = new Map<string, { readonly response: Response; readonly message: string }>();
+  /** By journey. */
+  const overlooked = new Map<string, string>();
   let lastStep = 0;
-  const orderOf = (key: string, options: StepOptions): StepOrder => {
-    withErrors.delete(key);
-    return { key, step: ++lastStep, retryMs: retryMsOf(options), actor: actorNow.getStore() };
-  };
+  const orderOf = (key: string, options: StepOptions): StepOrder => ({
+    key,
+    step: ++lastStep,
+    retryMs: retryMsOf(options),
+    actor: actorNow.getStore(),
+  });
   return {
-    end(key) {
-      const last = withErrors.get(key);
-      withErrors.delete(key);
-      if (last?.response.bodyUsed === false) throw new Error(`${last.message}; if it expects them, read the body`);
+    overlookedErrors(key) {
+      const errors = overlooked.get(key);
+      overlooked.delete(key);
+      return errors;
     },
     async attempt(step) {
       const opened = open.get(step) as OpenStep;
@@ -73,10 +75,12 @@ export function createSteps(host: Remote<Host>): Steps {
           const what = `${request.method} ${request.url}`;
           const attempted = await host('fetch', order, request);
           const response = answerOf(what, attempted);
+          if (attempted.isRead) return response;
+          overlooked.delete(key);
           // The loser of a race is meant to get errors.
-          if (attempted.expectedError !== undefined && order.actor === undefined)
-            withErrors.set(key, { response, message: `${what} got ${attempted.expectedError}` });
-          return response;
+          if (attempted.graphqlError === undefined || order.actor !== undefined) return response;
+          overlooked.set(key, `${what} got only errors: ${attempted.graphqlError}`);
+          return watchingErrors(response, () => overlooked.delete(key));
         } finally {
           options.signal?.removeEventListener('abort', giveUp);
         }
@@ -85,6 +89,7 @@ export function createSteps(host: Remote<Host>): Steps {
         if (typeof name !== 'string' || typeof work !== 'function')
           throw new TypeError("t.step: expected a name and a function, for example t.step('pay', () => client.pay())");
         const order = orderOf(key, options);
+        overlooked.delete(key);
         const opened: OpenStep = { work };
         open.set(order.step, opened);
         const { outcome, error } = await host('step', order, name).finally(() => open.delete(order.step));

@@ -59,7 +59,7 @@ export async function mendPools(
   for (const name of journeys)
     await pastBrokenPools({ config, clock, signal }, () => {
       visits += 1;
-      return instance.visit(name, { retries: true, isFaultFree: true });
+      return instance.visit(name, { retries: true });
     });
   if (visits > journeys.length) await settler.outlastTimers(clock.now(), signal);
   await instance.settle();

@@ -171,6 +171,26 @@ describe('of a system that the run did not start', () => {
   });
 });
 
+it("stops no store that may be another's without --kill-stores, and says why", async () => {
+  const explored = async (killStores: boolean) => {
+    let ends: RunningSystem['ends'] = [];
+    const system = (simulated: RunningSystem) => {
+      ends = simulated.ends;
+      return { ...simulated, state: { ...simulated.state, foreign: new Map([['db', 'it calls db.example']]) } };
+    };
+    const { notices } = await exploreSimulated(plainShop, { system, killStores, only: ['restart ', 'kill-caller'] });
+    return { nodes: [...new Set(ends.map(({ node }) => node))].sort(), notices };
+  };
+  expect(await explored(false)).toEqual({
+    nodes: ['api-1'],
+    notices: [
+      expect.stringMatching(/^the run may not have started db, since it calls/),
+      expect.stringMatching(/^db is not killed/),
+    ],
+  });
+  expect((await explored(true)).nodes).toEqual(['api-1', 'db-1']);
+});
+
 it('goes on when a table that is too large changes, but is not valid then', async () => {
   const system = (simulated: RunningSystem): RunningSystem => {
     let looks = 0;

@@ -34,14 +34,17 @@ export function questionsOnUnsteadyWrites(
   // A worker sends one statement more or less, by the size of its batches.
   const isTriedElsewhere = (seam: SeenSeam): boolean =>
     seams.some((one) => nameOf(one) === nameOf(seam) && one.view?.shape === seam.view?.shape);
+  // Any turn on a link that can't be read may be a write. If the link has steady turns too, their trials say so.
+  const isOnUntriedLink = ({ view, from, to }: SeenSeam): boolean =>
+    view === undefined && !seams.some((one) => one.from === from && one.to === to);
   const names = unsteady
-    .filter((seam) => missedAt.has(seam) && isWrite(seam, all))
+    .filter((seam) => missedAt.has(seam) && (isWrite(seam, all) || isOnUntriedLink(seam)))
     .filter((seam) => !isAtStore(seam) || !(isTriedElsewhere(seam) || writesOnlyBookkeeping(seam, context)))
     .filter((seam) => ![seam.to, nameOf(seam)].some(context.rulings.isIgnored))
     .map(nameOf);
   return [...new Set(names)].map((name) => ({
     name,
-    text: `${name} writes, but is not tried, since only some fault-free runs of ${journey} have it; make every run send it, or ignore it`,
+    text: `${name} may write, but is not tried, since only some fault-free runs of ${journey} have it; make every run send it, or ignore it`,
   }));
 }
 

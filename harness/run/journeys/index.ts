@@ -61,7 +61,7 @@ async function dryRun(
   };
   for (const outline of outlines) {
     const { name } = outline;
-    const journey = await pastBrokenPools(run, () => host.perform(outline, { isFaultFree: () => true }));
+    const journey = await pastBrokenPools(run, (isWhole) => host.perform(outline, { isFaultFree: () => isWhole }));
     journey.record.isDryRun = true;
     const problem = problemWithoutFaults(run, journey);
     if (problem !== undefined) return problem;
@@ -88,13 +88,14 @@ const brokenMax = 30;
 
 /**
  * Attaching has reset the connections between nodes, and a pool may notice that only by failing a request with each.
+ * `isWhole`: no broken connection can be left.
  */
 export async function pastBrokenPools<Made extends { readonly steps: readonly StepOutcome[] }>(
   { config, clock, signal }: Pick<Run, 'config' | 'signal'> & { readonly clock: Clock },
-  perform: () => Promise<Made>,
+  perform: (isWhole: boolean) => Promise<Made>,
 ): Promise<Made> {
   for (let left = config.attach === undefined ? 0 : brokenMax; ; left -= 1) {
-    const made = await perform();
+    const made = await perform(left === 0);
     if (left === 0 || made.steps.every(({ outcome }) => outcome !== 'no answer')) return made;
     await clock.sleep(100, signal);
   }

@@ -6,6 +6,7 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { withoutCodes } from '../../../explore/codes.ts';
 import { isRecord, withoutPolls } from '../../../explore/endings/compare.ts';
 import type { Masks } from '../../../explore/endings/masks.ts';
+import { errorsResult } from '../../../journeys/host/expected-errors.ts';
 import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
 
 export interface FaultFreeRuns {
@@ -72,7 +73,7 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
 
 export const toldIn = ({ visit }: CleanRun): string =>
   withoutPolls(visit.steps)
-    .map(({ name, outcome }) => `${withoutCodes(name)} → ${outcome}`)
+    .map(({ name, outcome, result }) => `${withoutCodes(name)} → ${result === errorsResult ? result : outcome}`)
     .join(', ');
 
 const refusalsIn = ({ visit }: CleanRun): number => visit.steps.filter(({ outcome }) => outcome === 'refused').length;

@@ -12,6 +12,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { StepOutcome } from '../../../journeys/definition.ts';
 import { errorsResult } from '../../../journeys/host/expected-errors.ts';
+import { isRead } from '../../../journeys/is-read.ts';
 import { workloadOf } from '../../../journeys/workload.ts';
 import type { Run } from '../../run.ts';
 import { setUp } from '../../stage/in-thread.ts';
@@ -79,7 +80,9 @@ function questionOn(
   { secrets }: Run,
 ): Question | undefined {
   if (isSuccess) return undefined;
-  const output = secrets.shown(lastLines.slice(-shownLines).join(' ⏎ ')).slice(-shownLengthMax);
+  // The error stands above the frames of its stack.
+  const telling = lastLines.filter((line) => !/^at |^Node\.js v/.test(line)).slice(-shownLines);
+  const output = secrets.shown(telling).join(' ⏎ ').slice(-shownLengthMax);
   const advice = exit === 'deadline' ? 'raise --op-deadline' : 'mend it';
   return {
     name: `exit-${exit}`,
@@ -89,11 +92,15 @@ function questionOn(
 
 const isStep = (from: string, purpose: string | undefined): boolean => from === clients && purpose === 'work';
 
+interface SeenStep extends StepOutcome {
+  readonly graphqlError: string | undefined;
+}
+
 async function watchSteps(
   { links }: Run,
   { beforeStep }: Customer,
   work: () => Promise<Executed>,
-): Promise<{ steps: readonly StepOutcome[]; executed: Executed }> {
+): Promise<{ steps: readonly SeenStep[]; executed: Executed }> {
   const records: TrafficRecord[] = [];
   const stopListening = links.onTraffic((record) => {
     if (isStep(record.from, record.purpose) && !record.faults.includes(copyLabel)) records.push(record);
@@ -117,8 +124,8 @@ async function watchSteps(
 /** The same request after one without an answer is the program's own retry. */
 function stepsOf(
   requests: readonly Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer'>>[],
-): readonly StepOutcome[] {
-  const steps: StepOutcome[] = [];
+): readonly SeenStep[] {
+  const steps: SeenStep[] = [];
   for (const [at, request] of requests.entries()) {
     const { name = '', path: sentTo } = request;
     const last = steps.at(-1);
@@ -128,25 +135,27 @@ function stepsOf(
         : undefined;
     const told = toldBy(request);
     const outcome = told.outcome === 'refused' && retried !== undefined ? 'no answer' : told.outcome;
-    steps.push({ name, ...told, outcome, attempts: (retried?.attempts ?? 0) + 1 });
+    const graphqlError = request.outcome === 'completed' ? request.answer?.error : undefined;
+    steps.push({ name, ...told, outcome, graphqlError, attempts: (retried?.attempts ?? 0) + 1 });
   }
   return steps;
 }
 
 /**
- * Errors of GraphQL are an answer if the command gets them without faults too, and then goes on with success. In its
- * last step, they may as well mean that it never pays. `expected`: such steps, by position and name.
+ * Errors of GraphQL are an answer if the command gets them without faults too, and a later write succeeds. In its last
+ * write, they may as well mean that it never pays. `expected`: such errors, by the position and name of their steps.
  */
 function withExpectedErrors(
-  steps: readonly StepOutcome[],
+  steps: readonly SeenStep[],
   expected: Set<string>,
   { isFaultFree }: Customer,
 ): readonly StepOutcome[] {
-  return steps.map((step, at) => {
-    const { name, outcome, status = 500 } = step;
-    if (outcome !== 'no answer' || status >= 300) return step;
-    if (isFaultFree && steps.at(-1)?.outcome === 'ok') expected.add(`${at} ${name}`);
-    return expected.has(`${at} ${name}`) ? { ...step, outcome: 'ok', result: errorsResult } : step;
+  const lastWrite = steps.findLastIndex(({ name, outcome }) => outcome === 'ok' && !isRead(name));
+  return steps.map(({ graphqlError, ...step }, at) => {
+    if (graphqlError === undefined) return step;
+    const key = `${at} ${step.name} ${graphqlError}`;
+    if (isFaultFree && at < lastWrite) expected.add(key);
+    return expected.has(key) ? { ...step, outcome: 'ok', result: errorsResult } : step;
   });
 }
 
