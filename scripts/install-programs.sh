@@ -75,6 +75,13 @@ from_conda_forge() {
   ln -s "$prefix/$package/bin/$program" "$prefix/bin/$program"
 }
 
+# Not linked, because the other tests use Debian's version.
+old_postgresql() {
+  local version="$1"
+  if [ -x "$prefix/postgresql-$version/bin/postgres" ] || ! has_one_of micromamba; then return 0; fi
+  micromamba create --quiet --yes --prefix "$prefix/postgresql-$version" --channel conda-forge "postgresql=$version"
+}
+
 if [ "$(id -u)" -ne 0 ] || ! has_one_of apt-get; then
   echo 'Nothing is installed, because that needs root and Debian.'
   exit 0
@@ -93,4 +100,6 @@ from_debian $(packages_for_missing "${programs[@]}" "${deep_programs[@]}") $(mis
 "$prefix/bin/pip" install --quiet --disable-pip-version-check "${deep_modules[@]}"
 from_conda_forge mongodb mongod
 from_conda_forge mysql-server mysqld
+old_postgresql 10
+old_postgresql 11
 [ -d examples/kafka/installed ] || (cd examples/kafka && sh -c "$(node -p "require('./setups.json').fetch")")

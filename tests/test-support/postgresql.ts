@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { freePorts } from '../../core/util/ports.ts';
 import { eventually } from '../../drivers/test-support/index.ts';
-import { lacking } from './needs.ts';
+import { impossible, lacking } from './needs.ts';
 
 const run = promisify(execFile);
 
@@ -26,10 +26,18 @@ export function findPostgresql(): string | undefined {
   return undefined;
 }
 
+/** The folder of an old version's programs, which Debian doesn't have. */
+export function findOldPostgresql(version: number): string | undefined {
+  const programs = `/opt/seamproof-tests/postgresql-${version}/bin`;
+  if (existsSync(`${programs}/postgres`)) return programs;
+  impossible(`tests with PostgreSQL ${version}`, 'scripts/install-programs.sh deep, which needs micromamba for it');
+  return undefined;
+}
+
 /** PostgreSQL refuses to be run by root. */
 export const asPostgres = (program: string, ...rest: readonly string[]): readonly [string, string[]] => [
   'runuser',
-  ['-u', 'postgres', '--', `${findPostgresql()}/${program}`, ...rest],
+  ['-u', 'postgres', '--', path.resolve(findPostgresql() ?? '', program), ...rest],
 ];
 
 /** A new directory that belongs to the user `postgres`. */
@@ -40,15 +48,39 @@ export async function postgresDirectory(): Promise<string> {
   return directory;
 }
 
-export async function createDatabase(data: string): Promise<void> {
-  await run(...asPostgres('initdb', '-D', data, '-A', 'trust', '--no-sync'), { cwd: '/' });
+/** Where a server differs from Debian's with its defaults. */
+export interface Variant {
+  /** The folder of its programs. */
+  readonly programs?: string;
+  readonly initdbOptions?: readonly string[];
+  /** Such as `autovacuum=off`. */
+  readonly settings?: readonly string[];
 }
 
-export async function serveDatabase(data: string, port: number): Promise<void> {
-  const options = ['-D', data, '-k', data, '-h', '127.0.0.1', '-p', String(port)];
-  spawn(...asPostgres('postgres', ...options), { stdio: 'ignore', cwd: '/' });
+export async function createDatabase(data: string, { programs = '', initdbOptions = [] }: Variant = {}): Promise<void> {
+  const options = ['-D', data, '-A', 'trust', '--no-sync', ...initdbOptions];
+  await run(...asPostgres(path.join(programs, 'initdb'), ...options), { cwd: '/' });
+}
+
+export async function serveDatabase(
+  data: string,
+  port: number,
+  { programs = '', settings = [] }: Variant = {},
+): Promise<void> {
+  const options = [
+    '-D',
+    data,
+    '-k',
+    data,
+    '-h',
+    '127.0.0.1',
+    '-p',
+    String(port),
+    ...settings.map((setting) => `--${setting}`),
+  ];
+  spawn(...asPostgres(path.join(programs, 'postgres'), ...options), { stdio: 'ignore', cwd: '/' });
   onTestFinished(async () => {
-    await run(...asPostgres('pg_ctl', 'stop', '-D', data, '-m', 'immediate'), { cwd: '/' });
+    await run(...asPostgres(path.join(programs, 'pg_ctl'), 'stop', '-D', data, '-m', 'immediate'), { cwd: '/' });
   });
   await eventually(
     () =>
@@ -60,8 +92,9 @@ export async function serveDatabase(data: string, port: number): Promise<void> {
   );
 }
 
-export async function ask(port: number, sql: string): Promise<string> {
-  return (await run('psql', ['-h', '127.0.0.1', '-p', String(port), '-U', 'postgres', '-Atqc', sql])).stdout.trim();
+export async function ask(port: number, sql: string, database = 'postgres'): Promise<string> {
+  const login = ['-h', '127.0.0.1', '-p', String(port), '-U', 'postgres', '-d', database];
+  return (await run('psql', [...login, '-Atqc', sql])).stdout.trim();
 }
 
 function isRoot(): boolean {

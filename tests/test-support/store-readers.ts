@@ -7,7 +7,7 @@ import { rememberingAgeing } from '../../harness/stores/ageing.ts';
 import { openStores } from '../../harness/stores/index.ts';
 import type { OtherLogin, StoreKind } from '../../harness/stores/kind.ts';
 import { postgres } from '../../harness/stores/postgres/index.ts';
-import { createDatabase, freePort, postgresDirectory, serveDatabase } from './postgresql.ts';
+import { createDatabase, freePort, postgresDirectory, serveDatabase, type Variant } from './postgresql.ts';
 
 export const textsOf = (changes: readonly Change[]): string[] =>
   new Masks(() => false)
@@ -34,9 +34,15 @@ export async function open(kind: StoreKind, port: number, setUp: readonly string
   return { ...reader, reader, port, pool, run, changesOf, effectsOf, age };
 }
 
+/** Resolves with its port. */
+export async function startPostgres(variant?: Variant): Promise<number> {
+  const port = await freePort();
+  const data = path.join(await postgresDirectory(), 'data');
+  await createDatabase(data, variant);
+  await serveDatabase(data, port, variant);
+  return port;
+}
+
 export async function openPostgres(...setUp: string[]) {
-  const [port, data] = [await freePort(), path.join(await postgresDirectory(), 'data')];
-  await createDatabase(data);
-  await serveDatabase(data, port);
-  return open(postgres, port, setUp);
+  return open(postgres, await startPostgres(), setUp);
 }
