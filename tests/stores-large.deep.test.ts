@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { MongoClient } from 'mongodb';
-import type pg from 'pg';
+import pg from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { changesBetween } from '../harness/explore/endings/changes.ts';
 import { mongodb } from '../harness/stores/mongodb/index.ts';
@@ -11,8 +11,8 @@ import { postgres } from '../harness/stores/postgres/index.ts';
 import type { Snapshot } from '../harness/stores/state.ts';
 import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
 import { hasMariadb, hasMysql, startMysql } from './protocols/mysql/server.ts';
-import { findPostgresql, freePort } from './test-support/postgresql.ts';
-import { open, openPostgres, textsOf } from './test-support/store-readers.ts';
+import { ask, findOldPostgresql, findPostgresql, freePort } from './test-support/postgresql.ts';
+import { open, openPostgres, startPostgres, textsOf } from './test-support/store-readers.ts';
 import { temporaryDirectory } from './test-support/whole-run.ts';
 
 type Opened = Awaited<ReturnType<typeof open>>;
@@ -74,13 +74,37 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
       expect(textsOf(await changesOf(() => run(statement))), statement).toEqual(effects);
   });
 
+  for (const version of [10, 11]) {
+    const programs = findOldPostgresql(version);
+    it.runIf(programs !== undefined)(`shows every kind of change in version ${version}, and is aged`, async () => {
+      const port = await startPostgres({ programs: programs ?? '' });
+      // Version 10 has neither partitions by hash nor their primary keys.
+      const partitions = `create table parts (id int, n int) partition by range (id);
+        create table parts_0 partition of parts for values from (0) to (3);
+        create table parts_1 partition of parts for values from (3) to (9)`;
+      const { effectsOf, age } = await open(postgres, port, [seed.replace(/create table parts .*/s, partitions)]);
+      for (const [statement, effects] of changes) expect(await effectsOf(statement), statement).toEqual(effects);
+      expect(await effectsOf('create table wallets (id int primary key, at timestamp, a real, b float8)')).toEqual([]);
+      expect(await effectsOf('insert into wallets values (7, null, 0.1, 0.1)')).toEqual(['wallets a=0.1 b=0.1 id=*']);
+      expect(await age('insert into wallets values (8, now(), 1234567, 0)')).toBe(1);
+      expect(await effectsOf('update wallets set a = a + 1 where id = 8')).toEqual(['wallets changed a=+1']);
+    });
+  }
+
+  it('is read with more databases than it allows connections', async () => {
+    const { port, run, changesOf } = await openPostgres();
+    const names = Array.from({ length: 110 }, (_, at) => `tenant${at}`);
+    for (const name of names) await run(`create database ${name}`);
+    const changes = await changesOf(() => ask(port, 'create table payments as select 50 as n', 'tenant109'));
+    expect(textsOf(changes)).toEqual(['tenant109.payments n=50']);
+  });
+
   it('is not scanned, and any two snapshots can be compared', async () => {
     const opened = await openPostgres(seed, "alter system set wal_compression = 'on'", 'select pg_reload_conf()');
-    const { read, run, pool } = opened;
+    const { read, run } = opened;
     const snapshots = [await read()];
-    const client = await ((await pool({ database: 'postgres' })).client as pg.Pool).connect();
-    const query = vi.spyOn(client, 'query');
-    client.release();
+    const query = vi.spyOn(pg.Client.prototype, 'query');
+    onTestFinished(() => query.mockRestore());
     // Enough to cross into the next file of the log.
     const filler =
       'create temp table t (); select pg_logical_emit_message(true, $$$$, repeat($$x$$, 9000000)); drop table t';
@@ -192,4 +216,24 @@ it.runIf(hasMongodb()).each([
       await (start === startAlone ? update() : session.withTransaction(update));
     }),
   );
+});
+
+it.runIf(hasMongodb()).each([
+  ['alone', startAlone],
+  ['in a replica set', startMongodb],
+])('MongoDB %s shows and ages a database that is made later, and shows its end', async (_, start) => {
+  const port = await freePort();
+  const directory = temporaryDirectory();
+  const stop = await start(port, directory.path);
+  onTestFinished(() => stop().then(directory.remove));
+  const { pool, changesOf, reader } = await vi.waitFor(() => open(mongodb, port, []), { timeout: 60_000 });
+  const client = (await pool()).client as MongoClient;
+  const pay = (database: string) => client.db(database).collection('payments').insertOne({ n: 50, at: new Date() });
+  const added = await changesOf(() => pay('acme'));
+  expect(textsOf(added)).toEqual(['acme.payments _id=* at=* n=50']);
+  expect(await reader.age(added)).toBe(1);
+  const dropped = await changesOf(() => client.db('acme').dropDatabase());
+  expect(textsOf(dropped)).toEqual(['acme.payments removed _id=* at=* n=50']);
+  // A service whose URL ends in /admin, for the login of root, keeps its data there.
+  expect(textsOf(await changesOf(() => pay('admin')))).toEqual(['admin.payments _id=* at=* n=50']);
 });

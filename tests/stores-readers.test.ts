@@ -1,10 +1,13 @@
 /** What the explorer sees of a change in a real store, and what the application sees of ageing. */
+import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { mysql } from '../harness/stores/mysql/index.ts';
+import { postgres } from '../harness/stores/postgres/index.ts';
 import { redis } from '../harness/stores/redis/index.ts';
-import { hasMariadb, startMysql } from './protocols/mysql/server.ts';
-import { findPostgresql, freePort } from './test-support/postgresql.ts';
-import { hasRedis, serveRedis } from './test-support/redis.ts';
+import { hasMariadb, hasMysql, startMysql } from './protocols/mysql/server.ts';
+import { deep } from './test-support/cases.ts';
+import { ask, findPostgresql, freePort } from './test-support/postgresql.ts';
+import { askRedis, hasRedis, serveRedis } from './test-support/redis.ts';
 import { open, openPostgres, textsOf } from './test-support/store-readers.ts';
 import { temporaryDirectory } from './test-support/whole-run.ts';
 
@@ -57,6 +60,67 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
       'plans changed ends=+30d',
     ]);
   });
+
+  it('shows, ages and saves a database that is made later, and lets the application copy and drop it', async () => {
+    const { run, port, read, reader, changesOf, effectsOf } = await openPostgres();
+    const inTenant = (sql: string) => ask(port, sql, 'acme');
+    const withoutTenant = await reader.save?.();
+    const added = await changesOf(async () => {
+      await run('create database acme');
+      await inTenant('create table payments (id int primary key, at timestamptz, n int)');
+      await inTenant('insert into payments values (7, now(), 50)');
+    });
+    expect(textsOf(added)).toEqual(['acme.payments at=* id=* n=50']);
+    expect(await reader.age(added)).toBe(1);
+    await expect(withoutTenant?.restore(() => false)).rejects.toThrow('the database acme has been made or dropped');
+    await withoutTenant?.discard();
+
+    const saved = await reader.save?.();
+    await inTenant('update payments set n = 60');
+    await saved?.restore(() => false);
+    await saved?.discard();
+    expect(await inTenant('select n from payments')).toBe('50');
+
+    // The server refuses both statements while another session stays connected.
+    async function whileReading(statement: string): Promise<void> {
+      let isDone = false;
+      const running = run(statement).finally(() => (isDone = true));
+      running.catch(() => undefined);
+      while (!isDone) await read();
+      await running;
+    }
+    const copied = await changesOf(() => whileReading('create database copy template acme'));
+    expect(textsOf(copied)).toEqual(['copy.payments at=* id=* n=50']);
+    const dropped = await changesOf(() => whileReading('drop database acme'));
+    expect(textsOf(dropped)).toEqual(['acme.payments removed at=* id=* n=50']);
+    const replaced = await changesOf(() => run('drop database copy').then(() => run('create database copy')));
+    expect(textsOf(replaced)).toEqual(['copy.payments removed at=* id=* n=50']);
+    expect(await effectsOf('select 1')).toEqual([]);
+  });
+
+  it('names a table as unread if row-level security would hide its rows', async () => {
+    const { port, run, effectsOf } = await openPostgres(
+      'create user app; create table orders (n int); create table notes (n int)',
+      'alter table orders owner to app; alter table notes owner to app',
+      'alter table orders enable row level security, force row level security',
+    );
+    const owner = await open(postgres, port, [], { POSTGRES_USER: 'app', POSTGRES_DB: 'postgres' });
+    const hidden = (name: string) => ({ name, reason: expect.stringContaining('row-level security') });
+    expect((await owner.read()).unread).toEqual([hidden('orders')]);
+    expect(await owner.effectsOf('insert into notes values (1)')).toEqual(['notes n=1']);
+    await run('alter table notes enable row level security, force row level security');
+    expect((await owner.read()).unread).toEqual([hidden('orders'), hidden('notes')]);
+    // No policy applies to a superuser.
+    expect(await effectsOf('insert into orders values (1)')).toEqual(['orders n=1']);
+  });
+
+  it('shows a small change of a float, however few digits the server prints', async () => {
+    const { effectsOf } = await openPostgres(
+      'alter database postgres set extra_float_digits = 0; set extra_float_digits = 0',
+      'create table wallets (id int primary key, a real, b float8); insert into wallets values (1, 1234567, 1e15)',
+    );
+    expect(await effectsOf('update wallets set a = a + 1, b = b + 1')).toEqual(['wallets changed a=+1 b=+1']);
+  });
 });
 
 it.runIf(hasMariadb())(
@@ -78,6 +142,102 @@ it.runIf(hasMariadb())(
     expect(await effectsOf('update orders set cents = cents + 1 limit 1')).toEqual(['orders changed cents=+1']);
     await run('create trigger watch before update on orders for each row set new.cents = 0');
     expect(await age("insert into orders values ('ab', 'b', 1, now())")).toBe(0);
+  },
+);
+
+describe.each([['MariaDB', hasMariadb()], ...(deep ? [['MySQL', hasMysql()] as const] : [])] as const)(
+  '%s',
+  (flavour, isThere) => {
+    it.runIf(isThere)(
+      'shows small changes of a FLOAT, long rows, and columns and databases that come later',
+      async () => {
+        const port = await freePort();
+        const directory = temporaryDirectory();
+        const stop = await startMysql(port, directory.path, flavour);
+        onTestFinished(() => stop().then(directory.remove));
+        const { run, read, changesOf, age } = await open(mysql, port, [
+          'create table wallets (id int primary key, balance float, rate float)',
+          'create table files (id int primary key, content longblob, n int)',
+          'set global max_allowed_packet = 1048576',
+        ]);
+        async function effectsOf(...statements: string[]): Promise<string[]> {
+          // The reader trusts a checksum only after two equal reads.
+          await read();
+          await read();
+          return textsOf(
+            await changesOf(async () => {
+              for (const statement of statements) await run(statement);
+            }),
+          );
+        }
+        expect
+          .soft(await effectsOf('insert into wallets values (7, 1234567, 0.1)'))
+          .toEqual(['wallets balance=1234567 id=* rate=0.1']);
+        expect
+          .soft(await effectsOf('update wallets set balance = balance + 1'))
+          .toEqual(['wallets changed balance=+1']);
+
+        await run('alter table wallets add bonus int default 0');
+        expect.soft(await effectsOf('update wallets set bonus = 5')).toEqual(['wallets changed bonus=+5']);
+        await run('alter table wallets rename column bonus to points');
+        expect.soft(await effectsOf('update wallets set points = 6')).toEqual(['wallets changed points=+1']);
+
+        // The number of tables stays the same.
+        const moved = await effectsOf(
+          'drop table wallets',
+          'create database acme',
+          'create table acme.payments (id int primary key, at datetime, n int)',
+          'insert into acme.payments values (8, now(), 50)',
+        );
+        expect(moved).toEqual(['acme.payments at=* id=* n=50', expect.stringMatching(/^wallets removed/)]);
+        expect(await age('insert into acme.payments values (9, now(), 50)')).toBe(1);
+        expect(await effectsOf('drop database acme')).toEqual(Array(2).fill('acme.payments removed at=* id=* n=50'));
+
+        // In hexadecimal, this row is longer than `max_allowed_packet`, which holds for new connections.
+        await run("insert into files values (1, repeat('x', 600000), 0)");
+        const limited = await open(mysql, port, []);
+        await limited.read();
+        await limited.read();
+        expect
+          .soft(await limited.effectsOf("update files set content = repeat('y', 600000)"))
+          .toEqual(['files changed content=*']);
+      },
+    );
+  },
+);
+
+it.runIf(hasRedis())('Redis shows a database that gets its first key later, and one that is flushed', async () => {
+  const port = await freePort();
+  await serveRedis(port);
+  const { changesOf } = await open(redis, port, []);
+  expect(textsOf(await changesOf(() => askRedis(port, '-n', '5', 'set', 'paid', '50')))).toEqual(['db/paid value=50']);
+  expect(textsOf(await changesOf(() => askRedis(port, '-n', '5', 'flushdb')))).toEqual(['db/paid removed value=50']);
+});
+
+it.runIf(hasRedis()).each(['+@scripting', '-@scripting'])(
+  'Redis with %s shows bytes that are no UTF-8',
+  async (rule) => {
+    const port = await freePort();
+    await serveRedis(port);
+    const { pool, changesOf } = await open(redis, port, []);
+    const client = (await pool()).client as Redis;
+    await client.call('acl', 'setuser', 'default', rule);
+    const bytes = (text: string) => Buffer.from(text, 'latin1');
+    const effectsOf = async (command: string, ...words: string[]) =>
+      textsOf(await changesOf(() => client.call(command, words.map(bytes))));
+    await client.set('plain', 'ü\\');
+    expect(await effectsOf('set', 'packed', 'n\xfe')).toEqual(['db/packed value=n\\xfe']);
+    expect(await effectsOf('set', 'packed', 'n\xff')).toEqual(['db/packed changed value=n\\xff']);
+    expect(await effectsOf('append', 'plain', '!')).toEqual(['db/plain changed value=ü\\!']);
+    for (const hex of ['fe', 'ff']) {
+      const byte = Buffer.from(hex, 'hex').toString('latin1');
+      expect(await effectsOf('hset', 'hash', byte, 'a')).toEqual([expect.stringContaining(`\\x${hex}=a`)]);
+      expect(await effectsOf('sadd', 'set', byte)).toEqual([`db/set value=\\x${hex}`]);
+      expect(await effectsOf('zadd', 'ranks', '1.5', byte)).toEqual([`db/ranks score=1.5 value=\\x${hex}`]);
+      expect(await effectsOf('rpush', 'list', byte)).toEqual([`db/list value=\\x${hex}`]);
+      expect(await effectsOf('set', `key${byte}`, 'a')).toEqual([`db/key\\x${hex} value=a`]);
+    }
+    expect(await effectsOf('xadd', 'events', '*', '\xff', '\xfe')).toEqual(['db/events']);
   },
 );
 

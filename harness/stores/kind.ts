@@ -66,6 +66,8 @@ export interface Pool {
 export interface OtherLogin {
   readonly database?: string;
   readonly asRoot?: boolean;
+  /** PostgreSQL: for how long the pool uses a connection again. Absent: without a limit. */
+  readonly reuseMs?: number;
 }
 
 /** One store of a running system, for its reader. */

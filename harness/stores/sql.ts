@@ -15,13 +15,15 @@ export interface Column {
   readonly is_usual: unknown;
   /** It belongs to the primary key or, without one, to a unique index. */
   readonly is_key: unknown;
-  /** By its type, and by the base type of a domain. `time` has dates too. */
-  readonly meaning: 'number' | 'money' | 'timestamp' | 'time' | 'bytes' | 'other';
+  /** MySQL: its values may have megabytes. */
+  readonly is_long?: unknown;
+  /** By its type, and by the base type of a domain. `time` has dates too. A `float` has 32 bits. */
+  readonly meaning: 'number' | 'float' | 'double' | 'money' | 'timestamp' | 'time' | 'bytes' | 'other';
 }
 
 export interface Dialect {
   quoted(name: string): string;
-  /** The value of a key or a time as text. In JavaScript, a date would get a time zone. */
+  /** The exact value of a key, a time or a float as text. In JavaScript, a date would get a time zone. */
   textOf(column: Column): string;
   /** A constant that equals this text of a key. */
   keyConstant(column: Column, text: string): string;
@@ -100,8 +102,10 @@ export const shapeOf = (name: string, columns: readonly Column[]): Omit<Table, '
 
 /** By name, because `*` leaves out invisible columns. Money would come with the symbols of a locale. */
 export function selectedOf({ quoted, textOf }: Dialect, columns: readonly Column[]): readonly string[] {
-  const expressionOf = (one: Column): string =>
-    one.meaning === 'money' ? `cast(${quoted(one.name)} as numeric)` : isTime(one) ? textOf(one) : quoted(one.name);
+  function expressionOf(one: Column): string {
+    if (one.meaning === 'money') return `cast(${quoted(one.name)} as numeric)`;
+    return isTime(one) || one.meaning === 'float' ? textOf(one) : quoted(one.name);
+  }
   return [...columns.map(expressionOf), ...keysOf(columns).map(textOf)];
 }
 
@@ -127,10 +131,21 @@ function plainValue(value: unknown, column: Column): unknown {
   if (value === null) return null;
   if (isTime(column)) return typedTime(String(value));
   if (Buffer.isBuffer(value)) return value.toString('hex');
+  if (meaning === 'float' && Number.isFinite(Number(value))) return shortestFloat(Number(value));
+  if (meaning === 'double' && Number.isFinite(Number(value))) return Number(value);
   // With more digits, a number would be rounded. It stays text then, which is subtracted exactly too.
   const isNumber =
     (meaning === 'number' || meaning === 'money') && /^-?[\d.]{1,15}$/.test(withoutLastZeros(String(value)));
   return isNumber ? Number(value) : value;
+}
+
+/** The shortest decimal that stands for the same 32 bits: 0.1, and not 0.10000000149011612. */
+function shortestFloat(exact: number): number {
+  for (let digits = 1; digits <= 9; digits += 1) {
+    const rounded = Number(exact.toPrecision(digits));
+    if (Math.fround(rounded) === Math.fround(exact)) return rounded;
+  }
+  return exact;
 }
 
 const withoutLastZeros = (text: string): string => text.replace(/(\.\d*?)0+$/, '$1');

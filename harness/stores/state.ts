@@ -118,7 +118,7 @@ export function differingRows(was: Table | undefined, is: Table | undefined): re
   return [was.pages.rowsOf(textsOf(-1)), is.pages.rowsOf(textsOf(1))];
 }
 
-export function together(readers: readonly StoreReader[]): StoreReader {
+export function together(readers: readonly StoreReader[]): Required<StoreReader> {
   return {
     async read() {
       const all = await Promise.all(readers.map(({ read }) => read()));

@@ -18,7 +18,8 @@ type Listed = ReadonlyMap<string, { readonly collection: Collection; readonly is
 export async function collectionsOf(client: MongoClient, prefix: string): Promise<Listed> {
   const found = new Map();
   for (const { name: database } of (await client.db().admin().listDatabases({ nameOnly: true })).databases) {
-    if (['admin', 'config', 'local'].includes(database)) continue;
+    // Not `admin`: a service whose URL names it for the login keeps its data there too.
+    if (['config', 'local'].includes(database)) continue;
     const db = client.db(database);
     for await (const { name, type } of db.listCollections({ type: { $ne: 'view' } }, { nameOnly: true }))
       if (!name.startsWith('system.'))

@@ -1,5 +1,5 @@
 /** How the reader of SQL tables speaks to MySQL and MariaDB. */
-import type { Dialect } from '../sql.ts';
+import type { Column, Dialect } from '../sql.ts';
 
 const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
@@ -8,22 +8,37 @@ const watchers = `select 1 from information_schema.triggers
     where event_object_schema = ? and event_object_table = ? and event_manipulation = 'UPDATE'
   union all select 1 from information_schema.processlist where command like 'Binlog Dump%'`;
 
+const ownColumns = `information_schema.columns
+  where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')`;
+
 /** Returns each `Column`. Without a primary key, a unique index of columns that can't be null counts as PRI. */
 export const columnsQuery = `select table_schema as space, table_name as relation, column_name as name,
     column_key = 'PRI' as is_key, table_schema = database() as is_usual,
     coalesce(generation_expression, '') <> '' as is_generated,
+    data_type like '%blob' or data_type like '%text' or data_type = 'json' as is_long,
     case when data_type in ('bigint', 'decimal') then 'number' when data_type in ('timestamp', 'datetime') then 'timestamp'
-      when data_type in ('date', 'time') then 'time' when data_type like '%binary' then 'bytes' else 'other' end as meaning
-  from information_schema.columns where table_schema not in ('mysql', 'sys', 'information_schema', 'performance_schema')
+      when data_type in ('date', 'time') then 'time' when data_type like '%binary' then 'bytes'
+      when data_type = 'float' then 'float' else 'other' end as meaning
+  from ${ownColumns}
     and (table_schema, table_name) not in (select table_schema, table_name from information_schema.views)
-    and (table_schema, table_name) not in (select table_schema, table_name from information_schema.tables where table_type = 'SEQUENCE')`;
+    and (table_schema, table_name) not in (select table_schema, table_name from information_schema.tables where table_type = 'SEQUENCE')
+  order by table_schema, table_name, ordinal_position`;
 
-/** MySQL takes much longer to list its columns than to read small tables, so that is done only when this changes. */
-export const tableCountQuery = 'select count(table_name) from information_schema.tables';
+/**
+ * A checksum of all columns' definitions. MariaDB takes much longer for `columnsQuery` than to read small tables, so
+ * that is asked only when this changes.
+ */
+export const schemaStampQuery = `select count(*), sum(crc32(crc32(concat_ws(',',
+    hex(table_schema), hex(table_name), hex(column_name), ordinal_position, hex(column_type), hex(column_key), hex(extra)))))
+  from ${ownColumns}`;
+
+/** The server prints a FLOAT with six digits, and a DOUBLE with all. */
+export const exactOf = ({ name, meaning }: Column): string =>
+  meaning === 'float' ? `(${quoted(name)} + 0e0)` : quoted(name);
 
 export const dialect: Dialect = {
   quoted,
-  textOf: ({ name, meaning }) => (meaning === 'bytes' ? `hex(${quoted(name)})` : `cast(${quoted(name)} as char)`),
+  textOf: (column) => (column.meaning === 'bytes' ? `hex(${exactOf(column)})` : `cast(${exactOf(column)} as char)`),
   // In hexadecimal, since the meaning of a backslash depends on the server's mode.
   keyConstant: ({ meaning }, text) =>
     meaning === 'bytes' ? `x'${text}'` : `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`,

@@ -4,7 +4,7 @@ import type { StorePlace } from '../kind.ts';
 import { type Column, pathOf, type Query, schemaOf } from '../sql.ts';
 import { type SavedTable, saveTables } from '../sql-save.ts';
 import type { Row, Saved } from '../state.ts';
-import { columnsQuery, dialect, tableCountQuery } from './dialect.ts';
+import { columnsQuery, dialect, schemaStampQuery } from './dialect.ts';
 import { checksumOf, contentOf } from './reader.ts';
 
 interface Table extends SavedTable, Pick<Column, 'space' | 'relation'> {
@@ -63,7 +63,7 @@ export async function saveMysql({ pool, prefix, isIgnored }: StorePlace): Promis
         for (const statement of [...settings, 'begin']) await query(statement);
       },
       async tables() {
-        const count = JSON.stringify(await query(tableCountQuery));
+        const count = JSON.stringify(await query(schemaStampQuery));
         if (known?.count !== count) known = { count, tables: await tablesOf(query, prefix) };
         return known.tables;
       },

@@ -15,6 +15,8 @@ export interface Relation {
   readonly oids: readonly number[];
   /** `unlogged`: the log doesn't tell of it. `other`: it has no pages of the usual kind, as a foreign table. */
   readonly storage: 'logged' | 'unlogged' | 'other';
+  /** Policies of row-level security apply to the harness's user. */
+  readonly is_filtered: boolean;
 }
 
 export interface Copy {
@@ -28,8 +30,11 @@ export interface Copy {
 
 export type ParserOf = (type: number) => (text: string) => unknown;
 
-/** Each version of a row has its own place and transaction, so the content need not be read. */
-const rowHash = 'hashtidextended(ctid, xmin::text::bigint) >> 32';
+/**
+ * Each version of a row has its own place and transaction, so the content need not be read. Not by `hashtid`, which
+ * PostgreSQL 11 lacks.
+ */
+const rowHash = "hashtext(encode(tidsend(ctid) || xidsend(xmin), 'hex'))";
 const fetchedRows = 20_000;
 
 export const sourceOf = ({ columns }: Relation): string => pathOf(dialect, columns[0] as Column);

@@ -4,9 +4,9 @@
  */
 import type pg from 'pg';
 import { groupBy } from '../../../core/util/group-by.ts';
-import type { StorePlace } from '../kind.ts';
+import type { OtherLogin, StorePlace } from '../kind.ts';
 import { ageingOf, inBatches, type Query, queryOf } from '../sql.ts';
-import { rowsMax, type StoreReader, tooLarge } from '../state.ts';
+import { rowsMax, type Snapshot, type StoreReader, tooLarge } from '../state.ts';
 import { type Catalog, catalogOf } from './catalog.ts';
 import {
   type Copy,
@@ -30,6 +30,8 @@ const [smallBytes, copiedBytesMax] = [8 * megabyte, 512 * megabyte];
 /** Beyond that, even checksums take too long. */
 const summedBytesMax = 2048 * megabyte;
 const notCopied = `it has changed, and large tables are compared only up to ${copiedBytesMax / megabyte} MB in all`;
+const filtered =
+  "row-level security may hide its rows from the harness's user, who is no superuser and lacks BYPASSRLS";
 const summedBytesPerMs = megabyte / 2;
 /** The server writes a commit to the files within three times `wal_writer_delay`. */
 const patienceMsMax = 600;
@@ -39,8 +41,8 @@ interface Seen {
   readonly position: LogPosition | undefined;
   readonly catalog: Catalog | undefined;
   readonly copies: ReadonlyMap<string, Copy>;
-  /** With the reasons. */
-  readonly unread: ReadonlyMap<string, string>;
+  /** By name. A table stays unread, or all its rows would look new. */
+  readonly unread: ReadonlyMap<string, Snapshot['unread'][number]>;
 }
 
 interface Look extends Pick<StorePlace, 'prefix' | 'isIgnored'> {
@@ -49,22 +51,24 @@ interface Look extends Pick<StorePlace, 'prefix' | 'isIgnored'> {
   readonly hasLog: boolean;
 }
 
-export async function postgresReader(place: StorePlace, database: string): Promise<StoreReader> {
-  const hasLog = (await queryOf(place, { database })(canReadLog))[0]?.['can'] === true;
+export function postgresReader(place: StorePlace, login: OtherLogin & { readonly database: string }): StoreReader {
+  let hasLog: boolean | undefined;
   let seen: Seen = { position: undefined, catalog: undefined, copies: new Map(), unread: new Map() };
   const columnsOf = (table: string): Relation['columns'] => seen.copies.get(table)?.relation.columns ?? [];
   return {
-    ...ageingOf(queryOf(place, { database }), dialect, columnsOf),
-    save: () => savePostgres(place, database),
+    ...ageingOf(queryOf(place, login), dialect, columnsOf),
+    save: () => savePostgres(place, login.database),
     async read() {
-      const [earlier, pool] = [seen, (await place.pool({ database })).client as pg.Pool];
-      const now = await inSnapshot(pool, (query, parserOf) =>
-        lookAgain({ ...place, query, parserOf, hasLog }, earlier),
-      );
+      const earlier = seen;
+      const pool = (await place.pool(login)).client as pg.Pool;
+      const now = await inSnapshot(pool, async (query, parserOf) => {
+        hasLog ??= (await query(canReadLog))[0]?.['can'] === true;
+        return lookAgain({ ...place, query, parserOf, hasLog }, earlier);
+      });
       seen = now;
       return {
         tables: [...now.copies.values()].flatMap(({ table }) => table ?? []),
-        unread: [...now.unread].map(([name, reason]) => tooLarge(name, reason)),
+        unread: [...now.unread.values()],
       };
     },
   };
@@ -79,6 +83,7 @@ async function lookAgain(look: Look, earlier: Seen): Promise<Seen> {
   const isCatalogSame = old !== undefined && writes?.every(({ file }) => !old.files.includes(file)) === true;
   const catalog = isCatalogSame ? old : await catalogOf(query, look, old);
   const [copies, unread] = [new Map<string, Copy>(), new Map(earlier.unread)];
+  for (const { name, is_filtered } of catalog.relations) if (is_filtered) unread.set(name, { name, reason: filtered });
   const relations = new Set(catalog.relations);
   const known = [...earlier.copies.values()].filter(({ relation }) => relations.has(relation));
   for (const [copy, pages] of await changedPages(query, known, writes)) {
@@ -86,12 +91,13 @@ async function lookAgain(look: Look, earlier: Seen): Promise<Seen> {
     if (now !== undefined) copies.set(copy.relation.name, now);
   }
   for (const [name, { table }] of earlier.copies)
-    if (table === undefined && !copies.has(name)) unread.set(name, notCopied);
+    if (table === undefined && !copies.has(name)) unread.set(name, tooLarge(name, notCopied));
   for (const relation of catalog.relations.filter(({ name }) => !copies.has(name) && !unread.has(name))) {
+    const { name } = relation;
     const copy = await firstCopy(look, relation, [...copies.values()]);
-    if (typeof copy === 'string') unread.set(relation.name, copy);
-    else if (copy.table === undefined && old !== undefined) unread.set(relation.name, notCopied);
-    else copies.set(relation.name, copy);
+    if (typeof copy === 'string') unread.set(name, tooLarge(name, copy));
+    else if (copy.table === undefined && old !== undefined) unread.set(name, tooLarge(name, notCopied));
+    else copies.set(name, copy);
   }
   return { position, catalog, copies, unread };
 }

@@ -5,10 +5,13 @@ import type { ParserOf } from './copy.ts';
 
 /**
  * Reads wait only for the lock of a whole table, as ALTER TABLE takes it. They give up before `deadlock_timeout`, when
- * the server might abort the application's transaction instead. Times get the same text under any configuration.
+ * the server might abort the application's transaction instead. Times and floats get their full text under any
+ * configuration. Without `row_security`, a query that a policy would filter fails. PostgreSQL 10 has no `jit`.
  */
-const begin = `begin isolation level repeatable read, read only; set local lock_timeout = 500; set local jit = off;
-  set local timezone = 'UTC'; set local datestyle = 'ISO'; set local synchronize_seqscans = off; savepoint unlocked`;
+const begin = `begin isolation level repeatable read, read only; set local lock_timeout = 500;
+  set local timezone = 0; set local datestyle = 'ISO'; set local extra_float_digits = 3; set local row_security = off;
+  set local synchronize_seqscans = off;
+  select set_config('jit', 'off', true) where current_setting('jit', true) is not null; savepoint unlocked`;
 
 export async function inSnapshot<T>(pool: pg.Pool, work: (query: Query, parserOf: ParserOf) => Promise<T>): Promise<T> {
   const client = await pool.connect();

@@ -1,5 +1,7 @@
 /** Sends one command for each of thousands of keys. */
+import { isUtf8 } from 'node:buffer';
 import type { Redis } from 'ioredis';
+import { textOf } from './text.ts';
 
 /** The words before the key, and those after it. */
 export type Command = readonly [before: readonly [string, ...string[]], after?: readonly string[]];
@@ -23,10 +25,27 @@ export async function askEach(
   if (keys.length === 0) return [];
   const words = JSON.stringify([...before, '', ...after]);
   try {
-    return JSON.parse(String(await client.call('eval', [script, keys.length, ...keys, words, before.length + 1])));
+    return parsed(
+      (await client.callBuffer('eval', [script, keys.length, ...keys, words, before.length + 1])) as Buffer,
+    );
   } catch {
     // Scripts may be forbidden.
     const [name, ...rest] = before;
-    return Promise.all(keys.map((key) => client.call(name, [...rest, key, ...after])));
+    // In lower case, the library would turn a hash into an object, and decode its fields as UTF-8.
+    const replies = keys.map((key) => client.callBuffer(name.toUpperCase(), [...rest, key, ...after]));
+    return (await Promise.all(replies)).map(withTexts);
   }
+}
+
+/** The server's JSON has the bytes of each value as they are, and Latin-1 keeps them all. */
+function parsed(json: Buffer): readonly unknown[] {
+  if (isUtf8(json)) return JSON.parse(json.toString());
+  return JSON.parse(json.toString('latin1'), (_, value: unknown) =>
+    typeof value === 'string' ? textOf(Buffer.from(value, 'latin1')) : value,
+  );
+}
+
+function withTexts(reply: unknown): unknown {
+  if (Buffer.isBuffer(reply)) return textOf(reply);
+  return Array.isArray(reply) ? reply.map(withTexts) : reply;
 }

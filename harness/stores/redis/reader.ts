@@ -6,6 +6,7 @@ import type { StorePlace } from '../kind.ts';
 import { type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
 import { askEach, type Command } from './ask-each.ts';
 import { type Keyspace, saveRedis } from './save.ts';
+import { textOf } from './text.ts';
 
 interface KeyType {
   readonly command: Command;
@@ -34,9 +35,9 @@ const types: Readonly<Record<string, KeyType>> = {
   },
 };
 
-/** The library gives them one after the other, as pairs or as an object, by its version. */
+/** The library gives them one after the other or as pairs, by its version. */
 function pairsOf(reply: unknown): readonly (readonly [unknown, unknown])[] {
-  if (!Array.isArray(reply)) return Object.entries(reply as object);
+  if (!Array.isArray(reply)) throw new Error('expected a list of pairs from Redis');
   return Array.isArray(reply[0])
     ? reply
     : reply.flatMap((first, at) => (at % 2 === 0 ? [[first, reply[at + 1]] as const] : []));
@@ -86,7 +87,7 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
     },
     named(database, bytes) {
       const id = `${database} ${bytes.toString('latin1')}`;
-      const name = names.get(id) ?? `${store}/${masked(String(bytes), ':', '*').text.replace(/\s/g, '_')}`;
+      const name = names.get(id) ?? `${store}/${masked(textOf(bytes), ':', '*').text.replace(/\s/g, '_')}`;
       names.set(id, name);
       return { id, name };
     },
