@@ -33,7 +33,8 @@ export async function startMysql(
 ): Promise<() => Promise<void>> {
   const isMariadb = flavour === 'MariaDB';
   const program = isMariadb ? 'mariadbd' : 'mysqld';
-  const common = ['--no-defaults', `--datadir=${dataDirectory}`, `--user=${userInfo().username}`];
+  // A server that starts deletes all temporary tables in its `tmpdir`, which can crash another that shares it.
+  const common = ['--no-defaults', `--datadir=${dataDirectory}`, '--tmpdir=.', `--user=${userInfo().username}`];
   const own = isMariadb ? '--innodb-log-file-size=16M' : '--mysqlx=off';
   const initialise = isMariadb ? '--auth-root-authentication-method=normal' : '--initialize-insecure';
   await promisify(execFile)(isMariadb ? 'mariadb-install-db' : program, [...common, own, initialise], { env });

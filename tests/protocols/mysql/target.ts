@@ -6,6 +6,7 @@ const settings = (dataDirectory: string): readonly string[] => [
   '--no-defaults',
   `--datadir=${dataDirectory}/db`,
   '--innodb-log-file-size=8M',
+  '--tmpdir=.',
 ];
 
 export default defineTarget({

@@ -8,7 +8,12 @@ import { natsProgram } from '../nats/server.ts';
 
 const service = fileURLToPath(new URL('service.mjs', import.meta.url));
 const postgresBin = (): string => `/usr/lib/postgresql/${readdirSync('/usr/lib/postgresql').at(-1)}/bin`;
-const mariadbFlags = (data: string) => ['--no-defaults', `--datadir=${data}/db`, '--innodb-log-file-size=8M'];
+const mariadbFlags = (data: string) => [
+  '--no-defaults',
+  `--datadir=${data}/db`,
+  '--innodb-log-file-size=8M',
+  '--tmpdir=.',
+];
 const initdb = `echo secret > "$1/password"
   "$2/initdb" -N -D "$1/db" -U postgres --pwfile "$1/password" -A scram-sha-256
   echo 'hostssl all all all scram-sha-256' > "$1/db/pg_hba.conf"`;

@@ -3,9 +3,12 @@ import { isAppliedMount, scriptsOf, skippedScriptOf } from './first-start.ts';
 import { chosenPort, type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
 
 const program = { program: 'mariadbd', folders: '/usr/sbin', debian: 'mariadb-server' };
-/** Paths are relative, because that of a socket must be short. The usual log would add 96 MB to each run. */
+/**
+ * Paths are relative, because that of a socket must be short. The usual log would add 96 MB to each run. A server that
+ * starts deletes all temporary tables in its `tmpdir`, which can crash another that shares it.
+ */
 const settings =
-  '--no-defaults --user="$(id -un)" --skip-name-resolve --innodb-log-file-size=8M --character-set-server=utf8mb4';
+  '--no-defaults --user="$(id -un)" --tmpdir=. --skip-name-resolve --innodb-log-file-size=8M --character-set-server=utf8mb4';
 const server = `mariadbd ${settings} "$@" --datadir="$PWD" --socket=socket`;
 
 /** The options of the service hold here too, since tables keep the character set with which they were made. */
