@@ -47,16 +47,16 @@ describe.runIf(hasOwnNetworksAnd('psql', 'redis-server', 'mongod'))('PostgreSQL,
 
   it('show what is doubled, except for keys that expire', async () => {
     const { runDirectory, summary } = await explore({ target, runsDirectory, only: 'lost-response api>' });
-    const { endings, doubts } = JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'));
+    const { endings, doubts, trials } = JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'));
     expect({ endings, doubts }, summary).toMatchObject({
       doubts: [],
       endings: [
         { kind: 'doubled', with: ['db/billing.invoices customer=$customer'], isConfirmed: true },
         { kind: 'doubled', with: ['documents/shop.orders customer=$customer'], isConfirmed: true },
         { kind: 'doubled', with: ['cache/voucher:* customer=$customer'], isConfirmed: true },
-        { kind: 'review', with: ['cache/session:* value=$customer'] },
       ],
     });
+    expect(trials).toContainEqual(expect.objectContaining({ suspects: ['cache/session:*'] }));
   });
 });
 
@@ -115,7 +115,7 @@ it.runIf(hasOwnNetworksAnd('mariadb', 'curl'))(
       only: 'lost-response',
       horizon: '1s',
     });
-    const { doubts } = JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'));
-    expect(doubts).toContainEqual(expect.stringContaining('db/other-databases is not read'));
+    const { questions } = JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'));
+    expect(questions).toContainEqual(expect.objectContaining({ name: 'db/other-databases' }));
   },
 );
