@@ -67,12 +67,14 @@ async function askerAt(kind: StoreKind, port: number) {
     whyForeign(kind, place, { ageMs: () => 0, calledOutside: () => undefined, ...node });
 }
 
-describe.each([
+const servers: [string, StoreKind, Start, boolean][] = [
   ['PostgreSQL', postgres, startPostgres, findPostgresql() !== undefined],
   ['Redis', redis, startRedis, hasRedis()],
   ['MariaDB', mysql, startMariadb, hasMariadb()],
-  ...(deep ? [['MongoDB', mongodb, startMongod, hasMongodb()] as const] : []),
-])('%s', (_, kind, start, isThere) => {
+];
+if (deep) servers.push(['MongoDB', mongodb, startMongod, hasMongodb()]);
+
+describe.each(servers)('%s', (_, kind, start, isThere) => {
   it.runIf(isThere)("is the run's own only if it is younger, and nothing leads out of the run", async () => {
     const directory = temporaryDirectory();
     onTestFinished(directory.remove);
