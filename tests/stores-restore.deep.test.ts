@@ -1,8 +1,9 @@
 /** After a restore, a real store has the saved rows again, and the application has noticed nothing else. */
+import { createHash } from 'node:crypto';
 import { appendFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Redis } from 'ioredis';
-import { Decimal128, Double, Long, type MongoClient } from 'mongodb';
+import { Binary, BSONRegExp, Decimal128, Double, Long, type MongoClient, Timestamp } from 'mongodb';
 import type { Pool } from 'mysql2/promise';
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -22,16 +23,9 @@ import {
   serveDatabase,
 } from './test-support/postgresql.ts';
 import { hasRedis, serveRedis } from './test-support/redis.ts';
+import { none, save } from './test-support/saved.ts';
 import { open, openPostgres, textsOf } from './test-support/store-readers.ts';
 import { temporaryDirectory } from './test-support/whole-run.ts';
-
-const none = (): boolean => false;
-
-async function save(reader: StoreReader): Promise<Saved> {
-  const saved = (await reader.save?.()) as Saved;
-  onTestFinished(saved.discard);
-  return saved;
-}
 
 /** `change` must change the table `kept`, and others. */
 async function expectToBeUndone(reader: StoreReader, kept: string, change: () => Promise<unknown>): Promise<Saved> {
@@ -102,6 +96,33 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
     const place = { pool, store: 'db', prefix: '', horizonMs: 0, isIgnored: (name: string) => name === 'events' };
     await (await save(await postgres.openReader(place))).restore(none);
     expect(await run('select count(*)::int from events')).toEqual([{ count: 200_000 }]);
+  });
+
+  it('is restored also in rows that a policy hides from their owner', async () => {
+    const { reader, run } = await openPostgres(
+      `create table stock (n int); insert into stock values (1);
+      alter table stock enable row level security, force row level security`,
+    );
+    const { restore } = await save(reader);
+    await run('update stock set n = 2');
+    await restore(none);
+    expect(await run('table stock')).toEqual([{ n: 1 }]);
+  });
+
+  it.each([
+    ['alter table stock alter n type bigint', 'stock has been altered'],
+    ['create unique index on stock (n)', 'stock has been altered'],
+    ['alter table empty add check (n > 0)', 'empty has been altered'],
+    ['drop table empty', 'empty has been altered or dropped'],
+  ])('is left as it is after `%s`', async (statement, reason) => {
+    const { reader, run } = await openPostgres(
+      'create table stock (n int); insert into stock values (1); create table empty (n int)',
+    );
+    const { restore } = await save(reader);
+    await run('update stock set n = 2');
+    await run(statement);
+    await expect(restore(none)).rejects.toThrow(reason);
+    expect(await run('select n::int from stock')).toEqual([{ n: 2 }]);
   });
 
   it('is not saved while a slot would pass the writes on', async () => {
@@ -175,6 +196,47 @@ describe.each([
       await Promise.all([holder.query(unlock), waiting]);
     }
   });
+
+  const openMysql = async (...setUp: string[]) =>
+    open(mysql, await serve((port, data) => startMysql(port, data, flavour)), setUp);
+
+  it.runIf(isThere())('is restored in the last digit of a FLOAT, and in a value that fills a packet', async () => {
+    const { reader, run } = await openMysql(
+      'create table prices (f float)',
+      'insert into prices values (1.2345678)',
+      'create table files (content longblob)',
+      "insert into files values (repeat('a', @@max_allowed_packet * 0.6))",
+    );
+    const exact = 'select f + 0e0, sha2(content, 256) from prices, files';
+    const rows = await run(exact);
+    const { restore } = await save(reader);
+    await run('update prices set f = 1.2345679');
+    await run("update files set content = repeat('b', length(content))");
+    await restore(none);
+    expect(await run(exact)).toEqual(rows);
+  });
+
+  it.runIf(isThere())('is left as it is, also without transactions, if a table is watched or altered', async () => {
+    const { reader, run } = await openMysql(
+      'create table a (n int) engine = MyISAM',
+      'create table b (n int)',
+      'create table c (n int) engine = MyISAM',
+    );
+    const { restore } = await save(reader);
+    for (const table of ['a', 'b', 'c']) await run(`insert into ${table} values (1)`);
+    await run('create trigger watch after delete on b for each row set @seen = 1');
+    await expect(restore(none)).rejects.toThrow('b has changed, and has a trigger');
+    expect(await run('select * from a union all select * from c')).toHaveLength(2);
+    await run('drop trigger watch');
+    await run('alter table b add note text');
+    await expect(restore(none)).rejects.toThrow('b has been altered');
+    await run('create table d (n int not null) engine = CSV');
+    await expect(save(reader)).rejects.toThrow('d has the engine CSV');
+    if (flavour === 'MySQL') return;
+    await run('drop table d');
+    await run('alter table b add system versioning');
+    await expect(save(reader)).rejects.toThrow('b is system-versioned');
+  });
 });
 
 it.runIf(hasMongodb())('MongoDB is restored with its types, unless a change stream would notice', async () => {
@@ -198,6 +260,62 @@ it.runIf(hasMongodb())('MongoDB is restored with its types, unless a change stre
   await stream.tryNext();
   await expect(save(reader)).rejects.toThrow('a change stream');
   await expect(restore(none)).rejects.toThrow('a change stream');
+});
+
+describe.runIf(hasMongodb())('MongoDB', () => {
+  async function openShop() {
+    const { reader, pool } = await open(mongodb, await serve(startMongodb), []);
+    return { reader, shop: ((await pool()).client as MongoClient).db('shop') };
+  }
+
+  it('is restored byte for byte', async () => {
+    const { reader, shop } = await openShop();
+    // An object would put the fields whose names are numbers first.
+    const ordered = (...names: string[]) => new Map(names.map((name) => [name, name]));
+    const values = [
+      { $ref: 'fs.files', $id: 1 },
+      { note: 'first', $id: 1, $ref: 'users' },
+      [ordered('b', '2', '1', '__proto__', '_bsontype', 'toBSON'), []],
+      [new Double(-0), Number.NaN, new BSONRegExp('a', 'sx'), new Binary(Buffer.from([255]), 2), null, true],
+      [new Timestamp({ t: 1, i: 1 }), new Date(-1), 'ü\0'],
+      ...Array.from({ length: 3 }, () => 'a'.repeat(7_000_000)),
+    ];
+    const orders = shop.collection<{ _id: Map<string, string>; value?: unknown }>('orders');
+    for (const [at, value] of values.entries()) await orders.insertOne({ _id: ordered('z', `${at}`), value });
+    const exact = async () =>
+      (await orders.find({}, { raw: true }).sort('_id').toArray()).map((bytes) =>
+        createHash('sha256')
+          .update(bytes as never)
+          .digest('hex'),
+      );
+    const documents = await exact();
+    const { restore } = await save(reader);
+    await orders.updateMany({}, { $set: { paid: true } });
+    await orders.insertOne({ _id: ordered('z', '9') });
+    await restore(none);
+    expect(await exact()).toEqual(documents);
+  });
+
+  it('refuses what it could not put back, before it writes', async () => {
+    const { reader, shop } = await openShop();
+    const names = ['a', 'b', 'c'];
+    for (const name of names) await shop.createCollection(name);
+    const { restore } = await save(reader);
+    for (const name of names) await shop.collection(name).insertOne({ n: 1 });
+    await shop.collection('b').createIndex({ n: 1 }, { unique: true });
+    await expect(restore(none)).rejects.toThrow('shop.b has been altered');
+    for (const name of names) expect(await shop.collection(name).countDocuments()).toBe(1);
+
+    // JavaScript has no such date.
+    await shop.collection('a').updateOne({}, [{ $set: { never: { $toDate: Long.MAX_VALUE } } }]);
+    await expect(save(reader)).rejects.toThrow("shop.a has a document that the driver can't write back exactly");
+    await shop.dropDatabase();
+    await shop.createCollection('log', { capped: true, size: 4096 });
+    await expect(save(reader)).rejects.toThrow('shop.log is a capped collection');
+    await shop.dropDatabase();
+    await shop.createCollection('prices', { timeseries: { timeField: 'at' } });
+    await expect(save(reader)).rejects.toThrow('shop.prices is a time series');
+  });
 });
 
 describe.runIf(hasRedis())('Redis', () => {
@@ -228,6 +346,41 @@ describe.runIf(hasRedis())('Redis', () => {
     const lives = await Promise.all(['session', 'idle', 'plain'].map((key) => client.ttl(key)));
     expect(lives.map((seconds) => Math.ceil(seconds / 3600))).toEqual([1, 1, -0]);
     expect(await client.mget('lock', 'cached', 'leader')).toEqual([null, null, 'a']);
+  });
+
+  it('is restored in bytes, scores and pending entries', async () => {
+    const { reader, client } = await openRedis();
+    await client
+      .multi()
+      .set('raw', Buffer.from([254]))
+      .zadd('ranks', 0.1 + 0.2, 'a')
+      .xadd('jobs', '1-1', 'n', 1)
+      .exec();
+    await client
+      .multi()
+      .xgroup('CREATE', 'jobs', 'workers', 0)
+      .xreadgroup('GROUP', 'workers', 'a', 'STREAMS', 'jobs', '>')
+      .exec();
+    const exact = () => Promise.all(['raw', 'ranks', 'jobs'].map((key) => client.dumpBuffer(key)));
+    const dumps = await exact();
+    const { restore } = await save(reader);
+    await client
+      .multi()
+      .set('raw', Buffer.from([255]))
+      .zadd('ranks', 0.3, 'a')
+      .xack('jobs', 'workers', '1-1')
+      .exec();
+    await restore(none);
+    expect(await exact()).toEqual(dumps);
+  });
+
+  it.each([
+    [['--cluster-enabled', 'yes'], 'it is a node of a cluster'],
+    [['--rename-command', 'restore', ''], 'it refuses RESTORE'],
+  ])('is not saved with %j', async (options, reason) => {
+    const port = await freePort();
+    await serveRedis(port, ...options, '--cluster-port', String(await freePort()));
+    await expect(save((await open(redis, port, [])).reader)).rejects.toThrow(reason);
   });
 
   it('keeps blocked consumers and their groups, and tells no subscriber', async () => {

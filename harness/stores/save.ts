@@ -1,8 +1,11 @@
-/** The limits of a save, for stores with tables or collections. */
+/** The limits of a save and of a restore, for stores with tables or collections. */
 import { rowsMax } from './state.ts';
 
 /** Of one database of PostgreSQL, or of another server. A restore scans them, which then takes seconds. */
 export const savedRowsMax = 200_000;
+
+/** Of a restore that finds a table changed again. Pollers and heartbeats write even in a quiet system. */
+export const attemptsMax = 5;
 
 interface Sized {
   readonly name: string;

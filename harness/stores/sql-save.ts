@@ -2,7 +2,7 @@
  * Saves the tables of an SQL server in temporary tables, which no other connection sees and which end with this one. A
  * restore finds changed tables by their stamps, and deletes and inserts only the rows whose hashes differ.
  */
-import { savedRowsMax, tablesToSave } from './save.ts';
+import { attemptsMax, savedRowsMax, tablesToSave } from './save.ts';
 import { inBatches, type Query } from './sql.ts';
 import type { Row, Saved } from './state.ts';
 
@@ -15,8 +15,13 @@ export interface SavedTable {
   readonly columns: string;
   /** An expression: the hash of a row's content, in hexadecimal. */
   readonly hash: string;
+  /** A text that differs after a change of its columns, constraints or unique indexes. */
+  readonly definition: string;
   readonly isLinked: unknown;
 }
+
+/** Runs in the transaction of a restore, after the tables. If it rejects, the transaction is rolled back. */
+export type RestoreStep = () => Promise<void>;
 
 /** One connection, for which foreign keys neither check nor cascade. */
 export interface SavingSession<Table extends SavedTable> {
@@ -28,6 +33,8 @@ export interface SavingSession<Table extends SavedTable> {
   stampQuery(table: Table, place: number): string;
   /** Resolves with the source of each copy. It has the column `hash`. */
   copy(tables: readonly Table[]): Promise<readonly string[]>;
+  /** Saves what the server keeps outside its tables. */
+  saveRest?(): Promise<readonly RestoreStep[]>;
   /** An INSERT of all rows of the copy, to which a WHERE can be added. */
   insertQuery(table: Table, copy: string): string;
   /** Would an INSERT or a DELETE fire a trigger? */
@@ -38,14 +45,10 @@ export interface SavingSession<Table extends SavedTable> {
 }
 
 interface Copy {
-  readonly table: SavedTable;
   readonly source: string;
   /** Read when the table first changes. */
   hashes?: readonly string[];
 }
-
-/** Pollers and heartbeats write even in a quiet system. */
-const attemptsMax = 5;
 
 class Overwritten extends Error {}
 
@@ -54,7 +57,7 @@ export async function saveTables<Table extends SavedTable>(
   isIgnored: (name: string) => boolean,
 ): Promise<Saved> {
   const { query } = session;
-  const { copies, stamps, leftAlone } = await inTransaction(session, async () => {
+  const { saved, copies, steps, stamps, leftAlone } = await inTransaction(session, async () => {
     const all = await session.tables();
     const sizes = await askEach(query, all, sizeQuery);
     const sized = all.map((table, at) => ({ ...table, size: Number(sizes[at]?.['size']) }));
@@ -62,9 +65,9 @@ export async function saveTables<Table extends SavedTable>(
     const filled = saved.filter(({ size }) => size > 0);
     const sources = await session.copy(filled);
     return {
-      copies: new Map<string, Copy>(
-        filled.map((table, at) => [table.source, { table, source: sources[at] as string }]),
-      ),
+      saved,
+      copies: new Map<string, Copy>(filled.map(({ source }, at) => [source, { source: sources[at] as string }])),
+      steps: (await session.saveRest?.()) ?? [],
       stamps: await stampsOf(session, saved),
       leftAlone: new Set(sized.filter((table) => !saved.includes(table)).map(({ source }) => source)),
     };
@@ -76,13 +79,23 @@ export async function saveTables<Table extends SavedTable>(
   /** Resolves with the new stamps of the tables that had changed. A table that is new is emptied. */
   async function restoreChanged(isKept: (name: string) => boolean): Promise<ReadonlyMap<string, string>> {
     const tables = (await session.tables()).filter(({ name, source }) => !isKept(name) && !leftAlone.has(source));
-    const columnsOf = new Map(tables.map(({ source, columns }) => [source, columns]));
-    for (const [source, { table }] of copies)
-      if (!isKept(table.name) && columnsOf.get(source) !== table.columns)
-        throw new Error(`${table.name} has been altered or dropped`);
+    const definitions = new Map(tables.map(({ source, definition }) => [source, definition]));
+    for (const { name, source, definition } of saved)
+      if (!isKept(name) && definitions.get(source) !== definition)
+        throw new Error(`${name} has been altered or dropped`);
     const now = await stampsOf(session, tables);
     const changed = tables.filter(({ source }) => now.get(source) !== stamps.get(source));
-    for (const table of changed) await putBack(session, table, copies.get(table.source));
+    // All refusals come before the first write, because a rollback doesn't undo one to MyISAM.
+    const differing = new Map<Table, readonly string[]>();
+    for (const table of changed) {
+      const hashes = await differingHashes(query, table, copies.get(table.source));
+      if (hashes.length === 0) continue;
+      if (await session.isWatched(table))
+        throw new Error(`${table.name} has changed, and has a trigger that can't be turned off`);
+      differing.set(table, hashes);
+    }
+    for (const [table, hashes] of differing) await putBack(session, table, hashes, copies.get(table.source));
+    for (const step of steps) await step();
     // Before the check, so that no stamp includes a write that the check has not seen.
     const restored = await stampsOf(session, changed);
     for (const table of changed)
@@ -153,13 +166,11 @@ async function differingHashes(query: Query, table: SavedTable, copy: Copy | und
 }
 
 async function putBack<Table extends SavedTable>(
-  { query, isWatched, insertQuery }: SavingSession<Table>,
+  { query, insertQuery }: SavingSession<Table>,
   table: Table,
+  hashes: readonly string[],
   copy: Copy | undefined,
 ): Promise<void> {
-  const hashes = await differingHashes(query, table, copy);
-  if (hashes.length === 0) return;
-  if (await isWatched(table)) throw new Error(`${table.name} has changed, and has a trigger that can't be turned off`);
   await query(`delete from ${table.source} where ${table.hash} in (${hashes})`);
   if (copy !== undefined) await query(`${insertQuery(table, copy.source)} where copy.hash in (${hashes})`);
 }

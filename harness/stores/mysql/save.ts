@@ -4,7 +4,7 @@ import type { StorePlace } from '../kind.ts';
 import { type Column, pathOf, type Query, schemaOf } from '../sql.ts';
 import { type SavedTable, saveTables } from '../sql-save.ts';
 import type { Row, Saved } from '../state.ts';
-import { columnsQuery, dialect, schemaStampQuery } from './dialect.ts';
+import { columnsQuery, dialect } from './dialect.ts';
 import { checksumOf, contentOf } from './reader.ts';
 
 interface Table extends SavedTable, Pick<Column, 'space' | 'relation'> {
@@ -30,30 +30,48 @@ const linkedQuery = `select constraint_schema as space, table_name as relation f
 const watchersQuery = `select 1 from information_schema.triggers
   where event_object_schema = ? and event_object_table = ? and event_manipulation <> 'UPDATE'`;
 
+const enginesQuery =
+  'select table_schema as space, table_name as relation, table_type as kind, engine as engine from information_schema.tables';
+
+/** Others can't delete rows, or keep them in another table or on another server. */
+const plainEngines: readonly unknown[] = ['InnoDB', 'MyISAM', 'Aria', 'MEMORY'];
+
 const conflicts = ['ER_LOCK_WAIT_TIMEOUT', 'ER_LOCK_DEADLOCK', 'ER_DUP_ENTRY'];
+
+/** Without the next value of AUTO_INCREMENT, which goes on. */
+async function definitionOf(query: Query, source: string): Promise<string> {
+  const [shown] = await query(`show create table ${source}`);
+  return String(shown?.['Create Table']).replace(/ AUTO_INCREMENT=\d+/, '');
+}
 
 async function tablesOf(query: Query, prefix: string): Promise<readonly Table[]> {
   const linked = new Set((await query(linkedQuery)).map((row) => pathOf(dialect, row as unknown as Column)));
   const columns = (await query(columnsQuery)).filter(({ is_generated }) => !is_generated) as unknown as Column[];
-  return [...schemaOf(columns, prefix)].map(([name, written]) => {
+  const engines = new Map((await query(enginesQuery)).map((row) => [pathOf(dialect, row as unknown as Column), row]));
+  const tables: Table[] = [];
+  for (const [name, written] of schemaOf(columns, prefix)) {
     const [first] = written as [Column];
     const source = pathOf(dialect, first);
-    return {
+    const { kind, engine } = engines.get(source) ?? {};
+    if (kind === 'SYSTEM VERSIONED') throw new Error(`${name} is system-versioned, and its history can't be put back`);
+    if (!plainEngines.includes(engine)) throw new Error(`${name} has the engine ${engine}`);
+    tables.push({
       ...first,
       name,
       source,
       written,
       columns: written.map((column) => dialect.quoted(column.name)).join(),
       hash: `sha2(${contentOf(written)}, 256)`,
+      definition: await definitionOf(query, source),
       isLinked: linked.has(source),
-    };
-  });
+    });
+  }
+  return tables;
 }
 
 export async function saveMysql({ pool, prefix, isIgnored }: StorePlace): Promise<Saved> {
   const connection = await ((await pool({ asRoot: true })).client as Pool).getConnection();
   const query: Query = async (text, values = []) => (await connection.query(text, [...values]))[0] as Row[];
-  let known: { readonly count: string; readonly tables: readonly Table[] } | undefined;
   let copies = 0;
   return saveTables<Table>(
     {
@@ -62,11 +80,7 @@ export async function saveMysql({ pool, prefix, isIgnored }: StorePlace): Promis
         if ((await query(readersQuery)).length > 0) throw new Error('a replica or another client reads its binary log');
         for (const statement of [...settings, 'begin']) await query(statement);
       },
-      async tables() {
-        const count = JSON.stringify(await query(schemaStampQuery));
-        if (known?.count !== count) known = { count, tables: await tablesOf(query, prefix) };
-        return known.tables;
-      },
+      tables: () => tablesOf(query, prefix),
       stampQuery: ({ written }, place) => checksumOf(written, place),
       async copy(tables) {
         const sources: string[] = [];

@@ -5,6 +5,8 @@ import { type Column, type Query, tableNameOf } from '../sql.ts';
 import { type SavedTable, saveTables } from '../sql-save.ts';
 import type { Saved } from '../state.ts';
 import { totalQuery } from './copy.ts';
+import { saveLargeObjects } from './save-large-objects.ts';
+import { saveViews } from './save-views.ts';
 
 interface Table extends SavedTable {
   readonly oid: number;
@@ -37,6 +39,12 @@ const tablesQuery = `select part.oid, nspname as space, root.relname as relation
     format('%s.%I', part.relnamespace::regnamespace, part.relname) as path,
     (select string_agg(quote_ident(attname), ',' order by attnum) from pg_attribute
       where attrelid = part.oid and attnum > 0 and not attisdropped and attgenerated = '') as columns,
+    concat(
+      array(select (attname, atttypid, atttypmod, attnotnull) from pg_attribute
+        where attrelid = part.oid and attnum > 0 and not attisdropped order by attnum),
+      array(select pg_get_constraintdef(oid) from pg_constraint where conrelid = part.oid order by 1),
+      array(select pg_get_indexdef(indexrelid) from pg_index where indrelid = part.oid and indisunique order by 1)
+    ) as definition,
     root.oid in (select unnest(array[conrelid, confrelid]) from pg_constraint where contype = 'f') as is_linked
   from pg_class as part join pg_class as root on root.oid = coalesce(pg_partition_root(part.oid), part.oid)
     join pg_namespace on pg_namespace.oid = root.relnamespace
@@ -53,10 +61,19 @@ const content = 'row(live.*)::text';
 
 async function tablesOf(query: Query, prefix: string): Promise<readonly Table[]> {
   return (await query(tablesQuery)).flatMap((row) => {
-    const { oid, path, columns, is_linked: isLinked, is_foreign } = row;
+    const { oid, path, columns, definition, is_linked: isLinked, is_foreign } = row;
     const name = tableNameOf(row as unknown as Column, prefix);
     if (is_foreign) throw new Error(`${name} has a partition on another server`);
-    const table = { name, oid, path, columns, isLinked, source: `only ${path} as live`, hash: `md5(${content})` };
+    const table = {
+      name,
+      oid,
+      path,
+      columns,
+      definition,
+      isLinked,
+      source: `only ${path} as live`,
+      hash: `md5(${content})`,
+    };
     return columns === null ? [] : (table as Table);
   });
 }
@@ -86,6 +103,7 @@ export async function savePostgres({ pool, prefix, isIgnored }: StorePlace, data
           create index on pg_temp.copies (origin); analyze pg_temp.copies (origin)`);
         return tables.map(({ oid }) => `(select * from pg_temp.copies where origin = ${oid}) as copy`);
       },
+      saveRest: async () => [await saveLargeObjects(query), await saveViews(query)],
       insertQuery: ({ path, columns }, copy) => `insert into ${path} (${columns}) overriding system value
         select saved.* from ${copy}, lateral (select ${columns} from unnest(array[copy.content::${path}]) as parsed) as saved`,
       isWatched: async ({ oid }) => (await query(watchersQuery, [oid])).length > 0,

@@ -86,10 +86,18 @@ function undo(commands: ChainableCommander, was: Dumped | undefined, is: Dumped 
     if (!was?.groups.some((known) => known.equals(group))) commands.xgroup('CREATE', bytes, group, '$', 'MKSTREAM');
 }
 
+/** It may be renamed, or forbidden by an ACL. The server says so when it queues a command, and DISCARD drops it. */
+async function acceptsRestore(client: Redis): Promise<boolean> {
+  const replies = await client.pipeline().call('multi').call('restore', 'key', 0, '').call('discard').exec();
+  return replies?.every(([error]) => error === null) === true;
+}
+
 export async function saveRedis(keyspace: Keyspace): Promise<Saved> {
   const { clientOf, databases } = keyspace;
   const info = await (await clientOf('0')).info();
   if (/^role:slave/m.test(info)) throw new Error('it is a replica');
+  if (/^cluster_enabled:1/m.test(info)) throw new Error('it is a node of a cluster');
+  if (!(await acceptsRestore(await clientOf('0')))) throw new Error('it refuses RESTORE');
   if (Number(/^used_memory:(\d+)/m.exec(info)?.[1]) > savedMegabytesMax * 2 ** 20)
     throw new Error(`it has more than ${savedMegabytesMax} MB`);
   const saved = new Map<string, Dump>();
