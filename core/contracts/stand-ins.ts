@@ -8,6 +8,13 @@ export interface StandIns {
   readonly names: readonly string[];
   /** In the order of their responses, and added before the response is sent. It only grows. */
   readonly calls: readonly StandInCall[];
+  /** The calls that no restore has undone. An equal PUT is no new effect only if it is among these. */
+  readonly keptCalls: readonly StandInCall[];
+  /**
+   * Saves the idempotency keys and `keptCalls`. The returned function restores them, any number of times. They belong
+   * to the state of the stores: after a counter is set back, the application uses its keys again, for new effects.
+   */
+  save(): () => void;
   /** Handlers that still run, and webhooks that have no 2xx yet. `undefined`: there are none. */
   pendingWork(): string | undefined;
   /**

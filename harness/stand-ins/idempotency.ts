@@ -9,8 +9,10 @@ type OncePerKey<Result> = (
   handle: () => Promise<Result>,
 ) => Promise<Result | undefined>;
 
-export function oncePerKey<Result extends { readonly status: number }>(): OncePerKey<Result> {
-  const firsts = new Map<string, { readonly request: WholeRequest; readonly result: Promise<Result> }>();
+/** The first request with each key, and its response. */
+export type Firsts<Result> = Map<string, { readonly request: WholeRequest; readonly result: Promise<Result> }>;
+
+export function oncePerKey<Result extends { readonly status: number }>(firsts: Firsts<Result>): OncePerKey<Result> {
   return async (key, request, handle) => {
     // Many systems use the id of an order both for its charge and for its refund.
     const scoped = `${request.method} ${request.path.split('?')[0]} ${key}`;
@@ -24,6 +26,15 @@ export function oncePerKey<Result extends { readonly status: number }>(): OncePe
     const result = handle();
     firsts.set(scoped, { request, result });
     return result;
+  };
+}
+
+/** Returns a function that makes them what they are now. */
+export function saveKeys<Result>(firsts: Firsts<Result>): () => void {
+  const saved = new Map(firsts);
+  return () => {
+    firsts.clear();
+    for (const [key, first] of saved) firsts.set(key, first);
   };
 }
 

@@ -7,12 +7,13 @@ import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { answerIn, graphqlIn } from '../../proxy/index.ts';
 import type { StandIn, StandInContext } from './definition.ts';
-import { keyHeaderIn, oncePerKey } from './idempotency.ts';
+import { type Firsts, keyHeaderIn, oncePerKey } from './idempotency.ts';
 import { type RouteMatch, routerOf } from './routes.ts';
 import type { ServerOptions, WholeRequest, WholeResponse } from './server.ts';
 
 export interface RespondOptions extends Pick<ServerOptions, 'mistake'> {
   readonly name: string;
+  readonly firsts: Firsts<Handled>;
   /** Calls the user's code in a later microtask, and rejects if it takes too long. */
   limited<Result>(run: () => Result | Promise<Result>): Promise<Result>;
   /** Webhooks wait for `handled`. */
@@ -22,7 +23,7 @@ export interface RespondOptions extends Pick<ServerOptions, 'mistake'> {
 }
 
 /** `id`: what the handler got that made this response. Absent: no handler made it. */
-type Handled = WholeResponse & { readonly id?: string };
+export type Handled = WholeResponse & { readonly id?: string };
 
 const isRead = ({ method }: WholeRequest): boolean => method === 'GET' || method === 'HEAD';
 
@@ -39,7 +40,7 @@ export const freshId = (): string => `s0${randomBytes(7).toString('hex')}`;
 export function responderOf({ idempotency, routes }: StandIn, options: RespondOptions): ServerOptions['respond'] {
   const { name, limited, webhookAfter, now, record } = options;
   const router = routerOf(routes);
-  const once = oncePerKey<Handled>();
+  const once = oncePerKey(options.firsts);
 
   const mistake = (status: number, text: string): Handled => {
     options.mistake(text);

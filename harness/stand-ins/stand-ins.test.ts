@@ -185,3 +185,18 @@ it('a webhook is pending work, and is repeated until it gets 2xx; a wrong one is
   expect(received).toEqual([1, 2, 3].map(() => ['POST', 'application/json', '[1]', '1 webhook']));
   expect(mistakes).toEqual([expect.stringContaining('an object belongs in `json`')]);
 });
+
+it('a restore forgets the keys and the calls since the save, and keeps the earlier ones', async () => {
+  const { call, effects, save, keptCalls } = await open(
+    standIn({ idempotency: 'Idempotency-Key', routes: { 'POST /charges': withId } }),
+  );
+  const first = await call('POST /charges', 'a', 'order-1');
+  const restore = save();
+  for (const body of ['a', 'a', 'b']) {
+    expect(await call('POST /charges', body, 'order-2')).toMatch(/^200/);
+    restore();
+  }
+  expect(keptCalls).toHaveLength(1);
+  expect(await call('POST /charges', 'a', 'order-1')).toBe(first);
+  expect(effects()).toBe(4);
+});

@@ -9,8 +9,9 @@ import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import type { Address, TlsIdentity } from '../../proxy/index.ts';
 import type { StandIn } from './definition.ts';
+import { type Firsts, saveKeys } from './idempotency.ts';
 import { callOfMail, type MailArrival } from './mail-call.ts';
-import { responderOf } from './respond.ts';
+import { type Handled, responderOf } from './respond.ts';
 import { type Served, serve } from './server.ts';
 import { strayErrors } from './stray-errors.ts';
 import { openWebhooks } from './webhooks.ts';
@@ -41,6 +42,8 @@ export async function startStandIns(
   { identity, urlsOf, now, onCall, onMistake, atEnd, handlerMs = 10_000 }: StandInsOptions,
 ): Promise<StartedStandIns> {
   const calls: StandInCall[] = [];
+  const keptCalls: StandInCall[] = [];
+  const keysOfEach: Firsts<Handled>[] = [];
   const mistakes: string[] = [];
   const addresses = new Map<string, Address & Pick<Served, 'atPorts'>>();
   const work: StandIns['pendingWork'][] = [];
@@ -50,6 +53,7 @@ export async function startStandIns(
   const record = (call: StandInCall): void => {
     if (signal.aborted) return;
     calls.push(call);
+    keptCalls.push(call);
     onCall(call);
   };
   const addMistake = (text: string): void => {
@@ -89,7 +93,17 @@ export async function startStandIns(
       });
     };
     const webhooks = openWebhooks({ name, urlsOf: (role) => urlsOf(name, role), mistake, signal });
-    const respond = responderOf(definition, { name, limited, webhookAfter: webhooks.after, now, record, mistake });
+    const firsts: Firsts<Handled> = new Map();
+    keysOfEach.push(firsts);
+    const respond = responderOf(definition, {
+      name,
+      firsts,
+      limited,
+      webhookAfter: webhooks.after,
+      now,
+      record,
+      mistake,
+    });
     return {
       ...(await serve({ identity, respond, mistake })),
       pendingWork: () =>
@@ -108,6 +122,15 @@ export async function startStandIns(
     names: [...addresses.keys()],
     addresses,
     calls,
+    keptCalls,
+    save() {
+      const { length } = keptCalls;
+      const restoreEach = keysOfEach.map(saveKeys);
+      return () => {
+        keptCalls.splice(length);
+        for (const restore of restoreEach) restore();
+      };
+    },
     mistakes,
     addMistake,
     addMail,

@@ -86,7 +86,7 @@ export class Instance {
   /** With the effects at stand-ins. */
   async snapshot(): Promise<Snapshot> {
     const { tables, ...rest } = await this.system.state.read();
-    return { ...rest, tables: [...tables, ...tablesOfCalls(this.system.standIns.calls)] };
+    return { ...rest, tables: [...tables, ...tablesOfCalls(this.system.standIns.keptCalls)] };
   }
 
   /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */

@@ -26,7 +26,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly settler: Settler;
   readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle'>;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
-  readonly standIns: Pick<StandIns, 'calls' | 'mistakes' | 'pendingWork'>;
+  readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save' | 'mistakes' | 'pendingWork'>;
   readonly state: StateReader;
   /** When its nodes began to start. */
   readonly startedAt: number;

@@ -1,4 +1,5 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
+import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
 import { type Change, withNames } from '../../../explore/endings/changes.ts';
 import { stepInWords, withoutPolls } from '../../../explore/endings/compare.ts';
 import { type Masks, minus } from '../../../explore/endings/masks.ts';
@@ -14,6 +15,7 @@ import { type Learned, type Learning, pauseMsOf } from '../learn/index.ts';
 import { Lateness } from '../learn/lateness.ts';
 import type { Visit } from '../sources/source.ts';
 import type { Orders } from './serial-orders.ts';
+import { rememberingRoute } from './stand-in-memory.ts';
 import { visitInRace } from './visit.ts';
 
 interface OrderRun {
@@ -22,6 +24,7 @@ interface OrderRun {
   readonly changes: readonly Change[];
   /** After the set-up. */
   readonly before: readonly Change[];
+  readonly calls: readonly StandInCall[];
   readonly trace: Trace;
   readonly holds: boolean;
 }
@@ -86,6 +89,7 @@ export class RaceLearner {
     const warmUp = await this.#run(blank, unknown, [0, 1], lateness);
     const learned = { ...blank, pauseMs: pauseMsOf(lateness), hasCheck: warmUp.visit.check !== undefined };
     const { orders, serial } = await this.#orders(learned, unknown);
+    this.#refuseRemembering(warmUp, serial[0]?.[0] as OrderRun);
     const race = { ...unknown, traces: serial.map(steadyTraceOf) as [Trace, Trace] };
     if (race.traces.some(({ requests }) => requests.length === 0))
       throw new Halt(
@@ -151,6 +155,15 @@ export class RaceLearner {
       throw new Halt('not-repeatable', `the serial runs of ${name} differ in their outside calls`);
   }
 
+  #refuseRemembering(first: OrderRun, second: OrderRun): void {
+    const route = rememberingRoute(first.calls, second.calls);
+    if (route === undefined || this.#context.sameStart.obstacle !== undefined) return;
+    throw new Halt(
+      'not-repeatable',
+      `the handler of ${route} remembers a run that a restore has undone, and so prevents effects; let the stand-in's \`idempotency\` recognise repeated requests, or let it tell orders apart by a t.id()`,
+    );
+  }
+
   #refusal(text: string, isRepeat: boolean): Halt {
     const { obstacle } = this.#context.sameStart;
     const advice =
@@ -174,6 +187,7 @@ export class RaceLearner {
     const { instance, changeLog, masks } = context;
     const { learned, schedule } = attempt;
     const isRepeat = schedule.race.repeated !== undefined;
+    const earlierCalls = instance.system.standIns.calls.length;
     let before: readonly Change[] = [];
     const look = async (): Promise<void> => {
       if (schedule.order.length === 1) before = await changeLog.read();
@@ -193,7 +207,16 @@ export class RaceLearner {
       !late.some(({ change }) => change.table === table && change.key === key);
     const holds = !isRepeat || (await this.#holds(visit));
     const trace = traceIn(instance.seams.seen, ...played.first);
-    return { visit, changes, trace, holds, told: played.told, before: withNames(before.filter(isOwn), visit.ids) };
+    const calls = instance.system.standIns.calls.slice(earlierCalls);
+    return {
+      visit,
+      changes,
+      calls,
+      trace,
+      holds,
+      told: played.told,
+      before: withNames(before.filter(isOwn), visit.ids),
+    };
   }
 
   async #holds(visit: Visit): Promise<boolean> {

@@ -110,6 +110,29 @@ describe('a race', () => {
     ]);
   });
 
+  it('shows a lost refund although a restore makes the service use its idempotency keys again', async () => {
+    const { verdict, summary, endings } = await explore('numbered seat', false);
+    expect(verdict, summary).not.toBe('valid');
+    expect(endings.flatMap(({ without }) => without)).toContainEqual(expect.stringContaining('pay.example/refunds'));
+  });
+
+  it("is not judged if a stand-in's own memory refuses what a restore has undone", async () => {
+    const { verdict, doubts } = await explore('numbered seat', false, {
+      system: (one) => ({
+        ...one,
+        standIns: {
+          ...one.standIns,
+          save: () => () => undefined,
+          get calls() {
+            return one.standIns.calls.map((call) => (call.isEffect ? call : { ...call, status: 409 }));
+          },
+        },
+      }),
+    });
+    expect(verdict).toBe('unknown');
+    expect(doubts).toEqual([expect.stringContaining('POST pay.example/charges remembers a run')]);
+  });
+
   it('is left out by --skip race, and nothing else is', async () => {
     const made = madeIn(await explore('signup', false, { only: [], skip: ['race'] }));
     expect(made).toContain('order: lost-response api>db INSERT users');

@@ -15,6 +15,7 @@ export class SameStart {
   readonly #instance: Instance;
   readonly #changeLog: ChangeLog<unknown>;
   #saved: Saved | undefined;
+  #restoreStandIns: (() => void) | undefined;
   /** When the last trial ended whose changes have stayed. */
   #changedAt: number | undefined;
   #wasAsked = false;
@@ -44,7 +45,7 @@ export class SameStart {
 
   /** Restores the stores after the run, unless there is an obstacle. */
   async around<Result extends { readonly changes: readonly Change[] }>(run: () => Promise<Result>): Promise<Result> {
-    const { state, settler, signal } = this.#instance.system;
+    const { state, standIns, settler, signal } = this.#instance.system;
     this.#wasAsked = true;
     if (this.obstacle === undefined && this.#saved === undefined) {
       // Work that is put back would be done again, and its outside effects with it.
@@ -53,6 +54,7 @@ export class SameStart {
         this.obstacle = messageOf(error);
         return undefined;
       });
+      this.#restoreStandIns = standIns.save();
     }
     let changes: readonly Change[] = [];
     try {
@@ -73,6 +75,7 @@ export class SameStart {
     await this.#saved.restore(isKept).catch((error: unknown) => {
       throw new Halt('needs-reset', `the stores could not be restored after a race: ${messageOf(error)}`);
     });
+    this.#restoreStandIns?.();
     await this.#changeLog.read();
     this.#changeLog.close();
   }

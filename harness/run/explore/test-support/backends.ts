@@ -1,5 +1,5 @@
 /** What the simulated services call: a database, a cache, a broker, and the stand-in of a payment provider. */
-import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
+import type { StandInCall, StandIns } from '../../../../core/contracts/stand-ins.ts';
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
 import type { StoreReader, Table } from '../../../stores/state.ts';
@@ -29,7 +29,7 @@ export interface Clients {
 }
 
 export interface Backends extends StoreReader {
-  readonly calls: readonly StandInCall[];
+  readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save'>;
   clientsOf(process: Process): Clients;
   /** The broker delivers each message to this node until it is acknowledged. */
   consume(node: string, handle: (process: Process, order: string, ack: () => Promise<unknown>) => Promise<void>): void;
@@ -57,6 +57,11 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
   };
   const apply = ([name, write]: Statement): boolean => write(rowsOf(name));
   const calls: StandInCall[] = [];
+  const keptCalls: StandInCall[] = [];
+  const saveCalls = (): (() => void) => {
+    const { length } = keptCalls;
+    return () => void keptCalls.splice(length);
+  };
   let [serial, deliver] = [0, (_order: string): void => undefined];
 
   const call = <Value>(process: Process, request: Omit<Request<Value>, 'from'>): Promise<Value> =>
@@ -123,9 +128,11 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
         ...carrying(order),
         async serve() {
           const id = `${path} ${idempotencyKey}`;
-          const isEffect = !calls.some((earlier) => earlier.id === id);
+          const isEffect = !keptCalls.some((earlier) => earlier.id === id);
           const request = { method: 'POST', path, headers: {}, body: JSON.stringify({ order, cents: 1900 }) };
-          calls.push({ standIn: provider, id, isEffect, status: 200, responseBody: '', at: 0, ...request });
+          const made = { standIn: provider, id, isEffect, status: 200, responseBody: '', at: 0, ...request };
+          calls.push(made);
+          keptCalls.push(made);
           return done(true);
         },
       }),
@@ -143,7 +150,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
   });
 
   return {
-    calls,
+    standIns: { calls, keptCalls, save: saveCalls },
     clientsOf,
     consume(node, handle) {
       const deliverUntilAcknowledged = async (order: string): Promise<void> => {

@@ -112,6 +112,23 @@ const races = {
         : 409;
     },
   },
+  // Who loses at the UPDATE has paid, and gets no refund. The keys come from a counter, which a restore sets back.
+  'numbered seat': {
+    actors: ['ann', 'bob'],
+    seed: (db) => insert(db, 'seats', '', 'last').then(() => insert(db, 'counters', '', 'order', { n: 0 })),
+    async serve({ db, isRepaired }, id, owner) {
+      let number = 0;
+      await set(db, 'counters', id, 'order', (row) => {
+        number = Number(row['n']) + 1;
+        return { n: number };
+      });
+      const refuse = (): Promise<number> => db.post(id, '/refunds', `order-${number}`).then(() => 409);
+      await db.post(id, '/charges', `order-${number}`);
+      if (!isFree((await get(db, 'seats', id, 'last')) ?? {})) return refuse();
+      if (await set(db, 'seats', id, 'last', () => ({ owner }), isFree)) return 201;
+      return isRepaired ? refuse() : 409;
+    },
+  },
   // It writes its name and reads it back, so it takes two preemptions.
   claim: {
     async serve({ db, isRepaired, fresh }, id) {

@@ -86,7 +86,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     signal: new AbortController().signal,
     nodes: nodes.all,
     ends: nodes.ends,
-    standIns: { calls: backends.calls, mistakes: [], pendingWork },
+    standIns: { ...backends.standIns, mistakes: [], pendingWork },
     state: {
       ...together([backends, queues]),
       stores: ['db', 'broker'],
