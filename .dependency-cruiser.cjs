@@ -23,6 +23,24 @@ const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
   to: { path: ours, pathNot: allowed },
 });
 
+/** The parts of a tree import only those before them, and are imported only through their `index.ts`. */
+const layered = (tree, parts) => [
+  ...parts.map((part, at) => ({
+    name: 'explorer-imports-run-one-way',
+    comment: `${tree}/index.ts lists its parts in their order.`,
+    severity: 'error',
+    from: { path: `^${tree}/${part}/`, pathNot: aTest },
+    to: { path: `^${tree}/`, pathNot: [`^${tree}/${part}/`, ...parts.slice(0, at).map((one) => `^${tree}/${one}/index\\.ts$`)] },
+  })),
+  {
+    name: 'explorer-is-behind-its-index',
+    comment: 'What others may use of it stands in one place.',
+    severity: 'error',
+    from: { path: ours, pathNot: [`^${tree}/`, aTest] },
+    to: { path: `^${tree}/`, pathNot: `^${tree}/index\\.ts$` },
+  },
+];
+
 module.exports = {
   forbidden: [
     onlyFrom('core-imports-nothing-of-ours', 'core/ is the ground that every other folder stands on.', '^core/', [
@@ -116,6 +134,7 @@ module.exports = {
       '^core/util/deadline\\.ts$',
       '^dist/',
     ]),
+    ...layered('harness/explore', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
     {
       name: 'no-cycles',
       comment:

@@ -1,8 +1,7 @@
 /** The explorer's reader of a real store, beside a connection that stands for the application. */
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { type Change, changesBetween } from '../../harness/explore/endings/changes.ts';
-import { Masks } from '../../harness/explore/endings/masks.ts';
+import { type Change, changesBetween, Masks } from '../../harness/explore/index.ts';
 import { rememberingAgeing } from '../../harness/stores/ageing.ts';
 import { openStores } from '../../harness/stores/index.ts';
 import type { OtherLogin, StoreKind } from '../../harness/stores/kind.ts';

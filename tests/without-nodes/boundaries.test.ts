@@ -37,6 +37,8 @@ const forbidden = [
   ['only-the-top-composes', 'harness/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
   ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],
+  ['explorer-imports-run-one-way', 'harness/explore/plan/seams.ts', 'harness/explore/oracle/index.ts'],
+  ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'harness/explore/model/effect.ts'],
 ] as const;
 
 describe('import boundaries', () => {

@@ -1,6 +1,6 @@
 /** The flags of `harness explore`, in the order of its help: first what every user needs. */
 import { flagOf, pipelineSettings } from '../../config/index.ts';
-import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import { usualAcceptFile } from '../../explore/index.ts';
 import { notForExplore } from '../../system/types.ts';
 import type { Flag } from '../command.ts';
 import { settingFlags } from '../config-of.ts';

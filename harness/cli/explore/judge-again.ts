@@ -2,8 +2,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { readRulings } from '../../explore/endings/accept-file.ts';
-import { canRejudge, rejudge } from '../../explore/rejudge.ts';
+import { canRejudge, readRulings, rejudge } from '../../explore/index.ts';
 import { readJournal } from '../../run/explore/journal.ts';
 import { publish } from '../../run/explore/publish.ts';
 import { commandFor } from '../../run/explore/repeat.ts';

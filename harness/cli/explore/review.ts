@@ -13,8 +13,7 @@ import {
 } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
 import { escapeLine } from '../../../reports/index.ts';
-import { addRuling, readRulings } from '../../explore/endings/accept-file.ts';
-import { canRejudge, rejudge } from '../../explore/rejudge.ts';
+import { addRuling, canRejudge, readRulings, rejudge } from '../../explore/index.ts';
 import type { RunIo } from '../../run/io.ts';
 
 /** Resolves with `undefined` at the end of the input. */

@@ -2,11 +2,7 @@
 
 import type { Ending, Exploration, Question } from '../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
-import type { Rulings } from '../../explore/endings/accept-file.ts';
-import { Assessor } from '../../explore/endings/assess.ts';
-import { isOpen } from '../../explore/endings/finding.ts';
-import { Masks } from '../../explore/endings/masks.ts';
-import type { Race } from '../../explore/races/race.ts';
+import { Assessor, isOpen, Masks, type Race, type Rulings } from '../../explore/index.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import type { Remark } from '../remarks.ts';
 import { type Attempt, type AttemptContext, makeAttempt, type Outcome, scheduleOf } from './attempt.ts';

@@ -2,16 +2,23 @@
 import type { CheckOutcome, Subject } from '../../../core/evidence/journeys.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import type { Rulings } from '../../explore/endings/accept-file.ts';
-import type { Assessor } from '../../explore/endings/assess.ts';
-import { type Change, tableOfCall } from '../../explore/endings/changes.ts';
-import type { Assessment, Finding, Seen } from '../../explore/endings/finding.ts';
-import { leaveSenderInDoubt } from '../../explore/endings/mails.ts';
-import type { Masks } from '../../explore/endings/masks.ts';
-import { answerOf, hasFailed } from '../../explore/endings/serial-orders.ts';
-import type { PlannedTrial } from '../../explore/plan.ts';
-import type { Race, Schedule } from '../../explore/races/race.ts';
-import type { SeenSeam } from '../../explore/seams.ts';
+import {
+  type Assessment,
+  type Assessor,
+  answerOf,
+  type Change,
+  type Finding,
+  hasFailed,
+  leaveSenderInDoubt,
+  type Masks,
+  type PlannedTrial,
+  type Race,
+  type Rulings,
+  type Schedule,
+  type Seen,
+  type SeenSeam,
+  tableOfCall,
+} from '../../explore/index.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
 import { noteAfterMs } from '../stage/patience.ts';
 import { disturb } from './between.ts';

@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Change } from '../../explore/endings/changes.ts';
-import type { Effect } from '../../explore/endings/masks.ts';
-import type { PlannedFailure } from '../../explore/plan.ts';
+import type { Change, Effect, PlannedFailure } from '../../explore/index.ts';
 import { DataLost, disturb } from './between.ts';
 import type { Instance } from './instance.ts';
 

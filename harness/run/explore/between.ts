@@ -1,6 +1,5 @@
 /** Failures that come between two customers. The next one may fail, but then the system must serve them as before. */
-import type { Effect } from '../../explore/endings/masks.ts';
-import type { PlannedFailure } from '../../explore/plan.ts';
+import type { Effect, PlannedFailure } from '../../explore/index.ts';
 import type { ChangeLog } from './change-log.ts';
 import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';

@@ -2,7 +2,7 @@
  * Keeps the trials of one instance apart without a reset. Each begins at the snapshot with which the last one ended, so
  * no change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
  */
-import { type Change, changesBetween, withNames } from '../../explore/endings/changes.ts';
+import { type Change, changesBetween, withNames } from '../../explore/index.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import { Halt } from './halt.ts';
 import { type IdleChanges, rowOf } from './idle-changes.ts';

@@ -1,7 +1,7 @@
 /** The course of an exploration, on simulated shops. */
 import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
-import { readRulings } from '../../explore/endings/accept-file.ts';
+import { readRulings } from '../../explore/index.ts';
 import { tooLarge } from '../../stores/state.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { plainShop } from './test-support/blueprints.ts';

@@ -3,14 +3,20 @@
 import { breaksPromise, type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../core/secrets/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import type { NodeCount } from '../../explore/failures.ts';
-import type { ExploreOptions } from '../../explore/options.ts';
-import { Pairs } from '../../explore/pairs.ts';
-import { inOrder, type PlannedTrial, trialsAt } from '../../explore/plan.ts';
-import { automaticRaces, schedulesOf } from '../../explore/races/plan.ts';
-import { sample } from '../../explore/sampling.ts';
-import { isNamed } from '../../explore/selection.ts';
-import { changedSince, type Earlier } from '../../explore/since.ts';
+import {
+  automaticRaces,
+  changedSince,
+  type Earlier,
+  type ExploreOptions,
+  inOrder,
+  isNamed,
+  type NodeCount,
+  Pairs,
+  type PlannedTrial,
+  sample,
+  schedulesOf,
+  trialsAt,
+} from '../../explore/index.ts';
 import type { Clock } from '../stage/settle.ts';
 import type { Outcome } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';

@@ -8,12 +8,15 @@ import {
   type Trial,
   verdictOfEnding,
 } from '../../../core/evidence/exploration.ts';
-import { type Finding, judgementIn } from '../../explore/endings/finding.ts';
-import { digestOf } from '../../explore/endings/masks.ts';
-import { failureKinds } from '../../explore/failures.ts';
-import type { PlannedTrial } from '../../explore/plan.ts';
-import { raceKinds } from '../../explore/races/plan.ts';
-import type { Selection } from '../../explore/selection.ts';
+import {
+  digestOf,
+  type Finding,
+  failureKinds,
+  judgementIn,
+  type PlannedTrial,
+  raceKinds,
+  type Selection,
+} from '../../explore/index.ts';
 import type { Remark } from '../remarks.ts';
 import type { Attempt, TrialAttempt } from './attempt.ts';
 import { journeyOf } from './learn/describe.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Change } from '../../explore/endings/changes.ts';
+import type { Change } from '../../explore/index.ts';
 import { IdleChanges } from './idle-changes.ts';
 
 const added = (key: string, text: string): Change =>

@@ -1,6 +1,6 @@
 /** What a system changes with no customer: heartbeats, statistics, the registration of a worker that has started. */
 import { idLengths } from '../../../core/evidence/journeys.ts';
-import type { Change } from '../../explore/endings/changes.ts';
+import type { Change } from '../../explore/index.ts';
 
 export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
 

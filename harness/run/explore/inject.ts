@@ -1,8 +1,7 @@
 /** The first half of an attempt: arm its failures, let the customer visit, heal. */
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../nemesis/aimed/index.ts';
-import { occurrencesAt } from '../../explore/aim.ts';
-import type { PlannedFailure } from '../../explore/plan.ts';
+import { occurrencesAt, type PlannedFailure } from '../../explore/index.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../stage/patience.ts';
 import type { Instance } from './instance.ts';
 import type { Learned } from './learn/index.ts';

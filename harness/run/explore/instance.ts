@@ -3,9 +3,7 @@
  */
 import { maxOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import { RequestNames } from '../../explore/codes.ts';
-import { tablesOfCalls } from '../../explore/endings/changes.ts';
-import { SeamWatch } from '../../explore/seams.ts';
+import { RequestNames, SeamWatch, tablesOfCalls } from '../../explore/index.ts';
 import type { Busy, Waiting } from '../../journeys/quiet/index.ts';
 import type { Snapshot } from '../../stores/state.ts';
 import { PollTurns } from './races/poll-turns.ts';

@@ -5,8 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
-import { digestOf } from '../../explore/endings/masks.ts';
-import type { PlannedTrial } from '../../explore/plan.ts';
+import { digestOf, type PlannedTrial } from '../../explore/index.ts';
 import type { PreparedRun } from '../prepare/index.ts';
 import type { ExploreSettings } from './journal.ts';
 

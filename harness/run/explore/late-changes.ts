@@ -1,5 +1,5 @@
 /** A trial ends once its state looks right. This finds what has changed after that, and whose it is. */
-import { isOutside, linesOf, type Masks } from '../../explore/endings/masks.ts';
+import { isOutside, linesOf, type Masks } from '../../explore/index.ts';
 import type { Attempt } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { LateChange } from './change-log.ts';

@@ -3,7 +3,7 @@
  * would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait.
  */
 
-import type { Finding } from '../../explore/endings/finding.ts';
+import type { Finding } from '../../explore/index.ts';
 import { noteAfterMs } from '../stage/patience.ts';
 import type { Waited } from '../stage/settle.ts';
 

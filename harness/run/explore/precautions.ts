@@ -1,8 +1,5 @@
 /** The failures that a system gets only with a flag. */
-import type { ExploreOptions } from '../../explore/options.ts';
-import type { PlannedFailure, PlannedTrial } from '../../explore/plan.ts';
-import type { SeenSeam } from '../../explore/seams.ts';
-import type { Precaution } from '../../explore/selection.ts';
+import type { ExploreOptions, PlannedFailure, PlannedTrial, Precaution, SeenSeam } from '../../explore/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
 /** `seams`: of all journeys, without faults. */

@@ -1,8 +1,13 @@
 /** Which trials are planned, which of them are to be made, and in what order. */
 import type { Secrets } from '../../../core/secrets/index.ts';
-import type { ExploreOptions } from '../../explore/options.ts';
-import type { PlannedTrial } from '../../explore/plan.ts';
-import { isNamed, type Precaution, select, withPartsOfNames } from '../../explore/selection.ts';
+import {
+  type ExploreOptions,
+  isNamed,
+  type PlannedTrial,
+  type Precaution,
+  select,
+  withPartsOfNames,
+} from '../../explore/index.ts';
 import type { Findings } from './findings.ts';
 
 export class Queue {

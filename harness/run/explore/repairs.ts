@@ -6,7 +6,7 @@
 import { breaksPromise, endingKinds } from '../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import type { Finding } from '../../explore/endings/finding.ts';
+import type { Finding } from '../../explore/index.ts';
 import { lastLookAfterMs } from '../stage/patience.ts';
 import { type TrialAttempt, watchKey } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { exploreCommand } from '../../cli/commands/explore.ts';
 import { resolveForTest } from '../../config/test-support/index.ts';
-import type { ExploreOptions } from '../../explore/options.ts';
+import type { ExploreOptions } from '../../explore/index.ts';
 import { ofExplore } from '../../system/types.ts';
 import { commandFor, testFor } from './repeat.ts';
 

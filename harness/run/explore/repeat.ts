@@ -2,8 +2,7 @@
 import { inspect } from 'node:util';
 import { defaults, flagOf, type ResolvedConfig } from '../../config/index.ts';
 import { commandOf, partsOf, quoted } from '../../config/replay-command.ts';
-import { usualAcceptFile } from '../../explore/endings/accept-file.ts';
-import type { ExploreOptions } from '../../explore/options.ts';
+import { type ExploreOptions, usualAcceptFile } from '../../explore/index.ts';
 import { ofLoad } from '../../system/types.ts';
 import { withRelativePaths } from '../stored/project-paths.ts';
 

@@ -3,7 +3,7 @@
  * control finds it out: the service is restarted with no customer. Work that the trial had left was taken up at the
  * trial's own restart, so the control doesn't meet it.
  */
-import type { Change } from '../../explore/endings/changes.ts';
+import type { Change } from '../../explore/index.ts';
 import type { AttemptContext } from './attempt.ts';
 import { carriesId } from './idle-changes.ts';
 import type { NodeEnd } from './running-system.ts';

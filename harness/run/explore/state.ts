@@ -4,7 +4,7 @@ import { within } from '../../../core/util/deadline.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { missingLibraries } from '../../client/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { brokerReader } from '../../explore/brokers.ts';
+import { brokerReader } from '../../explore/index.ts';
 import { rememberingAgeing } from '../../stores/ageing.ts';
 import type { StoreKind, StorePlace } from '../../stores/kind.ts';
 import { kindAtPort } from '../../stores/login.ts';

@@ -1,6 +1,6 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 
-import { type Finding, isOpen } from '../../explore/endings/finding.ts';
+import { type Finding, isOpen } from '../../explore/index.ts';
 import { type Outcome, type TrialAttempt, watchKey } from './attempt.ts';
 import type { AttemptRunner } from './attempt-runner.ts';
 import type { Findings } from './findings.ts';

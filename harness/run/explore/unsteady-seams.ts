@@ -3,9 +3,7 @@
  * them is a question, because its failure is what the exploration is about.
  */
 import type { Question } from '../../../core/evidence/exploration.ts';
-import { type PlannedTrial, trialsAt } from '../../explore/plan.ts';
-import { traitsOf } from '../../explore/seam-kinds.ts';
-import { isDurable, type SeenSeam, seamName } from '../../explore/seams.ts';
+import { isDurable, type PlannedTrial, type SeenSeam, seamName, traitsOf, trialsAt } from '../../explore/index.ts';
 import type { AttemptContext } from './attempt.ts';
 import type { Learned } from './learn/index.ts';
 

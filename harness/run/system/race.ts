@@ -4,7 +4,7 @@ import { composeVerdict } from '../../../checkers/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { endingText, explorationIn } from '../../../reports/index.ts';
-import { readRulings, usualAcceptFile } from '../../explore/endings/accept-file.ts';
+import { readRulings, usualAcceptFile } from '../../explore/index.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Problem, RaceOrder } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';

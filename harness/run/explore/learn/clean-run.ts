@@ -1,9 +1,8 @@
 /** One run of a journey without faults, until its work is done. */
+
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { type Change, withNames } from '../../../explore/endings/changes.ts';
-import { repeatsRead, stepInWords, type ToldStep } from '../../../explore/endings/compare.ts';
-import type { Masks } from '../../../explore/endings/masks.ts';
-import type { SeenSeam } from '../../../explore/seams.ts';
+import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withNames } from '../../../explore/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { isBrokenStep } from '../../journeys/index.ts';
 import { learningCalmMs } from '../../stage/patience.ts';
 import type { ChangeLog } from '../change-log.ts';

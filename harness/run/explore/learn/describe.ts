@@ -1,8 +1,6 @@
 /** What is stored and shown of a journey that was learned. */
 import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
-import { textsOf } from '../../../explore/endings/compare.ts';
-import { briefly } from '../../../explore/endings/lines.ts';
-import { linesOf } from '../../../explore/endings/masks.ts';
+import { briefly, linesOf, textsOf } from '../../../explore/index.ts';
 import type { Learned } from './index.ts';
 
 export function journeyOf({ name, seams, steps, states, path }: Learned): ExploredJourney {

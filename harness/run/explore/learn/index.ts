@@ -3,13 +3,17 @@
  * a horizon. Three plain runs give the seams, the masks and the final state, and two traced ones the states in between.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { tablesOfCalls } from '../../../explore/endings/changes.ts';
-import { type Reference, withoutPolls } from '../../../explore/endings/compare.ts';
-import type { Masks } from '../../../explore/endings/masks.ts';
-import { pathOf } from '../../../explore/endings/path.ts';
-import { writesAfterAnswers } from '../../../explore/landmarks.ts';
-import type { Race } from '../../../explore/races/race.ts';
-import { type SeenSeam, seamName } from '../../../explore/seams.ts';
+import {
+  type Masks,
+  pathOf,
+  type Race,
+  type Reference,
+  type SeenSeam,
+  seamName,
+  tablesOfCalls,
+  withoutPolls,
+  writesAfterAnswers,
+} from '../../../explore/index.ts';
 import { Halt, isUnrepeatable } from '../halt.ts';
 import { type CleanRun, forgetLastRun, runClean, type Study } from './clean-run.ts';
 import { Lateness } from './lateness.ts';

@@ -3,7 +3,7 @@
  * takes depends on when the poller comes next, so a run waits until its state resembles a final one. Values can't be
  * compared yet, since no masks are known.
  */
-import type { Change } from '../../../explore/endings/changes.ts';
+import type { Change } from '../../../explore/index.ts';
 import type { Settler } from '../../stage/settle.ts';
 
 const word = /^[a-z_ -]{1,24}$/i;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../../explore/endings/accept-file.ts';
-import type { ToldStep } from '../../../explore/endings/compare.ts';
+import { readRulings } from '../../../explore/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import type { RunningSystem } from '../running-system.ts';
 import { type Blueprint, plainShop } from '../test-support/blueprints.ts';
 import { type Explored, exploreSimulated, lostCharge, madeIn } from '../test-support/index.ts';

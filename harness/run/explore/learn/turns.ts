@@ -1,5 +1,5 @@
 /** A turn is known only by its number, so a trial finds it again only on a link that carries nothing else. */
-import { type SeenSeam, turnName, turnsMax } from '../../../explore/seams.ts';
+import { type SeenSeam, turnName, turnsMax } from '../../../explore/index.ts';
 import type { Instance } from '../instance.ts';
 
 const idleWatchMs = 2000;

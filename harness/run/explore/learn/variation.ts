@@ -3,9 +3,7 @@
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { withoutCodes } from '../../../explore/codes.ts';
-import { isRecord, withoutPolls } from '../../../explore/endings/compare.ts';
-import type { Masks } from '../../../explore/endings/masks.ts';
+import { isRecord, type Masks, withoutCodes, withoutPolls } from '../../../explore/index.ts';
 import { errorsResult } from '../../../journeys/host/expected-errors.ts';
 import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
 

@@ -3,10 +3,14 @@
  * counts.
  */
 import { counted } from '../../../../core/util/counted.ts';
-import { type Finding, isOpen } from '../../../explore/endings/finding.ts';
-import { tableOf } from '../../../explore/endings/lines.ts';
-import type { PlannedTrial } from '../../../explore/plan.ts';
-import { type Race, serialSchedulesOf } from '../../../explore/races/race.ts';
+import {
+  type Finding,
+  isOpen,
+  type PlannedTrial,
+  type Race,
+  serialSchedulesOf,
+  tableOf,
+} from '../../../explore/index.ts';
 import type { Outcome, TrialAttempt } from '../attempt.ts';
 import type { AttemptRunner } from '../attempt-runner.ts';
 import type { Findings } from '../findings.ts';

@@ -1,11 +1,22 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
 import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
-import { type Change, withNames } from '../../../explore/endings/changes.ts';
-import { stepInWords, withoutPolls } from '../../../explore/endings/compare.ts';
-import { type Masks, minus } from '../../../explore/endings/masks.ts';
-import { answerOf, type Order, type Told } from '../../../explore/endings/serial-orders.ts';
-import { seamOfActor } from '../../../explore/races/plan.ts';
-import { type Race, type Side, serialSchedulesOf, type Trace, traceIn } from '../../../explore/races/race.ts';
+import {
+  answerOf,
+  type Change,
+  type Masks,
+  minus,
+  type Order,
+  type Race,
+  type Side,
+  seamOfActor,
+  serialSchedulesOf,
+  stepInWords,
+  type Told,
+  type Trace,
+  traceIn,
+  withNames,
+  withoutPolls,
+} from '../../../explore/index.ts';
 import { learningCalmMs } from '../../stage/patience.ts';
 import { type Attempt, type AttemptContext, readChanges } from '../attempt.ts';
 import type { LateChange } from '../change-log.ts';

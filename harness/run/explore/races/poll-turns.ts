@@ -4,7 +4,7 @@
  * that takes its job. The trial `race-workers` then lets them meet on purpose.
  */
 import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
-import { isDurable } from '../../../explore/seams.ts';
+import { isDurable } from '../../../explore/index.ts';
 import type { RunningSystem } from '../running-system.ts';
 
 /** A turn ends after this time in any case, because its worker may have been killed. */

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../../explore/endings/accept-file.ts';
-import { rejudge } from '../../../explore/rejudge.ts';
+import { readRulings, rejudge } from '../../../explore/index.ts';
 import { plainShop } from '../test-support/blueprints.ts';
 import { exploreSimulated, madeIn, type Simulation } from '../test-support/index.ts';
 import type { RaceName } from '../test-support/racing.ts';

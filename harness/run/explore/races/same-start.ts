@@ -3,7 +3,7 @@
  * one run. Nor does restoring alone, since services remember things in memory. So it takes both.
  */
 import { messageOf } from '../../../../core/util/message-of.ts';
-import type { Change } from '../../../explore/endings/changes.ts';
+import type { Change } from '../../../explore/index.ts';
 import type { Saved } from '../../../stores/state.ts';
 import type { ChangeLog } from '../change-log.ts';
 import { Halt } from '../halt.ts';

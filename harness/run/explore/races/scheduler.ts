@@ -6,13 +6,13 @@
  * It holds responses rather than requests, because a request that waits on a shared connection, as to Redis, would keep
  * the other actor's from the server.
  */
+
 import type { Choice, FaultAction, RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
 import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import type { ToldStep } from '../../../explore/endings/compare.ts';
-import type { Told } from '../../../explore/endings/serial-orders.ts';
-import { keyOf, otherSide, type Point, type Schedule, type Side } from '../../../explore/races/race.ts';
+import { keyOf, otherSide, type Point, type Schedule, type Side, type Told } from '../../../explore/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { requestName } from '../../../journeys/quiet/background.ts';
 import { raceMs } from '../../stage/patience.ts';
 import type { Instance } from '../instance.ts';

@@ -1,6 +1,5 @@
 /** What is learned of a race. */
-import type { Masks } from '../../../explore/endings/masks.ts';
-import type { Order } from '../../../explore/endings/serial-orders.ts';
+import type { Masks, Order } from '../../../explore/index.ts';
 
 export interface Orders {
   readonly all: readonly Order[];

@@ -1,9 +1,10 @@
 /** Notes who read what, who was held and who wrote, for the story of a race in two columns. */
+
 import type { SeenResponse } from '../../../../core/contracts/links.ts';
 import type { PlayedSchedule } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { stepInWords, type ToldStep, withoutPolls } from '../../../explore/endings/compare.ts';
-import type { Side } from '../../../explore/races/race.ts';
+import { type Side, stepInWords, withoutPolls } from '../../../explore/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { edgeOf, requestName, type SeenRequest } from '../../../journeys/quiet/background.ts';
 import type { Instance } from '../instance.ts';
 

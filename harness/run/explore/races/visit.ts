@@ -1,10 +1,10 @@
 /** The first half of an attempt at a race: the set-up, and then one schedule of its two actors. */
+
 import type { Deliver, Delivered } from '../../../../core/contracts/links.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { ToldStep } from '../../../explore/endings/compare.ts';
-import type { Schedule } from '../../../explore/races/race.ts';
-import { type SeenSeam, seamName } from '../../../explore/seams.ts';
+import { type Schedule, type SeenSeam, seamName } from '../../../explore/index.ts';
 import { saidIn } from '../../../journeys/host/http.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { requestWaitMs } from '../../stage/patience.ts';
 import type { Injected } from '../inject.ts';
 import type { Instance } from '../instance.ts';

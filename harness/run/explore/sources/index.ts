@@ -1,6 +1,6 @@
 /** Chooses what is explored. */
 import { UsageError } from '../../../config/index.ts';
-import type { ExploreOptions } from '../../../explore/options.ts';
+import type { ExploreOptions } from '../../../explore/index.ts';
 import { allJourneys } from '../../../journeys/workload.ts';
 import { findTarget } from '../../../targets/index.ts';
 import { withDefinitions } from '../../own-definitions.ts';

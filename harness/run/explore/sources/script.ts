@@ -1,12 +1,13 @@
 /** Explores the journeys that a workload brings. The target's client performs their steps, and checkers judge them. */
+
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { type ErrorCode, isDefinite } from '../../../../core/history/index.ts';
 import { withDeadline } from '../../../../core/util/deadline.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { Calls, type Endpoint, type Outcome } from '../../../client/index.ts';
-import type { ToldStep } from '../../../explore/endings/compare.ts';
 import { keepTrying } from '../../../journeys/host/attempts.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import type { Attempted } from '../../../journeys/messages.ts';
 import type { Workload } from '../../../workloads/index.ts';
 import type { ScriptStep, Scripts } from '../../../workloads/scripts.ts';

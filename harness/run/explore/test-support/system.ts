@@ -1,11 +1,12 @@
 /** A simulated shop as a `RunningSystem`. Its faults, its quiet and its horizon are those of a real run. */
+
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { AimedFault } from '../../../../nemesis/aimed/index.ts';
 import { clients, type NemesisContext } from '../../../../nemesis/index.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
-import { brokerReader } from '../../../explore/brokers.ts';
-import type { ToldStep } from '../../../explore/endings/compare.ts';
+import { brokerReader } from '../../../explore/index.ts';
 import type { Actor } from '../../../journeys/host/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { Activity } from '../../../journeys/quiet/index.ts';
 import { together } from '../../../stores/state.ts';
 import { createRemarks } from '../../remarks.ts';

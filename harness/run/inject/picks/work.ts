@@ -5,9 +5,7 @@
 import type { EdgeName, FaultPlane, RequestView } from '../../../../core/contracts/links.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
-import type { NodeCount } from '../../../explore/failures.ts';
-import { trialsAt } from '../../../explore/plan.ts';
-import { type SeenSeam, seamName, turnName } from '../../../explore/seams.ts';
+import { type NodeCount, type SeenSeam, seamName, trialsAt, turnName } from '../../../explore/index.ts';
 import { type Background, isChange, requestName } from '../../../journeys/quiet/background.ts';
 import { outcomeOf, pickableFailures } from './fail.ts';
 

@@ -1,0 +1,151 @@
+/** The difference between two snapshots, with the values taken out that are new in every journey. */
+import { isDeepStrictEqual } from 'node:util';
+import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
+import { mailMethod } from '../../../core/evidence/mails.ts';
+import { masked } from '../../../proxy/index.ts';
+import { withoutAgeing } from '../../stores/ageing.ts';
+import { differingRows, type Row, type Snapshot, type Table } from '../../stores/state.ts';
+import { anyTime, isTypedTime } from '../../stores/times.ts';
+import type { Change } from '../model/index.ts';
+import { tablesOfMails } from './mails.ts';
+import { differenceOf } from './numbers.ts';
+import { hasSlid, offsetOf, type Period, stepBetween, timeOf } from './offsets.ts';
+
+const depthMax = 4;
+const fresh =
+  /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|s0[\da-f]{14}|[\da-f]{24,}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/gi;
+
+export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
+  const [old, now] = [byId(before), byId(after)];
+  const toMs = after.atMs ?? Date.now();
+  const period = { fromMs: before.atMs ?? toMs, toMs };
+  const unread = new Set(
+    [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
+  );
+  return [...new Map([...old, ...now])]
+    .filter(([, { name }]) => !unread.has(name))
+    .flatMap(([id, table]) => {
+      const [was, is] = differingRows(old.get(id), now.get(id));
+      return changesOf(table, was, is, (key, earlier, row) =>
+        cellsOf(withoutAgeing(before, table.name, key, earlier), withoutAgeing(after, table.name, key, row), period),
+      );
+    })
+    .filter(({ is, cells }) => is !== 'changed' || cells.size > 0);
+}
+
+/** A stream of Redis is there twice: as the store has it, and as the traffic shows it. */
+function byId({ tables }: Snapshot): ReadonlyMap<string, Table> {
+  const named = new Map<string, Table>();
+  for (const table of tables) {
+    const id = `${table.kind} ${table.name}`;
+    const other = named.get(id);
+    named.set(id, other === undefined ? table : { ...table, rows: new Map([...other.rows, ...table.rows]) });
+  }
+  return named;
+}
+
+function changesOf(
+  { name: table, kind, isKeyless }: Table,
+  was: Table['rows'],
+  is: Table['rows'],
+  cellsAt: (key: string, earlier: Row, row: Row) => Change['cells'],
+): readonly Change[] {
+  if (kind === 'topic')
+    return [...is.keys()].some((key) => !was.has(key)) ? [{ table, kind, key: '', is: 'added', cells: new Map() }] : [];
+  // Keys of a cache go by themselves.
+  const gone = new Map(kind === 'cache' ? [] : [...was].filter(([key]) => !is.has(key)));
+  const changes: Change[] = [];
+  for (const [key, row] of is) {
+    const earlier = was.get(key) ?? (isKeyless ? takeEarlierForm(gone, row) : undefined);
+    if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsAt(key, {}, row) });
+    else if (!isDeepStrictEqual(earlier, row))
+      changes.push({ table, kind, key, is: 'changed', cells: cellsAt(key, earlier, row) });
+  }
+  for (const [key, row] of gone) changes.push({ table, kind, key, is: 'removed', cells: cellsAt(key, {}, row) });
+  return changes;
+}
+
+/**
+ * Without a key, a balance that has moved looks like one row less and one more. They differ only in numbers and times.
+ */
+function takeEarlierForm(gone: Map<string, Row>, row: Row): Row | undefined {
+  const differing = (other: Row): readonly string[] =>
+    Object.keys(row).filter((column) => !isDeepStrictEqual(row[column], other[column]));
+  const hasMoved = (was: unknown, is: unknown): boolean =>
+    differenceOf(was, is) !== undefined || (isTypedTime(was) && isTypedTime(is));
+  const [nearest] = [...gone]
+    .filter(([, other]) => differing(other).every((column) => hasMoved(other[column], row[column])))
+    .sort(([, a], [, b]) => differing(a).length - differing(b).length);
+  if (nearest !== undefined) gone.delete(nearest[0]);
+  return nearest?.[1];
+}
+
+function cellsOf(before: Row, after: Row, period: Period): ReadonlyMap<string, string> {
+  const [old, now] = [new Map(leavesOf(before, '', 0)), new Map(leavesOf(after, '', 0))];
+  const cells = new Map<string, string>();
+  for (const column of new Set([...now.keys(), ...old.keys()])) {
+    const [was, is = null] = [old.get(column), now.get(column)];
+    const cell = was === is ? undefined : cellOf(was, is, column, period);
+    if (cell !== undefined) cells.set(column, cell);
+  }
+  return cells;
+}
+
+/** `undefined`: no change that counts. */
+function cellOf(was: unknown, is: unknown, column: string, period: Period): string | undefined {
+  const step = stepBetween(was, is, column, period);
+  if (step !== undefined) return step;
+  const [old, now] = [timeOf(was, column, period), timeOf(is, column, period)];
+  if (now === undefined) return differenceOf(was, is) ?? String(is).replace(fresh, '*');
+  if (old === undefined || !hasSlid(old, now, period)) return offsetOf(now, period);
+  // Accept files know a time in text that was touched as `*`.
+  return isTypedTime(is) || Number.isFinite(Number(is)) ? undefined : anyTime;
+}
+
+/** Without nulls. JSON in a string is opened, or one id in it would mask all of it. */
+function leavesOf(given: unknown, path: string, depth: number): readonly [string, unknown][] {
+  const value = typeof given === 'string' && /^[[{]/.test(given) ? (parsed(given) ?? given) : given;
+  if (value === null || value === undefined) return [];
+  if (typeof value !== 'object') return [[path, value]];
+  if (depth === depthMax) return [[path, JSON.stringify(value, (_, inner) => (isTypedTime(inner) ? anyTime : inner))]];
+  return Object.entries(value).flatMap(([name, inner]) =>
+    leavesOf(inner, `${path}${path && '.'}${name.replace(fresh, '*').replace(/[\s=]/g, '_')}`, depth + 1),
+  );
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+export const tableOfCall = (standIn: string, path: string): string =>
+  standIn + masked(path.split('?')[0] ?? '', '/').text;
+
+/** The effects at stand-ins, as one table for each path, and the mails. */
+export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
+  const tables = new Map<string, Map<string, Row>>();
+  for (const { isEffect, standIn, method, path, headers, body, id } of calls) {
+    if (!isEffect || method === mailMethod) continue;
+    const name = tableOfCall(standIn, path);
+    const isForm = headers['content-type']?.includes('urlencoded') === true;
+    const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : parsed(body);
+    const row = { ...(method === 'POST' ? {} : { method }), ...(typeof content === 'object' ? content : { body }) };
+    // To repeat these is right, by RFC 9110.
+    const key = method === 'PUT' || method === 'DELETE' ? `${method} ${path} ${body}` : id;
+    tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, row));
+  }
+  return [...[...tables].map(([name, rows]): Table => ({ name, kind: 'call', rows })), ...tablesOfMails(calls)];
+}
+
+/** `ids`: values by their names. */
+export function withNames(changes: readonly Change[], ids: ReadonlyMap<string, string>): readonly Change[] {
+  const named = (text: string): string =>
+    [...ids].reduce((now, [name, id]) => now.replaceAll(id, () => `$${name}`), text);
+  return changes.map((change) => ({
+    ...change,
+    cells: new Map([...change.cells].map(([column, value]) => [named(column), named(value)])),
+  }));
+}

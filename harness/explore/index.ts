@@ -1,0 +1,92 @@
+/**
+ * The explorer's logic, which touches no system. Each folder imports only those before it:
+ *
+ * 1. `model/`: effects, answers and options, as plain data.
+ * 2. `policy/`: what people have said. The accept file, known libraries, and every list of names.
+ * 3. `effects/`: from the changes of stores and the calls of stand-ins to masked effects.
+ * 4. `plan/`: seams, failures and races, and which trials are made in which order.
+ * 5. `oracle/`: the allowed endings, and the rules that name a difference from them.
+ * 6. `verdict/`: stored explorations, judged again or joined.
+ */
+
+export { brokerReader, changesBetween, Masks, tableOfCall, tablesOfCalls, withNames } from './effects/index.ts';
+export {
+  briefly,
+  type Change,
+  digestOf,
+  type Effect,
+  type ExploreOptions,
+  exploreOptionsSchema,
+  isOutside,
+  linesOf,
+  minus,
+  RequestNames,
+  tableOf,
+  withoutCodes,
+} from './model/index.ts';
+export {
+  type Assessment,
+  Assessor,
+  answerOf,
+  type Finding,
+  hasFailed,
+  isOpen,
+  isRecord,
+  judgementIn,
+  type Order,
+  pathOf,
+  type Reference,
+  repeatsRead,
+  type Seen,
+  stepInWords,
+  type Told,
+  textsOf,
+  withoutPolls,
+} from './oracle/index.ts';
+export {
+  automaticRaces,
+  changedSince,
+  type Earlier,
+  type FailureKind,
+  failureKinds,
+  fanOutNs,
+  inOrder,
+  isDurable,
+  isNamed,
+  keyOf,
+  leaveSenderInDoubt,
+  leftOutByName,
+  type NodeCount,
+  type Overlap,
+  occurrencesAt,
+  otherSide,
+  Pairs,
+  type PlannedFailure,
+  type PlannedTrial,
+  type Point,
+  type Precaution,
+  type Race,
+  raceKinds,
+  refuseImpossible,
+  type Schedule,
+  SeamWatch,
+  type SeenSeam,
+  type Selection,
+  type Side,
+  sample,
+  schedulesOf,
+  seamName,
+  seamOfActor,
+  select,
+  serialSchedulesOf,
+  type Trace,
+  traceIn,
+  traitsOf,
+  trialsAt,
+  turnName,
+  turnsMax,
+  withPartsOfNames,
+  writesAfterAnswers,
+} from './plan/index.ts';
+export { addRuling, type Rulings, readRulings, usualAcceptFile } from './policy/index.ts';
+export { canRejudge, merged, rejudge, whyOutdated } from './verdict/index.ts';

@@ -1,0 +1,198 @@
+/** The judge, against a path. Rows are written as lines, with their keys before them. */
+
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
+import type { ToldStep } from '../../journeys/host/performance.ts';
+import { acceptanceOf, readRulings, suspectsIn } from '../policy/index.ts';
+import { Assessor } from './assess.ts';
+import type { Seen } from './finding.ts';
+import { pathOf } from './path.ts';
+
+type State = Record<string, string | undefined>;
+
+const effectsOf = (state: State) =>
+  Object.entries(state).flatMap(([key, text]) => {
+    if (text === undefined) return [];
+    const table = text.split(' ')[0] ?? '';
+    const kind = table.includes('.example') ? 'call' : table.startsWith('broker') ? 'queue' : 'rows';
+    return { key, table, text, kind, is: text.includes(' changed ') ? 'changed' : 'added' } as const;
+  });
+
+const user = { user: 'users balance=50 paid_until=+7d' };
+const placed = {
+  ...user,
+  order: 'orders code=10 state=new',
+  line: 'lines count=3 number=1 sku=a',
+  stock: 'stock changed left=-1',
+};
+const charged = { ...placed, charge: 'pay.example/charges cents=5', log: 'audit_log action=charge' };
+const paid = { ...charged, order: 'orders code=10 state=paid', user: 'users balance=70 paid_until=+37d' };
+const queued = { ...paid, job: 'jobs attempts=0 status=queued' };
+const running = { ...paid, job: 'jobs attempts=1 status=running' };
+const done = { ...paid, job: 'jobs attempts=1 status=done', mail: 'mail.example/send' };
+const looks = [user, placed, charged, paid, queued, running, done].map((state) => ({
+  effects: effectsOf(state),
+  isOfOneTransaction: state === placed,
+}));
+
+const told = (outcome: ToldStep['outcome'], status = 201): ToldStep[] => [
+  { name: 'POST /orders', outcome, status, attempts: 1 },
+];
+const [success, silence, refusal] = [told('ok'), told('no answer', 503), told('refused', 402)];
+const reference = { steps: success, states: [effectsOf(user), effectsOf(done)], path: pathOf([looks, looks]) };
+
+const directory = temporaryDirectory();
+afterAll(() => directory.remove());
+
+function assess(steps: ToldStep[], state: State, rest: Partial<Seen> = {}, acceptFile = '') {
+  const file = path.join(directory.path, 'accepted.yaml');
+  writeFileSync(file, acceptFile);
+  const assessor = new Assessor(new Map([['order', reference]]), readRulings(file));
+  return assessor.assess({ journey: 'order', steps, effects: effectsOf(state), ...rest });
+}
+
+describe('an ending', () => {
+  const refund = 'pay.example/refunds';
+  const atProvider = { failedCalls: ['pay.example/charges'] };
+  it.each<[string, string | undefined, ToldStep[], State, Partial<Seen>?]>([
+    ['as without faults', undefined, success, done],
+    ['stock that is taken twice', 'doubled', success, { ...done, stock: 'stock changed left=-2' }],
+    ['a new balance that is credited twice', 'doubled', success, { ...done, user: 'users balance=90 paid_until=+37d' }],
+    ['a date that is extended twice', 'doubled', success, { ...done, user: 'users balance=70 paid_until=+67d' }],
+    [
+      'a new counter that has made its step twice',
+      'doubled',
+      success,
+      { ...done, line: 'lines count=6 number=1 sku=a' },
+    ],
+    ['the next number of a series', 'review', success, { ...done, line: 'lines count=3 number=2 sku=a' }],
+    ['a balance that has made another step', 'review', success, { ...done, user: 'users balance=85 paid_until=+37d' }],
+    [
+      'a balance that has moved the other way',
+      'review',
+      success,
+      { ...done, user: 'users balance=30 paid_until=+37d' },
+    ],
+    ['stock that is taken twice, and a refund', 'review', success, { ...done, stock: 'stock changed left=-2', refund }],
+    ['a job that stays running', 'lost', success, running],
+    ['a job that has failed for good', 'review', success, { ...paid, job: 'jobs attempts=5 status=failed' }],
+    ['a job that waits for its next try', 'review', success, { ...paid, job: 'jobs attempts=1 status=queued' }],
+    ['a call in a table of retries', 'review', success, { ...running, retry: 'mail_retries' }],
+    ['a code that follows that of success', 'review', success, { ...done, order: 'orders code=20 state=paid' }],
+    [
+      'a second charge after a forbidden crash',
+      'crashed',
+      success,
+      { ...done, again: done.charge },
+      { crashed: ['api'] },
+    ],
+    ['a message that waits', 'review', success, { ...running, message: 'broker/unacknowledged' }],
+    ['a line without its order', 'torn', silence, { ...user, line: placed.line }],
+    ['a line whose order was cancelled', 'review', silence, { ...placed, order: 'orders state=cancelled' }],
+    ['a whole transaction, and no more', 'half done', silence, placed],
+    ['a charge and a refusal', 'refused but done', refusal, charged, atProvider],
+    ['a charge, its refund and a refusal', 'review', refusal, { ...charged, refund }, atProvider],
+    [
+      'a charge, a refusal and a mail about it',
+      'refused but done',
+      refusal,
+      { ...charged, sorry: 'mail.example/sorry' },
+      atProvider,
+    ],
+    [
+      'no mail, and a row with a column less',
+      'lost',
+      success,
+      { ...done, mail: undefined, line: 'lines count=3 sku=a' },
+    ],
+    ['a charge and 409', 'review', told('refused', 409), charged, atProvider],
+    ['a refusal after another failure', 'review', refusal, charged, { failedCalls: ['pay.example/refunds'] }],
+    ['a mail whose job stays running', 'unfinished', success, { ...done, job: running.job }],
+    ['a loss that is repaired late', 'repaired', success, running, { repairedAfterMs: 40_000 }],
+    ['a failed check, and a torn transaction', 'check', silence, { line: placed.line }, { failedCheck: 'no order' }],
+  ])('with %s is %s', (_, kind, steps, state, rest) => expect(assess(steps, state, rest).finding?.kind).toBe(kind));
+
+  it('names the outside effect first, and where the work stopped', () => {
+    expect(assess(success, running).finding).toMatchObject({
+      summary: 'the customer was told of success, but nothing was sent to mail.example/send',
+      isOutside: true,
+      brief: { stoppedAt: ['jobs status=running'] },
+    });
+    expect(assess(silence, { ...user, charge: charged.charge }).finding?.summary).toBe(
+      'pay.example/charges took effect, and all else of POST /orders was rolled back',
+    );
+  });
+
+  it('suggests an entry with the columns that differ, which accepts it', () => {
+    const state = { ...done, user: 'users balance=85 paid_until=+37d' };
+    const entry = acceptanceOf(assess(success, state).finding as never);
+    expect(assess(success, state, {}, entry).finding?.ruling?.is).toBe('accepted');
+  });
+
+  it('suggests an entry for a refund that accepts no other amount', () => {
+    const refunded = (cents: number) => ({ ...done, refund: `payments cents=${cents} kind=refund order=$o status=ok` });
+    const entry = acceptanceOf(assess(success, refunded(5)).finding as never);
+    expect([5, 10].map((cents) => assess(success, refunded(cents), {}, entry).finding?.ruling?.is)).toEqual([
+      'accepted',
+      undefined,
+    ]);
+  });
+
+  it('is not lost while a job waits whose count of tries is ignored', () => {
+    const waiting = { ...paid, job: 'jobs attempts=1 status=queued' };
+    const kindOf = (state: State) => assess(success, state, {}, 'ignore: { jobs.attempts: x }').finding?.kind;
+    expect([waiting, running].map(kindOf)).toEqual(['review', 'lost']);
+  });
+
+  it('stays apart from one with the same state, if more would be left of it once that is settled', () => {
+    const idOf = (rest: Partial<Seen>): string | undefined =>
+      assess(success, { ...done, again: done.charge }, rest).finding?.id;
+    expect(new Set([{}, { died: ['api'] }, { unanswered: 'POST /orders' }].map(idOf)).size).toBe(3);
+  });
+
+  it('is not accepted as lost by the entry for its late repair', () => {
+    const entry = acceptanceOf(assess(success, running, { repairedAfterMs: 9000 }).finding as never);
+    expect(assess(success, running, {}, entry).finding?.ruling).toBeUndefined();
+  });
+
+  it('never suggests ignoring an outside effect', () =>
+    expect(assess(success, { ...done, again: done.charge, refund }).finding?.ignorable).toEqual([]));
+});
+
+describe('suspected bookkeeping', () => {
+  const noisy = { ...done, again: done.log, job: 'jobs attempts=2 last_error=* status=done' };
+
+  it('is a question, and no ending', () =>
+    expect(assess(success, noisy)).toMatchObject({
+      finding: undefined,
+      suspects: expect.arrayContaining(['audit_log', 'jobs.attempts']),
+    }));
+
+  it('is a question also in a row that differs anyway', () =>
+    expect(assess(success, { ...done, job: 'jobs attempts=2 status=odd' }).suspects).toEqual(['jobs.attempts']));
+
+  it('excuses no difference elsewhere', () =>
+    expect(assess(success, { ...noisy, mail: undefined }).finding?.kind).toBe('lost'));
+
+  it('is compared if an entry speaks of it, so an entry that lists all differences still matches', () => {
+    const state = { ...done, again: done.log };
+    const entry = '- { with: [audit_log action=charge], because: x }';
+    expect(assess(success, state, {}, `reject:\n${entry}`).finding?.ruling?.is).toBe('rejected');
+    expect(assess(success, state, {}, `accept:\n${entry}`)).toMatchObject({
+      finding: { ruling: { is: 'accepted' } },
+      suspects: [],
+    });
+  });
+
+  it.each([
+    ['payment_attempts', ['payment_attempts']],
+    ['historyEntry', ['historyEntry']],
+    ['redis/order:id value=7', ['redis/order:id']],
+    ['orders lockVersion=2 locked_amount=5 request_key=a', ['orders.lockVersion']],
+    ['catalog', []],
+    ['refund_requests', []],
+    ['logs.example/audit', []],
+  ])('of %s is %j', (text, names) => expect(suspectsIn(effectsOf({ text }))).toEqual(names));
+});

@@ -1,0 +1,132 @@
+/**
+ * From what an attempt has seen to its finding. A run does this at each look, and `rejudge.ts` does it again from the
+ * stored run once the accept file has changed.
+ */
+import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
+import { cellsIn, type Effect } from '../model/index.ts';
+import {
+  countsTries,
+  effectsWithout,
+  holdsRetries,
+  type IsLeftOut,
+  lineWithout,
+  type Rulings,
+  suspectsIn,
+} from '../policy/index.ts';
+import { assessRace } from './assess-race.ts';
+import { type Compared, compare, type Differences, type Reference } from './compare.ts';
+import { judge } from './failure-rules.ts';
+import { type Assessment, findingOf, type Seen } from './finding.ts';
+import { type Path, pathWithout } from './path.ts';
+
+const distanceOf = ({ differences: { missing, extra } }: Compared): number => missing.length + extra.length;
+
+export class Assessor {
+  readonly #references: ReadonlyMap<string, Reference>;
+  readonly #rulings: Rulings;
+  /** The tables in which a step of some journey leaves a change. */
+  readonly #usual: ReadonlySet<string>;
+  /** By journey and by what is left out. */
+  readonly #reduced = new Map<string, Reference>();
+
+  /** `references`: by journey. */
+  constructor(references: ReadonlyMap<string, Reference>, rulings: Rulings) {
+    this.#rulings = rulings;
+    this.#references = new Map([...references].map(([name, one]) => [name, referenceWithout(one, rulings.isIgnored)]));
+    this.#usual = new Set([...references.values()].flatMap(({ states }) => states.flat().map(({ table }) => table)));
+  }
+
+  /** What an entry of the accept file names is compared, whatever its name suggests. */
+  suspectsIn(effects: readonly Effect[]): readonly string[] {
+    return suspectsIn(effects).filter((name) => !this.#rulings.isNamed(name));
+  }
+
+  withoutSuspects(effects: readonly Effect[]): readonly Effect[] {
+    const names = this.suspectsIn(effects);
+    return effectsWithout(effects, (name) => names.includes(name));
+  }
+
+  assess(given: Seen): Assessment {
+    if (given.race !== undefined) return assessRace(given, given.race, this.#rulings, (all) => this.suspectsIn(all));
+    const seen = { ...given, effects: effectsWithout(given.effects, this.#rulings.isIgnored) };
+    const whole = this.#compare(seen, []);
+    const { states, path } = this.#references.get(seen.journey) as Reference;
+    const names = distanceOf(whole) === 0 ? [] : this.suspectsIn([...seen.effects, ...states.flat()]);
+    const judged = names.length === 0 ? whole : this.#compare(seen, names);
+    const { compared, differences } = judged;
+    const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, path, names);
+    const wrong = judge({ ...seen, ...compared, ...differences, isRetrying: mayRetry });
+    const finding = wrong && findingOf(seen, judged, wrong, this.#rulings);
+    const others = (name: string): readonly string[] => names.filter((other) => other !== name);
+    const isWider = distanceOf(whole) !== distanceOf(judged);
+    const differing = names.filter(
+      (name) =>
+        hasUnusualValue(name, whole.differences) ||
+        (isWider && distanceOf(this.#compare(seen, others(name))) > distanceOf(judged)),
+    );
+    return { compared, finding, suspects: isWider && differing.length === 0 ? names : differing };
+  }
+
+  /** Does something show that work which is missing will be tried again? `suspects`: what `judged` leaves out. */
+  #isRetrying(
+    effects: readonly Effect[],
+    whole: Differences,
+    judged: Differences,
+    path: Path,
+    suspects: readonly string[],
+  ): boolean {
+    if (whole.extra.some(({ table, is }) => is === 'added' && holdsRetries(table))) return true;
+    // Without its count of tries, a job that waits for the next one looks as if it had never begun.
+    const isUncounted = ({ table, text }: Effect): boolean =>
+      this.#rulings.ignored.some((key) =>
+        [table, ignoreKeyOf(table)].some((head) => key.startsWith(`${head}.`) && countsTries(key.slice(head.length))),
+      ) && judged.path.some(({ forms }) => forms.length > 1 && forms[0] === text);
+    return (
+      judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, path, suspects))
+    );
+  }
+
+  #compare({ journey, steps, effects }: Seen, leftOut: readonly string[]): Compared {
+    const isLeftOut = (name: string): boolean => leftOut.includes(name);
+    const key = [journey, ...leftOut].join(' ');
+    const reference = this.#reduced.get(key) ?? referenceWithout(this.#references.get(journey) as Reference, isLeftOut);
+    this.#reduced.set(key, reference);
+    const kept = leftOut.length === 0 ? effects : effectsWithout(effects, isLeftOut);
+    return compare(steps, kept, reference, {
+      isWritten: (table) => this.#usual.has(table),
+      isNamed: this.#rulings.isNamed,
+    });
+  }
+}
+
+const referenceWithout = ({ steps, states, path }: Reference, isLeftOut: IsLeftOut): Reference => ({
+  steps,
+  states: states.map((state) => effectsWithout(state, isLeftOut)),
+  path: pathWithout(path, isLeftOut),
+});
+
+/** In a row that differs in other columns too, a suspected one adds nothing to the distance. */
+function hasUnusualValue(name: string, { unfamiliar, missing, path }: Differences): boolean {
+  return unfamiliar.some(({ table, text }) => {
+    const column = name.startsWith(`${table}.`) ? name.slice(table.length + 1) : '';
+    const usual = [...missing.map((one) => one.text), ...path.flatMap(({ forms }) => forms)].filter((form) =>
+      form.startsWith(`${table} `),
+    );
+    return usual.length > 0 && usual.every((form) => cellsIn(form).get(column) !== cellsIn(text).get(column));
+  });
+}
+
+/** A row that is still on its way has counted a try, or noted an error, in a way that its path doesn't have. */
+function hasCountedTry(
+  effects: readonly Effect[],
+  { extra, unfamiliar }: Differences,
+  path: Path,
+  suspects: readonly string[],
+): boolean {
+  const isNoise = (name: string): boolean => suspects.includes(name) && !countsTries(name.slice(name.indexOf('.')));
+  const usual = new Set(pathWithout(path, isNoise).flatMap(({ forms }) => forms));
+  return effectsWithout(effects, isNoise).some(({ text }) => {
+    const rest = lineWithout(text, (name) => suspects.includes(name));
+    return !usual.has(text) && extra.some((one) => one.text === rest && !unfamiliar.includes(one));
+  });
+}

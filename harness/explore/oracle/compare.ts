@@ -1,0 +1,175 @@
+/**
+ * Compares an ending with the nearest state of the fault-free runs that fits what the customer was told. A 5xx tells
+ * nothing: after k steps and then no answer, both the state after k steps and that after k + 1 are right.
+ */
+import type { Ending } from '../../../core/evidence/exploration.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
+import type { ToldStep } from '../../journeys/host/performance.ts';
+import { isRead } from '../../journeys/is-read.ts';
+import { columnsBetween, type Effect, isOutside, linesOf, minus, pairsOf } from '../model/index.ts';
+import type { Path } from './path.ts';
+
+export interface Reference {
+  /** Without repeated reads. */
+  readonly steps: readonly ToldStep[];
+  /** The effects after 0, 1, … steps. */
+  readonly states: readonly (readonly Effect[])[];
+  readonly path: Path;
+}
+
+/** As it is stored and shown. */
+export type Comparison = Pick<Ending, 'told' | 'steps' | 'same' | 'without' | 'with' | 'ignorable'>;
+
+/** The same for the judge. */
+export interface Differences {
+  readonly effects: readonly Effect[];
+  /** Of the nearest fault-free state, and beyond it. */
+  readonly missing: readonly Effect[];
+  readonly extra: readonly Effect[];
+  /** Those of `extra` that are rows, and are there more often than in any fault-free state that has them. */
+  readonly doubled: readonly Effect[];
+  /** Those of `extra` that the path doesn't have. Only these can be compensation. */
+  readonly unfamiliar: readonly Effect[];
+  /**
+   * All that has come since the state before the first step that ended otherwise than without faults, and that step.
+   */
+  readonly sinceOddStep: readonly Effect[];
+  readonly oddStep: ToldStep | undefined;
+  readonly path: Path;
+  /** The statuses were the usual ones, but a body was not. */
+  readonly saysOtherwise: boolean;
+  /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
+  readonly endsInErrorType?: boolean;
+  /** How often a fault-free state has it at most. */
+  usualCount(effect: Effect): number;
+}
+
+export interface Tables {
+  /** Does a step of some journey leave a change in it, without faults? */
+  isWritten(table: string): boolean;
+  /** Does an entry of the accept file speak of it? */
+  isNamed(table: string): boolean;
+}
+
+export interface Compared {
+  readonly compared: Comparison;
+  readonly differences: Differences;
+}
+
+export const repeatsRead = (name: string, before: string | undefined): boolean => name === before && isRead(name);
+
+/** A customer who polls makes one step, which ends as its last read does. */
+export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
+  steps.filter(({ name }, at) => !repeatsRead(name, steps[at + 1]?.name));
+
+export const answerInWords = ({ outcome, status, result, said }: Omit<ToldStep, 'name' | 'attempts'>): string =>
+  outcome === 'no answer'
+    ? `no answer${status ? ` (${status})` : ''}`
+    : [status ?? outcome, result, said].filter(Boolean).join(' ');
+
+export const stepInWords = (step: ToldStep): string => `${step.name} → ${answerInWords(step)}`;
+
+export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isOutside(effect);
+export const isNewRecord = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
+export const countOf = (effect: Effect, among: readonly Effect[]): number =>
+  among.filter(({ text }) => text === effect.text).length;
+export const tablesOf = (effects: readonly Effect[]): readonly string[] => [
+  ...new Set(effects.map(({ table }) => table)),
+];
+
+/** A cache may lose a key at any time. Beside another key of its table, the missing one shows what differs. */
+function missingOf(state: readonly Effect[], effects: readonly Effect[], { isNamed }: Tables): readonly Effect[] {
+  const differing = tablesOf(minus(effects, state));
+  return minus(state, effects).filter(
+    ({ kind, is, table }) => kind !== 'cache' || is !== 'added' || differing.includes(table) || isNamed(table),
+  );
+}
+
+export function compare(
+  given: readonly ToldStep[],
+  effects: readonly Effect[],
+  reference: Reference,
+  tables: Tables,
+): Compared {
+  const { isWritten } = tables;
+  const steps = withoutPolls(given);
+  const { states, path } = reference;
+  const { told, allowed, oddStep, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, reference);
+  // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
+  const distance = (state: readonly Effect[]): number =>
+    missingOf(state, effects, tables).length + 2 * minus(effects, state).length;
+  const begun = allowed.filter(
+    (state) =>
+      distance(state) === 0 || tablesOf(effects).every((table) => !isWritten(table) || tablesOf(state).includes(table)),
+  );
+  const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
+    distance(state) <= distance(best) ? state : best,
+  );
+  const [missing, extra] = [missingOf(nearest, effects, tables), minus(effects, nearest)];
+  const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
+  const doubled = extra.filter((one) => isNewRecord(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
+  const unfamiliar = extra.filter((one) => usual(one) === 0 && !path.some(({ forms }) => forms.includes(one.text)));
+  const compared: Comparison = {
+    told,
+    steps: steps.map(stepInWords),
+    same: linesOf(minus(effects, extra)),
+    without: linesOf(missing, extra),
+    with: linesOf(extra, missing),
+    ignorable: [
+      ...tablesOf(
+        [
+          ...doubled,
+          ...unfamiliar.filter(({ table }) => !isWritten(table)),
+          ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
+        ].filter((effect) => !isOutside(effect)),
+      ),
+      ...columnsOfFailures(unfamiliar, missing, path),
+    ],
+  };
+  const sinceOddStep = oddStep === undefined ? [] : minus(effects, allowed[0] ?? []);
+  const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep };
+  return { compared, differences: { ...rows, path, oddStep, saysOtherwise, endsInErrorType, usualCount: usual } };
+}
+
+/** The columns in which a row differs from its fault-free form, if no fault-free run ever has a value there. */
+function columnsOfFailures(unfamiliar: readonly Effect[], missing: readonly Effect[], path: Path): readonly string[] {
+  const pairs = pairsOf(textsOf(unfamiliar), textsOf(missing));
+  const names = unfamiliar.flatMap((effect, at) => {
+    const usual = missing[pairs.get(at) ?? -1]?.text;
+    if (usual === undefined || isOutside(effect)) return [];
+    const forms = [usual, ...path.flatMap((row) => row.forms).filter((form) => form.startsWith(`${effect.table} `))];
+    const columns = columnsBetween(effect.text, usual);
+    const areNew = columns.every((column) => !forms.some((form) => form.includes(` ${column}=`)));
+    return areNew ? columns.map((column) => `${effect.table}.${column}`) : [];
+  });
+  return [...new Set(names)];
+}
+
+export const textsOf = (effects: readonly Effect[]): readonly string[] => effects.map(({ text }) => text);
+
+function whatWasTold(
+  steps: readonly ToldStep[],
+  { steps: usual, states }: Reference,
+): Pick<Ending, 'told'> &
+  Partial<Pick<Differences, 'oddStep' | 'saysOtherwise' | 'endsInErrorType'>> & { allowed: Reference['states'] } {
+  const differs = steps.findIndex(
+    ({ name, outcome, result }, at) =>
+      name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,
+  );
+  if (differs === -1 && steps.length === usual.length)
+    return {
+      told: 'success',
+      allowed: states.slice(-1),
+      saysOtherwise: steps.some(({ said }, at) => said !== usual[at]?.said),
+    };
+  const alike = differs === -1 ? steps.length : differs;
+  const told = steps[alike]?.outcome === 'no answer' ? 'no answer' : 'another answer';
+  const endsInErrorType = alike === steps.length - 1 && /^\w*Error$/.test(steps[alike]?.result ?? '');
+  // A journey may go on after a step without an answer.
+  return {
+    told,
+    endsInErrorType,
+    oddStep: steps[alike],
+    allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1),
+  };
+}

@@ -1,0 +1,80 @@
+/** An ending that is not expected, as one attempt has met it. */
+
+import { type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
+import type { ToldStep } from '../../journeys/host/performance.ts';
+import { briefly, digestOf, type Effect, isOutside, linesOf } from '../model/index.ts';
+import { acceptanceOf, type Rulings } from '../policy/index.ts';
+import type { Compared, Comparison } from './compare.ts';
+import type { Circumstances, Wrong } from './failure-rules.ts';
+import type { RaceSeen } from './serial-orders.ts';
+
+/** What the judge is given: plain data, which is stored with an ending. */
+export interface Seen extends Circumstances {
+  readonly journey: string;
+  readonly steps: readonly ToldStep[];
+  readonly effects: readonly Effect[];
+  /** Then its orders take the place of the journey's reference. */
+  readonly race?: RaceSeen;
+  /** The tables that the readers of stores have left out on purpose. */
+  readonly leftOut?: readonly string[];
+}
+
+export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
+  readonly hasFailedCheck: boolean;
+  readonly brief: NonNullable<Ending['brief']>;
+  readonly seen: Seen;
+}
+
+export interface Assessment {
+  readonly compared: Comparison;
+  /** Absent: the ending is expected, but for `suspects`. */
+  readonly finding: Finding | undefined;
+  /** The suspected bookkeeping in which it differs. */
+  readonly suspects: readonly string[];
+}
+
+export function findingOf(seen: Seen, { compared, differences }: Compared, wrong: Wrong, rulings: Rulings): Finding {
+  const { journey, failedCheck, laterCustomers } = seen;
+  const hasFailedCheck = failedCheck !== undefined && laterCustomers === undefined;
+  // Ids and counts in a summary would make every ending a new one.
+  const words = endingKinds[wrong.kind].differsBySummary ? wrong.summary.replace(/\S*\d\S*/g, '') : '';
+  // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
+  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap(
+    (one) => one ?? [],
+  );
+  const named = [journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck];
+  const id = digestOf(JSON.stringify([...named, ...hidden]));
+  const { extra, unfamiliar, doubled, missing, effects } = differences;
+  const passing = linesOf(
+    extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one)),
+    missing,
+  );
+  const brief = {
+    without: briefly(compared.without, compared.with),
+    with: briefly(compared.with, compared.without, 'extra'),
+    stoppedAt: briefly(passing, compared.without),
+    outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
+  };
+  const found = {
+    ...compared,
+    ...wrong,
+    id,
+    journey,
+    hasFailedCheck,
+    brief,
+    seen,
+    ...(seen.race && { isOfRace: true as const }),
+  };
+  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found, seen.leftOut);
+  return { ...found, ...(ruling && { ruling }) };
+}
+
+/** Neither expected nor accepted. */
+export const isOpen = (finding: Finding | undefined): finding is Finding =>
+  finding !== undefined && finding.ruling?.is !== 'accepted';
+
+/** What an ending has of its finding. A failed check can't be accepted. */
+export function judgementIn(finding: Finding): Omit<Ending, 'trial' | 'retries' | 'command' | 'test' | 'foundAfterMs'> {
+  const { hasFailedCheck, isFinal: _, ...found } = finding;
+  return hasFailedCheck ? { ...found, ignorable: [] } : { ...found, acceptance: acceptanceOf(found) };
+}

@@ -1,0 +1,45 @@
+/** Says in a clause how an ending differs. Outside effects come first, and a long list is cut short. */
+import { groupBy } from '../../../core/util/group-by.ts';
+import { columnsBetween, type Effect, isOutside } from '../model/index.ts';
+import { type Differences, isNewRecord, tablesOf, textsOf } from './compare.ts';
+
+const namesMax = 3;
+
+export const times = (count: number): string => ['never', 'once', 'twice'][count] ?? `${count} times`;
+
+export function listed(names: readonly string[]): string {
+  const more = names.length - namesMax;
+  return more > 1 ? `${names.slice(0, namesMax).join(', ')} and ${more} more` : names.join(', ');
+}
+
+/** The rows and outside effects that are missing, while no other has taken their place. */
+export function lacking({ missing, extra }: Pick<Differences, 'missing' | 'extra'>): readonly Effect[] {
+  return [...groupBy(missing.filter(isNewRecord), ({ table }) => table)].flatMap(([table, rows]) =>
+    rows.slice(extra.filter((one) => one.table === table && one.is === 'added').length),
+  );
+}
+
+export function differenceIn(differences: Pick<Differences, 'missing' | 'extra'>): string {
+  const outsideFirst = (effects: readonly Effect[]): readonly Effect[] =>
+    effects.toSorted((a, b) => Number(isOutside(b)) - Number(isOutside(a)) || (a.table < b.table ? -1 : 1));
+  const [missing, extra] = [outsideFirst(differences.missing), outsideFirst(differences.extra)];
+  const [less, more] = [tablesOf(missing), tablesOf(extra)];
+  const parts = [
+    ['something is missing in', less.filter((table) => !more.includes(table))],
+    [
+      'something differs in',
+      less.filter((table) => more.includes(table)).flatMap((table) => placesThatDiffer(table, [...missing, ...extra])),
+    ],
+    ['there is more in', more.filter((table) => !less.includes(table))],
+  ] as const;
+  return parts.flatMap(([words, names]) => (names.length === 0 ? [] : `${words} ${listed(names)}`)).join('; ');
+}
+
+/** `orders.state`, if one row has taken the place of another and few columns differ. Otherwise the table. */
+function placesThatDiffer(table: string, differing: readonly Effect[]): readonly string[] {
+  const rows = differing.filter((effect) => effect.table === table);
+  const [one = '', other = ''] = textsOf(rows);
+  const columns = columnsBetween(one, other).map((column) => `${table}.${column}`);
+  const isPair = rows.length === 2 && rows[0]?.is === rows[1]?.is;
+  return isPair && columns.length > 0 && columns.length <= namesMax ? columns.toSorted() : [table];
+}

@@ -1,0 +1,34 @@
+/** Finds the seams of a journey, and says which failures and races are tried there, in which order. */
+
+export { occurrencesAt } from './aim.ts';
+export { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+export { writesAfterAnswers } from './landmarks.ts';
+export { leaveSenderInDoubt } from './mail-senders.ts';
+export { Pairs } from './pairs.ts';
+export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
+export type { Overlap } from './races/overlaps.ts';
+export { automaticRaces, raceKinds, schedulesOf, seamOfActor } from './races/plan.ts';
+export {
+  keyOf,
+  otherSide,
+  type Point,
+  type Race,
+  type Schedule,
+  type Side,
+  serialSchedulesOf,
+  type Trace,
+  traceIn,
+} from './races/race.ts';
+export { sample } from './sampling.ts';
+export { traitsOf } from './seam-kinds.ts';
+export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, turnName, turnsMax } from './seams.ts';
+export {
+  isNamed,
+  leftOutByName,
+  type Precaution,
+  refuseImpossible,
+  type Selection,
+  select,
+  withPartsOfNames,
+} from './selection.ts';
+export { changedSince, type Earlier } from './since.ts';

@@ -1,0 +1,103 @@
+/** Makes trials of seams. The order is by failure, not by seam, which finds the first mistake three times sooner. */
+import type { Seam, Trial } from '../../../core/evidence/exploration.ts';
+import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+import { landmarksIn } from './landmarks.ts';
+import type { Overlap } from './races/overlaps.ts';
+import type { Schedule } from './races/race.ts';
+import { type Stretch, stretchesIn } from './sampling.ts';
+import { type SeamTrait, seamKinds, traitsOf } from './seam-kinds.ts';
+import { type SeenSeam, seamName } from './seams.ts';
+
+export interface PlannedFailure {
+  readonly kind: FailureKind;
+  readonly seam: SeenSeam;
+}
+
+export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' | 'failures'> {
+  readonly planned: readonly PlannedFailure[];
+  /** A race has one of these, and nothing in `planned`. */
+  readonly schedule?: Schedule;
+  readonly overlap?: Overlap;
+  readonly isReduced: boolean;
+  /** The user has not asked for it, so `valid` doesn't need it. */
+  readonly isOptional?: true;
+  /** The trials that share it may end alike. */
+  readonly stretch?: Stretch;
+  /** Lower ones come first. */
+  readonly rank: number;
+}
+
+/** `first`: the trial whose failure has opened these seams. */
+export function trialsAt(
+  journey: string,
+  seams: readonly SeenSeam[],
+  nodesOf: NodeCount,
+  first?: PlannedTrial,
+): readonly PlannedTrial[] {
+  const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
+  const stretches = stretchesIn(seams);
+  const queues = new Set(seams.flatMap(({ to, isPoll, record }) => (isPoll && record?.protocol === 'redis' ? to : [])));
+  return seams.flatMap((seam) => {
+    const [seamKind, ...finer] = traitsOf(seam, seams);
+    const traits = [seamKind, ...finer, ...landmarks.flatMap(([name, marked]) => (marked.includes(seam) ? name : []))];
+    // A write to a store from which workers take their jobs is likely the hand-over of one.
+    const harm = seamKinds.indexOf(seamKind === 'commit' && queues.has(seam.to) ? 'publish' : seamKind);
+    const isAmong = (listed: readonly SeamTrait[] = []): boolean => traits.some((trait) => listed.includes(trait));
+    const isReduced = ({ reduced, reducedLast }: FailureKind): boolean => isAmong(reduced) || isAmong(reducedLast);
+    const possible = failureKinds.filter(
+      (kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf),
+    );
+    // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
+    const own = possible.filter(({ isBetween }) => !isBetween);
+    const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
+    const stretch = stretches.get(seam);
+    return possible.map((kind): PlannedTrial => {
+      const { from, to, request } = seam;
+      const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
+      const position = isAmong(kind.reducedLast) ? failureKinds.length : failureKinds.indexOf(kind);
+      const nameOf = (before: string | undefined, at: Seam): string =>
+        `${before === undefined ? `${journey}:` : `${before} +`} ${kind.name} ${seamName(at)}`;
+      const name = nameOf(first?.name, seam);
+      const alias = nameOf(first?.alias ?? first?.name, { from, to, request: aliasOf(seam, seams) });
+      return {
+        name,
+        ...(alias !== name && { alias }),
+        journey,
+        failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
+        planned: [...(first?.planned ?? []), { kind, seam }],
+        isReduced: isReduced(kind) || kind === substitute,
+        rank: position * seamKinds.length + harm,
+        ...(kind.name === 'lost-request' && first === undefined && stretch && { stretch }),
+        // A service that connects anew each time has none.
+        ...(kind.name === 'close-idle' && { isOptional: true }),
+      };
+    });
+  });
+}
+
+function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
+  const { from, to, view, name, request } = seam;
+  if (view?.alias === undefined || name !== view.name) return request;
+  const alike = all.filter((one) => one.from === from && one.to === to && one.view?.alias === view.alias);
+  return alike[0] === seam ? view.alias : `${view.alias} #${alike.indexOf(seam) + 1}`;
+}
+
+/** What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. */
+export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[] {
+  const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
+  const roundOf = (trial: PlannedTrial): number =>
+    (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 ? 0 : 1);
+  return trials.toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
+}
+
+/** A failure after the effect needs a response. One before it can't tell a poll with work from an empty one. */
+function canHit(kind: FailureKind, seam: SeenSeam, nodesOf: NodeCount): boolean {
+  if (seam.view === undefined || kind.isBetween) return true;
+  const isBlind = comesAfter(kind) ? seam.view.isOneWay === true : seam.isPoll;
+  return !isBlind && (kind.isPossible?.(seam, nodesOf) ?? true);
+}
+
+function comesAfter({ failure }: FailureKind): boolean {
+  if (failure.name === 'crash-point') return failure.when === 'after';
+  return failure.name === 'lost-response' || (failure.name === 'error' && failure.status === 504);
+}

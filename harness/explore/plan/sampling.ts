@@ -1,0 +1,63 @@
+/**
+ * Most requests that follow each other with no durable write between them fail alike: the statements of a transaction,
+ * or a row of reads. So a few are tried, and more only between two that end differently.
+ */
+import { clients } from '../../../nemesis/index.ts';
+import { isDurable, type SeenSeam } from './seams.ts';
+
+export interface Stretch {
+  /**
+   * Nothing of its step is durable yet, or its transaction is rolled back as a whole. Otherwise a read whose error is
+   * swallowed would lose the rest of the work, so samples that hold say nothing of their neighbours.
+   */
+  readonly mayHoldAlike: boolean;
+}
+
+/** The seams of one stretch share its object. */
+export function stretchesIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, Stretch> {
+  const stretches = new Map<SeenSeam, Stretch>();
+  const open = new Map<string, Map<string, Stretch>>();
+  // After the first durable write, any role but the one that the step called may be at work for an earlier step.
+  let [early, hasWritten]: [string | undefined, boolean] = [undefined, false];
+  for (const seam of seams) {
+    const { from, to, record } = seam;
+    if (record === undefined) continue;
+    if (from === clients) open.clear();
+    if (from === clients || isDurable(record) || record.purpose !== 'work') {
+      early = from === clients ? to : undefined;
+      hasWritten ||= from !== clients;
+      open.delete(from);
+      continue;
+    }
+    const [own, key] = [
+      open.get(from) ?? new Map<string, Stretch>(),
+      `${to} ${record.effect === 'none' || record.transaction}`,
+    ];
+    const stretch = own.get(key) ?? { mayHoldAlike: !hasWritten || from === early || record.effect !== 'none' };
+    open.set(from, own.set(key, stretch));
+    stretches.set(seam, stretch);
+  }
+  return stretches;
+}
+
+/** Between two samples that end alike, at most so many are left out. */
+const gapMax = 12;
+
+/**
+ * Resolves with the members that were left out. `endOf` makes a trial, and resolves with a text that is the same for
+ * equal ends, or with `undefined` if its end must not stand for others.
+ */
+export async function sample<Member>(
+  members: readonly Member[],
+  endOf: (member: Member) => Promise<string | undefined>,
+): Promise<readonly Member[]> {
+  const ends = new Map<number, string | undefined>();
+  const between = async (low: number, high: number): Promise<readonly Member[]> => {
+    for (const at of [low, high]) if (!ends.has(at)) ends.set(at, await endOf(members[at] as Member));
+    const areAlike = ends.get(low) !== undefined && ends.get(low) === ends.get(high);
+    if (high - low < 2 || (areAlike && high - low <= gapMax + 1)) return members.slice(low + 1, high);
+    const middle = Math.floor((low + high) / 2);
+    return [...(await between(low, middle)), ...(await between(middle, high))];
+  };
+  return members.length === 0 ? [] : between(0, members.length - 1);
+}

@@ -1,0 +1,203 @@
+/**
+ * The file in which people rule on endings. It holds differences from the fault-free state, and of each row only the
+ * columns that they care to name. So refactoring and new columns leave it alone.
+ */
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { type Document, parseDocument, stringify } from 'yaml';
+import { z } from 'zod';
+import { type Ending, endingKinds, ignoreKeyOf, kindsWith } from '../../../core/evidence/exploration.ts';
+import { decodeText } from '../../../core/history/text-file.ts';
+import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { beginsLike } from '../../../nemesis/index.ts';
+import { UsageError } from '../../config/index.ts';
+import { cellsIn, headOf, tableOf } from '../model/index.ts';
+import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
+
+export const usualAcceptFile = 'explore.accepted.yaml';
+
+const reason = z.string('expected the reason').min(1);
+const entrySchema = z.strictObject({
+  journey: z.string().optional(),
+  told: z.enum(['success', 'no answer', 'another answer']).optional(),
+  kind: z.enum(kindsWith('needsName').toSorted()).optional(),
+  without: z.array(z.string()).optional(),
+  with: z.array(z.string()).optional(),
+  because: reason,
+});
+const fileSchema = z.strictObject({
+  ignore: z.record(z.string(), reason, 'expected lines such as "payment_errors: only a log"').nullish(),
+  accept: z.array(entrySchema).nullish(),
+  reject: z.array(entrySchema).nullish(),
+  crashes: z.literal('invalid', 'expected "crashes: invalid"').optional(),
+});
+
+type Entry = z.infer<typeof entrySchema>;
+type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief'>;
+
+export interface Rulings {
+  /** Takes a store, a table, or `table.column`. */
+  isIgnored(name: string): boolean;
+  /** Is all that this key of an earlier file has ignored still ignored? */
+  stillIgnores(key: string): boolean;
+  /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
+  isNamed(name: string): boolean;
+  /** `leftOut`: the tables that the readers of stores have left out on purpose. */
+  rulingOn(ending: Ruled, leftOut?: readonly string[]): Ending['ruling'];
+  /** The keys under `ignore`. */
+  readonly ignored: readonly string[];
+  /** The tables and columns that entries under `reject` speak of. */
+  readonly rejected: readonly string[];
+  /** A service must not end by itself, whatever its restart policy is. */
+  readonly forbidsCrashes: boolean;
+  /** A notice for each entry that nothing has matched. */
+  unused(): readonly string[];
+}
+
+/** Stands in for a `*` that is part of a name, while `*` is the wildcard. */
+const star = '\0';
+const withStars = (key: string): string => key.replaceAll('\\*', star);
+
+/** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
+export function readRulings(file: string, secrets = new Secrets()): Rulings {
+  const { ignore, accept, reject, crashes } = open(file).content;
+  const ignored = Object.keys(ignore ?? {});
+  const used = new Set<Entry | string>();
+  const first = <One extends Entry | string>(among: readonly One[], fits: (one: One) => boolean): One | undefined => {
+    const found = among.find(fits);
+    if (found !== undefined) used.add(found);
+    return found;
+  };
+  const patterns = new Map(ignored.map((key) => [key, asWildcards(withStars(key))]));
+  const isCovered = (name: string): boolean =>
+    first(ignored, (key) => ['.', '/'].some((next) => beginsLike(name + next, `${patterns.get(key)}${next}`))) !==
+    undefined;
+  const entries = [...(accept ?? []), ...(reject ?? [])];
+  const named = new Set(namesIn(entries));
+  return {
+    ignored,
+    rejected: [...new Set(namesIn(reject ?? []))],
+    forbidsCrashes: crashes !== undefined,
+    isNamed: (name) => named.has(name),
+    isIgnored: (name) => isCovered(name.replaceAll('*', star)),
+    stillIgnores: (key) => isCovered(withStars(key)),
+    rulingOn(ending, leftOut = []) {
+      // What was rejected may have been harmless without the rows that are left out now.
+      const rejected = first(reject ?? [], (entry) => matches(entry, ending, [], secrets));
+      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, leftOut, secrets));
+      return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
+    },
+    unused: () =>
+      [...ignored, ...entries].flatMap((one) =>
+        used.has(one)
+          ? []
+          : `nothing matched ${typeof one === 'string' ? `ignore: ${one}` : `"${one.because}"`} in ${file}`,
+      ),
+  };
+}
+
+const tidied = (line: string): string => line.trim().replace(/\s+/g, ' ');
+
+const namesIn = (entries: readonly Entry[]): readonly string[] =>
+  entries
+    .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
+    .map(tidied)
+    .flatMap((line) => [tableOf(line), ...[...cellsIn(line).keys()].map((column) => `${tableOf(line)}.${column}`)]);
+
+const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
+
+function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secrets: Secrets): boolean {
+  const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;
+  const listsRows = namesIn([entry]).length > 0;
+  const hasRows = ending.with.length + ending.without.length > 0;
+  if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;
+  return (['with', 'without'] as const).every((side) => {
+    const given = (entry[side] ?? []).map(tidied);
+    // A masked balance stands for the usual debit, and must not accept a second one.
+    const isUnusual = (line: string): boolean =>
+      headOf(line).endsWith(' changed') && !ending.brief?.stoppedAt.includes(line);
+    const mayBeEarlier = side === 'without' || !ending.with.some(isUnusual);
+    return (
+      pairUp(given, ending[side], secrets, isLike) ||
+      (mayBeEarlier && pairUp(inTodaysForm(given, leftOut), ending[side], secrets, wasLike))
+    );
+  });
+}
+
+/** Does a word of an entry fit this word of an ending's line? */
+type Likeness = (cell: string, word: string, line: string) => boolean;
+
+/** One line for each pattern, and none left over: a perfect matching, by augmenting paths. */
+function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets, isAlike: Likeness): boolean {
+  if (patterns.length !== lines.length) return false;
+  const forms = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
+  const verbOf = (words: readonly string[]): string => words.filter((word) => !word.includes('=')).join();
+  const fits = (words: readonly string[], ofLine: readonly string[][]): boolean =>
+    ofLine.some((line) => verbOf(line) === verbOf(words)) &&
+    words.every((word) => ofLine.some((line) => line.some((cell) => isAlike(cell, word, line.join(' ')))));
+  const taken = new Map<number, readonly string[]>();
+  const place = (words: readonly string[], tried: Set<number>): boolean =>
+    forms.some((ofLine, at) => {
+      if (tried.has(at) || !fits(words, ofLine)) return false;
+      const rival = taken.get(at);
+      return (rival === undefined || place(rival, tried.add(at))) && Boolean(taken.set(at, words));
+    });
+  return patterns.every((pattern) => place(pattern.split(' '), new Set()));
+}
+
+/** `*` stands for any time, also for one that is shown as an offset. */
+const isLike = (cell: string, word: string): boolean => [cell, cell.replace(/=[+-]\d+[mhd]$/, '=*')].includes(word);
+
+function wasLike(cell: string, word: string, line: string): boolean {
+  const valueAt = cell.indexOf('=') + 1;
+  const isSameColumn = valueAt > 0 && word.startsWith(cell.slice(0, valueAt));
+  return isLike(cell, word) || (isSameColumn && wasShownAs(cell.slice(valueAt), word.slice(valueAt), line));
+}
+
+function entryFor(ending: Ruled, because: string): Entry {
+  const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);
+  const { journey, told } = ending;
+  return {
+    journey,
+    told,
+    kind: hiddenKindOf(ending),
+    without: listed((ending.brief ?? ending).without),
+    with: listed((ending.brief ?? ending).with),
+    because,
+  };
+}
+
+export const acceptanceOf = (ending: Ruled): string =>
+  stringify({ accept: [entryFor(ending, 'say why this is right')] }, { lineWidth: 0 }).trimEnd();
+
+/** Keeps the comments of the file. */
+export function addRuling(
+  file: string,
+  ruling: { ignore: string } | { list: 'accept' | 'reject'; ending: Ruled },
+  because: string,
+): void {
+  const { document, content } = open(file);
+  const part = 'ignore' in ruling ? 'ignore' : ruling.list;
+  if (document.toJS() === null) document.contents = document.createNode({});
+  if (!content[part]) document.set(part, document.createNode(part === 'ignore' ? {} : []));
+  if ('ignore' in ruling) document.setIn([part, ignoreKeyOf(ruling.ignore)], because);
+  else document.addIn([part], document.createNode(entryFor(ruling.ending, because)));
+  writeFileSync(file, document.toString({ lineWidth: 0 }));
+}
+
+function open(file: string): { readonly document: Document; readonly content: z.infer<typeof fileSchema> } {
+  try {
+    const document: Document = parseDocument(existsSync(file) ? decodeText(readFileSync(file)) : '');
+    if (document.errors[0] !== undefined) throw document.errors[0];
+    return { document, content: fileSchema.parse(document.toJS() ?? {}) };
+  } catch (cause) {
+    const issue = cause instanceof z.ZodError ? cause.issues[0] : undefined;
+    const problem = issue === undefined ? messageOf(cause).split('\n')[0] : [...issue.path, issue.message].join(': ');
+    const expected = 'YAML with `ignore`, `accept` and `reject`, as docs/guides/explore.md shows';
+    throw new UsageError(
+      { code: 'config-file-unreadable', happened: `${file} can't be read: ${problem}`, expected },
+      { cause },
+    );
+  }
+}

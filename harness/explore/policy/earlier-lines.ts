@@ -1,0 +1,38 @@
+/**
+ * Accept files outlive the version that printed their lines. The first version showed some effects in another form, so
+ * an entry also matches in the form that it would be printed in today.
+ */
+import { cellsIn, headOf, tableOf, withCells } from '../model/index.ts';
+
+/** Such as `$1,200.50`, as PostgreSQL prints `money` in the locales C and en_US. */
+const money = /^(-?)\$([\d,]+\.\d\d)$/;
+/** A number whose digits were masked, with whatever a locale puts around them: `*`, `$*`, `-$*,*`. */
+const maskedNumber = /^[^\p{L}\p{N}]*\*[^\p{L}\p{N}]*$/u;
+const difference = /^[+-][\d.]+$/;
+
+/**
+ * Is `value` what an entry's `given` is today? A number in text or of type `money` used to show as its new value, which
+ * was masked because it differs in each run. Now it shows as a difference.
+ */
+export function wasShownAs(value: string, given: string, line: string): boolean {
+  const isChange = headOf(line).endsWith(' changed');
+  if (maskedNumber.test(given)) return value === '*' || (isChange && difference.test(value));
+  const [, sign, amount] = money.exec(given) ?? [];
+  return amount !== undefined && value === String(Number(sign + amount.replaceAll(',', '')));
+}
+
+/** `leftOut`: tables that are no longer compared, such as keys of Redis that expire within the horizon. */
+export function inTodaysForm(lines: readonly string[], leftOut: readonly string[]): readonly string[] {
+  const rest = lines.filter((line) => !leftOut.includes(tableOf(line)));
+  // In a table without a primary key, a changed row used to be one that was removed and one that was added.
+  for (const removed of rest.filter((line) => headOf(line).endsWith(' removed'))) {
+    const table = tableOf(removed);
+    const added = rest.find((line) => headOf(line) === table);
+    if (added === undefined) continue;
+    const before = cellsIn(removed);
+    const changed = [...cellsIn(added)].filter(([column, value]) => before.get(column) !== value);
+    rest[rest.indexOf(added)] = withCells(`${table} changed`, changed);
+    rest.splice(rest.indexOf(removed), 1);
+  }
+  return rest;
+}

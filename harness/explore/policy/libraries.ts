@@ -1,0 +1,73 @@
+/**
+ * The tables and keys of well-known job queues and workflow engines. They are that library's bookkeeping, and only the
+ * state of each job is compared there. This is a convenience: without it, they become questions.
+ *
+ * A pattern must not match a name that an application would choose for its own table, such as `jobs`.
+ */
+import type { Change } from '../model/index.ts';
+
+interface Library {
+  readonly name: string;
+  /** What follows the store, the database or the schema in the names of all its tables, and of those with jobs. */
+  readonly tables: string;
+  readonly jobs: string;
+}
+
+const libraries: readonly Library[] = [
+  {
+    name: 'BullMQ',
+    tables: 'bull:.+',
+    jobs: '.+:(?:wait|paused|prioritized|delayed|active|waiting-children|failed|completed)',
+  },
+  {
+    name: 'RQ',
+    tables: 'rq:.+',
+    jobs: 'rq:(?:queue|wip|started|scheduled|deferred|failed|finished):[^:]+(?::intermediate)?',
+  },
+  { name: 'SAQ', tables: 'saq:.+', jobs: 'saq:.+:(?:queued|active|incomplete)' },
+  { name: 'arq', tables: 'arq:.+', jobs: 'arq:queue' },
+  { name: 'Asynq', tables: 'asynq:.+', jobs: '.+:(?:pending|active|scheduled|retry|archived|completed)' },
+  {
+    name: 'Celery',
+    tables: '_kombu\\.binding\\..+|unacked(?:_index|_mutex)?|celery_task(?:set)?meta',
+    jobs: 'unacked',
+  },
+  { name: 'pg-boss', tables: 'pgboss\\..+', jobs: 'pgboss\\.job(?:_common)?' },
+  { name: 'Graphile Worker', tables: 'graphile_worker\\..+', jobs: '.+\\.(?:_private_)?jobs' },
+  { name: 'Procrastinate', tables: 'procrastinate_.+', jobs: 'procrastinate_jobs' },
+  { name: 'River', tables: 'river_(?:job|leader|queue|client|client_queue|migration)', jobs: 'river_job' },
+  { name: 'Oban', tables: 'oban_(?:jobs|peers)', jobs: 'oban_jobs' },
+  { name: 'Solid Queue', tables: 'solid_queue_.+', jobs: '.+_(?:ready|scheduled|claimed|blocked|failed)_executions' },
+  { name: 'Hangfire', tables: 'hangfire\\..+', jobs: 'hangfire\\.job' },
+  { name: 'DBOS', tables: 'dbos\\..+', jobs: 'dbos\\.workflow_status' },
+];
+
+const patternOf = (text: string): RegExp => new RegExp(`(?:^|[/.])(?:${text})$`);
+const known = libraries.map(({ name, tables, jobs }) => ({
+  name,
+  tables: patternOf(tables),
+  jobs: patternOf(jobs),
+}));
+
+/** The columns that say which job it is, and how far it is. */
+const ofJob = /^(?:state|status|statename|name|task_name|kind|worker)$/;
+const done = /(?:^|:)(?:completed|finished|succeeded|success)(?::|$)/i;
+
+export const libraryOf = (table: string): string | undefined => known.find(({ tables }) => tables.test(table))?.name;
+
+/**
+ * A job that is not done is a message that waits. Those that are done count once, as a topic does, because a queue
+ * promises no more than at least once. `undefined`: nothing of it is compared. What else the accept file
+ * speaks of stays as it is.
+ */
+export function withoutLibraryData(change: Change, isNamed: (name: string) => boolean): Change | undefined {
+  const { table, is } = change;
+  const library = known.find(({ tables }) => tables.test(table));
+  if (library === undefined) return change;
+  if (!library.jobs.test(table)) return isNamed(table) ? change : undefined;
+  if ([...change.cells.keys()].some((column) => !ofJob.test(column) && isNamed(`${table}.${column}`))) return change;
+  if (is === 'removed') return undefined;
+  const cells = new Map([...change.cells].filter(([column]) => ofJob.test(column)));
+  const states = [table, ...['state', 'status', 'statename'].map((column) => cells.get(column) ?? '')];
+  return { ...change, cells, kind: states.some((state) => done.test(state)) ? 'topic' : 'queue' };
+}

@@ -1,0 +1,77 @@
+/**
+ * Traffic can't tell a log of attempts from a table of payments: both get a row for each try. So names must. A
+ * difference in what they suggest to be bookkeeping is a question for the user. It is never invalid, and never valid.
+ */
+import { cellsIn, type Effect, headOf, isOutside, tableOf, withCells } from '../model/index.ts';
+
+export type IsLeftOut = (name: string) => boolean;
+
+const anyOf = (words: string): RegExp => new RegExp(` (?:${words.trim().split(/\s+/).join('|')}) `);
+
+const ofTries = anyOf('attempts? tries retry retries failures? errors? exceptions?');
+const ofBoth = anyOf('versions? revisions? seq sequences? serial nonce hits views visits requests? heartbeats?');
+const ofTables = anyOf('logs? audits? auditlogs? history histories traces? metrics? stats? statistics');
+const ofColumns = anyOf('rev epoch generation lock locked claimed worker next duration elapsed');
+/** As in `locked_amount`. */
+const ofValue = anyOf('amounts? balances? cents price total stock quantity');
+
+const ofCount = anyOf('value count qty uses used seats points credits left available');
+const ofState = anyOf('state status type kind code result outcome phase stage step level mode role priority flags?');
+
+/** Between spaces: `lastError` and `last_error` are ` last error `. */
+const wordsOf = (name: string): string =>
+  ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ').toLowerCase()} `.replace(/ +/g, ' ');
+
+function isSuspectedTable(table: string): boolean {
+  const words = wordsOf(table.slice(table.indexOf('/') + 1));
+  // A table of `refund_requests` has records, and a key such as `order:id` hands out numbers.
+  const isCounter = ofBoth.test(words.replace(/ requests? /, ' ')) || /:id$|[/:]requests$/.test(table);
+  return ofTries.test(words) || ofTables.test(words) || isCounter;
+}
+
+function isSuspectedColumn(column: string): boolean {
+  const words = wordsOf(column);
+  return (
+    (ofTries.test(words) || ofBoth.test(words.replace(/ request /, ' ')) || ofColumns.test(words)) &&
+    !ofValue.test(words)
+  );
+}
+
+export const holdsRetries = (table: string): boolean => / retr(?:y|ies) /.test(wordsOf(table));
+
+/** A number there is a code, such as 2 for a payment that has failed. */
+export const namesState = (column: string): boolean => ofState.test(wordsOf(column));
+
+export const namesQuantity = (column: string): boolean =>
+  [ofValue, ofCount].some((words) => words.test(wordsOf(column)));
+
+export const countsTries = (column: string): boolean => ofTries.test(wordsOf(column));
+
+/**
+ * As `table` or `table.column`. Keys that expire are suspected whatever their names are. An outside effect is never
+ * one, though a field of it may be.
+ */
+export function suspectsIn(effects: readonly Effect[]): readonly string[] {
+  const names = effects.flatMap((effect) => {
+    const { table, text, kind } = effect;
+    if (kind === 'cache' || (!isOutside(effect) && isSuspectedTable(table))) return table;
+    return [...cellsIn(text).keys()].filter(isSuspectedColumn).map((column) => `${table}.${column}`);
+  });
+  return [...new Set(names)];
+}
+
+/** `undefined`: nothing of it is left. */
+export function lineWithout(line: string, isLeftOut: IsLeftOut): string | undefined {
+  const table = tableOf(line);
+  if (isLeftOut(table)) return undefined;
+  const cells = [...cellsIn(line)];
+  const kept = cells.filter(([column]) => !isLeftOut(`${table}.${column}`));
+  if (kept.length === cells.length) return line;
+  return kept.length === 0 && headOf(line).endsWith(' changed') ? undefined : withCells(line, kept);
+}
+
+export const effectsWithout = (effects: readonly Effect[], isLeftOut: IsLeftOut): readonly Effect[] =>
+  effects.flatMap((effect) => {
+    const text = lineWithout(effect.text, isLeftOut);
+    return text === undefined ? [] : text === effect.text ? effect : { ...effect, text };
+  });
