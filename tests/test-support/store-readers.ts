@@ -1,7 +1,7 @@
 /** The explorer's reader of a real store, beside a connection that stands for the application. */
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { type Change, changesBetween, Masks } from '../../harness/explore/index.ts';
+import { type Change, changesBetween, lineOf, Masks } from '../../harness/explore/index.ts';
 import { rememberingAgeing } from '../../harness/stores/ageing.ts';
 import { openStores } from '../../harness/stores/index.ts';
 import type { OtherLogin, StoreKind } from '../../harness/stores/kind.ts';
@@ -9,10 +9,7 @@ import { postgres } from '../../harness/stores/postgres/index.ts';
 import { createDatabase, freePort, postgresDirectory, serveDatabase, type Variant } from './postgresql.ts';
 
 export const textsOf = (changes: readonly Change[]): string[] =>
-  new Masks(() => false)
-    .effectsOf(changes)
-    .map(({ text }) => text)
-    .sort();
+  new Masks(() => false).effectsOf(changes).map(lineOf).sort();
 
 export async function open(kind: StoreKind, port: number, setUp: readonly string[], environment = {}) {
   const service = { environment: { MYSQL_DATABASE: 'shop', ...environment }, command: [], port, protocol: kind.name };

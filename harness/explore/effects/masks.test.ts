@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Change } from '../model/index.ts';
+import { type Change, lineOf } from '../model/index.ts';
 import { Masks } from './masks.ts';
 
 const added = (table: string, cells: Record<string, string> = {}, key = table): Change => ({
@@ -10,7 +10,7 @@ const added = (table: string, cells: Record<string, string> = {}, key = table): 
   cells: new Map(Object.entries(cells)),
 });
 const effectsOf = (changes: Change[], comparesLibraries = false) =>
-  new Masks(() => false, comparesLibraries).effectsOf(changes).map(({ kind, text }) => `${kind}: ${text}`);
+  new Masks(() => false, comparesLibraries).effectsOf(changes).map((effect) => `${effect.kind}: ${lineOf(effect)}`);
 
 describe('of a well-known job queue', () => {
   const done = added('pgboss.job', { name: 'mail', state: 'completed', retry_count: '1' });

@@ -3,7 +3,7 @@
  * in *all* fault-free runs, and only its digits if that is enough.
  */
 
-import { type Change, digestOf, type Effect } from '../model/index.ts';
+import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
 import { libraryOf, type Rulings, withoutLibraryData } from '../policy/index.ts';
 
 const valueLengthMax = 40;
@@ -115,12 +115,8 @@ export class Masks {
 
   /** Do these runs have different effects? */
   differ(runs: readonly (readonly Change[])[]): boolean {
-    const textOf = (changes: readonly Change[]): string =>
-      this.effectsOf(changes)
-        .map(({ text }) => text)
-        .sort()
-        .join('\n');
-    return new Set(runs.map(textOf)).size > 1;
+    const [first = [], ...others] = runs.map((changes) => this.effectsOf(changes));
+    return others.some((other) => !areSameState(first, other));
   }
 
   /** Without what is ignored, suspected, or the bookkeeping of a library. */
@@ -137,20 +133,18 @@ export class Masks {
 
   /** Without keys, which may be secrets such as the token of a session. */
   effectsOf(changes: readonly Change[]): readonly Effect[] {
-    return this.keyedEffectsOf(changes).map(({ table, kind, is, text }) => ({ table, kind, is, text }));
+    return this.keyedEffectsOf(changes).map(({ table, kind, is, cells }) => ({ table, kind, is, cells }));
   }
 
   keyedEffectsOf(changes: readonly Change[]): readonly (Effect & Pick<Change, 'key'>)[] {
     const newKeys = new Set(changes.flatMap(({ is, key }) => (is === 'added' ? simpleKeyIn(key) : [])));
-    const effects = this.compared(changes).map(({ table, kind, is, key, cells }) => {
-      const words = [...cells]
+    const effects = this.compared(changes).map((change) => {
+      const cells = [...change.cells]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([column, value]) => `${column}=${this.#shown(table, column, value, newKeys)}`);
-      return { table, kind, is, key, text: [table, ...(is === 'added' ? [] : [is]), ...words].join(' ') };
+        .map(([column, value]) => [column, this.#shown(change.table, column, value, newKeys)] as const);
+      return { ...change, cells: new Map(cells) };
     });
-    const isRepeated = (effect: Effect, at: number): boolean =>
-      effect.kind === 'topic' && effects.findIndex(({ text }) => text === effect.text) < at;
-    return effects.filter((effect, at) => !isRepeated(effect, at));
+    return effects.filter((effect, at) => effect.kind !== 'topic' || !isAmong(effect, effects.slice(0, at)));
   }
 
   /** `newKeys`: of the rows that were added with it. A value that equals one is that row's id. */
@@ -169,8 +163,3 @@ export class Masks {
 
 /** The value of a key of one column. */
 const simpleKeyIn = (key: string): readonly string[] => /^\["([^"]+)"\]$/.exec(key)?.slice(1) ?? [];
-
-const withColumns = (change: Change, isKept: (column: string) => boolean): Change => ({
-  ...change,
-  cells: new Map([...change.cells].filter(([column]) => isKept(column))),
-});

@@ -1,25 +1,93 @@
 /** What a journey has left in a store or at a stand-in, without the values that differ in every run. */
 import type { Change } from './change.ts';
 
-export interface Effect extends Pick<Change, 'table' | 'kind' | 'is'> {
-  /** `payments kind=capture amount=1250`, `stock changed available=-1`. Equal effects have equal texts. */
-  readonly text: string;
+/** One state of a row. Neither its names nor its values have spaces. */
+export interface Form extends Pick<Change, 'table' | 'is'> {
+  /** By column, in the order of their names. A masked value is `*`. */
+  readonly cells: ReadonlyMap<string, string>;
 }
+
+export interface Effect extends Form, Pick<Change, 'kind'> {}
 
 /** It can't be taken back. */
 export const isOutside = ({ kind }: Pick<Effect, 'kind'>): boolean => kind === 'call' || kind === 'mail';
 
-/** What `all` has more often than `others`. */
-export function minus(all: readonly Effect[], others: readonly Effect[]): readonly Effect[] {
-  const left = new Map<string, number>();
-  for (const { text } of others) left.set(text, (left.get(text) ?? 0) + 1);
-  return all.filter(({ text }) => (left.set(text, (left.get(text) ?? 0) - 1).get(text) ?? 0) < 0);
+/** Unlike a key of a cache or a waiting message, it is meant to stay. */
+export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isOutside(effect);
+
+export const isNewRecord = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
+
+export const isWaiting = ({ kind }: Effect): boolean => kind === 'queue';
+
+export const tablesOf = (forms: readonly Form[]): readonly string[] => [...new Set(forms.map(({ table }) => table))];
+
+/** May they be the same row? */
+export const areAlike = (one: Form, other: Form): boolean => one.table === other.table && one.is === other.is;
+
+/** Does `whole` have all values of `part`? */
+export function covers(whole: Form, part: Form): boolean {
+  if (!areAlike(whole, part)) return false;
+  for (const [column, value] of part.cells) if (whole.cells.get(column) !== value) return false;
+  return true;
 }
 
-/** Leaves out masked columns, unless a row of `others` differs only in that they are null. */
-export function linesOf(effects: readonly Effect[], others: readonly Effect[] = []): readonly string[] {
-  const short = ({ text, is }: Effect): string => (is === 'changed' ? text : text.replace(/ \S+=\*(?= |$)/g, ''));
-  return effects
-    .map((effect) => (others.some((other) => short(other) === short(effect)) ? effect.text : short(effect)))
-    .sort();
+export const areEqual = (one: Form, other: Form): boolean => one.cells.size === other.cells.size && covers(one, other);
+
+export const isAmong = (form: Form, others: readonly Form[]): boolean => others.some((other) => areEqual(form, other));
+
+export const countOf = (form: Form, others: readonly Form[]): number =>
+  others.filter((other) => areEqual(form, other)).length;
+
+export const distinct = <One extends Form>(forms: readonly One[]): readonly One[] =>
+  forms.filter((form, at) => forms.findIndex((other) => areEqual(form, other)) === at);
+
+/** The difference of two multisets: what `all` has more often than `others`. */
+export function minus<One extends Form>(all: readonly One[], others: readonly Form[]): readonly One[] {
+  const unmatched = [...others];
+  return all.filter((form) => {
+    const at = unmatched.findIndex((other) => areEqual(form, other));
+    if (at !== -1) unmatched.splice(at, 1);
+    return at === -1;
+  });
+}
+
+export const areSameState = (one: readonly Form[], other: readonly Form[]): boolean =>
+  one.length === other.length && minus(one, other).length === 0;
+
+export function columnsBetween(one: Form, other: Form): readonly string[] {
+  const columns = new Set([...one.cells.keys(), ...other.cells.keys()]);
+  return [...columns].filter((column) => one.cells.get(column) !== other.cells.get(column));
+}
+
+/**
+ * Pairs each form with the nearest of `others`, which is probably the same row in another state. The closest pairs go
+ * first. Both are given by their positions.
+ */
+export function pairsOf(forms: readonly Form[], others: readonly Form[]): ReadonlyMap<number, number> {
+  const candidates = forms.flatMap((form, at) =>
+    others.flatMap((other, to) =>
+      areAlike(form, other) ? { at, to, distance: columnsBetween(form, other).length } : [],
+    ),
+  );
+  const pairs = new Map<number, number>();
+  for (const { at, to } of candidates.sort((a, b) => a.distance - b.distance))
+    if (!pairs.has(at) && ![...pairs.values()].includes(to)) pairs.set(at, to);
+  return pairs;
+}
+
+export function withColumns<One extends Form>(form: One, isKept: (column: string, value: string) => boolean): One {
+  return { ...form, cells: new Map([...form.cells].filter(([column, value]) => isKept(column, value))) };
+}
+
+/** Takes a table, or `table.column`. */
+export type IsLeftOut = (name: string) => boolean;
+
+/** A change of nothing but columns that are left out is no change. */
+export function leavingOut<One extends Form>(forms: readonly One[], isLeftOut: IsLeftOut): readonly One[] {
+  return forms.flatMap((form) => {
+    if (isLeftOut(form.table)) return [];
+    const kept = withColumns(form, (column) => !isLeftOut(`${form.table}.${column}`));
+    if (kept.cells.size === form.cells.size) return form;
+    return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
+  });
 }

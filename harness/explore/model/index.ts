@@ -1,8 +1,29 @@
 /** What the other folders pass each other: plain data, and how it is printed. */
 
+export { answerInWords, repeatsRead, stepInWords, withoutPolls } from './answers.ts';
 export type { Change } from './change.ts';
 export { RequestNames, withoutCodes } from './codes.ts';
 export { digestOf } from './digest.ts';
-export { type Effect, isOutside, linesOf, minus } from './effect.ts';
-export { briefly, cellsIn, columnsBetween, headOf, pairsOf, tableOf, withCells } from './lines.ts';
+export {
+  areAlike,
+  areSameState,
+  columnsBetween,
+  countOf,
+  covers,
+  distinct,
+  type Effect,
+  type Form,
+  type IsLeftOut,
+  isAmong,
+  isNewRecord,
+  isOutside,
+  isRecord,
+  isWaiting,
+  leavingOut,
+  minus,
+  pairsOf,
+  tablesOf,
+  withColumns,
+} from './effect.ts';
+export { asShown, lineOf, linesOf, parseLine } from './lines.ts';
 export { type ExploreOptions, exploreOptionsSchema } from './options.ts';

@@ -1,8 +1,8 @@
 /** From what an attempt at a race has seen to its finding. */
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
-import { cellsIn, type Effect, minus } from '../model/index.ts';
-import { countsTries, effectsWithout, holdsRetries, type Rulings } from '../policy/index.ts';
-import { type Compared, compare, stepInWords, type Tables, textsOf } from './compare.ts';
+import { type Effect, leavingOut, lineOf, minus, stepInWords } from '../model/index.ts';
+import { countsTries, holdsRetries, type Rulings } from '../policy/index.ts';
+import { type Compared, compare, type Tables } from './compare.ts';
 import { judge, type Wrong } from './failure-rules.ts';
 import { type Assessment, findingOf, type Seen } from './finding.ts';
 import { judgeRace } from './race-rules.ts';
@@ -15,14 +15,14 @@ export function assessRace(
   rulings: Rulings,
   suspectsIn: (effects: readonly Effect[]) => readonly string[],
 ): Assessment {
-  const seen = { ...given, effects: effectsWithout(given.effects, rulings.isIgnored) };
+  const seen = { ...given, effects: leavingOut(given.effects, rulings.isIgnored) };
   const known = raceWithout(whole, rulings.isIgnored);
   // A stale key is what a race leaves in a cache, so keys are compared.
   const names = suspectsIn(
     [seen, ...known.orders].flatMap(({ effects }) => effects.filter(({ kind }) => kind !== 'cache')),
   );
   const isSuspected = (name: string): boolean => names.includes(name);
-  const [effects, race] = [effectsWithout(seen.effects, isSuspected), raceWithout(known, isSuspected)];
+  const [effects, race] = [leavingOut(seen.effects, isSuspected), raceWithout(known, isSuspected)];
   const suspects = names.filter(
     (name) => !known.orders.some((order) => partOf(order.effects, name) === partOf(seen.effects, name)),
   );
@@ -59,8 +59,8 @@ function worseOf(ofState: Wrong | undefined, other: Wrong | undefined, { failedC
 
 /** The rows of a table, or the values of a `table.column`. */
 function partOf(effects: readonly Effect[], name: string): string {
-  const values = effects.flatMap(({ table, text }) =>
-    name.startsWith(`${table}.`) ? (cellsIn(text).get(name.slice(table.length + 1)) ?? []) : [],
+  const values = effects.flatMap(({ table, cells }) =>
+    name.startsWith(`${table}.`) ? (cells.get(name.slice(table.length + 1)) ?? []) : [],
   );
-  return [...textsOf(effects.filter(({ table }) => table === name)), ...new Set(values)].sort().join('\n');
+  return [...effects.filter(({ table }) => table === name).map(lineOf), ...new Set(values)].sort().join('\n');
 }

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
+import { parseLine } from '../model/index.ts';
 import { acceptanceOf, readRulings, suspectsIn } from '../policy/index.ts';
 import { Assessor } from './assess.ts';
 import type { Seen } from './finding.ts';
@@ -15,9 +16,9 @@ type State = Record<string, string | undefined>;
 const effectsOf = (state: State) =>
   Object.entries(state).flatMap(([key, text]) => {
     if (text === undefined) return [];
-    const table = text.split(' ')[0] ?? '';
-    const kind = table.includes('.example') ? 'call' : table.startsWith('broker') ? 'queue' : 'rows';
-    return { key, table, text, kind, is: text.includes(' changed ') ? 'changed' : 'added' } as const;
+    const form = parseLine(text);
+    const kind = form.table.includes('.example') ? 'call' : form.table.startsWith('broker') ? 'queue' : 'rows';
+    return { ...form, key, kind } as const;
   });
 
 const user = { user: 'users balance=50 paid_until=+7d' };

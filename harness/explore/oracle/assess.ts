@@ -3,21 +3,13 @@
  * stored run once the accept file has changed.
  */
 import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
-import { cellsIn, type Effect } from '../model/index.ts';
-import {
-  countsTries,
-  effectsWithout,
-  holdsRetries,
-  type IsLeftOut,
-  lineWithout,
-  type Rulings,
-  suspectsIn,
-} from '../policy/index.ts';
+import { type Effect, type IsLeftOut, isAmong, leavingOut } from '../model/index.ts';
+import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
 import { type Compared, compare, type Differences, type Reference } from './compare.ts';
 import { judge } from './failure-rules.ts';
 import { type Assessment, findingOf, type Seen } from './finding.ts';
-import { type Path, pathWithout } from './path.ts';
+import { formsOn, type Path, pathWithout } from './path.ts';
 
 const distanceOf = ({ differences: { missing, extra } }: Compared): number => missing.length + extra.length;
 
@@ -43,12 +35,12 @@ export class Assessor {
 
   withoutSuspects(effects: readonly Effect[]): readonly Effect[] {
     const names = this.suspectsIn(effects);
-    return effectsWithout(effects, (name) => names.includes(name));
+    return leavingOut(effects, (name) => names.includes(name));
   }
 
   assess(given: Seen): Assessment {
     if (given.race !== undefined) return assessRace(given, given.race, this.#rulings, (all) => this.suspectsIn(all));
-    const seen = { ...given, effects: effectsWithout(given.effects, this.#rulings.isIgnored) };
+    const seen = { ...given, effects: leavingOut(given.effects, this.#rulings.isIgnored) };
     const whole = this.#compare(seen, []);
     const { states, path } = this.#references.get(seen.journey) as Reference;
     const names = distanceOf(whole) === 0 ? [] : this.suspectsIn([...seen.effects, ...states.flat()]);
@@ -77,10 +69,12 @@ export class Assessor {
   ): boolean {
     if (whole.extra.some(({ table, is }) => is === 'added' && holdsRetries(table))) return true;
     // Without its count of tries, a job that waits for the next one looks as if it had never begun.
-    const isUncounted = ({ table, text }: Effect): boolean =>
+    const isUncounted = (effect: Effect): boolean =>
       this.#rulings.ignored.some((key) =>
-        [table, ignoreKeyOf(table)].some((head) => key.startsWith(`${head}.`) && countsTries(key.slice(head.length))),
-      ) && judged.path.some(({ forms }) => forms.length > 1 && forms[0] === text);
+        [effect.table, ignoreKeyOf(effect.table)].some(
+          (head) => key.startsWith(`${head}.`) && countsTries(key.slice(head.length)),
+        ),
+      ) && judged.path.some(({ forms }) => forms.length > 1 && isAmong(effect, forms.slice(0, 1)));
     return (
       judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, path, suspects))
     );
@@ -91,7 +85,7 @@ export class Assessor {
     const key = [journey, ...leftOut].join(' ');
     const reference = this.#reduced.get(key) ?? referenceWithout(this.#references.get(journey) as Reference, isLeftOut);
     this.#reduced.set(key, reference);
-    const kept = leftOut.length === 0 ? effects : effectsWithout(effects, isLeftOut);
+    const kept = leftOut.length === 0 ? effects : leavingOut(effects, isLeftOut);
     return compare(steps, kept, reference, {
       isWritten: (table) => this.#usual.has(table),
       isNamed: this.#rulings.isNamed,
@@ -101,18 +95,16 @@ export class Assessor {
 
 const referenceWithout = ({ steps, states, path }: Reference, isLeftOut: IsLeftOut): Reference => ({
   steps,
-  states: states.map((state) => effectsWithout(state, isLeftOut)),
+  states: states.map((state) => leavingOut(state, isLeftOut)),
   path: pathWithout(path, isLeftOut),
 });
 
 /** In a row that differs in other columns too, a suspected one adds nothing to the distance. */
 function hasUnusualValue(name: string, { unfamiliar, missing, path }: Differences): boolean {
-  return unfamiliar.some(({ table, text }) => {
+  return unfamiliar.some(({ table, cells }) => {
     const column = name.startsWith(`${table}.`) ? name.slice(table.length + 1) : '';
-    const usual = [...missing.map((one) => one.text), ...path.flatMap(({ forms }) => forms)].filter((form) =>
-      form.startsWith(`${table} `),
-    );
-    return usual.length > 0 && usual.every((form) => cellsIn(form).get(column) !== cellsIn(text).get(column));
+    const usual = [...missing, ...formsOn(path)].filter((form) => form.table === table && form.cells.size > 0);
+    return usual.length > 0 && usual.every((form) => form.cells.get(column) !== cells.get(column));
   });
 }
 
@@ -124,9 +116,8 @@ function hasCountedTry(
   suspects: readonly string[],
 ): boolean {
   const isNoise = (name: string): boolean => suspects.includes(name) && !countsTries(name.slice(name.indexOf('.')));
-  const usual = new Set(pathWithout(path, isNoise).flatMap(({ forms }) => forms));
-  return effectsWithout(effects, isNoise).some(({ text }) => {
-    const rest = lineWithout(text, (name) => suspects.includes(name));
-    return !usual.has(text) && extra.some((one) => one.text === rest && !unfamiliar.includes(one));
-  });
+  const usual = formsOn(pathWithout(path, isNoise));
+  const familiar = extra.filter((one) => !unfamiliar.includes(one));
+  const unusual = leavingOut(effects, isNoise).filter((effect) => !isAmong(effect, usual));
+  return leavingOut(unusual, (name) => suspects.includes(name)).some((rest) => isAmong(rest, familiar));
 }

@@ -5,9 +5,21 @@
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { isRead } from '../../journeys/is-read.ts';
-import { columnsBetween, type Effect, isOutside, linesOf, minus, pairsOf } from '../model/index.ts';
-import type { Path } from './path.ts';
+import {
+  columnsBetween,
+  countOf,
+  type Effect,
+  isAmong,
+  isNewRecord,
+  isOutside,
+  linesOf,
+  minus,
+  pairsOf,
+  stepInWords,
+  tablesOf,
+  withoutPolls,
+} from '../model/index.ts';
+import { formsOn, type Path } from './path.ts';
 
 export interface Reference {
   /** Without repeated reads. */
@@ -56,27 +68,6 @@ export interface Compared {
   readonly differences: Differences;
 }
 
-export const repeatsRead = (name: string, before: string | undefined): boolean => name === before && isRead(name);
-
-/** A customer who polls makes one step, which ends as its last read does. */
-export const withoutPolls = (steps: readonly ToldStep[]): readonly ToldStep[] =>
-  steps.filter(({ name }, at) => !repeatsRead(name, steps[at + 1]?.name));
-
-export const answerInWords = ({ outcome, status, result, said }: Omit<ToldStep, 'name' | 'attempts'>): string =>
-  outcome === 'no answer'
-    ? `no answer${status ? ` (${status})` : ''}`
-    : [status ?? outcome, result, said].filter(Boolean).join(' ');
-
-export const stepInWords = (step: ToldStep): string => `${step.name} → ${answerInWords(step)}`;
-
-export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isOutside(effect);
-export const isNewRecord = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
-export const countOf = (effect: Effect, among: readonly Effect[]): number =>
-  among.filter(({ text }) => text === effect.text).length;
-export const tablesOf = (effects: readonly Effect[]): readonly string[] => [
-  ...new Set(effects.map(({ table }) => table)),
-];
-
 /** A cache may lose a key at any time. Beside another key of its table, the missing one shows what differs. */
 function missingOf(state: readonly Effect[], effects: readonly Effect[], { isNamed }: Tables): readonly Effect[] {
   const differing = tablesOf(minus(effects, state));
@@ -108,7 +99,7 @@ export function compare(
   const [missing, extra] = [missingOf(nearest, effects, tables), minus(effects, nearest)];
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
   const doubled = extra.filter((one) => isNewRecord(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
-  const unfamiliar = extra.filter((one) => usual(one) === 0 && !path.some(({ forms }) => forms.includes(one.text)));
+  const unfamiliar = extra.filter((one) => usual(one) === 0 && !isAmong(one, formsOn(path)));
   const compared: Comparison = {
     told,
     steps: steps.map(stepInWords),
@@ -133,19 +124,17 @@ export function compare(
 
 /** The columns in which a row differs from its fault-free form, if no fault-free run ever has a value there. */
 function columnsOfFailures(unfamiliar: readonly Effect[], missing: readonly Effect[], path: Path): readonly string[] {
-  const pairs = pairsOf(textsOf(unfamiliar), textsOf(missing));
+  const pairs = pairsOf(unfamiliar, missing);
   const names = unfamiliar.flatMap((effect, at) => {
-    const usual = missing[pairs.get(at) ?? -1]?.text;
+    const usual = missing[pairs.get(at) ?? -1];
     if (usual === undefined || isOutside(effect)) return [];
-    const forms = [usual, ...path.flatMap((row) => row.forms).filter((form) => form.startsWith(`${effect.table} `))];
-    const columns = columnsBetween(effect.text, usual);
-    const areNew = columns.every((column) => !forms.some((form) => form.includes(` ${column}=`)));
+    const forms = [usual, ...formsOn(path).filter(({ table }) => table === effect.table)];
+    const columns = columnsBetween(effect, usual);
+    const areNew = columns.every((column) => !forms.some(({ cells }) => cells.has(column)));
     return areNew ? columns.map((column) => `${effect.table}.${column}`) : [];
   });
   return [...new Set(names)];
 }
-
-export const textsOf = (effects: readonly Effect[]): readonly string[] => effects.map(({ text }) => text);
 
 function whatWasTold(
   steps: readonly ToldStep[],

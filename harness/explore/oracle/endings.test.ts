@@ -162,6 +162,11 @@ describe('the accept file', () => {
     expect(others.filter((other) => rulingOn({ ...ending, ...other }))).toEqual([]);
   });
 
+  it('matches nothing by a word that is no value', () => {
+    const { rulingOn } = rulingsIn('accept: [{ without: [invoices], with: [payments refund], because: x }]');
+    expect(rulingOn(ending)).toBeUndefined();
+  });
+
   it('takes `*` for any time, and an offset only for itself', () => {
     const extended = { ...ending, without: [], with: ['plans changed ends=+60d'] };
     const accepts = (word: string) =>

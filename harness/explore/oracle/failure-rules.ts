@@ -7,9 +7,21 @@
 import type { Ending, EndingKind } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
-import { briefly, type Effect, isOutside, linesOf } from '../model/index.ts';
-import { type Comparison, countOf, type Differences, stepInWords, tablesOf } from './compare.ts';
-import { onlyLacksColumns, overshootIn, tornIn } from './path.ts';
+import {
+  asShown,
+  countOf,
+  type Effect,
+  type Form,
+  isOutside,
+  isWaiting,
+  linesOf,
+  stepInWords,
+  tablesOf,
+} from '../model/index.ts';
+import { briefLineOf, briefly } from './brief.ts';
+import type { Comparison, Differences } from './compare.ts';
+import { mayBeCode, overshootsOf } from './overshoot.ts';
+import { formsOn, onlyLacksColumns, tornIn } from './path.ts';
 import { differenceIn, lacking, listed, times } from './summary.ts';
 
 export interface Wrong extends Pick<Ending, 'kind' | 'summary' | 'isOutside'> {
@@ -135,29 +147,37 @@ export function judge(facts: Facts): Wrong | undefined {
 export const weightOf = (effects: readonly Effect[]): Pick<Wrong, 'isOutside'> =>
   effects.some(isOutside) ? { isOutside: true } : {};
 
-const brief = (line: string): string => briefly([line], []).join();
+const brief = (form: Form): string => briefly([form], []).join();
 const hostOf = (table: string): string => table.split('/', 1).join();
-const waits = ({ kind }: Effect): boolean => kind === 'queue';
 
 /** What no fault-free run has may be compensation, and a waiting message may be the missing effect on its way. */
 const hasStopped = ({ unfamiliar, extra, isRetrying, path }: Facts): boolean =>
-  unfamiliar.every((effect) => onlyLacksColumns(path, effect)) && !extra.some(waits) && isRetrying !== true;
+  unfamiliar.every((effect) => onlyLacksColumns(effect, formsOn(path))) &&
+  !extra.some(isWaiting) &&
+  isRetrying !== true;
 
 function doubledRow({ doubled, effects, usualCount, failedCheck, mayRepeatMail }: Facts): Found {
   const rows = doubled.filter(({ kind }) => !(kind === 'mail' && mayRepeatMail));
   const row = rows.find(isOutside) ?? rows[0];
   if (row === undefined) return undefined;
-  const text = `${brief(linesOf([row]).join())} is there ${times(countOf(row, effects))} instead of ${times(usualCount(row))}`;
+  const text = `${briefLineOf(row)} is there ${times(countOf(row, effects))} instead of ${times(usualCount(row))}`;
   return { summary: failedCheck === undefined ? text : `${failedCheck}: ${text}`, isFinal: true, ...weightOf(rows) };
 }
 
 /** It is not final, because a reservation that was made twice may be released. */
 function doubledStep({ unfamiliar, extra, path }: Facts): Found {
-  const overshoots = unfamiliar.map((effect) => overshootIn(path, effect));
+  const overshoots = unfamiliar.map((effect) =>
+    overshootsOf(effect, path).find(({ columns }) => !columns.some((one) => mayBeCode(effect, one))),
+  );
   const [first] = overshoots;
-  if (first === undefined || overshoots.includes(undefined) || extra.some(waits)) return undefined;
-  const verb = unfamiliar[0]?.is === 'changed' ? 'has moved by' : 'is';
-  return `${unfamiliar[0]?.table}.${first.column} ${verb} ${first.value} instead of ${first.usual}, so a step was repeated`;
+  if (first === undefined || overshoots.includes(undefined) || extra.some(isWaiting)) return undefined;
+  const {
+    effect,
+    columns: [column = ''],
+    usual,
+  } = first;
+  const verb = effect.is === 'changed' ? 'has moved by' : 'is';
+  return `${effect.table}.${column} ${verb} ${effect.cells.get(column) ?? ''} instead of ${usual.cells.get(column) ?? ''}, so a step was repeated`;
 }
 
 function lost(facts: Facts): Found {
@@ -211,6 +231,6 @@ function halfDone(facts: Facts): Found {
 function unfinished(facts: Facts): Found {
   const { told, extra, unfamiliar } = facts;
   if (told !== 'success' || extra.length === 0 || extra.some(({ kind }) => kind === 'cache')) return undefined;
-  if (facts.doubled.length > 0 || lacking(facts).length > 0 || !unfamiliar.every(waits)) return undefined;
-  return `the effects are there, but ${listed(briefly(facts.with, facts.without))} is left unfinished`;
+  if (facts.doubled.length > 0 || lacking(facts).length > 0 || !unfamiliar.every(isWaiting)) return undefined;
+  return `the effects are there, but ${listed(briefly(asShown(extra, facts.missing), asShown(facts.missing, extra)))} is left unfinished`;
 }

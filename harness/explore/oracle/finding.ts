@@ -2,8 +2,9 @@
 
 import { type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { briefly, digestOf, type Effect, isOutside, linesOf } from '../model/index.ts';
-import { acceptanceOf, type Rulings } from '../policy/index.ts';
+import { asShown, digestOf, type Effect, isOutside } from '../model/index.ts';
+import type { Rulings } from '../policy/index.ts';
+import { briefly } from './brief.ts';
 import type { Compared, Comparison } from './compare.ts';
 import type { Circumstances, Wrong } from './failure-rules.ts';
 import type { RaceSeen } from './serial-orders.ts';
@@ -45,14 +46,16 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
   const named = [journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck];
   const id = digestOf(JSON.stringify([...named, ...hidden]));
   const { extra, unfamiliar, doubled, missing, effects } = differences;
-  const passing = linesOf(
+  const without = asShown(missing, extra);
+  const more = asShown(extra, missing);
+  const passing = asShown(
     extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one)),
     missing,
   );
   const brief = {
-    without: briefly(compared.without, compared.with),
-    with: briefly(compared.with, compared.without, 'extra'),
-    stoppedAt: briefly(passing, compared.without),
+    without: briefly(without, more),
+    with: briefly(more, without, 'extra'),
+    stoppedAt: briefly(passing, without),
     outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
   };
   const found = {
@@ -72,9 +75,3 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
 /** Neither expected nor accepted. */
 export const isOpen = (finding: Finding | undefined): finding is Finding =>
   finding !== undefined && finding.ruling?.is !== 'accepted';
-
-/** What an ending has of its finding. A failed check can't be accepted. */
-export function judgementIn(finding: Finding): Omit<Ending, 'trial' | 'retries' | 'command' | 'test' | 'foundAfterMs'> {
-  const { hasFailedCheck, isFinal: _, ...found } = finding;
-  return hasFailedCheck ? { ...found, ignorable: [] } : { ...found, acceptance: acceptanceOf(found) };
-}

@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import type { Effect } from '../model/index.ts';
+import { type Effect, parseLine } from '../model/index.ts';
 import { judgeRace } from './race-rules.ts';
 import type { Order, Told } from './serial-orders.ts';
 
-const rows = (...texts: string[]): Effect[] =>
-  texts.map((text) => ({ table: text.split(' ')[0] ?? '', kind: 'rows', is: 'added', text }));
+const rows = (...texts: string[]): Effect[] => texts.map((text) => ({ ...parseLine(text), kind: 'rows' }));
 const step = (name: string, status: number, said?: string): ToldStep => ({
   name,
   status,

@@ -4,9 +4,19 @@
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { isRead } from '../../journeys/is-read.ts';
-import { briefly, cellsIn, columnsBetween, type Effect, headOf, isOutside, linesOf, pairsOf } from '../model/index.ts';
+import {
+  answerInWords,
+  areAlike,
+  columnsBetween,
+  type Effect,
+  isAmong,
+  isNewRecord,
+  isOutside,
+  pairsOf,
+  tablesOf,
+} from '../model/index.ts';
 import { namesState } from '../policy/index.ts';
-import { answerInWords, isNewRecord, tablesOf, textsOf } from './compare.ts';
+import { briefLineOf } from './brief.ts';
 import { onlyAsks, type Wrong, weightOf } from './failure-rules.ts';
 import { onlyLacksColumns } from './path.ts';
 import {
@@ -78,9 +88,8 @@ const surplusOf = ({ extra, effects, orders }: Facts): readonly Effect[] =>
 
 /** There is a further row of a form that no order has, or work still waits. */
 function mayBeCompensated(facts: Facts): boolean {
-  const path = facts.orders.flatMap((order) => order.effects.map(({ text }) => ({ forms: [text] })));
-  const isNew = (row: Effect): boolean =>
-    !path.some(({ forms }) => forms.includes(row.text)) && !onlyLacksColumns(path, row);
+  const usual = facts.orders.flatMap(({ effects }) => effects);
+  const isNew = (row: Effect): boolean => !isAmong(row, usual) && !onlyLacksColumns(row, usual);
   return surplusOf(facts).some(isNew) || facts.extra.some(({ kind }) => kind === 'queue');
 }
 
@@ -109,7 +118,7 @@ function doubled(facts: Facts): Wrong | undefined {
   const row = rows.find(isOutside) ?? rows[0];
   if (row === undefined) return undefined;
   const [count, most] = [countIn(facts.effects, row.table), mostIn(facts.orders, row.table)];
-  const summary = `${briefly(linesOf([row]), []).join()} is there ${times(count)}; one after the other, it is there ${times(most)}`;
+  const summary = `${briefLineOf(row)} is there ${times(count)}; one after the other, it is there ${times(most)}`;
   return { kind: 'doubled', summary, isFinal: true, ...weightOf(rows) };
 }
 
@@ -132,12 +141,14 @@ function lostUpdate(facts: Facts): Wrong | undefined {
   const { told, serial, orders, effects, extra, missing, actors, isRepeat } = facts;
   if (told.some(hasFailed)) return undefined;
   const isNumber = (value = ''): boolean => /^[+-]?\d+(?:\.\d+)?$/.test(value);
-  for (const [at, to] of pairsOf(textsOf(extra), textsOf(missing))) {
-    const [{ text, table, kind }, usual] = [extra[at] as Effect, missing[to] as Effect];
-    for (const column of kind === 'rows' ? columnsBetween(text, usual.text) : []) {
-      const [value, expected] = [text, usual.text].map((line) => cellsIn(line).get(column));
+  for (const [at, to] of pairsOf(extra, missing)) {
+    const row = extra[at] as Effect;
+    const usual = missing[to] as Effect;
+    for (const column of row.kind === 'rows' ? columnsBetween(row, usual) : []) {
+      const value = row.cells.get(column);
+      const expected = usual.cells.get(column);
       const count = (among: readonly Effect[]): number =>
-        among.filter((one) => headOf(one.text) === headOf(text) && cellsIn(one.text).get(column) === value).length;
+        among.filter((one) => areAlike(one, row) && one.cells.get(column) === value).length;
       const alone = orders.find((order) => isAlone(order) && count(order.effects) > 0);
       const isAsInNoOrder = serial.every((order) => count(order.effects) < count(effects));
       if (alone === undefined || !isAsInNoOrder || !isNumber(value) || !isNumber(expected) || namesState(column))
@@ -145,7 +156,7 @@ function lostUpdate(facts: Facts): Wrong | undefined {
       const who = isRepeat ? 'one' : actors[alone.told[0] === null ? 1 : 0];
       return {
         kind: 'lost update',
-        summary: `both have succeeded, but ${table}.${column} is ${value}, as after ${who} alone, and not ${expected}`,
+        summary: `both have succeeded, but ${row.table}.${column} is ${value}, as after ${who} alone, and not ${expected}`,
       };
     }
   }

@@ -7,9 +7,7 @@
 import { errorsResult } from '../../journeys/host/expected-errors.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import { isRead } from '../../journeys/is-read.ts';
-import { type Effect, minus, withoutCodes } from '../model/index.ts';
-import { effectsWithout, type IsLeftOut } from '../policy/index.ts';
-import { withoutPolls } from './compare.ts';
+import { type Effect, type IsLeftOut, isAmong, leavingOut, minus, withoutCodes, withoutPolls } from '../model/index.ts';
 
 /** By actor. `null`: it did not act. */
 export type Told = readonly [readonly ToldStep[] | null, readonly ToldStep[] | null];
@@ -106,10 +104,10 @@ export function differencesFrom(
   { orders }: RaceSeen,
 ): Record<'missing' | 'extra', readonly Effect[]> {
   const isCached = ({ kind, is }: Effect): boolean => kind === 'cache' && is === 'added';
-  const serial = orders.filter(isSerial).flatMap((one) => one.effects.map(({ text }) => text));
+  const serial = orders.filter(isSerial).flatMap((one) => one.effects);
   return {
     missing: minus(order.effects, effects).filter((one) => !isCached(one)),
-    extra: minus(effects, order.effects).filter((one) => !(one.kind === 'cache' && serial.includes(one.text))),
+    extra: minus(effects, order.effects).filter((one) => !(one.kind === 'cache' && isAmong(one, serial))),
   };
 }
 
@@ -120,5 +118,5 @@ export function distanceFrom(order: Order, effects: readonly Effect[], race: Rac
 
 export const raceWithout = (race: RaceSeen, isLeftOut: IsLeftOut): RaceSeen => ({
   ...race,
-  orders: race.orders.map((order) => ({ ...order, effects: effectsWithout(order.effects, isLeftOut) })),
+  orders: race.orders.map((order) => ({ ...order, effects: leavingOut(order.effects, isLeftOut) })),
 });

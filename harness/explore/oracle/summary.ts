@@ -1,7 +1,7 @@
 /** Says in a clause how an ending differs. Outside effects come first, and a long list is cut short. */
 import { groupBy } from '../../../core/util/group-by.ts';
-import { columnsBetween, type Effect, isOutside } from '../model/index.ts';
-import { type Differences, isNewRecord, tablesOf, textsOf } from './compare.ts';
+import { areAlike, columnsBetween, type Effect, isNewRecord, isOutside, tablesOf } from '../model/index.ts';
+import type { Differences } from './compare.ts';
 
 const namesMax = 3;
 
@@ -38,8 +38,8 @@ export function differenceIn(differences: Pick<Differences, 'missing' | 'extra'>
 /** `orders.state`, if one row has taken the place of another and few columns differ. Otherwise the table. */
 function placesThatDiffer(table: string, differing: readonly Effect[]): readonly string[] {
   const rows = differing.filter((effect) => effect.table === table);
-  const [one = '', other = ''] = textsOf(rows);
+  const [one, other] = rows;
+  if (one === undefined || other === undefined || rows.length > 2 || !areAlike(one, other)) return [table];
   const columns = columnsBetween(one, other).map((column) => `${table}.${column}`);
-  const isPair = rows.length === 2 && rows[0]?.is === rows[1]?.is;
-  return isPair && columns.length > 0 && columns.length <= namesMax ? columns.toSorted() : [table];
+  return columns.length > 0 && columns.length <= namesMax ? columns.toSorted() : [table];
 }

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ExploreOptions } from '../model/index.ts';
-import { withoutPolls } from '../oracle/index.ts';
+import { type ExploreOptions, withoutPolls } from '../model/index.ts';
 import { trialsAt } from './plan.ts';
 import type { SeenSeam } from './seams.ts';
 import { select } from './selection.ts';

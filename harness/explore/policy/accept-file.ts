@@ -12,7 +12,7 @@ import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { cellsIn, headOf, tableOf } from '../model/index.ts';
+import { areAlike, type Form, parseLine } from '../model/index.ts';
 import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
@@ -97,13 +97,17 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
   };
 }
 
-const tidied = (line: string): string => line.trim().replace(/\s+/g, ' ');
-
 const namesIn = (entries: readonly Entry[]): readonly string[] =>
   entries
     .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
-    .map(tidied)
-    .flatMap((line) => [tableOf(line), ...[...cellsIn(line).keys()].map((column) => `${tableOf(line)}.${column}`)]);
+    .map(parseLine)
+    .flatMap(({ table, cells }) => [table, ...[...cells.keys()].map((column) => `${table}.${column}`)]);
+
+/** As in `orders paid`. Without that word, the line would match more than it says. */
+function hasStrayWord(line: string): boolean {
+  const [, ...words] = line.trim().split(/\s+/);
+  return words.some((word) => !word.includes('=') && word !== 'changed' && word !== 'removed');
+}
 
 const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
 
@@ -113,10 +117,11 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
   const hasRows = ending.with.length + ending.without.length > 0;
   if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;
   return (['with', 'without'] as const).every((side) => {
-    const given = (entry[side] ?? []).map(tidied);
+    if (entry[side]?.some(hasStrayWord)) return false;
+    const given = (entry[side] ?? []).map(parseLine);
     // A masked balance stands for the usual debit, and must not accept a second one.
     const isUnusual = (line: string): boolean =>
-      headOf(line).endsWith(' changed') && !ending.brief?.stoppedAt.includes(line);
+      parseLine(line).is === 'changed' && !ending.brief?.stoppedAt.includes(line);
     const mayBeEarlier = side === 'without' || !ending.with.some(isUnusual);
     return (
       pairUp(given, ending[side], secrets, isLike) ||
@@ -125,35 +130,37 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
   });
 }
 
-/** Does a word of an entry fit this word of an ending's line? */
-type Likeness = (cell: string, word: string, line: string) => boolean;
+/** Does the value in an entry fit that in an ending's row? */
+type Likeness = (value: string, given: string, isChange: boolean) => boolean;
 
 /** One line for each pattern, and none left over: a perfect matching, by augmenting paths. */
-function pairUp(patterns: readonly string[], lines: readonly string[], secrets: Secrets, isAlike: Likeness): boolean {
+function pairUp(patterns: readonly Form[], lines: readonly string[], secrets: Secrets, isAlike: Likeness): boolean {
   if (patterns.length !== lines.length) return false;
-  const forms = lines.map((line) => [line, secrets.shown(line)].map((form) => form.split(' ')));
-  const verbOf = (words: readonly string[]): string => words.filter((word) => !word.includes('=')).join();
-  const fits = (words: readonly string[], ofLine: readonly string[][]): boolean =>
-    ofLine.some((line) => verbOf(line) === verbOf(words)) &&
-    words.every((word) => ofLine.some((line) => line.some((cell) => isAlike(cell, word, line.join(' ')))));
-  const taken = new Map<number, readonly string[]>();
-  const place = (words: readonly string[], tried: Set<number>): boolean =>
-    forms.some((ofLine, at) => {
-      if (tried.has(at) || !fits(words, ofLine)) return false;
+  // An entry may have one secret in clear, and another masked.
+  const rows = lines.map((line) => [line, secrets.shown(line)].map(parseLine));
+  const hasCell = ({ cells, is }: Form, [column, given]: readonly [string, string]): boolean => {
+    const value = cells.get(column);
+    return value !== undefined && isAlike(value, given, is === 'changed');
+  };
+  const fits = (pattern: Form, row: readonly Form[]): boolean =>
+    row.some((form) => areAlike(form, pattern)) &&
+    [...pattern.cells].every((cell) => row.some((form) => hasCell(form, cell)));
+  const taken = new Map<number, Form>();
+  const place = (pattern: Form, tried: Set<number>): boolean =>
+    rows.some((row, at) => {
+      if (tried.has(at) || !fits(pattern, row)) return false;
       const rival = taken.get(at);
-      return (rival === undefined || place(rival, tried.add(at))) && Boolean(taken.set(at, words));
+      if (rival !== undefined && !place(rival, tried.add(at))) return false;
+      taken.set(at, pattern);
+      return true;
     });
-  return patterns.every((pattern) => place(pattern.split(' '), new Set()));
+  return patterns.every((pattern) => place(pattern, new Set()));
 }
 
 /** `*` stands for any time, also for one that is shown as an offset. */
-const isLike = (cell: string, word: string): boolean => [cell, cell.replace(/=[+-]\d+[mhd]$/, '=*')].includes(word);
+const isLike: Likeness = (value, given) => value === given || (given === '*' && /^[+-]\d+[mhd]$/.test(value));
 
-function wasLike(cell: string, word: string, line: string): boolean {
-  const valueAt = cell.indexOf('=') + 1;
-  const isSameColumn = valueAt > 0 && word.startsWith(cell.slice(0, valueAt));
-  return isLike(cell, word) || (isSameColumn && wasShownAs(cell.slice(valueAt), word.slice(valueAt), line));
-}
+const wasLike: Likeness = (...values) => isLike(...values) || wasShownAs(...values);
 
 function entryFor(ending: Ruled, because: string): Entry {
   const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);

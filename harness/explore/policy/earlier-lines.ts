@@ -2,7 +2,7 @@
  * Accept files outlive the version that printed their lines. The first version showed some effects in another form, so
  * an entry also matches in the form that it would be printed in today.
  */
-import { cellsIn, headOf, tableOf, withCells } from '../model/index.ts';
+import { type Form, withColumns } from '../model/index.ts';
 
 /** Such as `$1,200.50`, as PostgreSQL prints `money` in the locales C and en_US. */
 const money = /^(-?)\$([\d,]+\.\d\d)$/;
@@ -14,24 +14,21 @@ const difference = /^[+-][\d.]+$/;
  * Is `value` what an entry's `given` is today? A number in text or of type `money` used to show as its new value, which
  * was masked because it differs in each run. Now it shows as a difference.
  */
-export function wasShownAs(value: string, given: string, line: string): boolean {
-  const isChange = headOf(line).endsWith(' changed');
+export function wasShownAs(value: string, given: string, isChange: boolean): boolean {
   if (maskedNumber.test(given)) return value === '*' || (isChange && difference.test(value));
   const [, sign, amount] = money.exec(given) ?? [];
   return amount !== undefined && value === String(Number(sign + amount.replaceAll(',', '')));
 }
 
 /** `leftOut`: tables that are no longer compared, such as keys of Redis that expire within the horizon. */
-export function inTodaysForm(lines: readonly string[], leftOut: readonly string[]): readonly string[] {
-  const rest = lines.filter((line) => !leftOut.includes(tableOf(line)));
+export function inTodaysForm(forms: readonly Form[], leftOut: readonly string[]): readonly Form[] {
+  const rest = forms.filter(({ table }) => !leftOut.includes(table));
   // In a table without a primary key, a changed row used to be one that was removed and one that was added.
-  for (const removed of rest.filter((line) => headOf(line).endsWith(' removed'))) {
-    const table = tableOf(removed);
-    const added = rest.find((line) => headOf(line) === table);
+  for (const removed of rest.filter(({ is }) => is === 'removed')) {
+    const added = rest.find(({ table, is }) => table === removed.table && is === 'added');
     if (added === undefined) continue;
-    const before = cellsIn(removed);
-    const changed = [...cellsIn(added)].filter(([column, value]) => before.get(column) !== value);
-    rest[rest.indexOf(added)] = withCells(`${table} changed`, changed);
+    const changed = withColumns(added, (column, value) => removed.cells.get(column) !== value);
+    rest[rest.indexOf(added)] = { ...changed, is: 'changed' };
     rest.splice(rest.indexOf(removed), 1);
   }
   return rest;

@@ -1,13 +1,5 @@
 /** What people have said, and evidence alone does not: the accept file, known libraries, and lists of names. */
+
 export { acceptanceOf, addRuling, type Rulings, readRulings, usualAcceptFile } from './accept-file.ts';
 export { libraryOf, withoutLibraryData } from './libraries.ts';
-export {
-  countsTries,
-  effectsWithout,
-  holdsRetries,
-  type IsLeftOut,
-  lineWithout,
-  namesQuantity,
-  namesState,
-  suspectsIn,
-} from './names.ts';
+export { countsTries, holdsRetries, namesQuantity, namesRow, namesState, suspectsIn } from './names.ts';

@@ -2,9 +2,7 @@
  * Traffic can't tell a log of attempts from a table of payments: both get a row for each try. So names must. A
  * difference in what they suggest to be bookkeeping is a question for the user. It is never invalid, and never valid.
  */
-import { cellsIn, type Effect, headOf, isOutside, tableOf, withCells } from '../model/index.ts';
-
-export type IsLeftOut = (name: string) => boolean;
+import { type Effect, isOutside } from '../model/index.ts';
 
 const anyOf = (words: string): RegExp => new RegExp(` (?:${words.trim().split(/\s+/).join('|')}) `);
 
@@ -45,6 +43,9 @@ export const namesState = (column: string): boolean => ofState.test(wordsOf(colu
 export const namesQuantity = (column: string): boolean =>
   [ofValue, ofCount].some((words) => words.test(wordsOf(column)));
 
+export const namesRow = (column: string): boolean =>
+  /^(?:kind|type|template|subject|to|name|queue_?name|action|event)$/i.test(column);
+
 export const countsTries = (column: string): boolean => ofTries.test(wordsOf(column));
 
 /**
@@ -53,25 +54,9 @@ export const countsTries = (column: string): boolean => ofTries.test(wordsOf(col
  */
 export function suspectsIn(effects: readonly Effect[]): readonly string[] {
   const names = effects.flatMap((effect) => {
-    const { table, text, kind } = effect;
+    const { table, cells, kind } = effect;
     if (kind === 'cache' || (!isOutside(effect) && isSuspectedTable(table))) return table;
-    return [...cellsIn(text).keys()].filter(isSuspectedColumn).map((column) => `${table}.${column}`);
+    return [...cells.keys()].filter(isSuspectedColumn).map((column) => `${table}.${column}`);
   });
   return [...new Set(names)];
 }
-
-/** `undefined`: nothing of it is left. */
-export function lineWithout(line: string, isLeftOut: IsLeftOut): string | undefined {
-  const table = tableOf(line);
-  if (isLeftOut(table)) return undefined;
-  const cells = [...cellsIn(line)];
-  const kept = cells.filter(([column]) => !isLeftOut(`${table}.${column}`));
-  if (kept.length === cells.length) return line;
-  return kept.length === 0 && headOf(line).endsWith(' changed') ? undefined : withCells(line, kept);
-}
-
-export const effectsWithout = (effects: readonly Effect[], isLeftOut: IsLeftOut): readonly Effect[] =>
-  effects.flatMap((effect) => {
-    const text = lineWithout(effect.text, isLeftOut);
-    return text === undefined ? [] : text === effect.text ? effect : { ...effect, text };
-  });

@@ -7,9 +7,9 @@ import {
 } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { tableOf } from '../model/index.ts';
-import { Assessor, judgementIn, type Reference, type Seen } from '../oracle/index.ts';
-import { effectsWithout, libraryOf, type Rulings } from '../policy/index.ts';
+import { leavingOut, parseLine } from '../model/index.ts';
+import { Assessor, judgementIn, loadBaseline, loadObservation } from '../oracle/index.ts';
+import { libraryOf, type Rulings } from '../policy/index.ts';
 
 /** Older runs have not stored what their judge was given. */
 export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
@@ -17,8 +17,8 @@ export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== und
 /** Why the trials that have held in this exploration say nothing under these rulings. */
 export function whyOutdated(stored: Exploration, rulings: Rulings): readonly string[] {
   const { ignored = [], rejected = [], journeys, endings, notCompared = [] } = stored;
-  const shown = endings.flatMap((ending) => [...ending.with, ...ending.without]).map(tableOf);
-  const effects = journeys.flatMap(({ reference }) => (reference as Reference | undefined)?.states.flat() ?? []);
+  const shown = endings.flatMap((ending) => [...ending.with, ...ending.without]).map((line) => parseLine(line).table);
+  const effects = journeys.flatMap((journey) => (journey.reference ? loadBaseline(journey).states.flat() : []));
   const wasLeftOut = (name: string): boolean =>
     libraryOf(name) !== undefined ||
     notCompared.some((one) => one.name === name) ||
@@ -38,7 +38,7 @@ export function whyOutdated(stored: Exploration, rulings: Rulings): readonly str
 
 export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
   const assessor = new Assessor(
-    new Map(stored.journeys.map(({ name, reference }) => [name, reference as Reference])),
+    new Map(stored.journeys.map((journey) => [journey.name, loadBaseline(journey)])),
     rulings,
   );
   const judged = new Map(stored.endings.map((ending) => [ending.id, judgeAgain(ending, assessor, rulings)]));
@@ -50,8 +50,8 @@ export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
       ending,
   );
   const trials = stored.trials.map(({ suspects = [], ...trial }) => {
-    const uncovered = stored.endings.flatMap(({ id, seen }) =>
-      trial.endings.includes(id) ? assessor.assess(seen as Seen).suspects : [],
+    const uncovered = stored.endings.flatMap((ending) =>
+      trial.endings.includes(ending.id) ? assessor.assess(loadObservation(ending)).suspects : [],
     );
     const open = [...new Set([...suspects, ...uncovered])].filter((name) => !rulings.isIgnored(name));
     const ids = trial.endings.flatMap((id) => (judged.has(id) ? (judged.get(id)?.id ?? []) : id));
@@ -74,15 +74,15 @@ export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
   };
 }
 
-function isBlind({ reference }: ExploredJourney, { isIgnored }: Rulings): boolean {
-  const effects = (reference as Reference).states.flat();
-  return effects.length > 0 && effectsWithout(effects, isIgnored).length === 0;
+function isBlind(journey: ExploredJourney, { isIgnored }: Rulings): boolean {
+  const effects = loadBaseline(journey).states.flat();
+  return effects.length > 0 && leavingOut(effects, isIgnored).length === 0;
 }
 
 /** `undefined`: it is expected now. */
 function judgeAgain(ending: Ending, assessor: Assessor, rulings: Rulings): Ending | undefined {
   const { ruling, acceptance: _, isOutside: __, isConfirmed, ...rest } = ending;
-  const seen = ending.seen as Seen;
+  const seen = loadObservation(ending);
   const { finding } = assessor.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
   // Two secrets look equal once they are masked, and an entry may have one in clear.
   const hasSecret = [...ending.with, ...ending.without].some(hasMask);
@@ -92,7 +92,7 @@ function judgeAgain(ending: Ending, assessor: Assessor, rulings: Rulings): Endin
 }
 
 const isAllIgnored = (ending: Ending, { isIgnored }: Rulings): boolean =>
-  [...ending.with, ...ending.without].every((line) => !hasMask(line) || isIgnored(line.split(' ', 1).join()));
+  [...ending.with, ...ending.without].every((line) => !hasMask(line) || isIgnored(parseLine(line).table));
 
 function reasonsToResume(
   { isCutShort, endings, trials, crashes = [] }: Exploration,

@@ -9,6 +9,7 @@ import {
   type Change,
   type Finding,
   hasFailed,
+  isAmong,
   leaveSenderInDoubt,
   type Masks,
   type PlannedTrial,
@@ -246,15 +247,14 @@ export async function readChanges(
 ): Promise<Omit<Reading, 'check'>> {
   const { instance, changeLog, assessor } = context;
   const { masks = context.masks, all = [] } = ordersOf(context, attempt) ?? {};
-  const usual = new Set(
-    [...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)].map(({ text }) => text),
-  );
+  const usual = [...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)];
   const [changes, late, lateSuspects]: [Change[], LateChange<Attempt>[], string[]] = [[], [], []];
   for (const change of await changeLog.read(visit.ids)) {
     const owner = changeLog.ownerOf(change);
     const effects = owner === undefined ? [] : masks.effectsOf([change]);
     // A journey may well change what the one before it has left.
-    if (owner === undefined || (change.is !== 'added' && usual.has(effects[0]?.text ?? ''))) changes.push(change);
+    if (owner === undefined || (change.is !== 'added' && effects.some((effect) => isAmong(effect, usual))))
+      changes.push(change);
     else if (assessor.withoutSuspects(effects).length > 0)
       late.push({ change, owner, at: instance.system.clock.now() });
     else lateSuspects.push(...assessor.suspectsIn(effects));

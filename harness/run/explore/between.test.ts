@@ -5,7 +5,7 @@ import type { Instance } from './instance.ts';
 
 const restart = { kind: { failure: { name: 'restart' } }, seam: { to: 'db' } } as PlannedFailure;
 const tables = ['db/orders', 'db/sessions'];
-const final = tables.map((table): Effect => ({ table, kind: 'rows', is: 'added', text: table }));
+const final = tables.map((table): Effect => ({ table, kind: 'rows', is: 'added', cells: new Map() }));
 
 function restartThatEmpties(emptied: readonly string[]): Promise<string | undefined> {
   let changes: readonly Change[] = [];

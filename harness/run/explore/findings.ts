@@ -14,6 +14,7 @@ import {
   failureKinds,
   judgementIn,
   type PlannedTrial,
+  parseLine,
   raceKinds,
   type Selection,
 } from '../../explore/index.ts';
@@ -57,9 +58,7 @@ export class Findings {
 
   get endings(): readonly Ending[] {
     return [...this.#endings.values()].map((ending) => {
-      const isShaky = [...ending.with, ...ending.without].some((line) =>
-        this.#distrusted.has(line.split(' ')[0] ?? ''),
-      );
+      const isShaky = [...ending.with, ...ending.without].some((line) => this.#distrusted.has(parseLine(line).table));
       return isShaky && ending.isConfirmed && ending.acceptance !== undefined
         ? { ...ending, isConfirmed: false }
         : ending;

@@ -1,11 +1,11 @@
 /** What is stored and shown of a journey that was learned. */
 import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
-import { briefly, linesOf, textsOf } from '../../../explore/index.ts';
+import { briefly, distinct, formsOn, isAmong, linesOf, storeBaseline } from '../../../explore/index.ts';
 import type { Learned } from './index.ts';
 
 export function journeyOf({ name, seams, steps, states, path }: Learned): ExploredJourney {
-  const final = textsOf(states.at(-1) ?? []);
-  const passing = [...new Set(path.flatMap(({ forms }) => forms))].filter((form) => !final.includes(form));
+  const final = states.at(-1) ?? [];
+  const passing = distinct(formsOn(path)).filter((form) => !isAmong(form, final));
   const transactions = seams.map(({ record }) => record?.transaction);
   return {
     name,
@@ -16,8 +16,8 @@ export function journeyOf({ name, seams, steps, states, path }: Learned): Explor
       ...(view?.shape !== undefined && { shape: view.shape }),
       ...(record?.transaction !== undefined && { transaction: transactions.indexOf(record.transaction) }),
     })),
-    effects: linesOf(states.at(-1) ?? []),
+    effects: linesOf(final),
     passing: [...new Set(passing.flatMap((form) => briefly([form], final)))],
-    reference: { steps, states, path },
+    reference: storeBaseline({ steps, states, path }),
   };
 }

@@ -15,6 +15,7 @@ export interface FaultFreeRuns {
   readonly hasLateWork: boolean;
 }
 
+const difference = /^[+-][\d.]+$/;
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
 
 /** Why no trial of the journey could be judged. `outside`: the tables of the stand-ins. */
@@ -63,8 +64,10 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
     .effectsOf(warmUp.changes)
     .filter(isRecord)
     .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
-    .flatMap(({ is, table, text }) =>
-      is === 'changed' ? (text.match(/\S+(?==[+-][\d.]+(?: |$))/g) ?? []).map((column) => `${table}.${column}`) : table,
+    .flatMap(({ is, table, cells }) =>
+      is === 'changed'
+        ? [...cells].flatMap(([column, value]) => (difference.test(value) ? `${table}.${column}` : []))
+        : table,
     );
   return [...new Set(names)];
 }

@@ -7,9 +7,9 @@ import {
   type Finding,
   isOpen,
   type PlannedTrial,
+  parseLine,
   type Race,
   serialSchedulesOf,
-  tableOf,
 } from '../../../explore/index.ts';
 import type { Outcome, TrialAttempt } from '../attempt.ts';
 import type { AttemptRunner } from '../attempt-runner.ts';
@@ -122,7 +122,7 @@ export class Races {
   /** An error page that only the loser sees may fill a table, once. */
   async #wasFirstUse(attempt: TrialAttempt, { kind, without, with: more, ignorable }: Finding): Promise<boolean> {
     const isOnlyNew =
-      without.length === 0 && more.length > 0 && more.every((line) => ignorable.includes(tableOf(line)));
+      without.length === 0 && more.length > 0 && more.every((line) => ignorable.includes(parseLine(line).table));
     if (kind !== 'review' || !isOnlyNew || this.#repeated.has(attempt.trial.name)) return false;
     this.#repeated.add(attempt.trial.name);
     const outcome = await this.#runner.attempt(attempt);
