@@ -69,7 +69,7 @@ export interface EndingTraits {
   readonly differsBySummary?: true;
 }
 
-/** `check` includes the built-in checkers. `harness/explore/endings/judge.ts` has the rules that find them. */
+/** `check` includes the built-in checkers. `harness/explore/oracle/rules.ts` has the rules that find them. */
 const kinds = {
   doubled: { breaksPromise: true },
   lost: { breaksPromise: true },
@@ -120,6 +120,8 @@ export interface Ending {
   readonly isOfRace?: true;
   /** Its harm is a call of a stand-in or a mail, which can't be taken back. */
   readonly isOutside?: true;
+  /** The guesses by which it is only to review, and the kind that it would have without them. */
+  readonly excuses?: readonly { readonly id: string; readonly kind: EndingKind; readonly because: string }[];
   /** What the judge was given, so that it can judge again: a `Seen` of the explorer. */
   readonly seen?: object;
   /** Tables and columns that may be mere bookkeeping: only failures write them, or they have a doubled row. */

@@ -35,6 +35,7 @@ export {
   Assessor,
   answerOf,
   briefly,
+  excuses,
   type Finding,
   formsOn,
   hasFailed,
@@ -43,6 +44,9 @@ export {
   type Order,
   pathOf,
   type Reference,
+  type Rule,
+  readRulings,
+  rules,
   type Seen,
   storeBaseline,
   type Told,
@@ -92,5 +96,5 @@ export {
   withPartsOfNames,
   writesAfterAnswers,
 } from './plan/index.ts';
-export { addRuling, type Rulings, readRulings, usualAcceptFile } from './policy/index.ts';
+export { addRuling, type Rulings, usualAcceptFile } from './policy/index.ts';
 export { canRejudge, merged, rejudge, whyOutdated } from './verdict/index.ts';

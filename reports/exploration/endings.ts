@@ -91,7 +91,7 @@ function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { s
   const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
   if (ruling?.is === 'accepted') return { status: 'accepted', standing: `Accepted ${reason}` };
   if (ruling === undefined && !breaksPromise(ending))
-    return { status: 'to review', standing: 'This may be intended, so a person must accept or reject it.' };
+    return { status: 'to review', standing: excusesOf(ending, acceptFile) ?? 'This may be intended, so a person must accept or reject it.' };
   const told = (status: string, standing: string): { status: string; standing: string } =>
     ruling === undefined
       ? { status, standing }
@@ -101,6 +101,15 @@ function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { s
   return isConfirmed
     ? told('confirmed', `Repeated, and still so after ${horizon}. If the system repairs it later, raise --horizon.`)
     : told('did not recur', `Repeating the trial and watching it for ${horizon} did not confirm it.`);
+}
+
+function excusesOf({ excuses = [] }: Ending, acceptFile: string): string | undefined {
+  const [first] = excuses;
+  if (first === undefined) return undefined;
+  const label = endingKinds[first.kind].label ?? first.kind;
+  const reasons = excuses.map(({ because }) => because).join(', and ');
+  const keys = excuses.map(({ id }) => `${id}: why`).join(', ');
+  return `This would be ${label.toUpperCase()}, but ${reasons}. If that is no excuse, add "overrule: { ${keys} }" to ${acceptFile}.`;
 }
 
 function importsOf(test: string): string {

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { apiPage, exportsWithoutComment } from '../manual/api.ts';
 import { commandsPage, exitCodesPage } from '../manual/commands.ts';
+import { endingsPage } from '../manual/endings.ts';
 import { faultsPage } from '../manual/faults.ts';
 import { checkersPage, modelsPage, workloadsPage } from '../manual/judging.ts';
 import { generatedMark } from '../manual/markdown.ts';
@@ -11,6 +12,7 @@ const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   faults: faultsPage,
   workloads: workloadsPage,
   checkers: checkersPage,
+  endings: endingsPage,
   models: modelsPage,
   'exit-codes': exitCodesPage,
   api: apiPage,

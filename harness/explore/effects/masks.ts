@@ -4,11 +4,9 @@
  */
 
 import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
-import { libraryOf, type Rulings, withoutLibraryData } from '../policy/index.ts';
+import { libraryOf, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
 
 const valueLengthMax = 40;
-/** For columns that no fault-free run writes, so that nothing can be learned of them. */
-const idColumn = /(?:^|[_.])(?:id|key|token|seq|at)$|[a-z](?:Id|ID|Key|At)$/;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
 
@@ -150,7 +148,7 @@ export class Masks {
   /** `newKeys`: of the rows that were added with it. A value that equals one is that row's id. */
   #shown(table: string, column: string, given: string, newKeys: ReadonlySet<string>): string {
     const name = `${table}.${column}`;
-    const isId = newKeys.has(given) || idColumn.test(column);
+    const isId = newKeys.has(given) || namesId(column);
     const isGuessed = !this.#written.has(name) && (isId || /\s/.test(given) || given.length > valueLengthMax);
     const mask = this.#masks.get(name);
     if (mask === 'all' || isGuessed) return '*';

@@ -6,10 +6,13 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import { parseLine } from '../model/index.ts';
-import { acceptanceOf, readRulings, suspectsIn } from '../policy/index.ts';
+import { acceptanceOf, namesQuery, suspectsIn } from '../policy/index.ts';
 import { Assessor } from './assess.ts';
+import { excuses } from './excuses.ts';
 import type { Seen } from './finding.ts';
+import { readRulings } from './judge.ts';
 import { pathOf } from './path.ts';
+import { rules } from './rules.ts';
 
 type State = Record<string, string | undefined>;
 
@@ -160,6 +163,51 @@ describe('an ending', () => {
 
   it('never suggests ignoring an outside effect', () =>
     expect(assess(success, { ...done, again: done.charge, refund }).finding?.ignorable).toEqual([]));
+});
+
+describe('an excuse', () => {
+  const asked = { ...placed, call: 'pay.example/tax/estimates' };
+  it.each<[string, string, ToldStep[], State, Partial<Seen>?]>([
+    ['compensation', 'lost', success, { ...done, mail: undefined, refund: 'pay.example/refunds' }],
+    ['waiting-message', 'lost', success, { ...running, message: 'broker/unacknowledged', job: done.job }],
+    ['pending-retry', 'lost', success, { ...paid, job: 'jobs attempts=1 status=queued' }],
+    ['other-body', 'lost', success.map((step) => ({ ...step, said: 'ok=false' })), running],
+    ['number-is-code', 'doubled', success, { ...done, order: 'orders code=20 state=paid' }],
+    ['volatile-store', 'lost', success, running, { forgetful: 'redis' }],
+    ['route-only-asks', 'refused but done', refusal, asked, { failedCalls: [asked.call] }],
+  ])('%s is named, and without it the ending is %s', (id, kind, steps, state, rest) => {
+    const { finding } = assess(steps, state, rest);
+    expect(finding).toMatchObject({
+      kind: 'review',
+      excuses: expect.arrayContaining([expect.objectContaining({ id, kind })]),
+    });
+    const overruled = finding?.excuses?.map((one) => `${one.id}: x`).join();
+    const { kind: found, excuses: left } = assess(steps, state, rest, `overrule: { ${overruled} }`).finding ?? {};
+    expect([found, left]).toEqual([kind, undefined]);
+  });
+
+  it.each([
+    ['/tax/estimates', true],
+    ['/v1/payment_intents', true],
+    ['/customers/:id/fraudCheck', true],
+    ['/taxi/charges', false],
+    ['/corporate/charges', false],
+    ['/checkout', false],
+    ['/payment_intents/:id/capture', false],
+  ])('takes %s for a query: %s', (route, isQuery) => expect(namesQuery(`tax.example${route}`)).toBe(isQuery));
+
+  it('is none for a failed check, not even that a service has died', () => {
+    const rest = { failedCheck: 'no invoice', died: ['worker'] };
+    expect(assess(success, { ...done, refund: 'pay.example/refunds' }, rest).finding?.kind).toBe('check');
+  });
+
+  it('names only rules that exist', () => {
+    const ids = rules.map(({ id }) => id);
+    expect(excuses.flatMap((one) => one.rules).filter((id) => !ids.includes(id))).toEqual([]);
+  });
+
+  it('that does not exist is refused in the accept file', () =>
+    expect(() => assess(success, done, {}, 'overrule: { rout: x }')).toThrow('overrules rout, which is no excuse'));
 });
 
 describe('suspected bookkeeping', () => {

@@ -7,8 +7,8 @@ import { type Effect, type IsLeftOut, isAmong, leavingOut } from '../model/index
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
 import { type Compared, compare, type Differences, type Reference } from './compare.ts';
-import { judge } from './failure-rules.ts';
 import { type Assessment, findingOf, type Seen } from './finding.ts';
+import { judge } from './judge.ts';
 import { formsOn, type Path, pathWithout } from './path.ts';
 
 const distanceOf = ({ differences: { missing, extra } }: Compared): number => missing.length + extra.length;
@@ -47,8 +47,11 @@ export class Assessor {
     const judged = names.length === 0 ? whole : this.#compare(seen, names);
     const { compared, differences } = judged;
     const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, path, names);
-    const wrong = judge({ ...seen, ...compared, ...differences, isRetrying: mayRetry });
-    const finding = wrong && findingOf(seen, judged, wrong, this.#rulings);
+    const judgement = judge(
+      { ...seen, ...compared, ...differences, isRetrying: mayRetry, race: undefined },
+      this.#rulings.isOverruled,
+    );
+    const finding = judgement && findingOf(seen, judged, judgement, this.#rulings);
     const others = (name: string): readonly string[] => names.filter((other) => other !== name);
     const isWider = distanceOf(whole) !== distanceOf(judged);
     const differing = names.filter(

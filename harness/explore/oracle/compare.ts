@@ -19,6 +19,7 @@ import {
   tablesOf,
   withoutPolls,
 } from '../model/index.ts';
+import { isErrorType } from '../policy/index.ts';
 import { formsOn, type Path } from './path.ts';
 
 export interface Reference {
@@ -153,7 +154,7 @@ function whatWasTold(
     };
   const alike = differs === -1 ? steps.length : differs;
   const told = steps[alike]?.outcome === 'no answer' ? 'no answer' : 'another answer';
-  const endsInErrorType = alike === steps.length - 1 && /^\w*Error$/.test(steps[alike]?.result ?? '');
+  const endsInErrorType = alike === steps.length - 1 && isErrorType(steps[alike]?.result ?? '');
   // A journey may go on after a step without an answer.
   return {
     told,

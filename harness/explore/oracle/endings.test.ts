@@ -6,9 +6,9 @@ import type { ToldStep } from '../../journeys/host/performance.ts';
 import type { Row, Snapshot } from '../../stores/state.ts';
 import { changesBetween, Masks, tablesOfCalls } from '../effects/index.ts';
 import { linesOf } from '../model/index.ts';
-import { acceptanceOf, addRuling, readRulings } from '../policy/index.ts';
+import { acceptanceOf, addRuling } from '../policy/index.ts';
 import { compare } from './compare.ts';
-import { judge } from './failure-rules.ts';
+import { judge, readRulings } from './judge.ts';
 
 type State = Record<string, Row[]>;
 
@@ -47,7 +47,7 @@ function endingOf(steps: ToldStep[], state: State) {
     { steps: success, states, path: [] },
     { isWritten: (table) => masks.isWritten(table), isNamed: () => false },
   );
-  return { ...compared, wrong: judge({ ...compared, ...differences }) };
+  return { ...compared, wrong: judge({ ...compared, ...differences }, () => false) };
 }
 
 describe('an ending', () => {

@@ -6,7 +6,8 @@ import { asShown, digestOf, type Effect, isOutside } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { briefly } from './brief.ts';
 import type { Compared, Comparison } from './compare.ts';
-import type { Circumstances, Wrong } from './failure-rules.ts';
+import type { Circumstances } from './facts.ts';
+import type { Judgement } from './judge.ts';
 import type { RaceSeen } from './serial-orders.ts';
 
 /** What the judge is given: plain data, which is stored with an ending. */
@@ -20,7 +21,7 @@ export interface Seen extends Circumstances {
   readonly leftOut?: readonly string[];
 }
 
-export interface Finding extends Comparison, Wrong, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
+export interface Finding extends Comparison, Judgement, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
   readonly hasFailedCheck: boolean;
   readonly brief: NonNullable<Ending['brief']>;
   readonly seen: Seen;
@@ -34,16 +35,21 @@ export interface Assessment {
   readonly suspects: readonly string[];
 }
 
-export function findingOf(seen: Seen, { compared, differences }: Compared, wrong: Wrong, rulings: Rulings): Finding {
+export function findingOf(
+  seen: Seen,
+  { compared, differences }: Compared,
+  judgement: Judgement,
+  rulings: Rulings,
+): Finding {
   const { journey, failedCheck, laterCustomers } = seen;
   const hasFailedCheck = failedCheck !== undefined && laterCustomers === undefined;
   // Ids and counts in a summary would make every ending a new one.
-  const words = endingKinds[wrong.kind].differsBySummary ? wrong.summary.replace(/\S*\d\S*/g, '') : '';
+  const words = endingKinds[judgement.kind].differsBySummary ? judgement.summary.replace(/\S*\d\S*/g, '') : '';
   // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
   const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap(
     (one) => one ?? [],
   );
-  const named = [journey, compared.told, wrong.kind, compared.without, compared.with, words, hasFailedCheck];
+  const named = [journey, compared.told, judgement.kind, compared.without, compared.with, words, hasFailedCheck];
   const id = digestOf(JSON.stringify([...named, ...hidden]));
   const { extra, unfamiliar, doubled, missing, effects } = differences;
   const without = asShown(missing, extra);
@@ -60,7 +66,7 @@ export function findingOf(seen: Seen, { compared, differences }: Compared, wrong
   };
   const found = {
     ...compared,
-    ...wrong,
+    ...judgement,
     id,
     journey,
     hasFailedCheck,

@@ -3,7 +3,7 @@ import type { StandInCall } from '../../../core/evidence/stand-ins.ts';
 import { changesBetween, Masks, tablesOfCalls } from '../effects/index.ts';
 import { failureKinds, leaveSenderInDoubt, type PlannedFailure, type SeenSeam } from '../plan/index.ts';
 import { compare } from './compare.ts';
-import { judge } from './failure-rules.ts';
+import { judge } from './judge.ts';
 
 type Call = Pick<StandInCall, 'standIn' | 'method' | 'path' | 'body' | 'status'>;
 
@@ -31,7 +31,7 @@ function endingOf(calls: readonly Call[], mayRepeatMail: boolean, usual = [charg
     isWritten: () => true,
     isNamed: () => false,
   });
-  return { ...compared, ...judge({ ...compared, ...differences, mayRepeatMail }) };
+  return { ...compared, ...judge({ ...compared, ...differences, mayRepeatMail }, () => false) };
 }
 
 describe('after success, an ending', () => {

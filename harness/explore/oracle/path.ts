@@ -52,9 +52,6 @@ export const pathWithout = (path: Path, isLeftOut: IsLeftOut): Path =>
     .map((row) => ({ ...row, forms: distinct(leavingOut(row.forms, isLeftOut)) }))
     .filter(({ forms }) => forms.length > 0);
 
-/**
- * A row that has nothing but a part of a usual one's values shows that work was skipped, and not that it was undone.
- */
 export const onlyLacksColumns = (effect: Effect, usual: readonly Form[]): boolean =>
   effect.is === 'added' && effect.cells.size > 0 && usual.some((form) => covers(form, effect));
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import { type Effect, parseLine } from '../model/index.ts';
-import { judgeRace } from './race-rules.ts';
-import type { Order, Told } from './serial-orders.ts';
+import { judge } from './judge.ts';
+import { differencesFrom, nearestOrders, type Order, type Told } from './serial-orders.ts';
 
 const rows = (...texts: string[]): Effect[] => texts.map((text) => ({ ...parseLine(text), kind: 'rows' }));
 const step = (name: string, status: number, said?: string): ToldStep => ({
@@ -22,8 +22,12 @@ const both = (first: ToldStep[], second = first): Order[] => [
   { told: [null, first], effects: rows('notes by=bob') },
   { told: [null, null], effects: [] },
 ];
-const kindOf = (orders: Order[], told: Told, effects: Effect[], { isRepeat = false, mayRetry = false } = {}) =>
-  judgeRace(effects, { actors: ['ann', 'bob'], isRepeat, told, orders }, mayRetry).wrong?.kind ?? 'expected';
+function kindOf(orders: Order[], told: Told, effects: Effect[], { isRepeat = false, mayRetry = false } = {}) {
+  const race = { actors: ['ann', 'bob'], isRepeat, told, orders } as const;
+  const near = nearestOrders(effects, race);
+  const facts = { ...differencesFrom(near.nearest, effects, race), effects, isRetrying: mayRetry };
+  return judge({ ...facts, race: { ...race, ...near } }, () => false)?.kind ?? 'expected';
+}
 
 describe('the ending of a race', () => {
   it.each([

@@ -8,6 +8,7 @@ import { errorsResult } from '../../journeys/host/expected-errors.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import { isRead } from '../../journeys/is-read.ts';
 import { type Effect, type IsLeftOut, isAmong, leavingOut, minus, withoutCodes, withoutPolls } from '../model/index.ts';
+import { hasErrorType } from '../policy/index.ts';
 
 /** By actor. `null`: it did not act. */
 export type Told = readonly [readonly ToldStep[] | null, readonly ToldStep[] | null];
@@ -49,7 +50,7 @@ const isUnanswered = (steps: Told[0]): boolean => steps?.some(({ outcome }) => o
 /** GraphQL has no statuses, so there the name of the result tells. */
 export const isRefused = (steps: Told[0]): boolean =>
   steps?.some(
-    ({ outcome, result = '' }) => outcome === 'refused' || result === errorsResult || /Error\b/.test(result),
+    ({ outcome, result = '' }) => outcome === 'refused' || result === errorsResult || hasErrorType(result),
   ) === true;
 
 export const hasFailed = (steps: Told[0]): boolean => isUnanswered(steps) || isRefused(steps);
@@ -69,10 +70,36 @@ export function winnersIn(told: Told, { orders }: RaceSeen): readonly number[] {
 }
 
 /** Does some order have the answers of this actor? */
-export const isKnown = ({ told, orders }: RaceSeen, side: 0 | 1): boolean =>
+const isKnown = ({ told, orders }: RaceSeen, side: 0 | 1): boolean =>
   orders.some((one) => answerOf(one.told[side]) === answerOf(told[side]));
 
-export function fittingOrders(race: RaceSeen): readonly Order[] {
+export const hasUnknownAnswer = (race: RaceSeen): boolean =>
+  sides.some((side) => !hasFailed(race.told[side]) && !isKnown(race, side));
+
+export const hasSeveralWrites = ({ orders }: RaceSeen): boolean =>
+  orders.some(({ told }) => told.some((steps) => writesIn(steps).length > 1));
+
+export interface NearestOrders {
+  readonly isAllowed: boolean;
+  /** Those whose answers fit, or else the serial ones, and the nearest of them. */
+  readonly candidates: readonly Order[];
+  readonly nearest: Order;
+  /** The orders that have this state, whatever their answers are. */
+  readonly alike: readonly Order[];
+}
+
+export function nearestOrders(effects: readonly Effect[], race: RaceSeen): NearestOrders {
+  const fitting = fittingOrders(race);
+  const candidates = fitting.length > 0 ? fitting : race.orders.filter(isSerial);
+  const distance = (order: Order): number => distanceFrom(order, effects, race);
+  const nearest = candidates.reduce((best, order) => (distance(order) < distance(best) ? order : best));
+  const alike = race.orders.filter((order) => distance(order) === 0);
+  // One customer has sent both copies, so it doesn't matter which of them was told that it did the work.
+  const isAsInSeries = race.isRepeat && alike.some(isSerial) && !race.told.every(isRefused);
+  return { isAllowed: isAsInSeries || alike.some((order) => fitting.includes(order)), candidates, nearest, alike };
+}
+
+function fittingOrders(race: RaceSeen): readonly Order[] {
   const { told, orders, isRepeat } = race;
   const fits = (order: Order, side: 0 | 1): boolean => {
     const [got, usual] = [told[side], order.told[side]];

@@ -7,6 +7,9 @@ const namesMax = 3;
 
 export const times = (count: number): string => ['never', 'once', 'twice'][count] ?? `${count} times`;
 
+export const outsideFirst = (effects: readonly Effect[]): readonly Effect[] =>
+  effects.toSorted((a, b) => Number(isOutside(b)) - Number(isOutside(a)));
+
 export function listed(names: readonly string[]): string {
   const more = names.length - namesMax;
   return more > 1 ? `${names.slice(0, namesMax).join(', ')} and ${more} more` : names.join(', ');
@@ -20,10 +23,12 @@ export function lacking({ missing, extra }: Pick<Differences, 'missing' | 'extra
 }
 
 export function differenceIn(differences: Pick<Differences, 'missing' | 'extra'>): string {
-  const outsideFirst = (effects: readonly Effect[]): readonly Effect[] =>
-    effects.toSorted((a, b) => Number(isOutside(b)) - Number(isOutside(a)) || (a.table < b.table ? -1 : 1));
-  const [missing, extra] = [outsideFirst(differences.missing), outsideFirst(differences.extra)];
-  const [less, more] = [tablesOf(missing), tablesOf(extra)];
+  const inOrder = (effects: readonly Effect[]): readonly Effect[] =>
+    outsideFirst(effects.toSorted((a, b) => (a.table < b.table ? -1 : 1)));
+  const missing = inOrder(differences.missing);
+  const extra = inOrder(differences.extra);
+  const less = tablesOf(missing);
+  const more = tablesOf(extra);
   const parts = [
     ['something is missing in', less.filter((table) => !more.includes(table))],
     [

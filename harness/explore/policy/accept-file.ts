@@ -30,6 +30,7 @@ const fileSchema = z.strictObject({
   ignore: z.record(z.string(), reason, 'expected lines such as "payment_errors: only a log"').nullish(),
   accept: z.array(entrySchema).nullish(),
   reject: z.array(entrySchema).nullish(),
+  overrule: z.record(z.string(), reason, 'expected lines such as "route-only-asks: it moves money"').nullish(),
   crashes: z.literal('invalid', 'expected "crashes: invalid"').optional(),
 });
 
@@ -43,6 +44,8 @@ export interface Rulings {
   stillIgnores(key: string): boolean;
   /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
   isNamed(name: string): boolean;
+  /** Takes the id of an excuse. */
+  isOverruled(excuse: string): boolean;
   /** `leftOut`: the tables that the readers of stores have left out on purpose. */
   rulingOn(ending: Ruled, leftOut?: readonly string[]): Ending['ruling'];
   /** The keys under `ignore`. */
@@ -60,8 +63,15 @@ const star = '\0';
 const withStars = (key: string): string => key.replaceAll('\\*', star);
 
 /** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
-export function readRulings(file: string, secrets = new Secrets()): Rulings {
-  const { ignore, accept, reject, crashes } = open(file).content;
+export function readAcceptFile(file: string, excuses: readonly string[], secrets = new Secrets()): Rulings {
+  const { ignore, accept, reject, overrule, crashes } = open(file).content;
+  const overruled = Object.keys(overrule ?? {});
+  const unknown = overruled.find((id) => !excuses.includes(id));
+  if (unknown !== undefined) {
+    const happened = `${file} overrules ${unknown}, which is no excuse`;
+    throw new UsageError({ code: 'unknown-name', happened, expected: `one of ${excuses.join(', ')}` });
+  }
+  const idle = new Set(overruled);
   const ignored = Object.keys(ignore ?? {});
   const used = new Set<Entry | string>();
   const first = <One extends Entry | string>(among: readonly One[], fits: (one: One) => boolean): One | undefined => {
@@ -79,6 +89,10 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
     ignored,
     rejected: [...new Set(namesIn(reject ?? []))],
     forbidsCrashes: crashes !== undefined,
+    isOverruled(excuse) {
+      idle.delete(excuse);
+      return overruled.includes(excuse);
+    },
     isNamed: (name) => named.has(name),
     isIgnored: (name) => isCovered(name.replaceAll('*', star)),
     stillIgnores: (key) => isCovered(withStars(key)),
@@ -89,11 +103,11 @@ export function readRulings(file: string, secrets = new Secrets()): Rulings {
       return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
     },
     unused: () =>
-      [...ignored, ...entries].flatMap((one) =>
-        used.has(one)
-          ? []
-          : `nothing matched ${typeof one === 'string' ? `ignore: ${one}` : `"${one.because}"`} in ${file}`,
-      ),
+      [
+        ...ignored.filter((key) => !used.has(key)).map((key) => `ignore: ${key}`),
+        ...entries.filter((entry) => !used.has(entry)).map(({ because }) => `"${because}"`),
+        ...[...idle].map((id) => `overrule: ${id}`),
+      ].map((what) => `nothing matched ${what} in ${file}`),
   };
 }
 

@@ -1,5 +1,17 @@
 /** What people have said, and evidence alone does not: the accept file, known libraries, and lists of names. */
 
-export { acceptanceOf, addRuling, type Rulings, readRulings, usualAcceptFile } from './accept-file.ts';
+export { acceptanceOf, addRuling, type Rulings, readAcceptFile, usualAcceptFile } from './accept-file.ts';
 export { libraryOf, withoutLibraryData } from './libraries.ts';
-export { countsTries, holdsRetries, namesQuantity, namesRow, namesState, suspectsIn } from './names.ts';
+export {
+  countsTries,
+  hasErrorType,
+  holdsRetries,
+  isErrorType,
+  namesId,
+  namesQuantity,
+  namesQuery,
+  namesRefusal,
+  namesRow,
+  namesState,
+  suspectsIn,
+} from './names.ts';

@@ -1,6 +1,7 @@
 /**
- * Traffic can't tell a log of attempts from a table of payments: both get a row for each try. So names must. A
- * difference in what they suggest to be bookkeeping is a question for the user. It is never invalid, and never valid.
+ * Every list of names by which the explorer guesses. Traffic can't tell a log of attempts from a table of payments: both
+ * get a row for each try. So a difference in what a name suggests to be bookkeeping is a question for the user, and
+ * other names only give an excuse. Names match as whole words.
  */
 import { type Effect, isOutside } from '../model/index.ts';
 
@@ -15,6 +16,9 @@ const ofValue = anyOf('amounts? balances? cents price total stock quantity');
 
 const ofCount = anyOf('value count qty uses used seats points credits left available');
 const ofState = anyOf('state status type kind code result outcome phase stage step level mode role priority flags?');
+
+const ofQuery = anyOf(`checks? verif\\w+ valid validat\\w+ scores? fraud risks? quotes? estimat\\w+ search searches
+  query queries look lookups? token\\w* intents? sessions? rates? tax taxes`);
 
 /** Between spaces: `lastError` and `last_error` are ` last error `. */
 const wordsOf = (name: string): string =>
@@ -42,6 +46,19 @@ export const namesState = (column: string): boolean => ofState.test(wordsOf(colu
 
 export const namesQuantity = (column: string): boolean =>
   [ofValue, ofCount].some((words) => words.test(wordsOf(column)));
+
+/** Of a stand-in's table. What follows an id acts on that object, as in `/payment_intents/:id/capture`. */
+export const namesQuery = (table: string): boolean =>
+  ofQuery.test(wordsOf(table.replace(/^[^/]*(?:.*\/:id(?=\/.))?/, '')));
+
+/** Of the `result` of an operation of GraphQL, which has no statuses. */
+export const namesRefusal = (result: string): boolean => /(?:Declined|Denied|Rejected|Refused)(?![a-z])/.test(result);
+export const isErrorType = (result: string): boolean => /^\w*Error$/.test(result);
+export const hasErrorType = (result: string): boolean => /Error\b/.test(result);
+
+/** For columns that no fault-free run writes, so that nothing can be learned of them. */
+export const namesId = (column: string): boolean =>
+  /(?:^|[_.])(?:id|key|token|seq|at)$|[a-z](?:Id|ID|Key|At)$/.test(column);
 
 export const namesRow = (column: string): boolean =>
   /^(?:kind|type|template|subject|to|name|queue_?name|action|event)$/i.test(column);

@@ -5,7 +5,8 @@ import { Secrets } from '../../../core/secrets/index.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import { Masks } from '../effects/index.ts';
 import { type Change, linesOf } from '../model/index.ts';
-import { acceptanceOf, addRuling, readRulings } from './accept-file.ts';
+import { readRulings } from '../oracle/index.ts';
+import { acceptanceOf, addRuling } from './accept-file.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

@@ -81,7 +81,7 @@ function isBlind(journey: ExploredJourney, { isIgnored }: Rulings): boolean {
 
 /** `undefined`: it is expected now. */
 function judgeAgain(ending: Ending, assessor: Assessor, rulings: Rulings): Ending | undefined {
-  const { ruling, acceptance: _, isOutside: __, isConfirmed, ...rest } = ending;
+  const { ruling, acceptance: _, isOutside: __, excuses: ___, isConfirmed, ...rest } = ending;
   const seen = loadObservation(ending);
   const { finding } = assessor.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
   // Two secrets look equal once they are masked, and an entry may have one in clear.

@@ -94,6 +94,8 @@ export interface Blueprint {
    * Of a sweeper: it leaves every other order to the worker, so the same call comes now from one, now from the other.
    */
   readonly takesTurns?: true;
+  /** At the provider. Default: `/charges`. */
+  readonly route?: string;
   /** Takes the place of the shop's services. */
   readonly race?: { readonly name: RaceName; readonly isRepaired: boolean };
   readonly latencyMs: number;

@@ -169,8 +169,8 @@ export class Service {
   }
 
   #effect(order: string, key: string): Promise<unknown> {
-    const { effect, handOver } = this.#shop;
-    if (effect === 'charge' || handOver === 'saga') return this.#clients.post(order, '/charges', key);
+    const { effect, handOver, route = '/charges' } = this.#shop;
+    if (effect === 'charge' || handOver === 'saga') return this.#clients.post(order, route, key);
     return this.#clients.write(order, ['INSERT invoices', (rows) => !rows.has(key) && put(rows, key, { order })]);
   }
 

@@ -1,0 +1,110 @@
+/**
+ * Every guess by which a broken promise is only to review. An excuse never makes an ending allowed. It is printed with
+ * the ending, and `overrule` in the accept file takes it away.
+ *
+ * `npm run docs` writes docs/reference/endings.md from this table.
+ */
+
+import { isWaiting } from '../model/index.ts';
+import { namesQuery, namesState } from '../policy/index.ts';
+import type { Facts, Violation } from './facts.ts';
+import { mayBeCode } from './overshoot.ts';
+import { rules } from './rules.ts';
+import { hasSeveralWrites, hasUnknownAnswer, isAlone } from './serial-orders.ts';
+
+export interface Excuse {
+  readonly id: string;
+  /** The ids of the rules whose findings it may excuse. */
+  readonly rules: readonly string[];
+  /** Completes "This would be lost, but …". */
+  readonly because: string;
+  /** For the manual. */
+  readonly example: string;
+  applies(violation: Violation, facts: Facts): boolean;
+  /** The ending is then to review under this summary. Otherwise the later rules name it. */
+  summaryOf?(violation: Violation, facts: Facts): string | undefined;
+}
+
+const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update'];
+const ofStoppedWork = ['lost-row', 'lost-update', 'torn-transaction'];
+
+/** The first that applies decides whether later rules are asked. */
+export const excuses: readonly Excuse[] = [
+  {
+    id: 'compensation',
+    rules: [...ofRaces, 'doubled-step', 'refused-but-done', 'torn-transaction'],
+    because: 'a row or a call that no allowed ending has may make up for it',
+    example: 'The invoice is missing, and there is a refund.',
+    applies: ({ mayCompensate = [] }) => mayCompensate.length > 0,
+  },
+  {
+    id: 'waiting-message',
+    rules: [...ofRaces, 'doubled-step', 'torn-transaction'],
+    because: 'a message or a job still waits, and may put it right',
+    example: 'The mail is missing, and its job lies in a queue.',
+    applies: (_, { extra }) => extra.some(isWaiting),
+  },
+  {
+    id: 'pending-retry',
+    rules: ofStoppedWork,
+    because: 'a name suggests that the work will be tried again',
+    example: 'The mail is missing, and its job has `attempts=1`.',
+    applies: (_, { isRetrying }) => isRetrying === true,
+  },
+  {
+    id: 'other-body',
+    rules: ['lost-row', 'lost-update'],
+    because: 'a response said something unusual, which may be a refusal',
+    example: 'The status is 200, and the body has `"ok": false`.',
+    applies: (_, facts) => (facts.race === undefined ? facts.saysOtherwise : hasUnknownAnswer(facts.race)),
+  },
+  {
+    id: 'several-steps',
+    rules: ['surplus-row', 'lost-row', 'lost-update'],
+    because: 'the loser of a race of several steps rightly keeps its first ones',
+    example: 'Both fill a cart, and only one can check out.',
+    applies: (_, { race }) => race !== undefined && hasSeveralWrites(race),
+  },
+  {
+    id: 'mail-in-doubt',
+    rules: ['doubled-row'],
+    because: "its sender can't know whether the first mail arrived",
+    example: "The server's reply to a mail is lost.",
+    applies: ({ effects = [] }, { mayRepeatMail }) => mayRepeatMail === true && effects[0]?.kind === 'mail',
+  },
+  {
+    id: 'number-is-code',
+    rules: ['doubled-step', 'lost-update'],
+    because: 'the number may be a code or a position, by its name or because it is small',
+    example: '`status` is 2 instead of 1.',
+    applies: ({ effects: [effect] = [], columns = [] }, { race }) =>
+      effect !== undefined && columns.some((column) => (race ? namesState(column) : mayBeCode(effect, column))),
+  },
+  {
+    id: 'route-only-asks',
+    rules: ['surplus-row', 'refused-but-done'],
+    because: 'the name of the route suggests a query',
+    example: '`POST /tax/estimates` took effect, and the customer was refused.',
+    applies: ({ effects = [] }) => effects.every(({ kind, table }) => kind === 'call' && namesQuery(table)),
+    summaryOf: ({ summary }, { race }) => (race === undefined ? summary : undefined),
+  },
+  {
+    id: 'merged-requests',
+    rules: ['lost-row'],
+    because: 'a service may merge equal requests that overlap',
+    example: 'A double click on "add to cart" adds one item.',
+    applies: (_, { race }) => race?.isRepeat === true && race.alike.some(isAlone),
+    summaryOf: (_, { failedCheck }) =>
+      failedCheck === undefined ? 'the two had the effect of one; one after the other, each has its own' : undefined,
+  },
+  {
+    id: 'volatile-store',
+    // To lose data doubles nothing, and ends no service.
+    rules: rules.flatMap(({ id, kind }) => (['doubled', 'crashed', 'died'].includes(kind) ? [] : id)),
+    because: 'the store that was killed was not told to keep its data',
+    example: 'A Redis without `appendonly yes` loses a job.',
+    applies: (_, { forgetful }) => forgetful !== undefined,
+    summaryOf: ({ summary }, { forgetful }) =>
+      `${summary}; but ${forgetful} was not told to keep its data (appendonly yes)`,
+  },
+];

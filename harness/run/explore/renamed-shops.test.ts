@@ -1,0 +1,55 @@
+/** Names only give guesses, and every guess is printed. */
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { breaksPromise, questionsOf } from '../../../core/evidence/exploration.ts';
+import { deep } from '../../../tests/test-support/cases.ts';
+import type { RunningSystem } from './running-system.ts';
+import { type Mistake, mistakes, plainShop, shopsWith } from './test-support/blueprints.ts';
+import { type Explored, exploreSimulated } from './test-support/index.ts';
+
+const harmful = (Object.keys(mistakes) as Mistake[]).filter((one) =>
+  mistakes[one].endsAs.some((kind) => breaksPromise({ kind })),
+);
+const shops = fc.constantFrom(...harmful).chain(shopsWith);
+
+/** Some of each suggest a query, bookkeeping or a code, and some only begin like such a word. */
+const names = fc.record({
+  route: fc.constantFrom('/taxi/charges', '/tax/charges', '/checkout', '/payment_intents'),
+  invoices: fc.constantFrom('bills', 'catalog', 'invoice_log'),
+  left: fc.constantFrom('remaining', 'level', 'version'),
+});
+
+const renaming =
+  (newNames: Readonly<Record<string, string>>) =>
+  (simulated: RunningSystem): RunningSystem => {
+    const nameOf = (name: string): string => newNames[name] ?? name;
+    const renamed = (row: object) =>
+      Object.fromEntries(Object.entries(row).map(([column, value]) => [nameOf(column), value]));
+    const read: RunningSystem['state']['read'] = async () => {
+      const snapshot = await simulated.state.read();
+      const tables = snapshot.tables.map((table) => ({
+        ...table,
+        name: nameOf(table.name),
+        rows: new Map([...table.rows].map(([key, row]) => [key, renamed(row)])),
+      }));
+      return { ...snapshot, tables };
+    };
+    return { ...simulated, state: { ...simulated.state, read } };
+  };
+
+/** With the harm that an excuse has turned into a review. */
+const harmsIn = ({ endings }: Explored): readonly string[] =>
+  [...new Set(endings.flatMap((one) => (breaksPromise(one) ? one.kind : (one.excuses?.[0]?.kind ?? []))))].sort();
+
+it('renaming a route, a table or a column changes no harm, except by an excuse or a question', async () => {
+  const keepsItsHarm = fc.asyncProperty(shops, names, async (shop, { route, ...others }) => {
+    const only = ['lost-re', 'error'];
+    const before = await exploreSimulated(shop, { only });
+    const after = await exploreSimulated({ ...shop, route }, { only, system: renaming(others) });
+    const isAsked = questionsOf(after).some(({ name }) => /invoice_log|version/.test(name));
+    if (!isAsked) expect(harmsIn(after)).toEqual(harmsIn(before));
+  });
+  const declined = { ...plainShop, handOver: 'saga', mistake: 'error means declined' } as const;
+  const example = { route: '/tax/charges', invoices: 'bills', left: 'level' } as const;
+  await fc.assert(keepsItsHarm, { numRuns: deep ? 200 : 10, examples: [[declined, example]] });
+});
