@@ -135,6 +135,7 @@ module.exports = {
       '^dist/',
     ]),
     ...layered('harness/explore', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
+    ...layered('harness/run/explore', ['sources', 'system', 'learn', 'attempt', 'record', 'trials']),
     {
       name: 'no-cycles',
       comment:

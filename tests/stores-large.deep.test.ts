@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { MongoClient } from 'mongodb';
 import pg from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { changesBetween } from '../harness/explore/index.ts';
+import { changesBetween } from '../harness/explore/effects/changes.ts';
 import { mongodb } from '../harness/stores/mongodb/index.ts';
 import { mysql } from '../harness/stores/mysql/index.ts';
 import { postgres } from '../harness/stores/postgres/index.ts';

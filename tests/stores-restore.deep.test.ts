@@ -7,7 +7,7 @@ import { Binary, BSONRegExp, Decimal128, Double, Long, type MongoClient, Timesta
 import type { Pool } from 'mysql2/promise';
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { changesBetween } from '../harness/explore/index.ts';
+import { changesBetween } from '../harness/explore/effects/changes.ts';
 import { mongodb } from '../harness/stores/mongodb/index.ts';
 import { mysql } from '../harness/stores/mysql/index.ts';
 import { postgres } from '../harness/stores/postgres/index.ts';

@@ -1,7 +1,10 @@
 /** The explorer's reader of a real store, beside a connection that stands for the application. */
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { type Change, changesBetween, lineOf, Masks } from '../../harness/explore/index.ts';
+import { changesBetween } from '../../harness/explore/effects/changes.ts';
+import { Masks } from '../../harness/explore/effects/masks.ts';
+import type { Change } from '../../harness/explore/model/change.ts';
+import { lineOf } from '../../harness/explore/model/lines.ts';
 import { rememberingAgeing } from '../../harness/stores/ageing.ts';
 import { openStores } from '../../harness/stores/index.ts';
 import type { OtherLogin, StoreKind } from '../../harness/stores/kind.ts';

@@ -4,8 +4,14 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
-import { type ExploreOptions, readRulings, usualAcceptFile, whyOutdated } from '../../explore/index.ts';
-import { type ExploreSettings, readJournal } from '../../run/explore/journal.ts';
+import {
+  type ExploreOptions,
+  type ExploreSettings,
+  readRulings,
+  usualAcceptFile,
+  whyOutdated,
+} from '../../explore/index.ts';
+import { readJournal } from '../../run/explore/index.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';

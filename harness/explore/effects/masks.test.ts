@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { type Change, lineOf } from '../model/index.ts';
+import type { Change } from '../model/change.ts';
+import { lineOf } from '../model/lines.ts';
 import { Masks } from './masks.ts';
 
 const added = (table: string, cells: Record<string, string> = {}, key = table): Change => ({

@@ -26,4 +26,4 @@ export {
   withColumns,
 } from './effect.ts';
 export { asShown, lineOf, linesOf, parseLine } from './lines.ts';
-export { type ExploreOptions, exploreOptionsSchema } from './options.ts';
+export { type ExploreOptions, type ExploreSettings, exploreOptionsSchema } from './options.ts';

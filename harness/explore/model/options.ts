@@ -1,5 +1,7 @@
 /** What only `harness explore` can be told. */
 import { z } from 'zod';
+import type { Trial } from '../../../core/evidence/exploration.ts';
+import type { ResolvedConfig } from '../../config/index.ts';
 
 const part = z.strictObject({ index: z.int().min(1), of: z.int().min(1) });
 
@@ -32,3 +34,10 @@ export const exploreOptionsSchema = z.strictObject({
 });
 
 export type ExploreOptions = z.infer<typeof exploreOptionsSchema>;
+
+export interface ExploreSettings {
+  readonly config: ResolvedConfig;
+  readonly options: ExploreOptions;
+  /** Trials that have held in an exploration that was stopped. */
+  readonly done: readonly Trial[];
+}

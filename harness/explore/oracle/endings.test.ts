@@ -4,9 +4,10 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import type { Row, Snapshot } from '../../stores/state.ts';
-import { changesBetween, Masks, tablesOfCalls } from '../effects/index.ts';
-import { linesOf } from '../model/index.ts';
-import { acceptanceOf, addRuling } from '../policy/index.ts';
+import { changesBetween, tablesOfCalls } from '../effects/changes.ts';
+import { Masks } from '../effects/masks.ts';
+import { linesOf } from '../model/lines.ts';
+import { acceptanceOf, addRuling } from '../policy/accept-file.ts';
 import { compare } from './compare.ts';
 import { judge, readRulings } from './judge.ts';
 

@@ -3,10 +3,8 @@
 export { Assessor } from './assess.ts';
 export { briefly } from './brief.ts';
 export type { Reference } from './compare.ts';
-export { excuses } from './excuses.ts';
 export { type Assessment, type Finding, isOpen, type Seen } from './finding.ts';
 export { readRulings } from './judge.ts';
 export { formsOn, pathOf } from './path.ts';
-export { type Rule, rules } from './rules.ts';
 export { answerOf, hasFailed, type Order, type Told } from './serial-orders.ts';
 export { judgementIn, loadBaseline, loadObservation, storeBaseline } from './stored.ts';

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { StandInCall } from '../../../core/evidence/stand-ins.ts';
-import { changesBetween, Masks, tablesOfCalls } from '../effects/index.ts';
-import { failureKinds, leaveSenderInDoubt, type PlannedFailure, type SeenSeam } from '../plan/index.ts';
+import { changesBetween, tablesOfCalls } from '../effects/changes.ts';
+import { Masks } from '../effects/masks.ts';
+import { failureKinds } from '../plan/failures.ts';
+import { leaveSenderInDoubt } from '../plan/mail-senders.ts';
+import type { PlannedFailure } from '../plan/plan.ts';
+import type { SeenSeam } from '../plan/seams.ts';
 import { compare } from './compare.ts';
 import { judge } from './judge.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { type Effect, parseLine } from '../model/index.ts';
+import type { Effect } from '../model/effect.ts';
+import { parseLine } from '../model/lines.ts';
 import { judge } from './judge.ts';
 import { differencesFrom, nearestOrders, type Order, type Told } from './serial-orders.ts';
 

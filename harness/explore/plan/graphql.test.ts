@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type ExploreOptions, withoutPolls } from '../model/index.ts';
+import { withoutPolls } from '../model/answers.ts';
+import type { ExploreOptions } from '../model/options.ts';
 import { trialsAt } from './plan.ts';
 import type { SeenSeam } from './seams.ts';
 import { select } from './selection.ts';

@@ -3,9 +3,10 @@ import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { Secrets } from '../../../core/secrets/index.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
-import { Masks } from '../effects/index.ts';
-import { type Change, linesOf } from '../model/index.ts';
-import { readRulings } from '../oracle/index.ts';
+import { Masks } from '../effects/masks.ts';
+import type { Change } from '../model/change.ts';
+import { linesOf } from '../model/lines.ts';
+import { readRulings } from '../oracle/judge.ts';
 import { acceptanceOf, addRuling } from './accept-file.ts';
 
 const directory = temporaryDirectory();

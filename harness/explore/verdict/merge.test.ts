@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Exploration, Trial } from '../../../core/evidence/exploration.ts';
-import type { ExploreOptions } from '../model/index.ts';
-import { type PlannedTrial, type Selection, select } from '../plan/index.ts';
+import type { ExploreOptions } from '../model/options.ts';
+import type { PlannedTrial } from '../plan/plan.ts';
+import { type Selection, select } from '../plan/selection.ts';
 import { merged } from './merge.ts';
 
 const name = 'order: kill-caller api>db COMMIT';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
-import { readRulings } from '../../explore/index.ts';
+import { readRulings } from '../../explore/oracle/judge.ts';
 import { correctShops } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 

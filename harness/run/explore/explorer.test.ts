@@ -1,9 +1,9 @@
 /** The course of an exploration, on simulated shops. */
 import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
-import { readRulings } from '../../explore/index.ts';
+import { readRulings } from '../../explore/oracle/judge.ts';
 import { tooLarge } from '../../stores/state.ts';
-import type { NodeEnd, RunningSystem } from './running-system.ts';
+import type { NodeEnd, RunningSystem } from './system/running-system.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 

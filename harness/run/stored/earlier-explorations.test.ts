@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
-import { merged } from '../../explore/index.ts';
+import { merged } from '../../explore/verdict/merge.ts';
 import { migratedExploration } from './earlier-explorations.ts';
 
 /** As the first release of `explore` has stored a shard. */

@@ -8,14 +8,7 @@ import { readRulings, usualAcceptFile } from '../../explore/index.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Problem, RaceOrder } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
-import { AttemptRunner } from '../explore/attempt-runner.ts';
-import { connect } from '../explore/deployed.ts';
-import { Explorer } from '../explore/explorer.ts';
-import { Findings } from '../explore/findings.ts';
-import { Halt } from '../explore/halt.ts';
-import { Instance } from '../explore/instance.ts';
-import { codeSource } from '../explore/sources/code.ts';
-import { refuseWithoutReaders } from '../explore/state.ts';
+import { codeSource, connect, Instance, refuseWithoutReaders, wireExploration } from '../explore/index.ts';
 import { checkLimits } from '../judge/index.ts';
 import type { Run } from '../run.ts';
 import type { Stage } from '../stage/index.ts';
@@ -41,46 +34,37 @@ export async function exploreRaces(
   await refuseWithoutReaders(run.target, rulings.isIgnored);
   const startedAt = clock.now();
   const source = codeSource(run.workload, [outline], () => Promise.resolve(stage));
-  const findings = new Findings({
-    fixed: { horizonMs: stage.horizonMs, acceptFile },
-    done: [],
-    repeat: (trial) => ({
-      command: run.again ?? '',
-      test: `await system.race(journey, { only: ${JSON.stringify(trial.name)} });`,
-    }),
-    nowMs: () => msOf(clock.now()),
-    note: () => undefined,
-    onConcluded: () => undefined,
-  });
   // The nodes belong to the tests, which go on using them.
   const close = async () => ({ remarks: [], leftovers: [] });
   const access = { isIgnored: rulings.isIgnored, allowWrites: false };
   const start = async (): Promise<Instance> =>
     new Instance({ ...(await connect(run, deployment, source, access)), startedAt, close });
-  const runner = new AttemptRunner({
-    source,
+  const { findings, explore } = wireExploration({
+    options: {
+      only: [only === undefined ? 'race' : only.startsWith(`${name}: `) ? only : `${name}: race ${only}`],
+      skip: [],
+      acceptFile,
+      ages: run.config.attach === undefined,
+      allowWrites: access.allowWrites,
+      hasNoTargetFile: false,
+      failFast: true,
+      ...(budgetMs !== undefined && { budgetMs: msOf(startedAt) + budgetMs }),
+      clock,
+      secrets,
+    },
+    horizonMs: stage.horizonMs,
     rulings,
+    source,
     start,
-    ages: run.config.attach === undefined,
     canReset: false,
-    onSight: () => undefined,
+    repeat: (trial) => ({
+      command: run.again ?? '',
+      test: `await system.race(journey, { only: ${JSON.stringify(trial.name)} });`,
+    }),
   });
-  const explorer = new Explorer(runner, findings, {
-    only: [only === undefined ? 'race' : only.startsWith(`${name}: `) ? only : `${name}: race ${only}`],
-    skip: [],
-    acceptFile,
-    ages: runner.options.ages,
-    allowWrites: false,
-    hasNoTargetFile: false,
-    failFast: true,
-    ...(budgetMs !== undefined && { budgetMs: msOf(startedAt) + budgetMs }),
-    clock,
-    secrets,
-    status: () => undefined,
-  });
-  await explorer.explore().catch((error: unknown) => {
-    if (!(error instanceof Halt || run.signal.aborted)) throw error;
-    findings.doubt(error instanceof Halt ? error.message : 'the test has ended');
+  await explore().catch((error: unknown) => {
+    if (!run.signal.aborted) throw error;
+    findings.doubt('the test has ended');
   });
   const { exploration } = findings;
   const evidence = { ...noEvidence, workload: name, exploration };

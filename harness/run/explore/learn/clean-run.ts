@@ -5,10 +5,8 @@ import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withN
 import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { isBrokenStep } from '../../journeys/index.ts';
 import { learningCalmMs } from '../../stage/patience.ts';
-import type { ChangeLog } from '../change-log.ts';
-import { Halt } from '../halt.ts';
-import type { Instance } from '../instance.ts';
-import type { Visit } from '../sources/source.ts';
+import type { Visit } from '../sources/index.ts';
+import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { lookAfterEachWrite } from './path.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../../explore/index.ts';
+import { readRulings } from '../../../explore/oracle/judge.ts';
 import type { ToldStep } from '../../../journeys/host/performance.ts';
-import type { RunningSystem } from '../running-system.ts';
+import type { RunningSystem } from '../system/running-system.ts';
 import { type Blueprint, plainShop } from '../test-support/blueprints.ts';
 import { type Explored, exploreSimulated, lostCharge, madeIn } from '../test-support/index.ts';
 

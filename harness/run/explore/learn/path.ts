@@ -3,7 +3,7 @@
  * shows what exists only in passing, such as a job that is running, and what each transaction commits.
  */
 import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
-import type { Instance } from '../instance.ts';
+import type { Instance } from '../system/index.ts';
 
 /** Returns a function that ends this, and resolves when the last look is over. */
 export function lookAfterEachWrite(

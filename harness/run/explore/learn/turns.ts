@@ -1,6 +1,7 @@
 /** A turn is known only by its number, so a trial finds it again only on a link that carries nothing else. */
+
 import { type SeenSeam, turnName, turnsMax } from '../../../explore/index.ts';
-import type { Instance } from '../instance.ts';
+import type { Instance } from '../system/index.ts';
 
 const idleWatchMs = 2000;
 

@@ -10,7 +10,7 @@ import { type Change, isRecord } from '../../../explore/index.ts';
 import { isChange, longPollNs, type SeenRequest } from '../../../journeys/quiet/background.ts';
 import { sortRare } from '../../../journeys/quiet/rare.ts';
 import { patienceMsOf } from '../../stage/patience.ts';
-import { carriesId, columnOf, rowOf } from '../idle-changes.ts';
+import { carriesId, columnOf, rowOf } from '../system/index.ts';
 import type { CleanRun, Study } from './clean-run.ts';
 
 export interface Watched {

@@ -18,7 +18,7 @@ import type { Run } from '../../run.ts';
 import { setUp } from '../../stage/in-thread.ts';
 import { openStage } from '../../stage/index.ts';
 import { runFiles } from '../../stored/files.ts';
-import { type Executed, execute } from '../execute.ts';
+import { type Executed, execute } from './execute.ts';
 import type { Customer, JourneySource, Visit } from './source.ts';
 
 const usualDeadlineMs = 15_000;

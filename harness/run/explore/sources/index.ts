@@ -1,67 +1,7 @@
-/** Chooses what is explored. */
-import { UsageError } from '../../../config/index.ts';
-import type { ExploreOptions } from '../../../explore/index.ts';
-import { allJourneys } from '../../../journeys/workload.ts';
-import { findTarget } from '../../../targets/index.ts';
-import { withDefinitions } from '../../own-definitions.ts';
-import { type PreparedRun, prepare, scriptedWorkloadOf } from '../../prepare/index.ts';
-import type { Registry } from '../../registry.ts';
-import type { ExploreSettings } from '../journal.ts';
-import { codeSource } from './code.ts';
-import { commandSource } from './command.ts';
-import { scriptSource } from './script.ts';
-import type { JourneySource } from './source.ts';
+/** What is explored: journeys in code, a command, or the customers that a workload brings. */
 
-/** Throws a `UsageError` before anything starts. */
-export async function prepareSource(
-  { config, options }: ExploreSettings,
-  packaged: Registry,
-): Promise<{ prepared: PreparedRun; source: JourneySource }> {
-  const whole = await sourceOf({ config, options }, packaged);
-  // Under a name that no definition can have.
-  const workload = { ...whole.workload, name: '(explore)', journeys: [] };
-  const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
-  const prepared = await prepare({ ...config, workload: workload.name }, registry);
-  const source = { ...whole, journeys: chosenFrom(whole.journeys, options) };
-  return {
-    source,
-    prepared: {
-      ...prepared,
-      awaitsSilent: true,
-      workload: whole.workload,
-      config: { ...prepared.config, workload: whole.workload.name },
-    },
-  };
-}
-
-async function sourceOf(
-  { config, options }: Omit<ExploreSettings, 'done'>,
-  packaged: Registry,
-): Promise<JourneySource> {
-  if (options.command !== undefined) return commandSource(options.command);
-  const registry = await withDefinitions(packaged, config);
-  const workload = registry.workloads.find(({ name }) => name === allJourneys);
-  if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
-  const target = await findTarget(config.target, registry);
-  const scripted = scriptedWorkloadOf(target, registry);
-  if (scripted?.scripts !== undefined) return scriptSource(scripted, scripted.scripts, target);
-  throw new UsageError({
-    code: 'unsupported-workload',
-    happened: 'the target has no journey to explore',
-    expected:
-      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
-  });
-}
-
-/** If every `--only` begins with a journey, the others need not even be learned. */
-function chosenFrom(journeys: readonly string[], { only }: ExploreOptions): readonly string[] {
-  const named = only.map((pattern) => /^([\w-]+):(?: |$)/.exec(pattern)?.[1]);
-  const unknown = named.find((name) => name !== undefined && !journeys.includes(name));
-  if (unknown !== undefined)
-    throw new UsageError({
-      code: 'unknown-name',
-      happened: `there is no journey ${unknown}`,
-      expected: `one that the target's file exports or brings: ${journeys.join(', ')}`,
-    });
-  return named.length === 0 || named.includes(undefined) ? journeys : journeys.filter((name) => named.includes(name));
-}
+export { prepareSource } from './choose.ts';
+export { codeSource } from './code.ts';
+export { toldBy } from './command.ts';
+export { execute } from './execute.ts';
+export type { Customer, JourneySource, OpenSource, Visit } from './source.ts';

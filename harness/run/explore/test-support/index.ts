@@ -10,15 +10,15 @@ import { noEvidence } from '../../../../core/evidence/run.ts';
 import type { CheckResult } from '../../../../core/history/index.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { createTime } from '../../../../nemesis/test-support/virtual-time.ts';
-import { type ExploreOptions, type Rulings, readRulings } from '../../../explore/index.ts';
+import type { ExploreOptions } from '../../../explore/model/options.ts';
+import { readRulings } from '../../../explore/oracle/judge.ts';
+import type { Rulings } from '../../../explore/policy/accept-file.ts';
 import { checkLimits } from '../../judge/index.ts';
 import type { Clock } from '../../stage/settle.ts';
-import { AttemptRunner } from '../attempt-runner.ts';
-import { Explorer, type ExplorerOptions } from '../explorer.ts';
-import { Findings } from '../findings.ts';
-import { Halt } from '../halt.ts';
-import { Instance } from '../instance.ts';
-import type { RunningSystem } from '../running-system.ts';
+import { Instance } from '../system/instance.ts';
+import type { RunningSystem } from '../system/running-system.ts';
+import type { ExplorerOptions } from '../trials/explorer.ts';
+import { wireExploration } from '../wiring.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { simulateSystem } from './system.ts';
 
@@ -64,33 +64,16 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     now: () => nsOf(time.nowMs()),
     sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
   };
-  const findings = new Findings({
-    fixed: {
-      horizonMs,
-      acceptFile: options.acceptFile,
-      ignored: rulings.ignored,
-      ...(options.shard && { shards: { made: [options.shard.index], of: options.shard.of } }),
-    },
-    done: [],
-    repeat: ({ name }) => ({ command: name, test: name }),
-    nowMs: time.nowMs,
-    note: () => undefined,
-    onConcluded: () => undefined,
-  });
-  const runner = new AttemptRunner({
+  const { findings, explore } = wireExploration({
+    options: { ...options, failFast, clock },
+    horizonMs,
     rulings,
-    ages: options.ages,
     canReset: true,
     source: { journeys: ['order'], checksEverything: false },
-    comparesLibraries: options.compareLibraries,
     start: async () => new Instance(system(await simulateSystem(shop, time, clock))),
-    onSight: (...seen) => findings.sight(...seen),
+    repeat: ({ name }) => ({ command: name, test: name }),
   });
-  const explorer = new Explorer(runner, findings, { ...options, failFast, clock, status: () => undefined });
-  await time.run(explorer.explore()).catch((error: unknown) => {
-    if (!(error instanceof Halt)) throw error;
-    findings.doubt(error.message);
-  });
+  await time.run(explore());
   const { exploration } = findings;
   const { verdict, summary } = await endings.check({ ...noEvidence, workload: 'order', exploration }, checkLimits);
   return { ...exploration, verdict, summary };

@@ -1,0 +1,274 @@
+/** Makes attempts on one instance of the system, and replaces that when a trial has left it unfit. */
+
+import type { Ending, Exploration, Question } from '../../../../core/evidence/exploration.ts';
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { Assessor, isOpen, Masks, type Race, type Rulings } from '../../../explore/index.ts';
+import type { Snapshot } from '../../../stores/state.ts';
+import type { Remark } from '../../remarks.ts';
+import { type Learned, type Learning, learn } from '../learn/index.ts';
+import type { Visit } from '../sources/index.ts';
+import {
+  ChangeLog,
+  type Crash,
+  Halt,
+  IdleChanges,
+  type Instance,
+  type LateChange,
+  withoutReset,
+} from '../system/index.ts';
+import { type Attempt, type AttemptContext, makeAttempt, type Outcome, scheduleOf } from './attempt.ts';
+import { RaceLearner } from './races/learn.ts';
+import { SameStart } from './races/same-start.ts';
+import type { Orders } from './races/serial-orders.ts';
+import { RestartControl } from './restarts.ts';
+
+export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight' | 'source'> {
+  /** `number` counts from 1. */
+  start(number: number): Promise<Instance>;
+  /** `false`: there can't be a second instance. */
+  readonly canReset: boolean;
+  readonly comparesLibraries?: boolean | undefined;
+}
+
+/** A pool may have a broken connection for each of the next few customers. */
+const probes = 4;
+
+const assessorOf = (journeys: readonly Learned[], rulings: Rulings): Assessor =>
+  new Assessor(new Map(journeys.map((learned) => [learned.name, learned])), rulings);
+
+export class AttemptRunner {
+  readonly options: AttemptRunnerOptions;
+  readonly masks: Masks;
+  /** With those of the instances that were closed. */
+  readonly remarks: Remark[] = [];
+  /** Of all attempts, probes included. Only the explorer adds those without an owner. */
+  readonly late: LateChange<Attempt | undefined>[] = [];
+  /** Those that a fault may have caused. */
+  readonly crashes: (Crash & { readonly trial?: string })[] = [];
+  readonly leftovers: string[] = [];
+  /** Of all instances. A table that is too large is added only once it has changed. */
+  readonly unread: Snapshot['unread'][number][] = [];
+  readonly idle = new IdleChanges();
+  readonly orders = new Map<Race, Orders>();
+  readonly #restarts = new RestartControl();
+  /** What the readers have left out, and why. */
+  readonly #leftUnread = new Map<string, string>();
+  readonly #lasting = new Set<string>();
+  /** See `AttemptContext`. */
+  readonly watched = new Set<string>();
+  readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
+  #context: AttemptContext | undefined;
+  #starts = 0;
+  #learning: Learning | undefined;
+
+  constructor(options: AttemptRunnerOptions) {
+    this.options = options;
+    this.masks = new Masks(options.rulings.isIgnored, options.comparesLibraries, options.rulings.isNamed);
+  }
+
+  get isOpen(): boolean {
+    return this.#context !== undefined;
+  }
+
+  get starts(): number {
+    return this.#starts;
+  }
+
+  /** Beyond the masks, and what the user has ignored. */
+  get notCompared(): NonNullable<Exploration['notCompared']> {
+    const { libraries } = this.masks;
+    const isListed = (name: string): boolean => this.options.rulings.isIgnored(name) || this.masks.isOfLibrary(name);
+    return [
+      ...[...libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
+      ...[...new Map([...this.#leftUnread, ...this.idle.reasons])].flatMap(([name, why]) =>
+        isListed(name) ? [] : { name, why },
+      ),
+    ];
+  }
+
+  /** Starts an instance if there is none. */
+  async open(): Promise<AttemptContext> {
+    if (this.#context !== undefined) return this.#context;
+    const { start, canReset, rulings } = this.options;
+    if (this.#starts > 0 && !canReset) throw new Halt('needs-reset', withoutReset);
+    this.#starts += 1;
+    const instance = await start(this.#starts);
+    const changeLog = new ChangeLog<Attempt>(instance, this.idle);
+    const assessor = assessorOf(this.#learning?.journeys ?? [], rulings);
+    const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
+    const { masks, orders } = this;
+    this.#context = {
+      ...this.options,
+      instance,
+      changeLog,
+      assessor,
+      sameStart,
+      masks,
+      orders,
+      lasting: this.#lasting,
+      watched: this.watched,
+    };
+    this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
+    await this.#learning?.warmUp(this.#context);
+    this.#doubtCrashes(instance);
+    return this.#context;
+  }
+
+  /** `isWanted`: is the `t.race` of this journey to be tried? `announce` gets what a first run suggests to ask. */
+  async learn(isWanted: (journey: string) => boolean, announce: (question: Question) => void): Promise<Learning> {
+    const context = await this.open();
+    const onFirstVisit = ({ failedExit }: Visit): void => {
+      if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name)) announce(failedExit);
+    };
+    this.#learning = await learn({ ...context, onFirstVisit }, this.options.source.journeys)
+      .then((learning) => new RaceLearner(context, this.late).addTo(learning, isWanted, this.orders))
+      .finally(() => this.#doubtCrashes(context.instance));
+    this.#context = { ...context, assessor: assessorOf(this.#learning.journeys, context.rulings) };
+    return this.#learning;
+  }
+
+  async attempt(attempt: Attempt): Promise<Outcome> {
+    const isAtTurn =
+      attempt.trial?.planned.some(({ seam, kind }) => seam.view === undefined || kind.name === 'close-idle') === true;
+    const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
+    const context = await this.open();
+    const earlierEnds = context.instance.system.ends.length;
+    const race = scheduleOf(attempt)?.race;
+    const make = (): Promise<Outcome> => makeAttempt(context, attempt);
+    const isRestored = race !== undefined && race.repeated === undefined;
+    const outcome = await (isRestored ? context.sameStart.around(make) : make());
+    if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
+    this.late.push(...outcome.late);
+    if (attempt.trial === undefined && race?.repeated) this.crashes.push(...context.instance.takeCrashes());
+    else if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
+    else for (const crash of context.instance.takeCrashes()) this.crashes.push({ ...crash, trial: attempt.trial.name });
+    if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
+    const { recheck } = outcome.visit;
+    if (
+      recheck !== undefined &&
+      race === undefined &&
+      outcome.finding?.hasFailedCheck !== true &&
+      outcome.mistake === undefined
+    )
+      this.#held.set(attempt, recheck);
+    return isShifted ? { ...outcome, missed: 'no customer before it was served, so its turns may be others' } : outcome;
+  }
+
+  /** Resolves with whether a restart explains some of this ending. */
+  async #learnsFromRestart(context: AttemptContext, outcome: Outcome, earlierEnds: number): Promise<boolean> {
+    if (!isOpen(outcome.finding) || this.needsResetAfter(outcome)) return false;
+    const ends = context.instance.system.ends.slice(earlierEnds);
+    let hasLearned = false;
+    for (const node of this.#restarts.suspects(context, ends, outcome.changes)) {
+      const control = await this.#restarts.run(context, node, outcome.changes);
+      this.late.push(...context.changeLog.asLate(control.others));
+      hasLearned ||= control.hasLearned;
+    }
+    return hasLearned;
+  }
+
+  /**
+   * The handshake after a broken connection would shift the turns of a trial, so another customer goes first. That also
+   * fills the pools.
+   */
+  async #reconnect(learned: Learned): Promise<boolean> {
+    for (let left = probes; left > 0; left -= 1) {
+      const { finding, compared } = await this.attempt({ learned, retries: false });
+      if (isOpen(finding))
+        this.remarks.push({ text: `between two trials, without faults, ${finding.summary}`, preventsValid: true });
+      if (compared.told === 'success') return true;
+    }
+    return false;
+  }
+
+  /**
+   * The first attempt on this instance whose check held, and does no longer. Only that sees state which is not read.
+   */
+  async recheck(): Promise<{ readonly attempt: Attempt; readonly message: string } | undefined> {
+    for (const [attempt, ask] of this.#held) {
+      const outcome = await ask();
+      if (outcome.is !== 'held') return { attempt, message: outcome.message };
+    }
+    return undefined;
+  }
+
+  /** Must be read before a reset. */
+  async storyOf({ subject, story: played }: Outcome): Promise<Pick<Ending, 'story' | 'schedule'>> {
+    const story = await (await this.open()).instance.system.storyOf(subject);
+    return { story, ...(played && { schedule: played.schedule }) };
+  }
+
+  /** Would this ending show in later trials too, whatever the next customer would find? */
+  needsResetAfter({ finding, laterDifference }: Outcome): boolean {
+    return (
+      finding?.kind === 'stuck' ||
+      laterDifference !== undefined ||
+      // It may be stuck too, and is only to review because a store has lost its data.
+      finding?.seen.forgetful !== undefined ||
+      this.#context?.instance.isWhole === false ||
+      (finding?.hasFailedCheck === true && this.options.source.checksEverything)
+    );
+  }
+
+  /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */
+  async probe(learned: Learned, before: Outcome): Promise<Outcome | undefined> {
+    const { instance, assessor } = await this.open();
+    const { clock, signal, settler } = instance.system;
+    const until = clock.now() + nsOf(settler.horizonMs);
+    for (let made = 1; ; made += 1) {
+      const { finding, compared } = await this.attempt({ learned, retries: false });
+      if (compared.told === 'success' && !isOpen(finding)) return undefined;
+      // A circuit breaker may stay open for a while.
+      if (made >= probes && clock.now() > until) {
+        // A state may also drift with the number of customers, so what is no harm in a trial is none here.
+        if (compared.told === 'success' && finding?.kind === 'review' && !finding.ruling && !finding.seen.busy)
+          return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
+        const laterCustomers = finding?.summary ?? compared.steps.at(-1) ?? 'no answer';
+        // A race in which neither succeeds has been played all the same.
+        const { missed: _, ...played } = before;
+        return {
+          ...(before.seen.race?.told.includes(null) === false ? played : before),
+          finding: assessor.assess({ ...before.seen, laterCustomers }).finding,
+        };
+      }
+      await clock.sleep(100 * made, signal);
+    }
+  }
+
+  /** The next attempt starts a new instance. */
+  async close(): Promise<void> {
+    const { instance, changeLog, sameStart } = this.#context ?? {};
+    this.#context = undefined;
+    this.#held.clear();
+    if (instance === undefined) return;
+    this.takeLateCrashes(instance);
+    await sameStart?.forget(false);
+    if (sameStart?.notice !== undefined) this.remarks.push({ text: sameStart.notice, preventsValid: false });
+    instance.seams.stop();
+    instance.polls.stop();
+    for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
+    this.unread.push(...(changeLog?.unread ?? []).filter(({ isTooLarge }) => isTooLarge));
+    for (const table of instance.system.state.unaged?.() ?? [])
+      this.remarks.push({
+        text: `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
+        preventsValid: false,
+      });
+    const { remarks, leftovers } = await instance.system.close();
+    this.remarks.push(...remarks);
+    this.leftovers.push(...leftovers);
+  }
+
+  /** A node that dies between two trials is the ending of neither. */
+  takeLateCrashes(instance: Instance): void {
+    const crashes = instance.takeCrashes();
+    this.crashes.push(...crashes);
+    for (const { node, exit } of crashes.filter(({ how }) => how === 'died'))
+      this.remarks.push({ text: `${node} ended by itself (${exit}) after a trial`, preventsValid: true });
+  }
+
+  /** Must come before the first fault of an instance. */
+  #doubtCrashes(instance: Instance): void {
+    for (const { node, exit } of instance.takeCrashes())
+      this.remarks.push({ text: `${node} ended by itself (${exit}), without a fault`, preventsValid: true });
+  }
+}

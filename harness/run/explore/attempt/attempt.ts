@@ -1,0 +1,312 @@
+/** One visit under the failures of a trial, until its ending is clear. `next-step.ts` decides when that is. */
+import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import {
+  type Assessment,
+  type Assessor,
+  answerOf,
+  type Change,
+  type Finding,
+  hasFailed,
+  isAmong,
+  leaveSenderInDoubt,
+  type Masks,
+  type PlannedTrial,
+  type Race,
+  type Rulings,
+  type Schedule,
+  type Seen,
+  type SeenSeam,
+  tableOfCall,
+} from '../../../explore/index.ts';
+import type { Busy } from '../../../journeys/quiet/index.ts';
+import { noteAfterMs } from '../../stage/patience.ts';
+import type { Learned } from '../learn/index.ts';
+import type { JourneySource, Visit } from '../sources/index.ts';
+import { type ChangeLog, type Crash, type Instance, killedBy, type LateChange } from '../system/index.ts';
+import { disturb } from './between.ts';
+import { type Injected, visitUnderFailures } from './inject.ts';
+import { type Look, nextStep } from './next-step.ts';
+import { visitWithOverlap } from './races/overlap.ts';
+import type { SameStart } from './races/same-start.ts';
+import type { Orders } from './races/serial-orders.ts';
+import { type Raced, visitInRace } from './races/visit.ts';
+
+export interface Attempt {
+  readonly learned: Learned;
+  /** Absent: without faults. */
+  readonly trial?: PlannedTrial;
+  /** Of a race, without a trial: one of its orders. */
+  readonly schedule?: Schedule;
+  readonly retries: boolean;
+  /**
+   * Both are without ageing. `watched`: for the whole horizon, whatever the state is. `left alone`: until the state is
+   * right, for `watchMs` at most.
+   */
+  readonly manner?: 'watched' | 'left alone';
+  readonly watchMs?: number;
+}
+
+export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
+
+export interface Outcome extends Injected, Assessment {
+  readonly seen: Seen;
+  /** The user's own code went wrong, so the ending says nothing. */
+  readonly mistake: string | undefined;
+  readonly changes: readonly Change[];
+  /** The state was unexpected until its rows were aged. */
+  readonly hasAged: boolean;
+  /** The ending has stayed for a whole horizon, without ageing. */
+  readonly wasWatched: boolean;
+  readonly seams: readonly SeenSeam[];
+  readonly late: readonly LateChange<Attempt>[];
+  readonly subject: Subject;
+  /** Later customers were served, but left a state that is only to review. */
+  readonly laterDifference?: string;
+}
+
+export interface AttemptContext {
+  readonly instance: Instance;
+  readonly changeLog: ChangeLog<Attempt>;
+  readonly masks: Masks;
+  readonly rulings: Rulings;
+  readonly source: Pick<JourneySource, 'journeys' | 'checksEverything'>;
+  readonly sameStart: SameStart;
+  /** Of the races that are learned. */
+  readonly orders: ReadonlyMap<Race, Orders>;
+  readonly ages: boolean;
+  /** It is there once the journeys are learned. */
+  readonly assessor: Assessor;
+  /** Ids of endings that have stayed for a horizon. They are not waited for again. */
+  readonly lasting: Set<string>;
+  /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
+  readonly watched: ReadonlySet<string>;
+  /** Is called with an ending that has stayed for some seconds, while the wait goes on. */
+  onSight(finding: Finding, attempt: Attempt): void;
+}
+
+/** Recovery may go through several states, each with a timer of its own. */
+const ageingsMax = 3;
+/** A service that ends more often in one trial is in a crash loop. */
+const restartsMax = 3;
+
+/** A journey with `t.race` has no run without faults but its first serial order. */
+export const scheduleOf = ({ schedule, trial, learned: { race } }: Attempt): Schedule | undefined =>
+  schedule ?? trial?.schedule ?? (race && { race, order: [0, 1], points: [] });
+
+/** What lasts in one trial may pass in another. */
+export const watchKey = ({ trial, retries }: Attempt, finding: Finding | undefined): string =>
+  JSON.stringify([trial?.name, retries, finding?.id]);
+
+const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined =>
+  orders.get(scheduleOf(attempt)?.race as Race);
+
+async function visitFor(context: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Raced> {
+  const { instance } = context;
+  const { learned, trial, retries } = attempt;
+  const schedule = scheduleOf(attempt);
+  const [first] = trial?.planned ?? [];
+  if (first?.kind.isBetween) {
+    const apart = await disturb(instance, context.changeLog, first, learned.states.at(-1) ?? []);
+    return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };
+  }
+  if (trial?.overlap !== undefined) return visitWithOverlap(instance, learned, trial.overlap);
+  if (schedule === undefined)
+    return visitUnderFailures(instance, learned, trial?.planned ?? [], retries, ageing.ofNewRows);
+  const raced = await visitInRace(instance, learned, schedule);
+  const isShifted = schedule.race.repeated && answerOf(raced.visit.steps) !== ordersOf(context, attempt)?.setUp;
+  return isShifted ? { missed: 'it came at another step of the journey', ...raced } : raced;
+}
+
+/** Two that both give up are right, unless what they race for has run out. */
+function hasRunOut({ sameStart }: AttemptContext, attempt: Attempt, { played }: Raced): boolean {
+  const isRestored = scheduleOf(attempt)?.race.repeated === undefined && sameStart.obstacle === undefined;
+  return !isRestored && played?.told.every(hasFailed) === true;
+}
+
+export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
+  const { instance, changeLog, lasting, assessor } = context;
+  const { clock, signal, settler, standIns, ends } = instance.system;
+  const { learned, manner, watchMs = 0 } = attempt;
+  const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
+  const ageing = ageingOf(context, attempt);
+  const injected = await visitFor(context, attempt, ageing);
+  const { visit } = injected;
+  const wait = settler.beginWait();
+  for (let [ageings, seenEnds, restartsLeft] = [0, ends.length, restartsMax]; ; ) {
+    const unsettled = await instance.settle({ whilePending: ageing.once });
+    // A service that has crashed since the first look may take longer to start than a system may stay at work.
+    if (ends.length > seenEnds && restartsLeft-- > 0) wait.markProgress();
+    seenEnds = ends.length;
+    const { seen: reading, isOverdue, ...waited } = await wait.look(() => read(context, attempt, visit));
+    const busy = unsettled ?? (isOverdue ? settler.activity.ongoing : undefined);
+    const { changes, late, check } = reading;
+    const seen = seenIn(context, attempt, injected, reading, busy);
+    const { finding, compared, suspects } = assessor.assess(seen);
+    const mistake =
+      standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
+    const look: Look = {
+      finding,
+      isBusy: busy !== undefined,
+      hasMistake: mistake !== undefined,
+      isWatched: manner === 'watched' && !context.watched.has(watchKey(attempt, finding)),
+      // Until its usual pause is over, the state may be a passing one.
+      mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
+      isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
+      ...waited,
+      ...(manner === 'left alone' && { isKnownToLast: false, isHorizonOver: msOf(clock.now() - from) > watchMs }),
+    };
+    let next = nextStep(look);
+    if (next === 'age') {
+      ageings += 1;
+      next = (await ageing.of(changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
+    }
+    if (next === 'wait') {
+      if (finding !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
+        context.onSight(finding, attempt);
+      await wait.pause();
+      signal.throwIfAborted();
+    } else if (next !== 'look again') {
+      if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);
+      changeLog.close({ owner: attempt, changes, ids: visit.ids });
+      const subject = { ...visit.subject, alone: { from, to: clock.now() } };
+      const assessment = { seen, finding, compared, suspects: [...new Set([...suspects, ...reading.lateSuspects])] };
+      const { hasAged } = ageing;
+      const idle = finding === undefined &&
+        hasRunOut(context, attempt, injected) && { missed: 'neither of the two succeeded' };
+      return {
+        ...idle,
+        ...injected,
+        ...assessment,
+        mistake,
+        changes,
+        hasAged,
+        wasWatched: next === 'lasted' && look.isHorizonOver && !hasAged,
+        late,
+        subject,
+        seams: instance.seams.seen,
+      };
+    }
+  }
+}
+
+/** Sets the timestamps of the attempt's new rows back, so that recovery jobs come sooner. */
+interface Ageing {
+  readonly hasAged: boolean;
+  /** Resolves with whether there was anything to age. */
+  of(changes: readonly Change[]): Promise<boolean>;
+  ofNewRows(): Promise<boolean>;
+  /** For a target that tells of its unfinished orders, and so is not quiet before its recovery job has come. */
+  once(): Promise<void>;
+}
+
+function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, manner }: Attempt): Ageing {
+  const { state, settler, standIns } = instance.system;
+  let hasEverAged = false;
+  const of = async (changes: readonly Change[]): Promise<boolean> => {
+    const hasAged = ages && manner === undefined && (await state.age(changes.filter(({ is }) => is === 'added'))) > 0;
+    if (hasAged) settler.activity.markChanged();
+    hasEverAged ||= hasAged;
+    return hasAged;
+  };
+  const ofNewRows = async (): Promise<boolean> => of(await changeLog.read());
+  let isDue = trial !== undefined;
+  return {
+    get hasAged() {
+      return hasEverAged;
+    },
+    of,
+    ofNewRows,
+    async once() {
+      if (!isDue || standIns.pendingWork() !== undefined) return;
+      isDue = false;
+      await ofNewRows();
+    },
+  };
+}
+
+interface Reading extends Pick<Outcome, 'changes' | 'late'> {
+  /** Suspected bookkeeping in which earlier trials have changed something since. That disturbs nothing. */
+  readonly lateSuspects: readonly string[];
+  readonly check: CheckOutcome | undefined;
+}
+
+async function read(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Reading> {
+  const changed = await readChanges(context, attempt, visit);
+  const isAsked = visit.mistake === undefined && ordersOf(context, attempt)?.hasCheck !== false;
+  return { ...changed, check: isAsked ? await context.instance.seams.without(() => visit.check?.()) : undefined };
+}
+
+export async function readChanges(
+  context: AttemptContext,
+  attempt: Attempt,
+  visit: Visit,
+): Promise<Omit<Reading, 'check'>> {
+  const { instance, changeLog, assessor } = context;
+  const { masks = context.masks, all = [] } = ordersOf(context, attempt) ?? {};
+  const usual = [...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)];
+  const [changes, late, lateSuspects]: [Change[], LateChange<Attempt>[], string[]] = [[], [], []];
+  for (const change of await changeLog.read(visit.ids)) {
+    const owner = changeLog.ownerOf(change);
+    const effects = owner === undefined ? [] : masks.effectsOf([change]);
+    // A journey may well change what the one before it has left.
+    if (owner === undefined || (change.is !== 'added' && effects.some((effect) => isAmong(effect, usual))))
+      changes.push(change);
+    else if (assessor.withoutSuspects(effects).length > 0)
+      late.push({ change, owner, at: instance.system.clock.now() });
+    else lateSuspects.push(...assessor.suspectsIn(effects));
+  }
+  return { changes, late, lateSuspects };
+}
+
+function seenIn(
+  context: AttemptContext,
+  attempt: Attempt,
+  { visit, played }: Raced,
+  { changes, check }: Reading,
+  busy: Busy | undefined,
+): Seen {
+  const { instance, rulings } = context;
+  const { learned, trial: { planned = [], overlap } = {} } = attempt;
+  const [race, orders] = [scheduleOf(attempt)?.race, ordersOf(context, attempt)];
+  const rolesThat = (ended: Crash['how']): readonly string[] => [
+    ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
+  ];
+  return {
+    journey: learned.name,
+    steps: visit.steps,
+    effects: (orders ?? context).masks.effectsOf(changes),
+    ...(race &&
+      orders && {
+        race: {
+          actors: race.actors,
+          isRepeat: race.repeated !== undefined,
+          told: played?.told ?? [null, null],
+          orders: orders.all,
+        },
+      }),
+    leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
+    failedCheck: check?.is === 'failed' ? check.message : undefined,
+    busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
+    died: rolesThat('died'),
+    crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
+    forgetful: planned
+      .map(killedBy)
+      .find((role) => (instance.system.state.survives.get(role ?? '') ?? 'a kill') !== 'a kill'),
+    unanswered: unansweredStep(attempt, visit),
+    mayRepeatMail:
+      instance.crashes.length > 0 || overlap?.counts === 'work again' || leaveSenderInDoubt(planned, learned.seams),
+    failedCalls: planned.flatMap(({ kind, seam }) =>
+      kind.isBetween ? [] : tableOfCall(seam.to, seam.view?.path ?? ''),
+    ),
+  };
+}
+
+/** A node may take longer to start again, and an outage may last longer, than the customer keeps trying. */
+function unansweredStep({ trial, retries }: Attempt, { steps, mayRetry }: Visit): string | undefined {
+  const mayOutlastRetries = trial?.planned.some(({ kind }) => kind.isLong ?? kind.failure.name === 'crash-point');
+  if (!retries || !mayRetry || mayOutlastRetries) return undefined;
+  // GraphQL reports its errors with 200.
+  return steps.find(({ outcome, status = 500 }) => outcome === 'no answer' && (status >= 500 || status < 300))?.name;
+}

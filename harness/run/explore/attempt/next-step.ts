@@ -1,0 +1,41 @@
+/**
+ * Decides after each look whether an attempt is over. Quiet is not done, and to wait out the longest timer each time
+ * would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait.
+ */
+
+import type { Finding } from '../../../explore/index.ts';
+import { noteAfterMs } from '../../stage/patience.ts';
+import type { Waited } from '../../stage/settle.ts';
+
+export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'> {
+  /** Absent: the state is expected. */
+  readonly finding: Pick<Finding, 'isFinal' | 'ruling' | 'hasFailedCheck' | 'with' | 'without'> | undefined;
+  /** The system never became quiet. */
+  readonly isBusy: boolean;
+  /** The user's own code went wrong. */
+  readonly hasMistake: boolean;
+  /** The attempt is watched for the whole horizon, whatever the state is. */
+  readonly isWatched: boolean;
+  readonly mayAge: boolean;
+  /** The same ending has outlasted a horizon in an earlier attempt. */
+  readonly isKnownToLast: boolean;
+}
+
+/** `lasted`: done, after the state has stayed as it is for long enough. */
+export type NextStep = 'done' | 'lasted' | 'look again' | 'age' | 'wait';
+
+export function nextStep(look: Look): NextStep {
+  if (look.isBusy) return 'done';
+  if (look.isTorn) return 'look again';
+  if (look.hasMistake) return 'done';
+  if (look.isWatched) return look.isHorizonOver ? 'lasted' : 'wait';
+  if (!mayStillChange(look.finding)) return 'done';
+  if (look.mayAge) return 'age';
+  return look.isHorizonOver || (look.isKnownToLast && look.calmMs >= noteAfterMs) ? 'lasted' : 'wait';
+}
+
+function mayStillChange(finding: Look['finding']): boolean {
+  if (finding === undefined || finding.ruling?.is === 'accepted' || finding.isFinal) return false;
+  // Otherwise the state is right, and only what the customer was told is not.
+  return finding.hasFailedCheck || finding.with.length + finding.without.length > 0;
+}

@@ -1,0 +1,184 @@
+/**
+ * Describes the application by runs without faults. Each journey runs once to warm up. The system is then watched for
+ * a horizon. Three plain runs give the seams, the masks and the final state, and two traced ones the states in between.
+ */
+import type { Question } from '../../../../core/evidence/exploration.ts';
+import {
+  type Masks,
+  pathOf,
+  type Race,
+  type Reference,
+  type SeenSeam,
+  seamName,
+  tablesOfCalls,
+  withoutPolls,
+  writesAfterAnswers,
+} from '../../../explore/index.ts';
+import { Halt, isUnrepeatable } from '../system/index.ts';
+import { type CleanRun, forgetLastRun, runClean, type Study } from './clean-run.ts';
+import { Lateness } from './lateness.ts';
+import { doubtTurns } from './turns.ts';
+import { type FaultFreeRuns, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
+import { type Watched, watchHorizon } from './watch.ts';
+
+export interface Learned extends Reference {
+  readonly name: string;
+  readonly seams: readonly SeenSeam[];
+  /** Those that only some runs had. */
+  readonly unsteady: readonly SeenSeam[];
+  readonly hasCheck: boolean;
+  /** Of a command that has failed in a plain run. */
+  readonly failedExit?: Question | undefined;
+  /** For so long its work may pause without any fault. */
+  readonly pauseMs: number;
+  /** How long a run takes until the system is quiet. */
+  readonly runMs: number;
+  /** Of its `t.race`. Such a journey gets no other trials. */
+  readonly race?: Race;
+}
+
+export interface Learning {
+  readonly journeys: readonly Learned[];
+  /** The actors of the journeys with `t.race`, which are not learned yet. */
+  readonly racing: ReadonlyMap<string, Race['actors']>;
+  /** Why journeys were dropped. */
+  readonly doubts: readonly string[];
+  readonly questions: readonly Question[];
+  /** Brings a later instance as far as the first was after learning. */
+  warmUp(study: Study): Promise<void>;
+}
+
+interface JourneyRuns extends FaultFreeRuns {
+  readonly paced: readonly CleanRun[];
+  readonly lateness: Lateness;
+  withDoubt(seam: SeenSeam): SeenSeam;
+}
+
+/** A run that begins just after a slow poller has come waits longest, and those of `learn` begin a little later. */
+export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 : 1.25 * pauseMs + 1000);
+
+/** A journey that fails or varies is dropped. Throws a `Halt` if none is left. */
+export async function learn(study: Study, names: readonly string[]): Promise<Learning> {
+  const { instance, masks } = study;
+  const doubts: string[] = [];
+  const warm = await withEach(study, names, doubts, async (name) => ({
+    name,
+    warmUp: await runClean(study, name, 'cold'),
+  }));
+  if (warm.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  const watched = await watchHorizon(
+    study,
+    warm.map(({ warmUp }) => warmUp),
+  );
+  const racing = new Map(
+    warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
+  );
+  const others = warm.filter(({ name }) => !racing.has(name));
+  const all = await withEach(study, others, doubts, (one) => runWithoutFaults(study, one, watched));
+  // Masks are shared, so effects can be made only once all journeys have run.
+  const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
+  const steady = all.filter((runs) => {
+    const problem = whyUnrepeatable(runs, masks, outside);
+    if (problem !== undefined) doubts.push(problem);
+    return problem === undefined;
+  });
+  if (steady.length + racing.size === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  return {
+    doubts,
+    racing,
+    questions: [...watched.questions, ...steady.flatMap((runs) => questionsAbout(runs, masks))],
+    journeys: steady.map((runs) => learnedFrom(runs, masks)),
+    async warmUp(later) {
+      later.instance.system.settler.activity.background.adopt(watched.background);
+      for (const { name, lateness } of steady) await runClean(later, name, 'cold', lateness);
+    },
+  };
+}
+
+/** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
+async function withEach<Given, Made>(
+  study: Study,
+  journeys: readonly Given[],
+  doubts: string[],
+  make: (journey: Given) => Promise<Made>,
+): Promise<readonly Made[]> {
+  const made: Made[] = [];
+  for (const journey of journeys) {
+    try {
+      made.push(await make(journey));
+    } catch (error) {
+      if (!isUnrepeatable(error)) throw error;
+      doubts.push(error.message);
+      if (!(await forgetLastRun(study))) throw new Halt('not-repeatable', doubts.join('; '));
+    }
+  }
+  return made;
+}
+
+async function runWithoutFaults(
+  study: Study,
+  { name, warmUp }: Pick<FaultFreeRuns, 'name' | 'warmUp'>,
+  { hasLateWork }: Watched,
+): Promise<JourneyRuns> {
+  const { instance, masks } = study;
+  const called = tablesOfCalls(instance.system.standIns.calls).map((table) => table.name);
+  // A timer in memory shows in no traffic, and may have come early by chance. So outside effects are always awaited.
+  const outside = masks.compared(warmUp.changes).flatMap(({ table }) => (called.includes(table) ? table : []));
+  const lateness = new Lateness(hasLateWork ? undefined : outside);
+  const runPlain = (): Promise<CleanRun> => runClean(study, name, 'plain', lateness);
+  const plain = [await runPlain(), await runPlain(), await runPlain()] as const;
+  const runPaced = (): Promise<CleanRun> => runTraced(study, name, plain[0], lateness);
+  const paced = plain[0].changes.length > 0 ? [await runPaced(), await runPaced()] : [];
+  const withDoubt = await doubtTurns(
+    instance,
+    plain.map(({ seams }) => seams),
+  );
+  masks.learn(plain.map(({ changes }) => changes));
+  masks.learnPassing(paced.map(({ earlier, path }) => [...earlier, ...path.map(({ changes }) => changes)].flat()));
+  return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork };
+}
+
+/** Slow looks can make a caller give up. Such a run is repeated without them, so its passing states stay unknown. */
+async function runTraced(study: Study, name: string, usual: CleanRun, lateness: Lateness): Promise<CleanRun> {
+  try {
+    const run = await runClean(study, name, 'traced', lateness);
+    if (toldIn(run) === toldIn(usual) && run.visit.steps.every(({ attempts }) => attempts <= 1)) return run;
+  } catch (error) {
+    if (!isUnrepeatable(error) || !(await forgetLastRun(study))) throw error;
+  }
+  return runClean(study, name, 'paced', lateness);
+}
+
+function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: JourneyRuns, masks: Masks): Learned {
+  const steps = withoutPolls(plain[0].visit.steps);
+  const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
+  const isSteady = (seam: SeenSeam): boolean =>
+    plain.every((run) => run.seams.some((one) => seamName(one) === seamName(seam)));
+  const afterAnswers = new Set(
+    [...plain.slice(-1), ...paced].flatMap((run) => writesAfterAnswers(run.seams)).map(seamName),
+  );
+  const alike = paced.filter(({ changes }) => !masks.differ([plain[0].changes, changes]));
+  const states = [...steps.map((_, at) => (alike[0] ?? paced[0])?.earlier[at] ?? []), plain[0].changes];
+  return {
+    name,
+    steps,
+    states: states.map((state) => masks.effectsOf(state)),
+    path: pathOf(
+      alike.map(({ path, changes }) =>
+        [...path, { changes, isOfOneTransaction: false }].map((look) => ({
+          effects: masks.keyedEffectsOf(look.changes),
+          // A write on a link that can't be read gets no look of its own.
+          isOfOneTransaction: look.isOfOneTransaction && seams.every(({ view }) => view !== undefined),
+        })),
+      ),
+    ),
+    seams: seams
+      .filter(isSteady)
+      .map((seam) => withDoubt(afterAnswers.has(seamName(seam)) ? { ...seam, isAfterAnswer: true } : seam)),
+    unsteady: seams.filter((seam) => !isSteady(seam)),
+    hasCheck: warmUp.visit.check !== undefined,
+    failedExit: plain.find(({ visit }) => visit.failedExit)?.visit.failedExit,
+    pauseMs: pauseMsOf(lateness),
+    runMs: plain[0].ms,
+  };
+}

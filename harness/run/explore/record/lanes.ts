@@ -1,0 +1,70 @@
+/**
+ * Lanes are whole copies of the system, each explored by a process of its own. All plan the same trials, and a trial
+ * belongs to the lane that claims it first. So none waits while work is left, and the order of the trials is kept.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { digestOf, type ExploreSettings, type PlannedTrial } from '../../../explore/index.ts';
+import type { PreparedRun } from '../../prepare/index.ts';
+
+/** What the first lane knows of the others. */
+export interface OtherLanes {
+  /** Is called before its system starts. */
+  begin(first: FirstLane): Promise<void>;
+  /** Is called once the trials are planned, with how long they would take in one lane. */
+  planned(expectedMs: number): Promise<void>;
+  /** One of them has confirmed a finding. */
+  readonly haveFound: boolean;
+  readonly leftovers: readonly string[];
+  /** Resolves with what they have explored. `atOnce`: they are stopped. */
+  join(atOnce: boolean): Promise<readonly LanePart[]>;
+}
+
+export interface LanePart extends Pick<ExploreSettings, 'done'> {
+  readonly exploration: Exploration;
+  /** After the first lane. */
+  readonly beganAfterMs: number;
+}
+
+export interface FirstLane {
+  readonly settings: ExploreSettings;
+  readonly prepared: PreparedRun;
+  readonly directory: string;
+  /** The folder of the claims, which is made with the second lane. */
+  shareAt(claims: string): void;
+  note(text: string): void;
+  notice(text: string): void;
+  doubt(text: string): void;
+}
+
+/** Where a further lane keeps its run: beside the claims, in the run of the first. */
+export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
+  claims && lane && path.join(claims, '..', `lane-${lane.index}`);
+
+const startMsOf = ({ phasesMs = {} }: Exploration): number => (phasesMs['deploy'] ?? 0) + (phasesMs['learn'] ?? 0);
+
+/** With the times of its findings counted from the first trial of the first lane. */
+export function seenFrom(first: Exploration, { exploration, beganAfterMs }: LanePart): Exploration {
+  const lagMs = beganAfterMs + startMsOf(exploration) - startMsOf(first);
+  return {
+    ...exploration,
+    endings: exploration.endings.map((one) => ({ ...one, foundAfterMs: one.foundAfterMs + lagMs })),
+  };
+}
+
+/** The schedules of a race go together, because they share what is learned of it. */
+export const claimOf = ({ name, journey, schedule }: PlannedTrial): string =>
+  schedule === undefined ? name : `${journey}: race ${schedule.race.repeated?.request ?? ''}`;
+
+/** Returns whether it is this lane's. */
+export function claim(claims: string, lane: number, what: string): boolean {
+  const file = path.join(claims, digestOf(what));
+  try {
+    writeFileSync(file, String(lane), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    return readFileSync(file, 'utf8') === String(lane);
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * One start of the system under exploration, with what the explorer keeps track of there. A reset is a new instance.
+ */
+import { maxOf } from '../../../../core/util/extremes.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { RequestNames, SeamWatch, tablesOfCalls } from '../../../explore/index.ts';
+import type { Busy, Waiting } from '../../../journeys/quiet/index.ts';
+import type { Snapshot } from '../../../stores/state.ts';
+import type { Customer, Visit } from '../sources/index.ts';
+import { PollTurns } from './poll-turns.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
+
+/** A node has ended by itself. */
+export interface Crash extends NodeEnd {
+  readonly role: string;
+  /** How long it had run, and the journeys that were made in that time: once for each attempt of a step. */
+  readonly lifeMs: number;
+  readonly journeys: readonly string[];
+}
+
+export class Instance {
+  readonly system: RunningSystem;
+  readonly seams: SeamWatch;
+  readonly polls: PollTurns;
+  readonly names = new RequestNames();
+  readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
+  /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
+  readonly #ends = { healed: 0, taken: 0 };
+  #isWhole = true;
+
+  constructor(system: RunningSystem) {
+    const { plane, settler, clock, isSparing } = system;
+    this.system = system;
+    const { background } = settler.activity;
+    this.seams = new SeamWatch({
+      plane,
+      background,
+      now: clock.now,
+      roleOf: this.roleOf,
+      isSparing,
+      steady: this.names.steady,
+    });
+    this.polls = new PollTurns(system);
+  }
+
+  readonly roleOf = (node: string): string => this.system.nodes.find(({ name }) => name === node)?.role ?? node;
+
+  readonly nodesOf = (role: string): number => this.system.nodes.filter((node) => node.role === role).length;
+
+  /** `false`: a node was not ready in time. That may be a slow machine, so it proves nothing. */
+  get isWhole(): boolean {
+    return this.#isWhole;
+  }
+
+  /** Those that have not been taken yet. */
+  get crashes(): readonly Crash[] {
+    const { ends, startedAt } = this.system;
+    return ends.slice(this.#ends.taken).flatMap((end) => {
+      if (end.how === 'killed') return [];
+      const since = ends.findLast(({ node, at }) => node === end.node && at < end.at)?.at ?? startedAt;
+      const journeys = this.#visits.flatMap(({ journey, from, to, attempts }) =>
+        to >= since && from <= end.at ? Array<string>(attempts).fill(journey) : [],
+      );
+      return { ...end, role: this.roleOf(end.node), lifeMs: msOf(end.at - since), journeys };
+    });
+  }
+
+  takeCrashes(): readonly Crash[] {
+    const { crashes } = this;
+    this.#ends.taken = this.system.ends.length;
+    return crashes;
+  }
+
+  async visit(journey: string, customer: Omit<Customer, 'afterSpared'>): Promise<Visit> {
+    const { clock } = this.system;
+    const made = { journey, from: clock.now(), to: Number.POSITIVE_INFINITY, attempts: 1 };
+    this.#visits.push(made);
+    const visit = await this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
+    made.to = clock.now();
+    made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
+    return { ...visit, steps: visit.steps.map((step) => ({ ...step, name: this.names.steady(step.name) })) };
+  }
+
+  /** With the effects at stand-ins. */
+  async snapshot(): Promise<Snapshot> {
+    const { tables, ...rest } = await this.system.state.read();
+    return { ...rest, tables: [...tables, ...tablesOfCalls(this.system.standIns.keptCalls)] };
+  }
+
+  /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
+  async settle(waiting?: Waiting): Promise<Busy | undefined> {
+    const { settler, ends, signal } = this.system;
+    // To ask an engine or a cluster about each node would take longer than most trials.
+    if (this.#ends.healed < ends.length) {
+      this.#ends.healed = ends.length;
+      const { isWhole, remarks } = await settler.heal('the faults');
+      this.#isWhole = isWhole;
+      if (!isWhole) return { kind: 'node-down', text: remarks.at(-1)?.text ?? 'a node is down' };
+    }
+    const busy = await settler.untilQuiet(signal, waiting);
+    signal.throwIfAborted();
+    return busy;
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Keeps workers from racing by chance. Two that poll in step would take one job in some runs, and the harness would
+ * learn that as normal, or blame it on a failure. So a poll waits for the one before it, and for the write by which
+ * that takes its job. The trial `race-workers` then lets them meet on purpose.
+ */
+import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
+import { isDurable } from '../../../explore/index.ts';
+import type { RunningSystem } from './running-system.ts';
+
+/** A turn ends after this time in any case, because its worker may have been killed. */
+const turnMs = 200;
+
+export class PollTurns {
+  isSuspended = false;
+  readonly stop: () => void;
+
+  constructor({ plane, settler, clock }: RunningSystem) {
+    const { background } = settler.activity;
+    /** By signature, by the arrival of the poll, and by the node that has found work. */
+    const [last, open, claiming] = [
+      new Map<string, Deferred>(),
+      new Map<number, Deferred>(),
+      new Map<string, Deferred>(),
+    ];
+    const removeRule = plane.addRule({
+      id: 'poll-turns',
+      decide: (request) => {
+        if (this.isSuspended || request.mayWrite === true || !background.isPoll(request)) return undefined;
+        const signature = background.signatureOf(request);
+        const [before, turn] = [last.get(signature), deferred()];
+        last.set(signature, turn);
+        open.set(request.receivedAt, turn);
+        void (before?.promise ?? Promise.resolve()).then(() => clock.sleep(turnMs)).then(turn.resolve, turn.resolve);
+        void turn.promise.then(() => {
+          open.delete(request.receivedAt);
+          if (last.get(signature) === turn) last.delete(signature);
+        });
+        return before && { label: 'in-turn', does: 'hold', until: before.promise };
+      },
+    });
+    const stopListening = plane.onTraffic((record) => {
+      const turn = open.get(record.receivedAt);
+      if (turn === undefined) return void (isDurable(record) && claiming.get(record.from)?.resolve());
+      if (background.periodOfFruitful(record) === undefined) turn.resolve();
+      else claiming.set(record.from, turn);
+    });
+    this.stop = () => {
+      removeRule();
+      stopListening();
+    };
+  }
+}
