@@ -122,7 +122,7 @@ export interface Ending {
   readonly isOutside?: true;
   /** The guesses by which it is only to review, and the kind that it would have without them. */
   readonly excuses?: readonly { readonly id: string; readonly kind: EndingKind; readonly because: string }[];
-  /** What the judge was given, so that it can judge again: a `Seen` of the explorer. */
+  /** What the judge was given, so that it can judge again: an `Observation` of the explorer. */
   readonly seen?: object;
   /** Tables and columns that may be mere bookkeeping: only failures write them, or they have a doubled row. */
   readonly ignorable: readonly string[];
@@ -165,7 +165,7 @@ export interface ExploredJourney {
   readonly effects: readonly string[];
   /** Those that it has only in passing, such as a job that is running. */
   readonly passing?: readonly string[];
-  /** What its endings are compared with: a `Reference` of the explorer. */
+  /** What its endings are compared with: a `Baseline` of the explorer. */
   readonly reference?: object;
 }
 

@@ -31,22 +31,22 @@ export {
   withoutPolls,
 } from './model/index.ts';
 export {
+  type Answers,
   type Assessment,
-  Assessor,
   answerOf,
+  type Baseline,
   briefly,
   type Finding,
   formsOn,
   hasFailed,
   isOpen,
   judgementIn,
+  type Observation,
+  Oracle,
   type Order,
   pathOf,
-  type Reference,
   readRulings,
-  type Seen,
   storeBaseline,
-  type Told,
 } from './oracle/index.ts';
 export {
   automaticRaces,

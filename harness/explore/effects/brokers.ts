@@ -35,7 +35,8 @@ export function brokerReader(
   });
   const published = watchPublished(work);
   const waiting = new Map<string, TrafficRecord>();
-  const [brokers, acknowledging] = [new Set<string>(), new Set<string>()];
+  const brokers = new Set<string>();
+  const acknowledging = new Set<string>();
   work.onTraffic((record) => {
     const { purpose, messages = [], from, to, forwardedAt, status = 0, method, protocol } = record;
     if (protocol !== 'redis' && (record.published !== undefined || purpose === 'delivery')) brokers.add(roleOf(to));

@@ -16,7 +16,8 @@ const fresh =
   /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|s0[\da-f]{14}|[\da-f]{24,}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/gi;
 
 export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
-  const [old, now] = [byId(before), byId(after)];
+  const old = byId(before);
+  const now = byId(after);
   const toMs = after.atMs ?? Date.now();
   const period = { fromMs: before.atMs ?? toMs, toMs };
   const unread = new Set(
@@ -81,10 +82,12 @@ function takeEarlierForm(gone: Map<string, Row>, row: Row): Row | undefined {
 }
 
 function cellsOf(before: Row, after: Row, period: Period): ReadonlyMap<string, string> {
-  const [old, now] = [new Map(leavesOf(before, '', 0)), new Map(leavesOf(after, '', 0))];
+  const old = new Map(leavesOf(before, '', 0));
+  const now = new Map(leavesOf(after, '', 0));
   const cells = new Map<string, string>();
   for (const column of new Set([...now.keys(), ...old.keys()])) {
-    const [was, is = null] = [old.get(column), now.get(column)];
+    const was = old.get(column);
+    const is = now.get(column) ?? null;
     const cell = was === is ? undefined : cellOf(was, is, column, period);
     if (cell !== undefined) cells.set(column, cell);
   }
@@ -95,7 +98,8 @@ function cellsOf(before: Row, after: Row, period: Period): ReadonlyMap<string, s
 function cellOf(was: unknown, is: unknown, column: string, period: Period): string | undefined {
   const step = stepBetween(was, is, column, period);
   if (step !== undefined) return step;
-  const [old, now] = [timeOf(was, column, period), timeOf(is, column, period)];
+  const old = timeOf(was, column, period);
+  const now = timeOf(is, column, period);
   if (now === undefined) return differenceOf(was, is) ?? String(is).replace(fresh, '*');
   if (old === undefined || !hasSlid(old, now, period)) return offsetOf(now, period);
   // Accept files know a time in text that was touched as `*`.

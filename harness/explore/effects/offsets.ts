@@ -34,7 +34,8 @@ export function stepBetween(was: unknown, is: unknown, column: string, period: P
   if (old === undefined || now === undefined || !liesAhead(old, period.toMs)) return undefined;
   // An application that counts in seconds drops the fractions of the old value.
   if (![old.ms, old.ms - (old.ms % 1000)].some((from) => isStep(now.ms - from))) return undefined;
-  const [sign, minutes] = [now.ms > old.ms ? '+' : '-', Math.round(Math.abs(now.ms - old.ms) / minuteMs)];
+  const sign = now.ms > old.ms ? '+' : '-';
+  const minutes = Math.round(Math.abs(now.ms - old.ms) / minuteMs);
   // With summer time, a day may have 23 hours.
   if (minutes >= 23 * 60) return sign + inDays(Math.round(minutes / (24 * 60)));
   return sign + (minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`);
@@ -59,7 +60,8 @@ export function offsetOf({ ms, form }: Time, { fromMs, toMs }: Period): string {
  * seconds, it would show only in some trials.
  */
 export function hasSlid(was: Time, is: Time, period: Period): boolean {
-  const [old, now] = [offsetOf(was, period), offsetOf(is, period)];
+  const old = offsetOf(was, period);
+  const now = offsetOf(is, period);
   const movedMs = is.ms - was.ms;
   return (
     old === now || (liesAhead(was, period.toMs) && movedMs >= 0 && movedMs <= period.toMs - performance.timeOrigin)

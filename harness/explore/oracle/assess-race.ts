@@ -3,14 +3,14 @@
 import { type Effect, leavingOut, lineOf, minus, stepInWords } from '../model/index.ts';
 import { countsTries, holdsRetries, type Rulings } from '../policy/index.ts';
 import { compare, type Tables } from './compare.ts';
-import { type Assessment, findingOf, type Seen } from './finding.ts';
+import { type Assessment, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
-import { differencesFrom, nearestOrders, type RaceSeen, raceWithout, sides } from './serial-orders.ts';
+import { differencesFrom, nearestOrders, type RaceObservation, raceWithout, sides } from './serial-orders.ts';
 
 /** `suspectsIn`: the names of what may be bookkeeping. */
 export function assessRace(
-  given: Seen,
-  whole: RaceSeen,
+  given: Observation,
+  whole: RaceObservation,
   rulings: Rulings,
   suspectsIn: (effects: readonly Effect[]) => readonly string[],
 ): Assessment {

@@ -8,9 +8,9 @@ import type { ToldStep } from '../../journeys/host/performance.ts';
 import { parseLine } from '../model/lines.ts';
 import { acceptanceOf } from '../policy/accept-file.ts';
 import { namesQuery, suspectsIn } from '../policy/names.ts';
-import { Assessor } from './assess.ts';
+import { Oracle } from './assess.ts';
 import { excuses } from './excuses.ts';
-import type { Seen } from './finding.ts';
+import type { Observation } from './finding.ts';
 import { readRulings } from './judge.ts';
 import { pathOf } from './path.ts';
 import { rules } from './rules.ts';
@@ -46,22 +46,22 @@ const told = (outcome: ToldStep['outcome'], status = 201): ToldStep[] => [
   { name: 'POST /orders', outcome, status, attempts: 1 },
 ];
 const [success, silence, refusal] = [told('ok'), told('no answer', 503), told('refused', 402)];
-const reference = { steps: success, states: [effectsOf(user), effectsOf(done)], path: pathOf([looks, looks]) };
+const baseline = { steps: success, states: [effectsOf(user), effectsOf(done)], path: pathOf([looks, looks]) };
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
 
-function assess(steps: ToldStep[], state: State, rest: Partial<Seen> = {}, acceptFile = '') {
+function assess(steps: ToldStep[], state: State, rest: Partial<Observation> = {}, acceptFile = '') {
   const file = path.join(directory.path, 'accepted.yaml');
   writeFileSync(file, acceptFile);
-  const assessor = new Assessor(new Map([['order', reference]]), readRulings(file));
-  return assessor.assess({ journey: 'order', steps, effects: effectsOf(state), ...rest });
+  const oracle = new Oracle(new Map([['order', baseline]]), readRulings(file));
+  return oracle.assess({ journey: 'order', steps, effects: effectsOf(state), ...rest });
 }
 
 describe('an ending', () => {
   const refund = 'pay.example/refunds';
   const atProvider = { failedCalls: ['pay.example/charges'] };
-  it.each<[string, string | undefined, ToldStep[], State, Partial<Seen>?]>([
+  it.each<[string, string | undefined, ToldStep[], State, Partial<Observation>?]>([
     ['as without faults', undefined, success, done],
     ['stock that is taken twice', 'doubled', success, { ...done, stock: 'stock changed left=-2' }],
     ['a new balance that is credited twice', 'doubled', success, { ...done, user: 'users balance=90 paid_until=+37d' }],
@@ -152,7 +152,7 @@ describe('an ending', () => {
   });
 
   it('stays apart from one with the same state, if more would be left of it once that is settled', () => {
-    const idOf = (rest: Partial<Seen>): string | undefined =>
+    const idOf = (rest: Partial<Observation>): string | undefined =>
       assess(success, { ...done, again: done.charge }, rest).finding?.id;
     expect(new Set([{}, { died: ['api'] }, { unanswered: 'POST /orders' }].map(idOf)).size).toBe(3);
   });
@@ -168,7 +168,7 @@ describe('an ending', () => {
 
 describe('an excuse', () => {
   const asked = { ...placed, call: 'pay.example/tax/estimates' };
-  it.each<[string, string, ToldStep[], State, Partial<Seen>?]>([
+  it.each<[string, string, ToldStep[], State, Partial<Observation>?]>([
     ['compensation', 'lost', success, { ...done, mail: undefined, refund: 'pay.example/refunds' }],
     ['waiting-message', 'lost', success, { ...running, message: 'broker/unacknowledged', job: done.job }],
     ['pending-retry', 'lost', success, { ...paid, job: 'jobs attempts=1 status=queued' }],

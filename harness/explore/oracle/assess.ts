@@ -6,26 +6,26 @@ import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
 import { type Effect, type IsLeftOut, isAmong, leavingOut } from '../model/index.ts';
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
-import { type Compared, compare, type Differences, type Reference } from './compare.ts';
-import { type Assessment, findingOf, type Seen } from './finding.ts';
+import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
+import { type Assessment, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
 import { formsOn, type Path, pathWithout } from './path.ts';
 
-const distanceOf = ({ differences: { missing, extra } }: Compared): number => missing.length + extra.length;
+const distanceOf = ({ differences: { missing, extra } }: Comparison): number => missing.length + extra.length;
 
-export class Assessor {
-  readonly #references: ReadonlyMap<string, Reference>;
+export class Oracle {
+  readonly #baselines: ReadonlyMap<string, Baseline>;
   readonly #rulings: Rulings;
   /** The tables in which a step of some journey leaves a change. */
   readonly #usual: ReadonlySet<string>;
   /** By journey and by what is left out. */
-  readonly #reduced = new Map<string, Reference>();
+  readonly #reduced = new Map<string, Baseline>();
 
-  /** `references`: by journey. */
-  constructor(references: ReadonlyMap<string, Reference>, rulings: Rulings) {
+  /** `baselines`: by journey. */
+  constructor(baselines: ReadonlyMap<string, Baseline>, rulings: Rulings) {
     this.#rulings = rulings;
-    this.#references = new Map([...references].map(([name, one]) => [name, referenceWithout(one, rulings.isIgnored)]));
-    this.#usual = new Set([...references.values()].flatMap(({ states }) => states.flat().map(({ table }) => table)));
+    this.#baselines = new Map([...baselines].map(([name, one]) => [name, baselineWithout(one, rulings.isIgnored)]));
+    this.#usual = new Set([...baselines.values()].flatMap(({ states }) => states.flat().map(({ table }) => table)));
   }
 
   /** What an entry of the accept file names is compared, whatever its name suggests. */
@@ -38,11 +38,11 @@ export class Assessor {
     return leavingOut(effects, (name) => names.includes(name));
   }
 
-  assess(given: Seen): Assessment {
+  assess(given: Observation): Assessment {
     if (given.race !== undefined) return assessRace(given, given.race, this.#rulings, (all) => this.suspectsIn(all));
     const seen = { ...given, effects: leavingOut(given.effects, this.#rulings.isIgnored) };
     const whole = this.#compare(seen, []);
-    const { states, path } = this.#references.get(seen.journey) as Reference;
+    const { states, path } = this.#baselines.get(seen.journey) as Baseline;
     const names = distanceOf(whole) === 0 ? [] : this.suspectsIn([...seen.effects, ...states.flat()]);
     const judged = names.length === 0 ? whole : this.#compare(seen, names);
     const { compared, differences } = judged;
@@ -83,20 +83,20 @@ export class Assessor {
     );
   }
 
-  #compare({ journey, steps, effects }: Seen, leftOut: readonly string[]): Compared {
+  #compare({ journey, steps, effects }: Observation, leftOut: readonly string[]): Comparison {
     const isLeftOut = (name: string): boolean => leftOut.includes(name);
     const key = [journey, ...leftOut].join(' ');
-    const reference = this.#reduced.get(key) ?? referenceWithout(this.#references.get(journey) as Reference, isLeftOut);
-    this.#reduced.set(key, reference);
+    const baseline = this.#reduced.get(key) ?? baselineWithout(this.#baselines.get(journey) as Baseline, isLeftOut);
+    this.#reduced.set(key, baseline);
     const kept = leftOut.length === 0 ? effects : leavingOut(effects, isLeftOut);
-    return compare(steps, kept, reference, {
+    return compare(steps, kept, baseline, {
       isWritten: (table) => this.#usual.has(table),
       isNamed: this.#rulings.isNamed,
     });
   }
 }
 
-const referenceWithout = ({ steps, states, path }: Reference, isLeftOut: IsLeftOut): Reference => ({
+const baselineWithout = ({ steps, states, path }: Baseline, isLeftOut: IsLeftOut): Baseline => ({
   steps,
   states: states.map((state) => leavingOut(state, isLeftOut)),
   path: pathWithout(path, isLeftOut),

@@ -22,7 +22,7 @@ import {
 import { isErrorType } from '../policy/index.ts';
 import { formsOn, type Path } from './path.ts';
 
-export interface Reference {
+export interface Baseline {
   /** Without repeated reads. */
   readonly steps: readonly ToldStep[];
   /** The effects after 0, 1, … steps. */
@@ -31,7 +31,7 @@ export interface Reference {
 }
 
 /** As it is stored and shown. */
-export type Comparison = Pick<Ending, 'told' | 'steps' | 'same' | 'without' | 'with' | 'ignorable'>;
+export type EndingLines = Pick<Ending, 'told' | 'steps' | 'same' | 'without' | 'with' | 'ignorable'>;
 
 /** The same for the judge. */
 export interface Differences {
@@ -64,8 +64,8 @@ export interface Tables {
   isNamed(table: string): boolean;
 }
 
-export interface Compared {
-  readonly compared: Comparison;
+export interface Comparison {
+  readonly compared: EndingLines;
   readonly differences: Differences;
 }
 
@@ -80,13 +80,13 @@ function missingOf(state: readonly Effect[], effects: readonly Effect[], { isNam
 export function compare(
   given: readonly ToldStep[],
   effects: readonly Effect[],
-  reference: Reference,
+  baseline: Baseline,
   tables: Tables,
-): Compared {
+): Comparison {
   const { isWritten } = tables;
   const steps = withoutPolls(given);
-  const { states, path } = reference;
-  const { told, allowed, oddStep, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, reference);
+  const { states, path } = baseline;
+  const { told, allowed, oddStep, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, baseline);
   // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
   const distance = (state: readonly Effect[]): number =>
     missingOf(state, effects, tables).length + 2 * minus(effects, state).length;
@@ -97,11 +97,12 @@ export function compare(
   const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
     distance(state) <= distance(best) ? state : best,
   );
-  const [missing, extra] = [missingOf(nearest, effects, tables), minus(effects, nearest)];
+  const missing = missingOf(nearest, effects, tables);
+  const extra = minus(effects, nearest);
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
   const doubled = extra.filter((one) => isNewRecord(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
   const unfamiliar = extra.filter((one) => usual(one) === 0 && !isAmong(one, formsOn(path)));
-  const compared: Comparison = {
+  const compared: EndingLines = {
     told,
     steps: steps.map(stepInWords),
     same: linesOf(minus(effects, extra)),
@@ -139,9 +140,9 @@ function columnsOfFailures(unfamiliar: readonly Effect[], missing: readonly Effe
 
 function whatWasTold(
   steps: readonly ToldStep[],
-  { steps: usual, states }: Reference,
+  { steps: usual, states }: Baseline,
 ): Pick<Ending, 'told'> &
-  Partial<Pick<Differences, 'oddStep' | 'saysOtherwise' | 'endsInErrorType'>> & { allowed: Reference['states'] } {
+  Partial<Pick<Differences, 'oddStep' | 'saysOtherwise' | 'endsInErrorType'>> & { allowed: Baseline['states'] } {
   const differs = steps.findIndex(
     ({ name, outcome, result }, at) =>
       name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,

@@ -4,7 +4,7 @@ import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
 import type { Effect } from '../model/index.ts';
 import type { Differences } from './compare.ts';
-import type { NearestOrders, RaceSeen } from './serial-orders.ts';
+import type { NearestOrders, RaceObservation } from './serial-orders.ts';
 
 /** What the state doesn't show. */
 export interface Circumstances {
@@ -41,7 +41,7 @@ export interface FailureFacts extends CommonFacts, Differences, Pick<Ending, 'to
 
 /** After a race, they are its serial orders. */
 export interface RaceFacts extends CommonFacts {
-  readonly race: RaceSeen & NearestOrders;
+  readonly race: RaceObservation & NearestOrders;
 }
 
 export type Facts = FailureFacts | RaceFacts;

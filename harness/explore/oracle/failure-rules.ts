@@ -71,7 +71,8 @@ export function refusedButDone({ oddStep, steps, sinceOddStep, unfamiliar, faile
 export function tornTransaction(facts: FailureFacts): Found {
   const torn = facts.missing.length + facts.extra.length > 0 && tornIn(facts.path, facts.effects);
   if (!torn) return undefined;
-  const [there, absent] = [torn.there, torn.absent].map((form) => briefly([form], []).join());
+  const there = briefly([torn.there], []).join();
+  const absent = briefly([torn.absent], []).join();
   const summary = `${there} is there without ${absent}, which one transaction writes with it`;
   return { summary, mayCompensate: compensationIn(facts) };
 }

@@ -5,30 +5,30 @@ import type { ToldStep } from '../../journeys/host/performance.ts';
 import { asShown, digestOf, type Effect, isOutside } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { briefly } from './brief.ts';
-import type { Compared, Comparison } from './compare.ts';
+import type { Comparison, EndingLines } from './compare.ts';
 import type { Circumstances } from './facts.ts';
 import type { Judgement } from './judge.ts';
-import type { RaceSeen } from './serial-orders.ts';
+import type { RaceObservation } from './serial-orders.ts';
 
 /** What the judge is given: plain data, which is stored with an ending. */
-export interface Seen extends Circumstances {
+export interface Observation extends Circumstances {
   readonly journey: string;
   readonly steps: readonly ToldStep[];
   readonly effects: readonly Effect[];
-  /** Then its orders take the place of the journey's reference. */
-  readonly race?: RaceSeen;
+  /** Then its orders take the place of the journey's baseline. */
+  readonly race?: RaceObservation;
   /** The tables that the readers of stores have left out on purpose. */
   readonly leftOut?: readonly string[];
 }
 
-export interface Finding extends Comparison, Judgement, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
+export interface Finding extends EndingLines, Judgement, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
   readonly hasFailedCheck: boolean;
   readonly brief: NonNullable<Ending['brief']>;
-  readonly seen: Seen;
+  readonly seen: Observation;
 }
 
 export interface Assessment {
-  readonly compared: Comparison;
+  readonly compared: EndingLines;
   /** Absent: the ending is expected, but for `suspects`. */
   readonly finding: Finding | undefined;
   /** The suspected bookkeeping in which it differs. */
@@ -36,8 +36,8 @@ export interface Assessment {
 }
 
 export function findingOf(
-  seen: Seen,
-  { compared, differences }: Compared,
+  seen: Observation,
+  { compared, differences }: Comparison,
   judgement: Judgement,
   rulings: Rulings,
 ): Finding {

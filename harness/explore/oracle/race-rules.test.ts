@@ -3,7 +3,7 @@ import type { ToldStep } from '../../journeys/host/performance.ts';
 import type { Effect } from '../model/effect.ts';
 import { parseLine } from '../model/lines.ts';
 import { judge } from './judge.ts';
-import { differencesFrom, nearestOrders, type Order, type Told } from './serial-orders.ts';
+import { type Answers, differencesFrom, nearestOrders, type Order } from './serial-orders.ts';
 
 const rows = (...texts: string[]): Effect[] => texts.map((text) => ({ ...parseLine(text), kind: 'rows' }));
 const step = (name: string, status: number, said?: string): ToldStep => ({
@@ -23,7 +23,7 @@ const both = (first: ToldStep[], second = first): Order[] => [
   { told: [null, first], effects: rows('notes by=bob') },
   { told: [null, null], effects: [] },
 ];
-function kindOf(orders: Order[], told: Told, effects: Effect[], { isRepeat = false, mayRetry = false } = {}) {
+function kindOf(orders: Order[], told: Answers, effects: Effect[], { isRepeat = false, mayRetry = false } = {}) {
   const race = { actors: ['ann', 'bob'], isRepeat, told, orders } as const;
   const near = nearestOrders(effects, race);
   const facts = { ...differencesFrom(near.nearest, effects, race), effects, isRetrying: mayRetry };

@@ -16,6 +16,7 @@ import { briefLineOf } from './brief.ts';
 import { type Found, type RaceFacts, type Violation, withCheck } from './facts.ts';
 import { onlyLacksColumns } from './path.ts';
 import {
+  type Answers,
   distanceFrom,
   hasFailed,
   isAlone,
@@ -23,7 +24,6 @@ import {
   isSerial,
   type Order,
   sides,
-  type Told,
   winnersIn,
 } from './serial-orders.ts';
 import { differenceIn, listed, outsideFirst, times } from './summary.ts';
@@ -32,7 +32,7 @@ const countIn = (effects: readonly Effect[], table: string): number =>
   effects.filter((one) => one.table === table && isNewRecord(one)).length;
 const mostIn = (orders: readonly Order[], table: string): number =>
   maxOf(orders.map((one) => countIn(one.effects, table)));
-const lastAnswer = (steps: Told[0]): string => answerInWords(steps?.at(-1) ?? { outcome: 'no answer' });
+const lastAnswer = (steps: Answers[0]): string => answerInWords(steps?.at(-1) ?? { outcome: 'no answer' });
 const isNumber = (value = ''): boolean => /^[+-]?\d+(?:\.\d+)?$/.test(value);
 
 const surplusOf = ({ extra, effects, race }: RaceFacts): readonly Effect[] =>

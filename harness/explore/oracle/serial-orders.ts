@@ -11,26 +11,26 @@ import { type Effect, type IsLeftOut, isAmong, leavingOut, minus, withoutCodes, 
 import { hasErrorType } from '../policy/index.ts';
 
 /** By actor. `null`: it did not act. */
-export type Told = readonly [readonly ToldStep[] | null, readonly ToldStep[] | null];
+export type Answers = readonly [readonly ToldStep[] | null, readonly ToldStep[] | null];
 
 export interface Order {
-  readonly told: Told;
+  readonly told: Answers;
   readonly effects: readonly Effect[];
 }
 
 /** Plain data, which is stored with an ending. */
-export interface RaceSeen {
+export interface RaceObservation {
   readonly actors: readonly [string, string];
   /** Both actors have sent the same request. */
   readonly isRepeat: boolean;
-  readonly told: Told;
+  readonly told: Answers;
   readonly orders: readonly Order[];
 }
 
 export const sides = [0, 1] as const;
 
 /** Equal answers have equal texts. */
-export const answerOf = (steps: Told[0]): string =>
+export const answerOf = (steps: Answers[0]): string =>
   JSON.stringify(
     steps &&
       withoutPolls(steps).map(({ name, outcome, status, result, said }) => [
@@ -45,20 +45,20 @@ export const answerOf = (steps: Told[0]): string =>
 export const isSerial = ({ told }: Order): boolean => !told.includes(null);
 export const isAlone = (order: Order): boolean => !isSerial(order) && order.told.some(Boolean);
 
-const isUnanswered = (steps: Told[0]): boolean => steps?.some(({ outcome }) => outcome === 'no answer') === true;
+const isUnanswered = (steps: Answers[0]): boolean => steps?.some(({ outcome }) => outcome === 'no answer') === true;
 
 /** GraphQL has no statuses, so there the name of the result tells. */
-export const isRefused = (steps: Told[0]): boolean =>
+export const isRefused = (steps: Answers[0]): boolean =>
   steps?.some(
     ({ outcome, result = '' }) => outcome === 'refused' || result === errorsResult || hasErrorType(result),
   ) === true;
 
-export const hasFailed = (steps: Told[0]): boolean => isUnanswered(steps) || isRefused(steps);
+export const hasFailed = (steps: Answers[0]): boolean => isUnanswered(steps) || isRefused(steps);
 
-const writesIn = (steps: Told[0]): readonly ToldStep[] => steps?.filter(({ name }) => !isRead(name)) ?? [];
+const writesIn = (steps: Answers[0]): readonly ToldStep[] => steps?.filter(({ name }) => !isRead(name)) ?? [];
 
 /** The actors that have succeeded, and whose writes got the answers that they get alone. */
-export function winnersIn(told: Told, { orders }: RaceSeen): readonly number[] {
+export function winnersIn(told: Answers, { orders }: RaceObservation): readonly number[] {
   const isAsAlone = (side: 0 | 1): boolean =>
     orders.some(
       (one) =>
@@ -70,13 +70,13 @@ export function winnersIn(told: Told, { orders }: RaceSeen): readonly number[] {
 }
 
 /** Does some order have the answers of this actor? */
-const isKnown = ({ told, orders }: RaceSeen, side: 0 | 1): boolean =>
+const isKnown = ({ told, orders }: RaceObservation, side: 0 | 1): boolean =>
   orders.some((one) => answerOf(one.told[side]) === answerOf(told[side]));
 
-export const hasUnknownAnswer = (race: RaceSeen): boolean =>
+export const hasUnknownAnswer = (race: RaceObservation): boolean =>
   sides.some((side) => !hasFailed(race.told[side]) && !isKnown(race, side));
 
-export const hasSeveralWrites = ({ orders }: RaceSeen): boolean =>
+export const hasSeveralWrites = ({ orders }: RaceObservation): boolean =>
   orders.some(({ told }) => told.some((steps) => writesIn(steps).length > 1));
 
 export interface NearestOrders {
@@ -88,7 +88,7 @@ export interface NearestOrders {
   readonly alike: readonly Order[];
 }
 
-export function nearestOrders(effects: readonly Effect[], race: RaceSeen): NearestOrders {
+export function nearestOrders(effects: readonly Effect[], race: RaceObservation): NearestOrders {
   const fitting = fittingOrders(race);
   const candidates = fitting.length > 0 ? fitting : race.orders.filter(isSerial);
   const distance = (order: Order): number => distanceFrom(order, effects, race);
@@ -99,10 +99,11 @@ export function nearestOrders(effects: readonly Effect[], race: RaceSeen): Neare
   return { isAllowed: isAsInSeries || alike.some((order) => fitting.includes(order)), candidates, nearest, alike };
 }
 
-function fittingOrders(race: RaceSeen): readonly Order[] {
+function fittingOrders(race: RaceObservation): readonly Order[] {
   const { told, orders, isRepeat } = race;
   const fits = (order: Order, side: 0 | 1): boolean => {
-    const [got, usual] = [told[side], order.told[side]];
+    const got = told[side];
+    const usual = order.told[side];
     if (answerOf(got) === answerOf(usual)) return true;
     // What it was promised before it failed still holds.
     const promised = hasFailed(got)
@@ -128,7 +129,7 @@ function fittingOrders(race: RaceSeen): readonly Order[] {
 export function differencesFrom(
   order: Order,
   effects: readonly Effect[],
-  { orders }: RaceSeen,
+  { orders }: RaceObservation,
 ): Record<'missing' | 'extra', readonly Effect[]> {
   const isCached = ({ kind, is }: Effect): boolean => kind === 'cache' && is === 'added';
   const serial = orders.filter(isSerial).flatMap((one) => one.effects);
@@ -138,12 +139,12 @@ export function differencesFrom(
   };
 }
 
-export function distanceFrom(order: Order, effects: readonly Effect[], race: RaceSeen): number {
+export function distanceFrom(order: Order, effects: readonly Effect[], race: RaceObservation): number {
   const { missing, extra } = differencesFrom(order, effects, race);
   return missing.length + extra.length;
 }
 
-export const raceWithout = (race: RaceSeen, isLeftOut: IsLeftOut): RaceSeen => ({
+export const raceWithout = (race: RaceObservation, isLeftOut: IsLeftOut): RaceObservation => ({
   ...race,
   orders: race.orders.map((order) => ({ ...order, effects: leavingOut(order.effects, isLeftOut) })),
 });

@@ -6,8 +6,8 @@
 import type { Ending, ExploredJourney } from '../../../core/evidence/exploration.ts';
 import { type Effect, type Form, lineOf, parseLine } from '../model/index.ts';
 import { acceptanceOf } from '../policy/index.ts';
-import type { Reference } from './compare.ts';
-import type { Finding, Seen } from './finding.ts';
+import type { Baseline } from './compare.ts';
+import type { Finding, Observation } from './finding.ts';
 
 interface StoredEffect extends Omit<Effect, 'cells'> {
   readonly text: string;
@@ -30,7 +30,7 @@ const storeEffects = (effects: readonly Effect[]): readonly StoredEffect[] =>
 const loadEffects = (effects: readonly StoredEffect[]): readonly Effect[] =>
   effects.map(({ text, ...effect }) => ({ ...effect, cells: parseLine(text).cells }));
 
-export function storeBaseline({ steps, states, path }: Reference): Stored<Reference> {
+export function storeBaseline({ steps, states, path }: Baseline): Stored<Baseline> {
   return {
     steps,
     states: states.map(storeEffects),
@@ -38,8 +38,8 @@ export function storeBaseline({ steps, states, path }: Reference): Stored<Refere
   };
 }
 
-export function loadBaseline({ reference }: ExploredJourney): Reference {
-  const { steps, states, path } = reference as Stored<Reference>;
+export function loadBaseline({ reference }: ExploredJourney): Baseline {
+  const { steps, states, path } = reference as Stored<Baseline>;
   return {
     steps,
     states: states.map(loadEffects),
@@ -47,13 +47,13 @@ export function loadBaseline({ reference }: ExploredJourney): Reference {
   };
 }
 
-export function storeObservation({ effects, race, ...rest }: Seen): Stored<Seen> {
+export function storeObservation({ effects, race, ...rest }: Observation): Stored<Observation> {
   const orders = race?.orders.map((order) => ({ ...order, effects: storeEffects(order.effects) })) ?? [];
   return { ...rest, effects: storeEffects(effects), ...(race && { race: { ...race, orders } }) };
 }
 
-export function loadObservation({ seen }: Ending): Seen {
-  const { effects, race, ...rest } = seen as Stored<Seen>;
+export function loadObservation({ seen }: Ending): Observation {
+  const { effects, race, ...rest } = seen as Stored<Observation>;
   const orders = race?.orders.map((order) => ({ ...order, effects: loadEffects(order.effects) })) ?? [];
   return { ...rest, effects: loadEffects(effects), ...(race && { race: { ...race, orders } }) };
 }

@@ -4,7 +4,7 @@ import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 import { landmarksIn } from './landmarks.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
-import { type Stretch, stretchesIn } from './sampling.ts';
+import { type SampleGroup, sampleGroupsIn } from './sampling.ts';
 import { type SeamTrait, seamKinds, traitsOf } from './seam-kinds.ts';
 import { type SeenSeam, seamName } from './seams.ts';
 
@@ -22,7 +22,7 @@ export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' |
   /** The user has not asked for it, so `valid` doesn't need it. */
   readonly isOptional?: true;
   /** The trials that share it may end alike. */
-  readonly stretch?: Stretch;
+  readonly group?: SampleGroup;
   /** Lower ones come first. */
   readonly rank: number;
 }
@@ -35,7 +35,7 @@ export function trialsAt(
   first?: PlannedTrial,
 ): readonly PlannedTrial[] {
   const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
-  const stretches = stretchesIn(seams);
+  const groups = sampleGroupsIn(seams);
   const queues = new Set(seams.flatMap(({ to, isPoll, record }) => (isPoll && record?.protocol === 'redis' ? to : [])));
   return seams.flatMap((seam) => {
     const [seamKind, ...finer] = traitsOf(seam, seams);
@@ -50,7 +50,7 @@ export function trialsAt(
     // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
     const own = possible.filter(({ isBetween }) => !isBetween);
     const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
-    const stretch = stretches.get(seam);
+    const group = groups.get(seam);
     return possible.map((kind): PlannedTrial => {
       const { from, to, request } = seam;
       const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
@@ -67,7 +67,7 @@ export function trialsAt(
         planned: [...(first?.planned ?? []), { kind, seam }],
         isReduced: isReduced(kind) || kind === substitute,
         rank: position * seamKinds.length + harm,
-        ...(kind.name === 'lost-request' && first === undefined && stretch && { stretch }),
+        ...(kind.name === 'lost-request' && first === undefined && group && { group }),
         // A service that connects anew each time has none.
         ...(kind.name === 'close-idle' && { isOptional: true }),
       };

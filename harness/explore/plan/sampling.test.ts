@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { sample, stretchesIn } from './sampling.ts';
+import { sample, sampleGroupsIn } from './sampling.ts';
 import type { SeenSeam } from './seams.ts';
 
 async function tried(ends: readonly (string | undefined)[]) {
@@ -10,7 +10,7 @@ async function tried(ends: readonly (string | undefined)[]) {
 }
 
 describe('a sample', () => {
-  it('of a stretch that ends alike is its ends, and one in 13', async () => {
+  it('of a group that ends alike is its ends, and one in 13', async () => {
     expect((await tried(Array(10).fill('a'))).made).toEqual([0, 9]);
     expect((await tried(Array(27).fill('a'))).made).toEqual([0, 26, 13]);
   });
@@ -42,10 +42,10 @@ it('the next step makes early only the reads of the role that it calls', () => {
       ['api', 'db', 'none'],
     ] as const
   ).map(([from, to, effect]) => ({ from, to, record: { effect, purpose: 'work' } }) as SeenSeam);
-  expect([...stretchesIn(seams).values()].map(({ mayHoldAlike }) => mayHoldAlike)).toEqual([false, true]);
+  expect([...sampleGroupsIn(seams).values()].map(({ mayHoldAlike }) => mayHoldAlike)).toEqual([false, true]);
 });
 
-it('a stretch ends at a durable write, and reads behind one may not hold for each other', () => {
+it('a group ends at a durable write, and reads behind one may not hold for each other', () => {
   const seams = (
     [
       ['client', 'applied'],
@@ -62,9 +62,9 @@ it('a stretch ends at a durable write, and reads behind one may not hold for eac
   ).map(
     ([from, effect, transaction]) => ({ from, to: 'db', record: { effect, transaction, purpose: 'work' } }) as SeenSeam,
   );
-  const found = seams.map((seam) => stretchesIn(seams).get(seam)?.mayHoldAlike);
+  const found = seams.map((seam) => sampleGroupsIn(seams).get(seam)?.mayHoldAlike);
   expect(found).toEqual([undefined, true, true, true, undefined, true, true, undefined, false, false]);
-  const stretches = stretchesIn(seams);
-  const all = [...new Set(stretches.values())];
-  expect([...stretches.values()].map((one) => all.indexOf(one))).toEqual([0, 0, 1, 2, 2, 3, 3]);
+  const groups = sampleGroupsIn(seams);
+  const all = [...new Set(groups.values())];
+  expect([...groups.values()].map((one) => all.indexOf(one))).toEqual([0, 0, 1, 2, 2, 3, 3]);
 });

@@ -5,7 +5,7 @@
 import { clients } from '../../../nemesis/index.ts';
 import { isDurable, type SeenSeam } from './seams.ts';
 
-export interface Stretch {
+export interface SampleGroup {
   /**
    * Nothing of its step is durable yet, or its transaction is rolled back as a whole. Otherwise a read whose error is
    * swallowed would lose the rest of the work, so samples that hold say nothing of their neighbours.
@@ -13,12 +13,13 @@ export interface Stretch {
   readonly mayHoldAlike: boolean;
 }
 
-/** The seams of one stretch share its object. */
-export function stretchesIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, Stretch> {
-  const stretches = new Map<SeenSeam, Stretch>();
-  const open = new Map<string, Map<string, Stretch>>();
+/** The seams of one group share its object. */
+export function sampleGroupsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, SampleGroup> {
+  const groups = new Map<SeenSeam, SampleGroup>();
+  const open = new Map<string, Map<string, SampleGroup>>();
   // After the first durable write, any role but the one that the step called may be at work for an earlier step.
-  let [early, hasWritten]: [string | undefined, boolean] = [undefined, false];
+  let early: string | undefined;
+  let hasWritten: boolean = false;
   for (const seam of seams) {
     const { from, to, record } = seam;
     if (record === undefined) continue;
@@ -29,15 +30,13 @@ export function stretchesIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, S
       open.delete(from);
       continue;
     }
-    const [own, key] = [
-      open.get(from) ?? new Map<string, Stretch>(),
-      `${to} ${record.effect === 'none' || record.transaction}`,
-    ];
-    const stretch = own.get(key) ?? { mayHoldAlike: !hasWritten || from === early || record.effect !== 'none' };
-    open.set(from, own.set(key, stretch));
-    stretches.set(seam, stretch);
+    const own = open.get(from) ?? new Map<string, SampleGroup>();
+    const key = `${to} ${record.effect === 'none' || record.transaction}`;
+    const group = own.get(key) ?? { mayHoldAlike: !hasWritten || from === early || record.effect !== 'none' };
+    open.set(from, own.set(key, group));
+    groups.set(seam, group);
   }
-  return stretches;
+  return groups;
 }
 
 /** Between two samples that end alike, at most so many are left out. */

@@ -146,7 +146,8 @@ export class SeamWatch {
 
   #count(edge: EdgeName, name: string, view?: RequestView, isPoll = false): SeenSeam {
     const { roleOf, now } = this.#options;
-    const [from, to] = [roleOf(edge.from), roleOf(edge.to)];
+    const from = roleOf(edge.from);
+    const to = roleOf(edge.to);
     const shown = isPoll ? `${name} (poll)` : name;
     const key = seamName({ from, to, request: withOneNameForScripts(shown) });
     const earlier = this.#byName.get(key) ?? [];

@@ -8,7 +8,7 @@ import {
 import { hasMask } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { leavingOut, parseLine } from '../model/index.ts';
-import { Assessor, judgementIn, loadBaseline, loadObservation } from '../oracle/index.ts';
+import { judgementIn, loadBaseline, loadObservation, Oracle } from '../oracle/index.ts';
 import { libraryOf, type Rulings } from '../policy/index.ts';
 
 /** Older runs have not stored what their judge was given. */
@@ -37,11 +37,8 @@ export function whyOutdated(stored: Exploration, rulings: Rulings): readonly str
 }
 
 export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
-  const assessor = new Assessor(
-    new Map(stored.journeys.map((journey) => [journey.name, loadBaseline(journey)])),
-    rulings,
-  );
-  const judged = new Map(stored.endings.map((ending) => [ending.id, judgeAgain(ending, assessor, rulings)]));
+  const oracle = new Oracle(new Map(stored.journeys.map((journey) => [journey.name, loadBaseline(journey)])), rulings);
+  const judged = new Map(stored.endings.map((ending) => [ending.id, judgeAgain(ending, oracle, rulings)]));
   // Two endings may have become one, which keeps its simplest trial unless only another was confirmed.
   const all = [...judged.values()].flatMap((ending) => ending ?? []);
   const endings = all.filter(
@@ -51,7 +48,7 @@ export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
   );
   const trials = stored.trials.map(({ suspects = [], ...trial }) => {
     const uncovered = stored.endings.flatMap((ending) =>
-      trial.endings.includes(ending.id) ? assessor.assess(loadObservation(ending)).suspects : [],
+      trial.endings.includes(ending.id) ? oracle.assess(loadObservation(ending)).suspects : [],
     );
     const open = [...new Set([...suspects, ...uncovered])].filter((name) => !rulings.isIgnored(name));
     const ids = trial.endings.flatMap((id) => (judged.has(id) ? (judged.get(id)?.id ?? []) : id));
@@ -80,10 +77,10 @@ function isBlind(journey: ExploredJourney, { isIgnored }: Rulings): boolean {
 }
 
 /** `undefined`: it is expected now. */
-function judgeAgain(ending: Ending, assessor: Assessor, rulings: Rulings): Ending | undefined {
+function judgeAgain(ending: Ending, oracle: Oracle, rulings: Rulings): Ending | undefined {
   const { ruling, acceptance: _, isOutside: __, excuses: ___, isConfirmed, ...rest } = ending;
   const seen = loadObservation(ending);
-  const { finding } = assessor.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
+  const { finding } = oracle.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
   // Two secrets look equal once they are masked, and an entry may have one in clear.
   const hasSecret = [...ending.with, ...ending.without].some(hasMask);
   if (hasSecret && (finding === undefined ? !isAllIgnored(ending, rulings) : ruling !== undefined)) return ending;

@@ -2,7 +2,7 @@
 
 import type { Ending, Exploration, Question } from '../../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
-import { Assessor, isOpen, Masks, type Race, type Rulings } from '../../../explore/index.ts';
+import { isOpen, Masks, Oracle, type Race, type Rulings } from '../../../explore/index.ts';
 import type { Snapshot } from '../../../stores/state.ts';
 import type { Remark } from '../../remarks.ts';
 import { type Learned, type Learning, learn } from '../learn/index.ts';
@@ -33,8 +33,8 @@ export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | '
 /** A pool may have a broken connection for each of the next few customers. */
 const probes = 4;
 
-const assessorOf = (journeys: readonly Learned[], rulings: Rulings): Assessor =>
-  new Assessor(new Map(journeys.map((learned) => [learned.name, learned])), rulings);
+const oracleOf = (journeys: readonly Learned[], rulings: Rulings): Oracle =>
+  new Oracle(new Map(journeys.map((learned) => [learned.name, learned])), rulings);
 
 export class AttemptRunner {
   readonly options: AttemptRunnerOptions;
@@ -94,14 +94,14 @@ export class AttemptRunner {
     this.#starts += 1;
     const instance = await start(this.#starts);
     const changeLog = new ChangeLog<Attempt>(instance, this.idle);
-    const assessor = assessorOf(this.#learning?.journeys ?? [], rulings);
+    const oracle = oracleOf(this.#learning?.journeys ?? [], rulings);
     const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
     const { masks, orders } = this;
     this.#context = {
       ...this.options,
       instance,
       changeLog,
-      assessor,
+      oracle,
       sameStart,
       masks,
       orders,
@@ -123,7 +123,7 @@ export class AttemptRunner {
     this.#learning = await learn({ ...context, onFirstVisit }, this.options.source.journeys)
       .then((learning) => new RaceLearner(context, this.late).addTo(learning, isWanted, this.orders))
       .finally(() => this.#doubtCrashes(context.instance));
-    this.#context = { ...context, assessor: assessorOf(this.#learning.journeys, context.rulings) };
+    this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
     return this.#learning;
   }
 
@@ -212,7 +212,7 @@ export class AttemptRunner {
 
   /** Is the next customer served as ever? If not, this returns the outcome with that as its ending. */
   async probe(learned: Learned, before: Outcome): Promise<Outcome | undefined> {
-    const { instance, assessor } = await this.open();
+    const { instance, oracle } = await this.open();
     const { clock, signal, settler } = instance.system;
     const until = clock.now() + nsOf(settler.horizonMs);
     for (let made = 1; ; made += 1) {
@@ -228,7 +228,7 @@ export class AttemptRunner {
         const { missed: _, ...played } = before;
         return {
           ...(before.seen.race?.told.includes(null) === false ? played : before),
-          finding: assessor.assess({ ...before.seen, laterCustomers }).finding,
+          finding: oracle.assess({ ...before.seen, laterCustomers }).finding,
         };
       }
       await clock.sleep(100 * made, signal);

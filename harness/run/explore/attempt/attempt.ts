@@ -4,7 +4,6 @@ import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
   type Assessment,
-  type Assessor,
   answerOf,
   type Change,
   type Finding,
@@ -12,11 +11,12 @@ import {
   isAmong,
   leaveSenderInDoubt,
   type Masks,
+  type Observation,
+  type Oracle,
   type PlannedTrial,
   type Race,
   type Rulings,
   type Schedule,
-  type Seen,
   type SeenSeam,
   tableOfCall,
 } from '../../../explore/index.ts';
@@ -44,14 +44,14 @@ export interface Attempt {
    * Both are without ageing. `watched`: for the whole horizon, whatever the state is. `left alone`: until the state is
    * right, for `watchMs` at most.
    */
-  readonly manner?: 'watched' | 'left alone';
+  readonly mode?: 'watched' | 'left alone';
   readonly watchMs?: number;
 }
 
 export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
 export interface Outcome extends Injected, Assessment {
-  readonly seen: Seen;
+  readonly seen: Observation;
   /** The user's own code went wrong, so the ending says nothing. */
   readonly mistake: string | undefined;
   readonly changes: readonly Change[];
@@ -77,7 +77,7 @@ export interface AttemptContext {
   readonly orders: ReadonlyMap<Race, Orders>;
   readonly ages: boolean;
   /** It is there once the journeys are learned. */
-  readonly assessor: Assessor;
+  readonly oracle: Oracle;
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
@@ -126,15 +126,19 @@ function hasRunOut({ sameStart }: AttemptContext, attempt: Attempt, { played }: 
 }
 
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
-  const { instance, changeLog, lasting, assessor } = context;
+  const { instance, changeLog, lasting, oracle } = context;
   const { clock, signal, settler, standIns, ends } = instance.system;
-  const { learned, manner, watchMs = 0 } = attempt;
-  const [from, earlierMistakes] = [clock.now(), standIns.mistakes.length];
+  const { learned, mode, watchMs = 0 } = attempt;
+  const from = clock.now();
+  const earlierMistakes = standIns.mistakes.length;
   const ageing = ageingOf(context, attempt);
   const injected = await visitFor(context, attempt, ageing);
   const { visit } = injected;
   const wait = settler.beginWait();
-  for (let [ageings, seenEnds, restartsLeft] = [0, ends.length, restartsMax]; ; ) {
+  let ageings = 0;
+  let seenEnds = ends.length;
+  let restartsLeft = restartsMax;
+  for (;;) {
     const unsettled = await instance.settle({ whilePending: ageing.once });
     // A service that has crashed since the first look may take longer to start than a system may stay at work.
     if (ends.length > seenEnds && restartsLeft-- > 0) wait.markProgress();
@@ -143,19 +147,19 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
     const busy = unsettled ?? (isOverdue ? settler.activity.ongoing : undefined);
     const { changes, late, check } = reading;
     const seen = seenIn(context, attempt, injected, reading, busy);
-    const { finding, compared, suspects } = assessor.assess(seen);
+    const { finding, compared, suspects } = oracle.assess(seen);
     const mistake =
       standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
     const look: Look = {
       finding,
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
-      isWatched: manner === 'watched' && !context.watched.has(watchKey(attempt, finding)),
+      isWatched: mode === 'watched' && !context.watched.has(watchKey(attempt, finding)),
       // Until its usual pause is over, the state may be a passing one.
       mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
       isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
       ...waited,
-      ...(manner === 'left alone' && { isKnownToLast: false, isHorizonOver: msOf(clock.now() - from) > watchMs }),
+      ...(mode === 'left alone' && { isKnownToLast: false, isHorizonOver: msOf(clock.now() - from) > watchMs }),
     };
     let next = nextStep(look);
     if (next === 'age') {
@@ -201,11 +205,11 @@ interface Ageing {
   once(): Promise<void>;
 }
 
-function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, manner }: Attempt): Ageing {
+function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, mode }: Attempt): Ageing {
   const { state, settler, standIns } = instance.system;
   let hasEverAged = false;
   const of = async (changes: readonly Change[]): Promise<boolean> => {
-    const hasAged = ages && manner === undefined && (await state.age(changes.filter(({ is }) => is === 'added'))) > 0;
+    const hasAged = ages && mode === undefined && (await state.age(changes.filter(({ is }) => is === 'added'))) > 0;
     if (hasAged) settler.activity.markChanged();
     hasEverAged ||= hasAged;
     return hasAged;
@@ -243,19 +247,20 @@ export async function readChanges(
   attempt: Attempt,
   visit: Visit,
 ): Promise<Omit<Reading, 'check'>> {
-  const { instance, changeLog, assessor } = context;
+  const { instance, changeLog, oracle } = context;
   const { masks = context.masks, all = [] } = ordersOf(context, attempt) ?? {};
   const usual = [...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)];
-  const [changes, late, lateSuspects]: [Change[], LateChange<Attempt>[], string[]] = [[], [], []];
+  const changes: Change[] = [];
+  const late: LateChange<Attempt>[] = [];
+  const lateSuspects: string[] = [];
   for (const change of await changeLog.read(visit.ids)) {
     const owner = changeLog.ownerOf(change);
     const effects = owner === undefined ? [] : masks.effectsOf([change]);
     // A journey may well change what the one before it has left.
     if (owner === undefined || (change.is !== 'added' && effects.some((effect) => isAmong(effect, usual))))
       changes.push(change);
-    else if (assessor.withoutSuspects(effects).length > 0)
-      late.push({ change, owner, at: instance.system.clock.now() });
-    else lateSuspects.push(...assessor.suspectsIn(effects));
+    else if (oracle.withoutSuspects(effects).length > 0) late.push({ change, owner, at: instance.system.clock.now() });
+    else lateSuspects.push(...oracle.suspectsIn(effects));
   }
   return { changes, late, lateSuspects };
 }
@@ -266,10 +271,11 @@ function seenIn(
   { visit, played }: Raced,
   { changes, check }: Reading,
   busy: Busy | undefined,
-): Seen {
+): Observation {
   const { instance, rulings } = context;
   const { learned, trial: { planned = [], overlap } = {} } = attempt;
-  const [race, orders] = [scheduleOf(attempt)?.race, ordersOf(context, attempt)];
+  const race = scheduleOf(attempt)?.race;
+  const orders = ordersOf(context, attempt);
   const rolesThat = (ended: Crash['how']): readonly string[] => [
     ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
   ];

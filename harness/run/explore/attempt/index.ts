@@ -2,4 +2,4 @@
 export { type Attempt, type AttemptContext, type Outcome, type TrialAttempt, watchKey } from './attempt.ts';
 export { AttemptRunner, type AttemptRunnerOptions } from './attempt-runner.ts';
 export { DataLost } from './between.ts';
-export { RaceLearner, Spoilt } from './races/learn.ts';
+export { CheckBrokenForGood, RaceLearner } from './races/learn.ts';

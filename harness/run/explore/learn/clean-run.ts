@@ -10,7 +10,7 @@ import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { lookAfterEachWrite } from './path.ts';
 
-export interface Study {
+export interface LearningContext {
   readonly instance: Instance;
   readonly changeLog: ChangeLog<unknown>;
   readonly masks: Masks;
@@ -22,7 +22,7 @@ export interface Study {
  * `paced`: with a pause before each step, which leaves no abandoned order behind, as a stop would. `traced`: paced, and
  * with a look after each write.
  */
-export type Manner = 'cold' | 'plain' | 'paced' | 'traced';
+export type RunMode = 'cold' | 'plain' | 'paced' | 'traced';
 
 export interface CleanRun {
   readonly visit: Visit;
@@ -44,12 +44,19 @@ export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
 
 const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
 
-export async function runClean(study: Study, name: string, manner: Manner, lateness?: Lateness): Promise<CleanRun> {
-  const { instance, changeLog, masks } = study;
+export async function runClean(
+  context: LearningContext,
+  name: string,
+  mode: RunMode,
+  lateness?: Lateness,
+): Promise<CleanRun> {
+  const { instance, changeLog, masks } = context;
   const { settler, signal, clock } = instance.system;
   const beganAt = clock.now();
-  const [earlier, path]: [(readonly Change[])[], CleanRun['path'][number][]] = [[], []];
-  let [lastStep, pausing] = ['', Promise.resolve()];
+  const earlier: (readonly Change[])[] = [];
+  const path: CleanRun['path'][number][] = [];
+  let lastStep = '';
+  let pausing = Promise.resolve();
   const pause = async (): Promise<void> => {
     await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
     earlier.push(await changeLog.read());
@@ -59,26 +66,26 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
     lastStep = step;
     return pausing;
   };
-  const isPaced = manner === 'paced' || manner === 'traced';
+  const isPaced = mode === 'paced' || mode === 'traced';
   const look = async (isOfOneTransaction: boolean): Promise<void> =>
     void path.push({ changes: await changeLog.read(), isOfOneTransaction });
-  const stopLooking = manner === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
+  const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
   instance.seams.begin();
-  instance.names.isWarmingUp = manner === 'cold';
+  instance.names.isWarmingUp = mode === 'cold';
   let visit: Visit;
   try {
     visit = await instance.visit(name, { retries: true, isFaultFree: true, ...(isPaced && { beforeStep }) });
     // A server may listen long before it has loaded the application.
-    for (let left = coldTriesMax - 1; manner === 'cold' && left > 0 && visit.steps.some(isTimedOut); left -= 1) {
+    for (let left = coldTriesMax - 1; mode === 'cold' && left > 0 && visit.steps.some(isTimedOut); left -= 1) {
       await instance.settle();
       visit = await instance.visit(name, { retries: true, isFaultFree: true });
     }
-    if (manner === 'cold') study.onFirstVisit?.(visit);
-    const problem = await problemOf(instance, visit, manner);
+    if (mode === 'cold') context.onFirstVisit?.(visit);
+    const problem = await problemOf(instance, visit, mode);
     if (problem !== undefined)
       throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
-    await awaitCalm(instance, manner === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
+    await awaitCalm(instance, mode === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
   } finally {
     instance.names.isWarmingUp = false;
     await stopLooking?.();
@@ -96,10 +103,10 @@ export async function runClean(study: Study, name: string, manner: Manner, laten
   };
 }
 
-export async function problemOf(instance: Instance, visit: Visit, manner: Manner): Promise<string | undefined> {
+export async function problemOf(instance: Instance, visit: Visit, mode: RunMode): Promise<string | undefined> {
   const unsettled = await instance.settle();
   // A heartbeat or a long poll may begin with the first customer. The horizon after the warm-ups learns it.
-  const busy = manner === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
+  const busy = mode === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
   const hasFailed = visit.mistake !== undefined || visit.steps.some(isBrokenStep);
   // What follows a step that was not ok often fails only for that reason.
   const odd = hasFailed ? visit.steps.find(({ outcome }) => outcome !== 'ok') : undefined;
@@ -113,7 +120,7 @@ export async function problemOf(instance: Instance, visit: Visit, manner: Manner
     (busy && `the system never became quiet: ${busy.text}`) ??
     (dead.length > 0 ? `${dead.join(', ')} ended` : undefined) ??
     // The warm-up of a journey with a race ends before that.
-    (manner === 'cold' && visit.actors ? undefined : await awaitCheck(instance, visit))
+    (mode === 'cold' && visit.actors ? undefined : await awaitCheck(instance, visit))
   );
 }
 
@@ -131,7 +138,8 @@ export async function awaitCheck(instance: Instance, visit: Visit): Promise<stri
 
 export async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
   const { clock, settler } = instance.system;
-  for (let [left, seen] = [learningCalmMs.rounds, -1]; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
+  let seen = -1;
+  for (let left = learningCalmMs.rounds; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
     seen = settler.activity.changedAt;
     await clock.sleep(calmMs - msOf(clock.now() - seen));
     if ((await instance.settle()) !== undefined) return;
@@ -139,7 +147,7 @@ export async function awaitCalm(instance: Instance, calmMs: number): Promise<voi
 }
 
 /** What a failed run has left must not count as the next one's. Resolves with whether the system is fit to go on. */
-export async function forgetLastRun({ instance, changeLog }: Study): Promise<boolean> {
+export async function forgetLastRun({ instance, changeLog }: LearningContext): Promise<boolean> {
   if (instance.system.standIns.mistakes.length + instance.crashes.length > 0 || (await instance.settle())) return false;
   await awaitCalm(instance, learningCalmMs.cold);
   await changeLog.read();

@@ -39,12 +39,14 @@ export class Lateness {
 
   async untilComplete(settler: Settler, read: () => Promise<readonly Change[]>): Promise<void> {
     if (this.#final?.size === 0) return;
-    let [before, calmBeforeMs] = [undefined as ReadonlySet<string> | undefined, 0];
+    let before = undefined as ReadonlySet<string> | undefined;
+    let calmBeforeMs = 0;
     for (const wait = settler.beginWait(); ; await wait.pause()) {
       const { seen, calmMs, isHorizonOver, isOverdue } = await wait.look(async () => outlineOf(await read()));
       if (before !== undefined && this.#differences(before, seen).length > 0)
         this.#pauseMs = Math.max(this.#pauseMs, calmBeforeMs);
-      [before, calmBeforeMs] = [seen, Math.max(calmMs, calmBeforeMs)];
+      before = seen;
+      calmBeforeMs = Math.max(calmMs, calmBeforeMs);
       const differences = this.#final && this.#differences(this.#final, seen);
       if (differences?.length === 0) return;
       if (!isHorizonOver && !isOverdue) continue;

@@ -4,10 +4,10 @@
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import {
+  type Baseline,
   type Masks,
   pathOf,
   type Race,
-  type Reference,
   type SeenSeam,
   seamName,
   tablesOfCalls,
@@ -15,13 +15,13 @@ import {
   writesAfterAnswers,
 } from '../../../explore/index.ts';
 import { Halt, isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, runClean, type Study } from './clean-run.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { doubtTurns } from './turns.ts';
 import { type FaultFreeRuns, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
 import { type Watched, watchHorizon } from './watch.ts';
 
-export interface Learned extends Reference {
+export interface Learned extends Baseline {
   readonly name: string;
   readonly seams: readonly SeenSeam[];
   /** Those that only some runs had. */
@@ -45,7 +45,7 @@ export interface Learning {
   readonly doubts: readonly string[];
   readonly questions: readonly Question[];
   /** Brings a later instance as far as the first was after learning. */
-  warmUp(study: Study): Promise<void>;
+  warmUp(context: LearningContext): Promise<void>;
 }
 
 interface JourneyRuns extends FaultFreeRuns {
@@ -58,23 +58,23 @@ interface JourneyRuns extends FaultFreeRuns {
 export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 : 1.25 * pauseMs + 1000);
 
 /** A journey that fails or varies is dropped. Throws a `Halt` if none is left. */
-export async function learn(study: Study, names: readonly string[]): Promise<Learning> {
-  const { instance, masks } = study;
+export async function learn(context: LearningContext, names: readonly string[]): Promise<Learning> {
+  const { instance, masks } = context;
   const doubts: string[] = [];
-  const warm = await withEach(study, names, doubts, async (name) => ({
+  const warm = await withEach(context, names, doubts, async (name) => ({
     name,
-    warmUp: await runClean(study, name, 'cold'),
+    warmUp: await runClean(context, name, 'cold'),
   }));
   if (warm.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
   const watched = await watchHorizon(
-    study,
+    context,
     warm.map(({ warmUp }) => warmUp),
   );
   const racing = new Map(
     warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
   );
   const others = warm.filter(({ name }) => !racing.has(name));
-  const all = await withEach(study, others, doubts, (one) => runWithoutFaults(study, one, watched));
+  const all = await withEach(context, others, doubts, (one) => runWithoutFaults(context, one, watched));
   // Masks are shared, so effects can be made only once all journeys have run.
   const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
   const steady = all.filter((runs) => {
@@ -97,7 +97,7 @@ export async function learn(study: Study, names: readonly string[]): Promise<Lea
 
 /** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
 async function withEach<Given, Made>(
-  study: Study,
+  context: LearningContext,
   journeys: readonly Given[],
   doubts: string[],
   make: (journey: Given) => Promise<Made>,
@@ -109,25 +109,25 @@ async function withEach<Given, Made>(
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       doubts.push(error.message);
-      if (!(await forgetLastRun(study))) throw new Halt('not-repeatable', doubts.join('; '));
+      if (!(await forgetLastRun(context))) throw new Halt('not-repeatable', doubts.join('; '));
     }
   }
   return made;
 }
 
 async function runWithoutFaults(
-  study: Study,
+  context: LearningContext,
   { name, warmUp }: Pick<FaultFreeRuns, 'name' | 'warmUp'>,
   { hasLateWork }: Watched,
 ): Promise<JourneyRuns> {
-  const { instance, masks } = study;
+  const { instance, masks } = context;
   const called = tablesOfCalls(instance.system.standIns.calls).map((table) => table.name);
   // A timer in memory shows in no traffic, and may have come early by chance. So outside effects are always awaited.
   const outside = masks.compared(warmUp.changes).flatMap(({ table }) => (called.includes(table) ? table : []));
   const lateness = new Lateness(hasLateWork ? undefined : outside);
-  const runPlain = (): Promise<CleanRun> => runClean(study, name, 'plain', lateness);
+  const runPlain = (): Promise<CleanRun> => runClean(context, name, 'plain', lateness);
   const plain = [await runPlain(), await runPlain(), await runPlain()] as const;
-  const runPaced = (): Promise<CleanRun> => runTraced(study, name, plain[0], lateness);
+  const runPaced = (): Promise<CleanRun> => runTraced(context, name, plain[0], lateness);
   const paced = plain[0].changes.length > 0 ? [await runPaced(), await runPaced()] : [];
   const withDoubt = await doubtTurns(
     instance,
@@ -139,14 +139,19 @@ async function runWithoutFaults(
 }
 
 /** Slow looks can make a caller give up. Such a run is repeated without them, so its passing states stay unknown. */
-async function runTraced(study: Study, name: string, usual: CleanRun, lateness: Lateness): Promise<CleanRun> {
+async function runTraced(
+  context: LearningContext,
+  name: string,
+  usual: CleanRun,
+  lateness: Lateness,
+): Promise<CleanRun> {
   try {
-    const run = await runClean(study, name, 'traced', lateness);
+    const run = await runClean(context, name, 'traced', lateness);
     if (toldIn(run) === toldIn(usual) && run.visit.steps.every(({ attempts }) => attempts <= 1)) return run;
   } catch (error) {
-    if (!isUnrepeatable(error) || !(await forgetLastRun(study))) throw error;
+    if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
   }
-  return runClean(study, name, 'paced', lateness);
+  return runClean(context, name, 'paced', lateness);
 }
 
 function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: JourneyRuns, masks: Masks): Learned {

@@ -11,7 +11,7 @@ import { isChange, longPollNs, type SeenRequest } from '../../../journeys/quiet/
 import { sortRare } from '../../../journeys/quiet/rare.ts';
 import { patienceMsOf } from '../../stage/patience.ts';
 import { carriesId, columnOf, rowOf } from '../system/index.ts';
-import type { CleanRun, Study } from './clean-run.ts';
+import type { CleanRun, LearningContext } from './clean-run.ts';
 
 export interface Watched {
   /** The background that was found, for later instances. */
@@ -31,8 +31,8 @@ const looksInHorizon = 8;
 /** Late work may well move one number twice. What changes more often, with no work going on, does so by itself. */
 const idleChangesLeast = 3;
 
-export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): Promise<Watched> {
-  const { instance, changeLog, masks } = study;
+export async function watchHorizon(context: LearningContext, warmUps: readonly CleanRun[]): Promise<Watched> {
+  const { instance, changeLog, masks } = context;
   const { plane, settler, clock, signal } = instance.system;
   const { activity, horizonMs } = settler;
   const { background } = activity;
@@ -43,7 +43,9 @@ export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): 
   });
   const looks: Look[] = [];
   const beganAt = activity.changedAt;
-  let [ownAt, workAt, from] = [beganAt, beganAt, clock.now()];
+  let ownAt = beganAt;
+  let workAt = beganAt;
+  let from = clock.now();
   const sort = (): ReturnType<typeof sortRare> =>
     sortRare(
       records.filter(({ endedAt }) => endedAt > ownAt),
@@ -79,7 +81,7 @@ export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): 
   const found = [...sort().background, ...blocking];
   background.adopt(found);
   const idle = leftMs() > 0 ? [] : looks.filter((look) => look.from > workAt);
-  const questions = learnIdleChanges(study, idle, new Set(warmUps.flatMap(({ changes }) => changes.map(rowOf))));
+  const questions = learnIdleChanges(context, idle, new Set(warmUps.flatMap(({ changes }) => changes.map(rowOf))));
   const late = changeLog.idle.without(looks.flatMap(({ changes }) => changes));
   // A slow poller may have come early by chance. Not every protocol tells whether a read has found something.
   const mayHaveFound = (record: TrafficRecord): boolean =>
@@ -95,7 +97,7 @@ export async function watchHorizon(study: Study, warmUps: readonly CleanRun[]): 
 
 /** `touched`: the rows that the warm-ups have changed. Returns a question for each that may be a journey's too. */
 function learnIdleChanges(
-  { changeLog, masks }: Study,
+  { changeLog, masks }: LearningContext,
   looks: readonly Look[],
   touched: ReadonlySet<string>,
 ): readonly Question[] {

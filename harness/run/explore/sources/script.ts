@@ -34,7 +34,8 @@ export function scriptSource(workload: Workload, scripts: Scripts, target: objec
       const send = await openSender(run, deployment, deadlineMs);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a script has no performer')));
       const check = await openChecks(run, deployment, stage, scripts.checkers);
-      let [visits, isSparing] = [0, false];
+      let visits = 0;
+      let isSparing = false;
       return {
         stage,
         isSparing: () => isSparing,
@@ -107,7 +108,8 @@ async function openSender(
   deadlineMs: number,
 ): Promise<(step: ScriptStep) => Promise<Outcome>> {
   const { target, recorder, signal } = run;
-  let [process, leader] = [0, undefined as string | undefined];
+  let process = 0;
+  let leader = undefined as string | undefined;
   // A follower may forward to the leader. Always asking a follower gives every visit the same seams, and most of them.
   const entrance = (): Endpoint => {
     const followers = deployment.clientUrls.filter(({ node }) => node !== leader);

@@ -30,7 +30,8 @@ export function handlingOf(
   }
   // Only a repetition without ageing shows that a violation is not due to it, and that needs fresh data.
   const mayAge = allowWrites && (reset !== undefined || !checksEverything);
-  const [foreign, flags] = ['the run did not start the system, so it', checksEverything ? ' with --reset' : ''];
+  const foreign = 'the run did not start the system, so it';
+  const flags = checksEverything ? ' with --reset' : '';
   return {
     ages: ages && mayAge,
     renew: reset === undefined ? undefined : (place) => runReset(reset, place),

@@ -23,7 +23,8 @@ export async function deploySystem(
 ): Promise<RunningSystem> {
   mkdirSync(place.directory);
   const run = openRun(prepared, place);
-  const [ready, closing] = [deferred<Connected>(), deferred()];
+  const ready = deferred<Connected>();
+  const closing = deferred();
   const ended = exercise(run, async (_run, deployment) => {
     ready.resolve(await connect(run, deployment, source, access));
     await closing.promise;

@@ -17,17 +17,16 @@ export class PollTurns {
   constructor({ plane, settler, clock }: RunningSystem) {
     const { background } = settler.activity;
     /** By signature, by the arrival of the poll, and by the node that has found work. */
-    const [last, open, claiming] = [
-      new Map<string, Deferred>(),
-      new Map<number, Deferred>(),
-      new Map<string, Deferred>(),
-    ];
+    const last = new Map<string, Deferred>();
+    const open = new Map<number, Deferred>();
+    const claiming = new Map<string, Deferred>();
     const removeRule = plane.addRule({
       id: 'poll-turns',
       decide: (request) => {
         if (this.isSuspended || request.mayWrite === true || !background.isPoll(request)) return undefined;
         const signature = background.signatureOf(request);
-        const [before, turn] = [last.get(signature), deferred()];
+        const before = last.get(signature);
+        const turn = deferred();
         last.set(signature, turn);
         open.set(request.receivedAt, turn);
         void (before?.promise ?? Promise.resolve()).then(() => clock.sleep(turnMs)).then(turn.resolve, turn.resolve);

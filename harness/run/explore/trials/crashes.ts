@@ -20,7 +20,8 @@ export async function controlCrashes(
 ): Promise<void> {
   const { instance } = await runner.open();
   const { clock } = instance.system;
-  const [beganAt, suspects] = [clock.now(), [...runner.crashes]];
+  const beganAt = clock.now();
+  const suspects = [...runner.crashes];
   const found = (): AttemptRunner['crashes'][number] | undefined => runner.crashes[suspects.length];
   const lifeMs = margin * maxOf(suspects.map((crash) => crash.lifeMs));
   const visitsOf = ({ name }: Learned): number =>

@@ -76,7 +76,8 @@ export class Explorer {
 
   /** Closes the system in the end, whatever has happened. */
   async explore(): Promise<void> {
-    const [runner, findings] = [this.#runner, this.#findings];
+    const runner = this.#runner;
+    const findings = this.#findings;
     try {
       await this.#plan();
       if (!this.#hasDropped) this.#queue.remarkOnChoice(false);
@@ -165,13 +166,14 @@ export class Explorer {
 
   /** The queue grows meanwhile, by the pairs that first failures open. */
   async #makeTrials(): Promise<void> {
-    const [findings, queue] = [this.#findings, this.#queue];
+    const findings = this.#findings;
+    const queue = this.#queue;
     findings.beginTrials();
     for (let taken = queue.take(); taken.length > 0; taken = queue.take()) {
       const own = taken.filter((trial) => findings.trial(trial.name).tries > 0 || this.#claims(claimOf(trial)));
       for (const { name } of taken.filter((trial) => !own.includes(trial)))
         findings.revise(name, { isRequired: false, leftOutBy: 'shard', why: 'it belongs to another lane' });
-      for (const { name, stretch } of await sample(own, (trial) => this.#endOf(trial))) {
+      for (const { name, group } of await sample(own, (trial) => this.#endOf(trial))) {
         if (findings.trial(name).tries > 0) continue;
         findings.revise(name, {
           isRequired: false,
@@ -179,7 +181,7 @@ export class Explorer {
           why: 'like those before and after, which end alike; --budget makes all',
         });
         // Once the ending of its neighbours is accepted, it must be made.
-        if (!stretch?.mayHoldAlike) findings.cutShort();
+        if (!group?.mayHoldAlike) findings.cutShort();
       }
     }
     this.#races.conclude([...queue.planned.values()]);
@@ -206,7 +208,7 @@ export class Explorer {
     }
     const { endings, suspects, isAged, status: state } = findings.trial(trial.name);
     const isBroken = findings.endings.some((one) => endings.includes(one.id) && wouldBeInvalid(one));
-    const mayStandForOthers = state === 'made' && (trial.stretch?.mayHoldAlike || isBroken);
+    const mayStandForOthers = state === 'made' && (trial.group?.mayHoldAlike || isBroken);
     return mayStandForOthers ? JSON.stringify([endings, suspects, isAged]) : undefined;
   }
 
@@ -218,7 +220,9 @@ export class Explorer {
   }
 
   async #conclude(): Promise<void> {
-    const [runner, findings, journeys] = [this.#runner, this.#findings, [...this.#learned.values()]];
+    const runner = this.#runner;
+    const findings = this.#findings;
+    const journeys = [...this.#learned.values()];
     const parts = { runner, findings, trials: this.#trials };
     this.#options.status?.('late effects');
     await awaitLateChanges(
@@ -288,7 +292,7 @@ export class Explorer {
         learned: this.#learned.get(trial.journey) as Learned,
         trial,
         retries: ending.retries,
-        manner: 'watched',
+        mode: 'watched',
       } as const;
       const { finding, missed, mistake, late } = await this.#trials.makeAndProbe(attempt);
       const isClean = finding !== undefined && (missed ?? mistake) === undefined && late.length === 0;

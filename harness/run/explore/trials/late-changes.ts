@@ -38,7 +38,7 @@ export async function awaitLateChanges(
   if (failed !== undefined) {
     const { attempt, message } = failed;
     const { trial } = attempt;
-    const finding = trial && (await trials.makeAndProbe({ ...attempt, trial, manner: 'watched' })).finding;
+    const finding = trial && (await trials.makeAndProbe({ ...attempt, trial, mode: 'watched' })).finding;
     if (finding?.hasFailedCheck !== true)
       findings.doubt(
         `the check of ${trial?.name ?? attempt.learned.name} held at first, but not in the end: ${message}`,
@@ -70,7 +70,7 @@ export async function explainLateChanges(
         findings.cutShort();
         continue;
       }
-      const { finding } = await trials.makeAndProbe({ ...owner, trial, manner: 'watched' });
+      const { finding } = await trials.makeAndProbe({ ...owner, trial, mode: 'watched' });
       explained.set(owner, finding !== undefined);
     }
     if (owner !== undefined && explained.get(owner) === true) continue;

@@ -49,14 +49,14 @@ export class Queue {
 
   /** `isUrgent`: these go before the others of their round. Returns how many do. */
   add(trials: readonly PlannedTrial[], isUrgent?: (trial: PlannedTrial) => boolean): number {
-    const named = trials.map(({ stretch, ...given }): PlannedTrial => {
+    const named = trials.map(({ group, ...given }): PlannedTrial => {
       const trial = {
         ...given,
         name: this.masked(given.name),
         ...(given.alias && { alias: this.masked(given.alias) }),
       };
       // No neighbour stands for what has changed.
-      return stretch === undefined || isUrgent?.(trial) ? trial : { ...trial, stretch };
+      return group === undefined || isUrgent?.(trial) ? trial : { ...trial, group };
     });
     for (const trial of named) this.planned.set(trial.name, trial);
     const options = this.#choice;
@@ -78,9 +78,9 @@ export class Queue {
   take(): readonly PlannedTrial[] {
     const [next] = this.#waiting;
     const { budgetMs, only } = this.#choice;
-    const isSampled = ({ stretch, name, alias = name }: PlannedTrial): boolean =>
-      stretch !== undefined &&
-      stretch === next?.stretch &&
+    const isSampled = ({ group, name, alias = name }: PlannedTrial): boolean =>
+      group !== undefined &&
+      group === next?.group &&
       budgetMs === undefined &&
       !only.includes(name) &&
       !only.includes(alias);

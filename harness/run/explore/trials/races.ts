@@ -11,7 +11,13 @@ import {
   type Race,
   serialSchedulesOf,
 } from '../../../explore/index.ts';
-import { type AttemptRunner, type Outcome, RaceLearner, Spoilt, type TrialAttempt } from '../attempt/index.ts';
+import {
+  type AttemptRunner,
+  CheckBrokenForGood,
+  type Outcome,
+  RaceLearner,
+  type TrialAttempt,
+} from '../attempt/index.ts';
 import type { Learned } from '../learn/index.ts';
 import type { Findings } from '../record/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
@@ -57,7 +63,7 @@ export class Races {
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       const { instance } = context;
-      if (runner.options.canReset && (error instanceof Spoilt || (await instance.settle()) !== undefined))
+      if (runner.options.canReset && (error instanceof CheckBrokenForGood || (await instance.settle()) !== undefined))
         await this.#trials.reset();
       return this.#refuse(race, error.message);
     } finally {
@@ -131,7 +137,7 @@ export class Races {
   async #watch(learned: Learned, race: Race): Promise<void> {
     this.#controlled.add(race);
     for (const schedule of serialSchedulesOf(race)) {
-      const outcome = await this.#runner.attempt({ learned, schedule, retries: false, manner: 'watched' });
+      const outcome = await this.#runner.attempt({ learned, schedule, retries: false, mode: 'watched' });
       if (this.#runner.needsResetAfter(outcome)) await this.#trials.reset();
       const why = outcome.finding?.summary ?? outcome.missed ?? outcome.mistake;
       if (why !== undefined) return void this.#refuse(race, `also one after the other, ${why}`);

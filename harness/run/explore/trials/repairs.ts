@@ -54,12 +54,12 @@ export class Repairs {
   /** Repeats one trial for each ending. The others that changed within the same time are taken to be like it. */
   async splitOff(runner: AttemptRunner, findings: Findings, trials: TrialRunner): Promise<void> {
     for (const [id, all] of groupBy(this.#changed(runner, trials), ({ finding }) => finding.id)) {
-      const { instance, assessor } = await runner.open();
+      const { instance, oracle } = await runner.open();
       const { horizonMs } = instance.system.settler;
       const [{ attempt, finding, afterMs }] = all as [Changed];
       if (afterMs > watchMsMaxOf(horizonMs)) continue;
       const watchMs = margin * afterMs + horizonMs;
-      const outcome = await runner.attempt({ ...attempt, manner: 'left alone', watchMs });
+      const outcome = await runner.attempt({ ...attempt, mode: 'left alone', watchMs });
       if (outcome.finding === undefined) runner.watched.delete(watchKey(attempt, finding));
       const tookMs = msOf((outcome.subject.alone?.to ?? 0) - (outcome.subject.alone?.from ?? 0));
       if (outcome.finding !== undefined || (outcome.missed ?? outcome.mistake) !== undefined || tookMs < horizonMs) {
@@ -67,7 +67,7 @@ export class Repairs {
         if (runner.needsResetAfter(outcome)) await trials.reset();
         continue;
       }
-      const repaired = assessor.assess({ ...finding.seen, repairedAfterMs: tookMs }).finding as Finding;
+      const repaired = oracle.assess({ ...finding.seen, repairedAfterMs: tookMs }).finding as Finding;
       // Meanwhile the last trials have had as much time.
       const alike = this.#changed(runner, trials).filter((one) => one.finding.id === id && one.afterMs <= watchMs);
       for (const one of alike) {

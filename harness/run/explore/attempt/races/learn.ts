@@ -1,6 +1,7 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
 import {
+  type Answers,
   answerOf,
   type Change,
   type Masks,
@@ -11,7 +12,6 @@ import {
   seamOfActor,
   serialSchedulesOf,
   stepInWords,
-  type Told,
   type Trace,
   traceIn,
   withNames,
@@ -37,7 +37,7 @@ import { visitInRace } from './visit.ts';
 
 interface OrderRun {
   readonly visit: Visit;
-  readonly told: Told;
+  readonly told: Answers;
   readonly changes: readonly Change[];
   /** After the set-up. */
   readonly before: readonly Change[];
@@ -47,7 +47,7 @@ interface OrderRun {
 }
 
 /** A check that looks at everything has failed, and would fail in all later trials. */
-export class Spoilt extends Halt {}
+export class CheckBrokenForGood extends Halt {}
 
 export class RaceLearner {
   readonly #context: AttemptContext;
@@ -65,7 +65,9 @@ export class RaceLearner {
     isWanted: (journey: string) => boolean,
     orders: Map<Race, Orders>,
   ): Promise<Learning> {
-    const [journeys, doubts, questions] = [[...learning.journeys], [...learning.doubts], [...learning.questions]];
+    const journeys = [...learning.journeys];
+    const doubts = [...learning.doubts];
+    const questions = [...learning.questions];
     for (const [name, actors] of [...learning.racing].filter(([journey]) => isWanted(journey))) {
       try {
         const { own, ...learned } = await this.#journey(name, actors);
@@ -241,12 +243,12 @@ export class RaceLearner {
     if (!source.checksEverything)
       return ((await instance.seams.without(() => visit.check?.()))?.is ?? 'held') === 'held';
     const problem = await awaitCheck(instance, visit);
-    if (problem !== undefined) throw new Spoilt('not-repeatable', `one after the other, ${problem}`);
+    if (problem !== undefined) throw new CheckBrokenForGood('not-repeatable', `one after the other, ${problem}`);
     return true;
   }
 }
 
-const toldInWords = (told: Told | undefined): string =>
+const toldInWords = (told: Answers | undefined): string =>
   (told ?? []).flatMap((steps) => steps?.slice(-1).map(stepInWords) ?? []).join(' and ');
 
 /** Without the requests that only some runs have. */

@@ -16,7 +16,8 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
   const { background } = settler.activity;
   const { held, nth, awaited, counts, actors, withinMs = delayMs } = overlap;
   const signature = background.signatureOf(awaited);
-  const [story, release] = [new Story(actors, instance), deferred()];
+  const story = new Story(actors, instance);
+  const release = deferred();
   const now = {
     alike: 0,
     hasCome: false,

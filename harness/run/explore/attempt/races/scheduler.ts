@@ -11,7 +11,7 @@ import type { Choice, FaultAction, RequestView, SeenResponse } from '../../../..
 import { type Deferred, deferred } from '../../../../../core/util/deferred.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import { keyOf, otherSide, type Point, type Schedule, type Side, type Told } from '../../../../explore/index.ts';
+import { type Answers, keyOf, otherSide, type Point, type Schedule, type Side } from '../../../../explore/index.ts';
 import type { ToldStep } from '../../../../journeys/host/performance.ts';
 import { requestName } from '../../../../journeys/quiet/background.ts';
 import { raceMs } from '../../../stage/patience.ts';
@@ -21,7 +21,7 @@ import { Story } from './story.ts';
 export type Act = () => Promise<readonly ToldStep[]>;
 
 export interface Played {
-  readonly told: Told;
+  readonly told: Answers;
   /** When the actor that went first began and ended. */
   readonly first: readonly [from: number, to: number];
   readonly story: Story;
@@ -132,13 +132,16 @@ export class Scheduler {
 
   async #interleave(first: Side, [point, secondPoint]: readonly Point[]): Promise<Pick<Played, 'missed' | 'isApart'>> {
     const second = otherSide(first);
-    const [leader, follower] = [this.#actors[first], this.#actors[second]];
+    const leader = this.#actors[first];
+    const follower = this.#actors[second];
     await this.#turn(first, point);
     const hasMissed = leader.stop !== 'at its point';
     await this.#turn(second, secondPoint);
     const isApart = !hasMissed && !hasMet(follower, leader);
     const lacking = hasMissed ? point : follower.stop !== 'at its point' ? secondPoint : undefined;
-    for (let [side, turns, idle] = [first, 0, 0]; idle < 2 && turns < turnsMax; side = otherSide(side), turns += 1) {
+    let turns = 0;
+    let idle = 0;
+    for (let side = first; idle < 2 && turns < turnsMax; side = otherSide(side), turns += 1) {
       const actor = this.#actors[side];
       if (actor.told === undefined) await this.#turn(side);
       idle = actor.inTurn.size === 0 || actor.told !== undefined ? idle + 1 : 0;
@@ -150,7 +153,8 @@ export class Scheduler {
   /** Lets this actor run until it ends, comes to the point, or waits for the other. */
   async #turn(side: Side, point?: Point): Promise<void> {
     const { clock, signal } = this.#instance.system;
-    const [actor, other] = [this.#actors[side], this.#actors[otherSide(side)]];
+    const actor = this.#actors[side];
+    const other = this.#actors[otherSide(side)];
     const beganAt = clock.now();
     Object.assign(actor, { point, stop: undefined, activeAt: beganAt });
     actor.inTurn.clear();
@@ -187,7 +191,8 @@ export class Scheduler {
   /** Completes "it …". `undefined`: it may still be at work. */
   async #blockOf(side: Side, turnBeganAt: number): Promise<string | undefined> {
     const { clock, state } = this.#instance.system;
-    const [actor, other] = [this.#actors[side], this.#actors[otherSide(side)]];
+    const actor = this.#actors[side];
+    const other = this.#actors[otherSide(side)];
     const { gapMs, durationMs } = this.#schedule.race.traces[side];
     if (msOf(clock.now() - turnBeganAt) > raceMs.turn(durationMs)) return 'takes too long';
     const [open] = actor.open;

@@ -68,7 +68,8 @@ async function visitUntil(
   pauseMs: number,
 ): Promise<Pick<Injected, 'visit'> & { readonly acts: readonly [Act, Act] | undefined }> {
   const { plane, settler, signal } = instance.system;
-  let [isCaught, acts] = [false, undefined as readonly [Act, Act] | undefined];
+  let isCaught = false;
+  let acts = undefined as readonly [Act, Act] | undefined;
   const actOf =
     (deliver: Deliver): Act =>
     async () => [stepOf(seam, await deliver())];
