@@ -30,7 +30,10 @@ const layered = (tree, parts) => [
     comment: `${tree}/index.ts lists its parts in their order.`,
     severity: 'error',
     from: { path: `^${tree}/${part}/`, pathNot: aTest },
-    to: { path: `^${tree}/`, pathNot: [`^${tree}/${part}/`, ...parts.slice(0, at).map((one) => `^${tree}/${one}/index\\.ts$`)] },
+    to: {
+      path: `^${tree}/`,
+      pathNot: [`^${tree}/${part}/`, ...parts.slice(0, at).map((one) => `^${tree}/${one}/index\\.ts$`)],
+    },
   })),
   {
     name: 'explorer-is-behind-its-index',

@@ -229,6 +229,8 @@ export interface Exploration {
   /** By phase, from `deploy` on. Of the first lane, if there were several. */
   readonly phasesMs?: Readonly<Record<string, number>>;
   readonly lanes?: number;
+  /** Of git, in the working directory. */
+  readonly commit?: string;
   readonly acceptFile: string;
 }
 

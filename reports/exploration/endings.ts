@@ -91,7 +91,10 @@ function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { s
   const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
   if (ruling?.is === 'accepted') return { status: 'accepted', standing: `Accepted ${reason}` };
   if (ruling === undefined && !breaksPromise(ending))
-    return { status: 'to review', standing: excusesOf(ending, acceptFile) ?? 'This may be intended, so a person must accept or reject it.' };
+    return {
+      status: 'to review',
+      standing: excusesOf(ending, acceptFile) ?? 'This may be intended, so a person must accept or reject it.',
+    };
   const told = (status: string, standing: string): { status: string; standing: string } =>
     ruling === undefined
       ? { status, standing }

@@ -34,20 +34,23 @@ interface Settings {
   readonly of?: number;
   readonly skip?: string[];
   readonly allowUnknown?: boolean;
+  readonly commit?: string;
+  readonly compareLibraries?: boolean;
 }
 
 /** They share a single trial, and the shard that has it comes first. Shard n took n minutes. */
-async function shards({ shop = plainShop, of = 2, skip = [], allowUnknown = false }: Settings = {}): Promise<Shard[]> {
+async function shards(settings: Settings = {}): Promise<Shard[]> {
+  const { shop = plainShop, of = 2, skip = [], allowUnknown = false, commit = 'a', compareLibraries } = settings;
   const config = { ...resolveForTest(), runsDirectory, reporters: [], allowUnknown };
   const usual = { hasNoTargetFile: false, only: [lostCharge], skip, acceptFile: '', ages: true, allowWrites: false };
   const all: Shard[] = [];
   for (let index = 1; index <= of; index += 1) {
-    const options = { ...usual, shard: { index, of } };
+    const options = { ...usual, compareLibraries, shard: { index, of } };
     const explored = await exploreSimulated(shop, options);
     const clock = { ...startRunClock(), now: () => index * 60e9 };
     const directory = createRunDirectory(runsDirectory, config.name, clock.startedAtIso);
     openJournal(directory, { config, options, done: [] });
-    const { exitCode } = await publish({ config, registry, clock, directory, again: '' }, explored, io);
+    const { exitCode } = await publish({ config, registry, clock, directory, again: '' }, { ...explored, commit }, io);
     all.push({ directory, exitCode, made: madeIn(explored).length });
   }
   return all.sort((a, b) => b.made - a.made);
@@ -70,6 +73,13 @@ describe('shards', () => {
     ]);
     expect(await report(some)).toBe(0);
     expect(await report(await shards({ skip: [lostCharge] }))).toBe(2);
+  });
+
+  it.each([
+    [{ commit: 'b' }, 'they are of the commits a and b'],
+    [{ compareLibraries: true }, 'they were planned differently'],
+  ])('are refused if one has %j', async (other, why) => {
+    await expect(report([(await shards())[0], (await shards(other))[1]] as Shard[])).rejects.toThrow(why);
   });
 
   it('took as long as the slowest', async () => {

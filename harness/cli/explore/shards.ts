@@ -26,23 +26,22 @@ export async function mergeShards(
   const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
   const journals = await Promise.all(runs.map((run) => readJournal(run)));
   const [first, ...others] = journals as [ExploreSettings, ...ExploreSettings[]];
-  const identity = ({
-    config: { target, targetOptions, bug },
-    options: { command, only, skip, shard },
-  }: ExploreSettings): unknown => [path.basename(target), targetOptions, bug, command, only, skip, shard?.of];
-  if (others.some((other) => !isDeepStrictEqual(identity(other), identity(first))))
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: 'these runs are no shards of one exploration',
-      expected: 'the same target, options and number of shards',
-    });
   const stored = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report));
+  const parts = stored.map(({ evidence }) => evidence.exploration) as [Exploration];
+  if (others.some((other) => !isDeepStrictEqual(planOf(other), planOf(first))))
+    throw noShards('they were planned differently', 'the same target, options and number of shards');
+  // A shard that was made outside a repository has none.
+  const commits = [...new Set(parts.flatMap(({ commit }) => commit ?? []))];
+  if (commits.length > 1)
+    throw noShards(
+      `they are of the commits ${commits.map((one) => one.slice(0, 8)).join(' and ')}`,
+      'shards of one commit',
+    );
   const gaps = gapsIn(journals);
   // A job that was lost may have found something, so `--allow-unknown` doesn't cover it.
   const allowUnknown = gaps.length === 0 && journals.every((one) => one.config.allowUnknown);
   const config = { ...first.config, ...output, allowUnknown };
   const options = { ...first.options, shard: undefined };
-  const parts = stored.map(({ evidence }) => evidence.exploration) as [Exploration];
   const chosen = withPartsOfNames(options, parts[0].trials);
   const exploration = merged(parts, (trial) => leftOutByName(trial, chosen) === undefined);
   const whole = beginRun(
@@ -56,6 +55,21 @@ export async function mergeShards(
   );
   return exitCode;
 }
+
+/** The settings that decide which trials there are, and how they are judged. */
+function planOf({ config, options }: ExploreSettings): unknown {
+  const { target, targetOptions, bug, horizonMs } = config;
+  const { command, only, skip, shard, compareLibraries, crashPoints, killStores } = options;
+  const switches = [compareLibraries, crashPoints, killStores].map(Boolean);
+  return [path.basename(target), targetOptions, bug, horizonMs, command, only, skip, shard?.of, switches];
+}
+
+const noShards = (why: string, expected: string): UsageError =>
+  new UsageError({
+    code: 'conflicting-settings',
+    happened: `these runs are no shards of one exploration: ${why}`,
+    expected,
+  });
 
 /** The trials alone don't show every gap: a shard may have only races, which are not required. */
 function gapsIn(journals: readonly ExploreSettings[]): readonly string[] {

@@ -14,7 +14,9 @@ import { differenceIn, lacking, listed, outsideFirst, times } from './summary.ts
 
 const hostOf = (table: string): string => table.split('/', 1).join();
 
-/** A row that has nothing but a part of a usual one's values shows that work was skipped, and not that it was undone. */
+/**
+ * A row that has nothing but a part of a usual one's values shows that work was skipped, and not that it was undone.
+ */
 const compensationIn = ({ unfamiliar, path }: FailureFacts): readonly Effect[] =>
   unfamiliar.filter((effect) => !onlyLacksColumns(effect, formsOn(path)));
 

@@ -1,4 +1,6 @@
-/** Finds a number or a time that has made a step of its path too often: stock that is taken twice, or a month too many. */
+/**
+ * Finds a number or a time that has made a step of its path too often: stock that is taken twice, or a month too many.
+ */
 import { areAlike, columnsBetween, type Effect, type Form } from '../model/index.ts';
 import { namesQuantity, namesState } from '../policy/index.ts';
 import type { Path } from './path.ts';

@@ -1,4 +1,6 @@
-/** What the rules look for after a race. The promise is serializability: steps that overlap end as they would in series. */
+/**
+ * What the rules look for after a race. The promise is serializability: steps that overlap end as they would in series.
+ */
 
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import {

@@ -1,7 +1,7 @@
 /**
- * Every list of names by which the explorer guesses. Traffic can't tell a log of attempts from a table of payments: both
- * get a row for each try. So a difference in what a name suggests to be bookkeeping is a question for the user, and
- * other names only give an excuse. Names match as whole words.
+ * Every list of names by which the explorer guesses. Traffic can't tell a log of attempts from a table of payments:
+ * both get a row for each try. So a difference in what a name suggests to be bookkeeping is a question for the user,
+ * and other names only give an excuse. Names match as whole words.
  */
 import { type Effect, isOutside } from '../model/index.ts';
 

@@ -24,6 +24,7 @@ import { startRunClock } from '../time.ts';
 import {
   claim,
   commandFor,
+  currentCommit,
   type Findings,
   folderOfLane,
   type LanePart,
@@ -59,6 +60,7 @@ export async function runExploration(
   const earlier = options.since === undefined ? undefined : await readEarlier(options.since);
   await refuseWithoutReaders(prepared.target, rulings.isIgnored);
   const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
+  const commit = await currentCommit();
   const clock = startRunClock();
   const directory = createRunDirectory(folderOfLane(options) ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
@@ -183,7 +185,7 @@ export async function runExploration(
   );
   if (others?.haveFound && !hasInvalid)
     findings.doubt('a lane has ended as if it had found something, and left no finding');
-  const own = { ...findings.exploration, ...defined({ unused }), phasesMs };
+  const own = { ...findings.exploration, ...defined({ unused, commit }), phasesMs };
   for (const trial of parts.flatMap((part) => part.done)) journal(trial);
   const chosen = withPartsOfNames(options, own.trials);
   const isShared = claims !== undefined && options.lane === undefined;

@@ -1,4 +1,5 @@
 /** Collects the trials and endings of an exploration, and tells the user of each new ending at once. */
+import assert from 'node:assert';
 import {
   breaksPromise,
   type Crash,
@@ -123,7 +124,9 @@ export class Findings {
   }
 
   trial(name: string): Trial {
-    return this.#trials.get(name) as Trial;
+    const trial = this.#trials.get(name);
+    assert(trial !== undefined, `${name} was never planned`);
+    return trial;
   }
 
   revise(name: string, change: Partial<Pick<Trial, 'status' | 'why' | 'isRequired' | 'suspects' | 'leftOutBy'>>): void {
@@ -135,7 +138,7 @@ export class Findings {
   }
 
   #amend(name: string, change: (trial: Trial) => Partial<Trial>): void {
-    const trial = this.#trials.get(name) as Trial;
+    const trial = this.trial(name);
     this.#trials.set(name, { ...trial, ...change(trial) });
   }
 
@@ -199,7 +202,7 @@ export class Findings {
   }
 
   skip({ name }: PlannedTrial, why: string, isInvalid = this.isInvalid): void {
-    const trial = this.#trials.get(name) as Trial;
+    const trial = this.trial(name);
     if (isInvalid) this.cutShort();
     if (trial.failures.length > 1 && !trial.isRequired) this.#trials.delete(name);
     // Once the verdict is invalid, it needs no more trials.
@@ -207,7 +210,8 @@ export class Findings {
   }
 
   conclude({ name }: PlannedTrial, result: TrialResult): void {
-    const { why: _, ...planned } = this.#trials.get(name) as Trial;
+    assert(result.status !== 'made' || result.reached > 0, `${name} counts as made, but never reached its seam`);
+    const { why: _, ...planned } = this.trial(name);
     this.#trials.set(name, { ...planned, ...result });
     this.#options.onConcluded({ ...planned, ...result });
   }
