@@ -1,4 +1,5 @@
 /** What a journey has left in a store or at a stand-in, without the values that differ in every run. */
+import { groupBy } from '../../../core/util/group-by.ts';
 import type { Change } from './change.ts';
 
 /** One state of a row. Neither its names nor its values have spaces. */
@@ -38,17 +39,17 @@ export const isAmong = (form: Form, others: readonly Form[]): boolean => others.
 export const countOf = (form: Form, others: readonly Form[]): number =>
   others.filter((other) => areEqual(form, other)).length;
 
-export const distinct = <One extends Form>(forms: readonly One[]): readonly One[] =>
-  forms.filter((form, at) => forms.findIndex((other) => areEqual(form, other)) === at);
+/** For sets of forms, since one journey may write thousands of rows. */
+const keyOf = ({ table, is, cells }: Form): string => JSON.stringify([table, is, ...cells]);
+
+export const distinct = <One extends Form>(forms: readonly One[]): readonly One[] => [
+  ...new Map(forms.map((form) => [keyOf(form), form])).values(),
+];
 
 /** The difference of two multisets: what `all` has more often than `others`. */
 export function minus<One extends Form>(all: readonly One[], others: readonly Form[]): readonly One[] {
-  const unmatched = [...others];
-  return all.filter((form) => {
-    const at = unmatched.findIndex((other) => areEqual(form, other));
-    if (at !== -1) unmatched.splice(at, 1);
-    return at === -1;
-  });
+  const unmatched = groupBy(others, keyOf) as ReadonlyMap<string, Form[]>;
+  return all.filter((form) => unmatched.get(keyOf(form))?.pop() === undefined);
 }
 
 export const areSameState = (one: readonly Form[], other: readonly Form[]): boolean =>
