@@ -191,6 +191,11 @@ it("stops no store that may be another's without --kill-stores, and says why", a
   expect((await explored(true)).nodes).toEqual(['api-1', 'db-1']);
 });
 
+it('finds a late retry although a crash in the next trial has ended its timer', async () => {
+  const shop = { ...plainShop, effect: 'invoice', noise: ['crash'], startMs: 50, mistake: 'late retry' } as const;
+  expect(await exploreSimulated(shop)).toMatchObject({ verdict: 'invalid', endings: [{ kind: 'doubled' }] });
+});
+
 it('goes on when a table that is too large changes, but is not valid then', async () => {
   const system = (simulated: RunningSystem): RunningSystem => {
     let looks = 0;

@@ -225,13 +225,17 @@ export class Explorer {
     const journeys = [...this.#learned.values()];
     const parts = { runner, findings, trials: this.#trials };
     this.#options.status?.('late effects');
+    // An ending that breaks the promise is confirmed below, and the verdict is not valid either way.
+    const isBroken = (): boolean => findings.endings.some((one) => !one.ruling && breaksPromise(one));
+    for (const attempt of this.#trials.cutTimers.attempts) {
+      if (isBroken()) findings.cutShort();
+      else await this.#trials.make(attempt, false);
+    }
     await awaitLateChanges(
       parts,
       journeys.filter(({ race }) => race === undefined),
     );
-    // An ending that breaks the promise is confirmed next, and the verdict is not valid either way.
-    const isBroken = findings.endings.some((one) => !one.ruling && breaksPromise(one));
-    if (runner.crashes.length > 0 && isBroken) findings.cutShort();
+    if (runner.crashes.length > 0 && isBroken()) findings.cutShort();
     else if (runner.crashes.length > 0) {
       this.#options.status?.('control');
       await controlCrashes(runner, findings, journeys);

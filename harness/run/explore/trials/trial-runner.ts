@@ -3,12 +3,14 @@
 import { type Finding, isOpen } from '../../../explore/index.ts';
 import { type AttemptRunner, type Outcome, type TrialAttempt, watchKey } from '../attempt/index.ts';
 import type { Findings } from '../record/index.ts';
+import { CutTimers } from './cut-timers.ts';
 
 export class TrialRunner {
   readonly #runner: AttemptRunner;
   readonly #findings: Findings;
   /** The attempts whose endings were recorded, and when each began. */
   readonly unexpected: { readonly attempt: TrialAttempt; readonly finding: Finding; readonly from: number }[] = [];
+  readonly cutTimers = new CutTimers();
   #previous: TrialAttempt | undefined;
   #hasViolation = false;
   #isUnprobed = false;
@@ -74,6 +76,7 @@ export class TrialRunner {
     const { finding, missed, mistake } = outcome;
     const isSound = counts && (missed ?? mistake) === undefined;
     if (isSound) this.#findings.suspect(attempt.trial, outcome.suspects);
+    if (isSound) this.cutTimers.note(attempt, outcome, (await this.#runner.open()).instance);
     if (isSound && finding !== undefined) {
       this.unexpected.push({ attempt, finding, from: outcome.subject.alone?.from ?? 0 });
       if (outcome.wasWatched && !isDisturbed(outcome)) this.#runner.watched.add(watchKey(attempt, finding));
