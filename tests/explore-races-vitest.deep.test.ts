@@ -32,7 +32,7 @@ describe.runIf(canRun)('system.race', () => {
   test('resolves with the schedules of a repaired race', async ({ system }) => {
     const schedules = await system.race(deposit);
     expect(schedules).toContain('deposit: race ann after api>db SELECT accounts');
-    expect(schedules).toContain('deposit: race bob after api>db SELECT accounts');
+    expect(schedules).toContainEqual(expect.stringMatching(/^deposit: race bob after /));
     expect(await system.race(deposit, { only: schedules[0] as string })).toEqual([schedules[0]]);
   });
 

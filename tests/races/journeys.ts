@@ -31,7 +31,8 @@ export const coupon = afterSetUp('coupon', ['/redeem']);
 export const pay = afterSetUp('pay', ['/pay']);
 export const job = afterSetUp('job', ['/jobs']);
 
-export const counter = afterSetUp('counter', ['/count']);
+// A built-in workload has the name `counter`.
+export const counter = afterSetUp('count', ['/count']);
 export const cache = afterSetUp('cache', ['/price'], ['/reprice']);
 export const claim = afterSetUp('claim', ['/claim']);
 export const deadlock = afterSetUp(
