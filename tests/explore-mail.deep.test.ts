@@ -45,6 +45,7 @@ describe.runIf(canRun).each([
       'lost-request: 0',
       'error: 0',
       'kill-caller: 1',
+      'deploy: 0',
     ]);
   });
 });
