@@ -138,7 +138,7 @@ module.exports = {
       '^dist/',
     ]),
     ...layered('harness/explore', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
-    ...layered('harness/run/explore', ['sources', 'system', 'learn', 'attempt', 'record', 'trials']),
+    ...layered('harness/run/explore', ['sources', 'system', 'learn', 'record', 'attempt', 'trials']),
     {
       name: 'no-cycles',
       comment:

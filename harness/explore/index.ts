@@ -6,7 +6,7 @@
  * 3. `effects/`: from the changes of stores and the calls of stand-ins to masked effects.
  * 4. `plan/`: seams, failures and races, and which trials are made in which order.
  * 5. `oracle/`: the allowed endings, and the rules that name a difference from them.
- * 6. `verdict/`: stored explorations, judged again or joined.
+ * 6. `verdict/`: the log of observations, what is due by it, and what it has found.
  */
 
 export { brokerReader, changesBetween, Masks, tableOfCall, tablesOfCalls, withNames } from './effects/index.ts';
@@ -41,6 +41,7 @@ export {
   hasFailed,
   isOpen,
   judgementIn,
+  loadObservation,
   type Observation,
   Oracle,
   type Order,
@@ -71,14 +72,15 @@ export {
   type Point,
   type Precaution,
   type Race,
+  raceInWords,
   raceKinds,
   refuseImpossible,
+  type SampleGroup,
   type Schedule,
   SeamWatch,
   type SeenSeam,
   type Selection,
   type Side,
-  sample,
   schedulesOf,
   seamName,
   seamOfActor,
@@ -94,4 +96,4 @@ export {
   writesAfterAnswers,
 } from './plan/index.ts';
 export { addRuling, type Rulings, usualAcceptFile } from './policy/index.ts';
-export { canRejudge, merged, rejudge, whyOutdated } from './verdict/index.ts';
+export * from './verdict/index.ts';

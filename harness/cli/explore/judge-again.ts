@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { canRejudge, readRulings, rejudge } from '../../explore/index.ts';
+import { canRejudge, explorationOf, readRulings, rejudge } from '../../explore/index.ts';
 import { commandFor, publish, readJournal } from '../../run/explore/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
@@ -28,16 +28,16 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
       advice: `explore first, without ${args['review'] === true ? '--review' : '--rejudge'}`,
     });
   const acceptFile = String(args['accept-file'] ?? stored.acceptFile);
-  if (args['review'] === true) await review(stored, acceptFile, io);
+  // `runs/latest` is about to lead elsewhere.
+  const directory = realpathSync(last);
+  const earlier = await readJournal(directory);
+  if (args['review'] === true) await review(earlier.log, acceptFile, io);
   if (!canRejudge(stored)) {
     if (args['rejudge'] !== true) return exitCodes.valid.code;
     const happened = `${last} was made by an earlier version, which did not store all that the judge needs`;
     throw new UsageError({ code: 'run-not-found', happened, advice: 'explore again' });
   }
-  const exploration = rejudge({ ...stored, acceptFile }, readRulings(acceptFile));
-  // `runs/latest` is about to lead elsewhere.
-  const directory = realpathSync(last);
-  const earlier = await readJournal(directory);
+  const log = rejudge(earlier.log, readRulings(acceptFile), acceptFile);
   const { quiet, verbose, json, reporters, allowUnknown } = await configOf(args, context);
   const config = {
     ...earlier.config,
@@ -45,11 +45,11 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
     runsDirectory: path.resolve(workingDirectory, runsDirectory),
   };
   const options = { ...earlier.options, acceptFile };
-  const whole = beginRun({ config, options, done: earlier.done }, report.run.durationMs);
+  const whole = beginRun({ config, options, log }, report.run.durationMs);
   carryOverSettings(directory, whole.directory, { acceptFile });
   const { exitCode } = await publish(
     { ...whole, config, registry, again: commandFor(config, options) },
-    exploration,
+    explorationOf(log),
     io,
   );
   return args['rejudge'] === true ? exitCode : exitCodes.valid.code;

@@ -9,8 +9,14 @@ import { entranceFor, isInside } from '../../../drivers/networks/enter.ts';
 import { watchFiles } from '../../../drivers/view/changed-files.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
 import type { ExploreSettings } from '../../explore/index.ts';
-import { type FirstLane, type LanePart, type OtherLanes, openJournal, readJournal } from '../../run/explore/index.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
+import {
+  type FirstLane,
+  type Journal,
+  type LanePart,
+  type OtherLanes,
+  openJournal,
+  readJournal,
+} from '../../run/explore/index.ts';
 import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { automaticLanesMax, measureMachine } from './room.ts';
@@ -123,7 +129,7 @@ class Lanes implements OtherLanes {
   }
 
   #start(count: number): void {
-    const { directory, settings, shareAt, prepared } = this.#first;
+    const { directory, settings, shareAt, prepared, recorder } = this.#first;
     const { config, options } = settings;
     if (count > 1) {
       mkdirSync(this.#claims);
@@ -145,7 +151,8 @@ class Lanes implements OtherLanes {
           lane: { index: lane.index, of: count },
           claims: path.resolve(this.#claims),
         };
-        openJournal(lane.folder, { ...settings, config: own, options: ofLane }, prepared.secrets);
+        // The first entry has the trials that have held earlier.
+        openJournal(lane.folder, { config: own, options: ofLane }, prepared.secrets)(recorder.log.slice(0, 1));
         lane.child.stdin?.write(`${lane.folder}\n`);
       }
     }
@@ -174,7 +181,7 @@ class Lanes implements OtherLanes {
       if (code === exitCodes.leftovers.code)
         this.leftovers.push(`what lane ${index} could not clean up; see ${folder}`);
       else if (!working().has(index) && (code === exitCodes.deploy.code || code === exitCodes.machine.code))
-        this.#first.notice(`lane ${index} could not start: ${lastLine}`);
+        this.#first.recorder.notice(`lane ${index} could not start: ${lastLine}`);
     }
     const parts = await Promise.all(
       started.filter(({ index }) => working().has(index)).map((lane) => this.#partOf(lane)),
@@ -184,18 +191,10 @@ class Lanes implements OtherLanes {
   }
 
   async #partOf({ index, folder = '', lastLine }: Lane): Promise<readonly LanePart[]> {
-    const run = await readRun(path.join(folder, 'latest'), this.#context.registry).catch(() => undefined);
-    const exploration = run?.report.evidence.exploration;
+    const { log = [] } = await readJournal(path.join(folder, 'latest')).catch(() => ({}) as Partial<Journal>);
     // It may have found something, also in a trial that is not required.
-    if (exploration === undefined) this.#first.doubt(`lane ${index} ended without a verdict: ${lastLine}`);
-    return exploration === undefined
-      ? []
-      : [
-          {
-            exploration,
-            beganAfterMs: this.#startedAfterMs,
-            done: (await readJournal(path.join(folder, 'latest'))).done,
-          },
-        ];
+    if (!log.some(({ is }) => is === 'ended'))
+      this.#first.recorder.doubt(`lane ${index} ended without a verdict: ${lastLine}`);
+    return log.length === 0 ? [] : [{ log, beganAfterMs: this.#startedAfterMs }];
   }
 }

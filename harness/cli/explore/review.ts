@@ -13,7 +13,7 @@ import {
 } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
 import { escapeLine } from '../../../reports/index.ts';
-import { addRuling, canRejudge, readRulings, rejudge } from '../../explore/index.ts';
+import { addRuling, canRejudge, explorationOf, type Log, readRulings, rejudge } from '../../explore/index.ts';
 import type { RunIo } from '../../run/io.ts';
 
 /** Resolves with `undefined` at the end of the input. */
@@ -27,7 +27,7 @@ interface Matter {
 }
 
 /** Resolves with how many answers it has written. */
-export async function review(stored: Exploration, file: string, io: RunIo): Promise<number> {
+export async function review(log: Log, file: string, io: RunIo): Promise<number> {
   const terminal = createInterface({ input: process.stdin, terminal: false, signal: io.signal });
   const lines = terminal[Symbol.asyncIterator]();
   const ask: Ask = async (question, isAnswer) => {
@@ -41,7 +41,7 @@ export async function review(stored: Exploration, file: string, io: RunIo): Prom
   const skipped = new Set<string>();
   let written = 0;
   for (;;) {
-    const matter = mattersOf(stored, file).find(({ id }) => !skipped.has(id));
+    const matter = mattersOf(log, file).find(({ id }) => !skipped.has(id));
     if (matter === undefined) break;
     io.stderr(`\n${matter.lines.map(escapeLine).join('\n')}\n`);
     const labels = [...matter.choices.values()].map(({ label }) => escapeLine(label));
@@ -58,14 +58,17 @@ export async function review(stored: Exploration, file: string, io: RunIo): Prom
     written += 1;
   }
   terminal.close();
-  const next = canRejudge(stored) ? 'Commit it.' : 'Commit it, and explore again.';
+  const next = canRejudge(explorationOf(log)) ? 'Commit it.' : 'Commit it, and explore again.';
   io.stderr(written === 0 ? `\nNothing was added to ${file}.\n` : `\nAdded ${written} to ${file}. ${next}\n`);
   return written;
 }
 
 /** What is open, by the accept file as it is now. */
-function mattersOf(stored: Exploration, file: string): readonly Matter[] {
-  const exploration = canRejudge(stored) ? rejudge(stored, readRulings(file)) : withOlderEndings(stored, file);
+function mattersOf(log: Log, file: string): readonly Matter[] {
+  const stored = explorationOf(log);
+  const exploration = canRejudge(stored)
+    ? explorationOf(rejudge(log, readRulings(file), file))
+    : withOlderEndings(stored, file);
   const open = exploration.endings.filter(({ ruling, acceptance }) => ruling === undefined && acceptance !== undefined);
   return [...questionsOf(exploration).map(ofQuestion), ...open.map((ending) => ofEnding(ending, exploration))];
 }

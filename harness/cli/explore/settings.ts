@@ -7,12 +7,13 @@ import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../con
 import {
   type ExploreOptions,
   type ExploreSettings,
+  explorationOf,
+  heldIn,
   readRulings,
   usualAcceptFile,
   whyOutdated,
 } from '../../explore/index.ts';
 import { readJournal } from '../../run/explore/index.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { shardOf } from '../shard.ts';
@@ -52,19 +53,14 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
         happened: `--resume goes on with the settings of its run, so it takes no ${extra === 'command' ? extra : `--${extra}`}`,
       });
     const directory = path.resolve(context.workingDirectory, String(args['resume']));
-    const { config, options, done: held } = await readJournal(directory, 'resumed');
+    const { config, options, log } = await readJournal(directory, 'resumed');
     if (options.claims !== undefined && !existsSync(options.claims))
       throw new UsageError({
         code: 'conflicting-settings',
         happened: `${directory} is only one lane of an exploration`,
         advice: `harness explore --resume ${path.dirname(options.claims)}`,
       });
-    // A run that was killed has stored only its journal.
-    const stored = await readRun(directory, context.registry).then(
-      ({ report }) => report.evidence.exploration,
-      () => undefined,
-    );
-    const done = stored && whyOutdated(stored, readRulings(options.acceptFile)).length > 0 ? [] : held;
+    const done = whyOutdated(explorationOf(log), readRulings(options.acceptFile)).length > 0 ? [] : heldIn(log);
     const { quiet, verbose, json, reporters } = given;
     const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};
     // The earlier run has given only the order, and may be gone.

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { resolveForTest, testCatalogue } from '../../config/test-support/index.ts';
+import { explorationOf } from '../../explore/verdict/exploration.ts';
 import { registry } from '../../registry.ts';
 import { openJournal } from '../../run/explore/record/journal.ts';
 import { publish } from '../../run/explore/record/publish.ts';
@@ -49,8 +50,9 @@ async function shards(settings: Settings = {}): Promise<Shard[]> {
     const explored = await exploreSimulated(shop, options);
     const clock = { ...startRunClock(), now: () => index * 60e9 };
     const directory = createRunDirectory(runsDirectory, config.name, clock.startedAtIso);
-    openJournal(directory, { config, options, done: [] });
-    const { exitCode } = await publish({ config, registry, clock, directory, again: '' }, { ...explored, commit }, io);
+    openJournal(directory, { config, options })(explored.log);
+    const exploration = { ...explorationOf(explored.log), commit };
+    const { exitCode } = await publish({ config, registry, clock, directory, again: '' }, exploration, io);
     all.push({ directory, exitCode, made: madeIn(explored).length });
   }
   return all.sort((a, b) => b.made - a.made);

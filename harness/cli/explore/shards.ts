@@ -2,12 +2,11 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { type ExploreSettings, leftOutByName, merged, withPartsOfNames } from '../../explore/index.ts';
-import { commandFor, openJournal, publish, readJournal } from '../../run/explore/index.ts';
+import { explorationOf, type Log } from '../../explore/index.ts';
+import { commandFor, type Journal, openJournal, publish, readJournal } from '../../run/explore/index.ts';
 import type { Identity } from '../../run/judge/summary.ts';
 import { createRunDirectory } from '../../run/stored/run-directory.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
@@ -25,13 +24,12 @@ export async function mergeShards(
   // `runs/latest` is about to lead elsewhere.
   const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
   const journals = await Promise.all(runs.map((run) => readJournal(run)));
-  const [first, ...others] = journals as [ExploreSettings, ...ExploreSettings[]];
+  const [first, ...others] = journals as [Journal, ...Journal[]];
   const stored = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report));
-  const parts = stored.map(({ evidence }) => evidence.exploration) as [Exploration];
   if (others.some((other) => !isDeepStrictEqual(planOf(other), planOf(first))))
     throw noShards('they were planned differently', 'the same target, options and number of shards');
   // A shard that was made outside a repository has none.
-  const commits = [...new Set(parts.flatMap(({ commit }) => commit ?? []))];
+  const commits = [...new Set(stored.flatMap(({ evidence }) => evidence.exploration?.commit ?? []))];
   if (commits.length > 1)
     throw noShards(
       `they are of the commits ${commits.map((one) => one.slice(0, 8)).join(' and ')}`,
@@ -42,22 +40,19 @@ export async function mergeShards(
   const allowUnknown = gaps.length === 0 && journals.every((one) => one.config.allowUnknown);
   const config = { ...first.config, ...output, allowUnknown };
   const options = { ...first.options, shard: undefined };
-  const chosen = withPartsOfNames(options, parts[0].trials);
-  const exploration = merged(parts, (trial) => leftOutByName(trial, chosen) === undefined);
-  const whole = beginRun(
-    { config, options, done: journals.flatMap(({ done }) => done) },
-    maxOf(stored.map(({ run }) => run.durationMs)),
-  );
+  const choice = { only: options.only, skip: options.skip };
+  const log: Log = [...journals.flatMap((one) => one.log), { is: 'joined', atMs: 0, choice, gaps }];
+  const whole = beginRun({ config, options, log }, maxOf(stored.map(({ run }) => run.durationMs)));
   const { exitCode } = await publish(
     { ...whole, config, registry, again: commandFor(config, options) },
-    { ...exploration, doubts: [...gaps, ...exploration.doubts] },
+    explorationOf(log),
     io,
   );
   return exitCode;
 }
 
 /** The settings that decide which trials there are, and how they are judged. */
-function planOf({ config, options }: ExploreSettings): unknown {
+function planOf({ config, options }: Journal): unknown {
   const { target, targetOptions, bug, horizonMs } = config;
   const { command, only, skip, shard, compareLibraries, crashPoints, killStores } = options;
   const switches = [compareLibraries, crashPoints, killStores].map(Boolean);
@@ -72,7 +67,7 @@ const noShards = (why: string, expected: string): UsageError =>
   });
 
 /** The trials alone don't show every gap: a shard may have only races, which are not required. */
-function gapsIn(journals: readonly ExploreSettings[]): readonly string[] {
+function gapsIn(journals: readonly Journal[]): readonly string[] {
   const of = journals[0]?.options.shard?.of ?? 0;
   return Array.from({ length: of }, (_, at) => at + 1).flatMap((index) => {
     const { length } = journals.filter(({ options }) => options.shard?.index === index);
@@ -81,9 +76,9 @@ function gapsIn(journals: readonly ExploreSettings[]): readonly string[] {
 }
 
 /** For a run that makes no trial. `durationMs`: how long its trials took where they were made. */
-export function beginRun(settings: ExploreSettings, durationMs: number): Pick<Identity, 'clock' | 'directory'> {
+export function beginRun(settings: Journal, durationMs: number): Pick<Identity, 'clock' | 'directory'> {
   const clock = { ...startRunClock(), now: () => nsOf(durationMs) };
   const directory = createRunDirectory(settings.config.runsDirectory, settings.config.name, clock.startedAtIso);
-  openJournal(directory, settings);
+  openJournal(directory, settings)(settings.log);
   return { clock, directory };
 }

@@ -2,7 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { trialOf } from '../../../core/evidence/test-support/exploration.ts';
+import { plainShop } from '../../run/explore/test-support/blueprints.ts';
+import { exploreSimulated, lostCharge } from '../../run/explore/test-support/index.ts';
 import { createListing } from './listing.ts';
 import { followRun } from './live.ts';
 
@@ -22,10 +23,11 @@ it('lists an exploration as under way while a copy in one of its lanes writes, a
         () => seconds * 1000,
       ).all()
     )[0]?.state;
-  const trial = JSON.stringify(trialOf('late', 'POST /charges', { endings: ['a'] }));
+  const { log } = await exploreSimulated({ ...plainShop, mistake: 'fresh key' }, { only: [lostCharge] });
+  const lines = log.map((entry) => JSON.stringify(entry)).join('\n');
   mkdirSync(path.join(run, 'lane-1/latest/copy-2'), { recursive: true });
   write('trials.jsonl', '{}\n', 1);
-  write('lane-1/latest/trials.jsonl', `{}\n${trial}\n${trial}\n{"na`, 1);
+  write('lane-1/latest/trials.jsonl', `{}\n${lines}\n{"na`, 1);
   write('lane-1/latest/copy-2/traffic.jsonl', '', 100);
   expect(await stateAt(110)).toEqual({ kind: 'running' });
   expect((await followRun(run).state()).text).toBe('Exploring: 1 trial made, 1 unexpected ending so far');

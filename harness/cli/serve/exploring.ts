@@ -2,9 +2,10 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { Trial } from '../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../core/history/index.ts';
 import { plural } from '../../../reports/index.ts';
+import { explorationOf } from '../../explore/index.ts';
+import { logIn } from '../../run/stored/earlier-explorations.ts';
 import { runFiles } from '../../run/stored/files.ts';
 
 export const isExploration = (directory: string): boolean => existsSync(path.join(directory, runFiles.trials));
@@ -19,14 +20,18 @@ export async function partsOf(directory: string): Promise<readonly string[]> {
 }
 
 export async function progressOf(directory: string): Promise<string> {
-  const journals = await Promise.all(
+  const logs = await Promise.all(
     (await partsOf(directory))
       .filter(isExploration)
-      .map((part) => readJsonLines(path.join(part, runFiles.trials), (value) => value as Trial)),
+      .map(async (part) =>
+        logIn(part, (await readJsonLines(path.join(part, runFiles.trials), Object)).values.slice(1)),
+      ),
   );
-  // The first line has the settings, and a trial can have several.
-  const trials = journals.flatMap(({ values }) => values.slice(1)).filter(({ status }) => status === 'made');
-  const made = new Set(trials.map(({ name }) => name)).size;
-  const endings = new Set(trials.flatMap((trial) => trial.endings)).size;
+  // The first lane takes over the logs of the others at its end.
+  const all = logs.map(explorationOf);
+  const made = new Set(
+    all.flatMap(({ trials }) => trials.flatMap(({ name, status }) => (status === 'made' ? name : []))),
+  ).size;
+  const endings = new Set(all.flatMap((one) => one.endings.map(({ id }) => id))).size;
   return `Exploring: ${plural(made, 'trial')} made, ${plural(endings, 'unexpected ending')} so far`;
 }

@@ -13,13 +13,14 @@ export {
   otherSide,
   type Point,
   type Race,
+  raceInWords,
   type Schedule,
   type Side,
   serialSchedulesOf,
   type Trace,
   traceIn,
 } from './races/race.ts';
-export { sample } from './sampling.ts';
+export { type SampleGroup, sample } from './sampling.ts';
 export { traitsOf } from './seam-kinds.ts';
 export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, turnName, turnsMax } from './seams.ts';
 export {

@@ -3,22 +3,29 @@ import { describe, expect, it } from 'vitest';
 import { sample, sampleGroupsIn } from './sampling.ts';
 import type { SeenSeam } from './seams.ts';
 
-async function tried(ends: readonly (string | undefined)[]) {
+function tried(ends: readonly (string | undefined)[]) {
   const made: number[] = [];
-  const left = await sample([...ends.keys()], async (at) => ends[made[made.push(at) - 1] ?? 0]);
-  return { made, left };
+  for (;;) {
+    const { due, alike } = sample(
+      [...ends.keys()],
+      (at) => made.includes(at),
+      (at) => ends[at],
+    );
+    if (due === undefined) return { made, left: alike };
+    made.push(due);
+  }
 }
 
 describe('a sample', () => {
-  it('of a group that ends alike is its ends, and one in 13', async () => {
-    expect((await tried(Array(10).fill('a'))).made).toEqual([0, 9]);
-    expect((await tried(Array(27).fill('a'))).made).toEqual([0, 26, 13]);
+  it('of a group that ends alike is its ends, and one in 13', () => {
+    expect(tried(Array(10).fill('a')).made).toEqual([0, 9]);
+    expect(tried(Array(27).fill('a')).made).toEqual([0, 26, 13]);
   });
 
-  it('leaves out only trials between two that it made, and that end alike', async () => {
+  it('leaves out only trials between two that it made, and that end alike', () => {
     const ends = fc.array(fc.constantFrom('a', 'a', 'a', 'b', undefined), { maxLength: 40 });
-    const holds = fc.asyncProperty(ends, async (all) => {
-      const { made, left } = await tried(all);
+    const holds = fc.property(ends, (all) => {
+      const { made, left } = tried(all);
       expect([...made, ...left].sort((a, b) => a - b)).toEqual([...all.keys()]);
       for (const at of left) {
         const [before, after] = [
@@ -28,7 +35,7 @@ describe('a sample', () => {
         expect([all[before], typeof all[before]]).toEqual([all[after], 'string']);
       }
     });
-    await fc.assert(holds);
+    fc.assert(holds);
   });
 });
 

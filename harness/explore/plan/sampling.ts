@@ -42,21 +42,31 @@ export function sampleGroupsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam
 /** Between two samples that end alike, at most so many are left out. */
 const gapMax = 12;
 
-/**
- * Resolves with the members that were left out. `endOf` makes a trial, and resolves with a text that is the same for
- * equal ends, or with `undefined` if its end must not stand for others.
- */
-export async function sample<Member>(
+export interface Sampled<Member> {
+  /** The next to be made. Absent: the sampling is complete. */
+  readonly due?: Member;
+  /** Those that can be left out. */
+  readonly alike: readonly Member[];
+}
+
+/** `endOf` returns a text that is the same for equal ends, or `undefined` for an end that must not stand for others. */
+export function sample<Member>(
   members: readonly Member[],
-  endOf: (member: Member) => Promise<string | undefined>,
-): Promise<readonly Member[]> {
-  const ends = new Map<number, string | undefined>();
-  const between = async (low: number, high: number): Promise<readonly Member[]> => {
-    for (const at of [low, high]) if (!ends.has(at)) ends.set(at, await endOf(members[at] as Member));
-    const areAlike = ends.get(low) !== undefined && ends.get(low) === ends.get(high);
-    if (high - low < 2 || (areAlike && high - low <= gapMax + 1)) return members.slice(low + 1, high);
+  isMade: (member: Member) => boolean,
+  endOf: (member: Member) => string | undefined,
+): Sampled<Member> {
+  const between = (low: number, high: number): Sampled<Member> => {
+    const first = members[low] as Member;
+    const last = members[high] as Member;
+    const due = [first, last].find((member) => !isMade(member));
+    if (due !== undefined) return { due, alike: [] };
+    const areAlike = endOf(first) !== undefined && endOf(first) === endOf(last);
+    if (high - low < 2 || (areAlike && high - low <= gapMax + 1)) return { alike: members.slice(low + 1, high) };
     const middle = Math.floor((low + high) / 2);
-    return [...(await between(low, middle)), ...(await between(middle, high))];
+    const before = between(low, middle);
+    if (before.due !== undefined) return before;
+    const after = between(middle, high);
+    return { ...after, alike: [...before.alike, ...after.alike] };
   };
-  return members.length === 0 ? [] : between(0, members.length - 1);
+  return members.length === 0 ? { alike: [] } : between(0, members.length - 1);
 }

@@ -81,7 +81,10 @@ export function select(trial: PlannedTrial, options: ExploreOptions, precautions
 /**
  * A pair needs its first failure made, and goes to the shard of that. The schedules of a race share what is learned.
  */
-export function leftOutByName(trial: Names, { only, skip, shard }: ExploreOptions): LeftOut | undefined {
+export function leftOutByName(
+  trial: Names,
+  { only, skip, shard }: Pick<ExploreOptions, 'only' | 'skip' | 'shard'>,
+): LeftOut | undefined {
   const { name } = trial;
   const hash = Number.parseInt(
     digestOf(name.replace(/(?<=^[\w-]+: race)(?: \S+ after .*|( .+?) after .*)/, '$1').split(' + ')[0] ?? name),

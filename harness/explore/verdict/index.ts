@@ -1,4 +1,8 @@
-/** Works on whole explorations: judges a stored one again, and joins shards and lanes. */
+/** The log of an exploration, and the pure functions that read it: what is due, and what was found. */
 
-export { merged } from './merge.ts';
+export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
+export { explorationOf, waitingIn } from './exploration.ts';
+export { type AttemptOfTrial, type Check, type Entry, entriesOf, type Fact, type Log, type Planned } from './log.ts';
+export { type DueTry, next } from './next.ts';
 export { canRejudge, rejudge, whyOutdated } from './rejudge.ts';
+export { heldIn } from './resume.ts';

@@ -1,4 +1,4 @@
-/** Judges a stored exploration again, by what its accept file says now. No trial is made. */
+/** Judges what a log has observed again, by what the accept file says now. No trial is made. */
 import {
   type Ending,
   type Exploration,
@@ -6,10 +6,11 @@ import {
   wouldBeInvalid,
 } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
-import { defined } from '../../../core/util/defined.ts';
 import { leavingOut, parseLine } from '../model/index.ts';
 import { judgementIn, loadBaseline, loadObservation, Oracle } from '../oracle/index.ts';
 import { libraryOf, type Rulings } from '../policy/index.ts';
+import { explorationOf } from './exploration.ts';
+import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
 
 /** Older runs have not stored what their judge was given. */
 export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
@@ -36,39 +37,40 @@ export function whyOutdated(stored: Exploration, rulings: Rulings): readonly str
   ];
 }
 
-export function rejudge(stored: Exploration, rulings: Rulings): Exploration {
-  const oracle = new Oracle(new Map(stored.journeys.map((journey) => [journey.name, loadBaseline(journey)])), rulings);
-  const judged = new Map(stored.endings.map((ending) => [ending.id, judgeAgain(ending, oracle, rulings)]));
-  // Two endings may have become one, which keeps its simplest trial unless only another was confirmed.
-  const all = [...judged.values()].flatMap((ending) => ending ?? []);
-  const endings = all.filter(
-    (ending) =>
-      (all.find(({ id, isConfirmed }) => id === ending.id && isConfirmed) ?? all.find(({ id }) => id === ending.id)) ===
-      ending,
+export function rejudge(log: Log, rulings: Rulings, acceptFile: string): Log {
+  const stored = explorationOf(log);
+  const judged = lanesIn(log).flatMap((lane) => rejudgeLane(lane, rulings, acceptFile));
+  const needs = [
+    ...whyOutdated(stored, rulings).map((why) => `${why}, so explore again`),
+    ...stored.journeys.flatMap((journey) =>
+      isBlind(journey, rulings) ? `all that ${journey.name} changes is ignored now, so explore again` : [],
+    ),
+    ...reasonsToResume(explorationOf(judged), rulings).map((why) => `${why}, so go on with --resume`),
+  ];
+  // Only now has each entry of the file had its chance to match.
+  const withUnused = judged.map((entry) =>
+    entry.is === 'ended' && entry.unused ? { ...entry, unused: rulings.unused() } : entry,
   );
-  const trials = stored.trials.map(({ suspects = [], ...trial }) => {
-    const uncovered = stored.endings.flatMap((ending) =>
-      trial.endings.includes(ending.id) ? oracle.assess(loadObservation(ending)).suspects : [],
-    );
-    const open = [...new Set([...suspects, ...uncovered])].filter((name) => !rulings.isIgnored(name));
-    const ids = trial.endings.flatMap((id) => (judged.has(id) ? (judged.get(id)?.id ?? []) : id));
-    return { ...trial, endings: [...new Set(ids)], ...(open.length > 0 && { suspects: open }) };
+  return [...withUnused, { is: 'judged again', atMs: log.at(-1)?.atMs ?? 0, needs }];
+}
+
+/** Each lane has its own baseline. */
+function rejudgeLane(lane: Log, rulings: Rulings, acceptFile: string): Log {
+  const journeys = entriesOf(lane, 'learned').flatMap((entry) => entry.journeys);
+  const oracle = new Oracle(new Map(journeys.map((journey) => [journey.name, loadBaseline(journey)])), rulings);
+  const observed = new Set(entriesOf(lane, 'observed').map(({ ending }) => ending?.id));
+  return lane.flatMap((entry): Entry | readonly Entry[] => {
+    if (entry.is === 'judged again') return [];
+    if (entry.is === 'began') {
+      const removed = (entry.settings.ignored ?? []).filter((key) => !rulings.stillIgnores(key));
+      return { ...entry, settings: { ...entry.settings, acceptFile, ignored: [...rulings.ignored, ...removed] } };
+    }
+    if (entry.is === 'observed') return judgeAgain(entry, oracle, rulings);
+    // Its ending may have another id now, and would look withdrawn.
+    if (entry.is === 'sighted') return observed.has(entry.id) ? [] : entry;
+    const isAsked = entry.is === 'question' || (entry.is === 'late' && !entry.isOutside);
+    return isAsked && rulings.isIgnored(entry.name) ? [] : entry;
   });
-  const questions = (stored.questions ?? []).filter(({ name }) => !rulings.isIgnored(name));
-  const again = { ...stored, endings, trials, questions };
-  const removed = (stored.ignored ?? []).filter((key) => !rulings.stillIgnores(key));
-  return {
-    ...again,
-    ignored: [...new Set([...rulings.ignored, ...removed])],
-    needs: [
-      ...whyOutdated(stored, rulings).map((why) => `${why}, so explore again`),
-      ...stored.journeys.flatMap((journey) =>
-        isBlind(journey, rulings) ? `all that ${journey.name} changes is ignored now, so explore again` : [],
-      ),
-      ...reasonsToResume(again, rulings).map((why) => `${why}, so go on with --resume`),
-    ],
-    ...(stored.unused && { unused: rulings.unused() }),
-  };
 }
 
 function isBlind(journey: ExploredJourney, { isIgnored }: Rulings): boolean {
@@ -76,30 +78,29 @@ function isBlind(journey: ExploredJourney, { isIgnored }: Rulings): boolean {
   return effects.length > 0 && leavingOut(effects, isIgnored).length === 0;
 }
 
-/** `undefined`: it is expected now. */
-function judgeAgain(ending: Ending, oracle: Oracle, rulings: Rulings): Ending | undefined {
-  const { ruling, acceptance: _, isOutside: __, excuses: ___, isConfirmed, ...rest } = ending;
+function judgeAgain({ ending, ...entry }: Entry<'observed'>, oracle: Oracle, rulings: Rulings): Entry<'observed'> {
+  const open = (more: readonly string[]): readonly string[] =>
+    [...new Set([...entry.suspects, ...more])].filter((name) => !rulings.isIgnored(name));
+  if (ending === undefined) return { ...entry, suspects: open([]) };
+  const { ruling, acceptance: _, isOutside: __, excuses: ___, ...rest } = ending;
   const seen = loadObservation(ending);
-  const { finding } = oracle.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
+  const { finding, suspects } = oracle.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
+  const again = { ...entry, suspects: open(suspects) };
   // Two secrets look equal once they are masked, and an entry may have one in clear.
   const hasSecret = [...ending.with, ...ending.without].some(hasMask);
-  if (hasSecret && (finding === undefined ? !isAllIgnored(ending, rulings) : ruling !== undefined)) return ending;
-  // The trial was watched for a whole horizon, whatever it was called then.
-  return finding && { ...rest, ...judgementIn(finding), ...defined({ isConfirmed }) };
+  if (hasSecret && (finding === undefined ? !isAllIgnored(ending, rulings) : ruling !== undefined))
+    return { ...again, ending };
+  return { ...again, ...(finding && { ending: { ...rest, ...judgementIn(finding) } }) };
 }
 
 const isAllIgnored = (ending: Ending, { isIgnored }: Rulings): boolean =>
   [...ending.with, ...ending.without].every((line) => !hasMask(line) || isIgnored(parseLine(line).table));
 
-function reasonsToResume(
-  { isCutShort, endings, trials, crashes = [] }: Exploration,
-  rulings: Rulings,
-): readonly string[] {
+function reasonsToResume({ endings, trials, crashes = [] }: Exploration, rulings: Rulings): readonly string[] {
   const named = new Set(trials.flatMap(({ suspects = [] }) => suspects).filter(rulings.isNamed));
   const isInvalid = endings.some((ending) => wouldBeInvalid(ending) && ending.isConfirmed);
   const hasNewCrashes = rulings.forbidsCrashes && crashes.length > 0 && !endings.some(({ kind }) => kind === 'crashed');
   return [
-    ...(isCutShort && !isInvalid ? ['the exploration was cut short by an ending that no longer counts'] : []),
     ...(endings.some((one) => wouldBeInvalid(one) && one.isConfirmed === undefined)
       ? ['an ending is not confirmed yet']
       : []),

@@ -2,16 +2,13 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { endings } from '../../../checkers/endings/index.ts';
-import { type Exploration, questionsOf } from '../../../core/evidence/exploration.ts';
-import { noEvidence } from '../../../core/evidence/run.ts';
+import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import { readRulings } from '../../explore/oracle/judge.ts';
 import { refuseImpossible } from '../../explore/plan/selection.ts';
 import { rejudge } from '../../explore/verdict/rejudge.ts';
-import { checkLimits } from '../judge/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
-import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
+import { type Explored, exploredIn, exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -22,9 +19,8 @@ function rulingsIn(text: string) {
   return readRulings(file);
 }
 
-async function judgedAgain(stored: Exploration, acceptFile: string) {
-  const exploration = rejudge(JSON.parse(JSON.stringify(stored)), rulingsIn(acceptFile));
-  const { verdict, summary } = await endings.check({ ...noEvidence, workload: 'order', exploration }, checkLimits);
+async function judgedAgain({ log }: Explored, acceptFile: string) {
+  const { verdict, summary } = await exploredIn(rejudge(JSON.parse(JSON.stringify(log)), rulingsIn(acceptFile), ''));
   return `${verdict}: ${summary}`;
 }
 
@@ -44,8 +40,8 @@ describe('a stored exploration', () => {
   it('asks about bookkeeping that only the new judgement finds in an ending', async () => {
     const shop = { ...plainShop, handOver: 'saga', noise: ['attempt log'] } as const;
     const found = await exploreSimulated(shop, { rulings, only: ['lost-responses api>pay'] });
-    const trials = found.trials.map(({ suspects: _, ...trial }) => trial);
-    expect(questionsOf(rejudge({ ...found, trials }, rulings))).toMatchObject([{ name: 'attempts' }]);
+    const log = found.log.map((entry) => (entry.is === 'observed' ? { ...entry, suspects: [] } : entry));
+    expect(questionsOf(await exploredIn(rejudge(log, rulings, '')))).toMatchObject([{ name: 'attempts' }]);
   });
 
   it('is valid with the entries that it suggests, and needs a confirmation if they reject', async () => {

@@ -1,21 +1,26 @@
 /** Puts an exploration together: for the command, for `system.race` of a test, and for the simulation. */
 
+import type { Trial } from '../../../core/evidence/exploration.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { AttemptRunner, type AttemptRunnerOptions } from './attempt/index.ts';
-import { Findings, type FindingsOptions } from './record/index.ts';
+import { Recorder, type RecorderOptions } from './record/index.ts';
 import { Halt } from './system/index.ts';
-import { Explorer, type ExplorerOptions } from './trials/index.ts';
+import { Explorer, type ExplorerOptions, type Repeat } from './trials/index.ts';
 
 export interface Wiring
   extends Pick<AttemptRunnerOptions, 'rulings' | 'source' | 'canReset' | 'start'>,
-    Pick<FindingsOptions, 'repeat'>,
-    Partial<Pick<FindingsOptions, 'done' | 'note' | 'onConcluded'>> {
+    Partial<Pick<RecorderOptions, 'note' | 'onEntry'>> {
   readonly options: ExplorerOptions;
   readonly horizonMs: number;
+  readonly commit?: string | undefined;
+  /** The trials of a stopped exploration that need not be made again. */
+  readonly done?: readonly Trial[];
+  readonly repeat: Repeat;
 }
 
 export interface WiredExploration {
-  readonly findings: Findings;
+  readonly recorder: Recorder;
   readonly runner: AttemptRunner;
   /** Resolves with `false` if no further trial could be judged. A doubt then says why. */
   explore(): Promise<boolean>;
@@ -23,22 +28,18 @@ export interface WiredExploration {
 
 const nothing = (): void => undefined;
 
-export function wireExploration({ options, horizonMs, ...wiring }: Wiring): WiredExploration {
-  const { rulings, source, canReset, start, repeat, done = [], note = nothing, onConcluded = nothing } = wiring;
+export function wireExploration({ options, horizonMs, commit, done = [], ...wiring }: Wiring): WiredExploration {
+  const { rulings, source, canReset, start, repeat, note = nothing, onEntry = nothing } = wiring;
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
-  const findings = new Findings({
-    fixed: {
-      horizonMs,
-      acceptFile,
-      ignored: rulings.ignored,
-      rejected: rulings.rejected,
-      ...(shard && { shards: { made: [shard.index], of: shard.of } }),
-    },
-    done,
-    repeat,
-    note,
-    onConcluded,
-    nowMs: () => msOf(clock.now()),
+  const { ignored, rejected } = rulings;
+  const recorder = new Recorder({ note, onEntry, nowMs: () => msOf(clock.now()) });
+  const shards = shard && { made: [shard.index], of: shard.of };
+  // What such a trial has shown must be seen again, unless the accept file has settled it since.
+  const held = done.flatMap(({ suspects = [], ...trial }) => (suspects.every(rulings.isIgnored) ? trial : []));
+  recorder.add({
+    is: 'began',
+    settings: { horizonMs, acceptFile, ignored, rejected, ...defined({ shards, commit }) },
+    held,
   });
   const runner = new AttemptRunner({
     rulings,
@@ -46,18 +47,20 @@ export function wireExploration({ options, horizonMs, ...wiring }: Wiring): Wire
     canReset,
     start,
     ages,
+    recorder,
     comparesLibraries: compareLibraries,
-    onSight: (finding, attempt) => findings.sight(finding, attempt),
   });
   async function explore(): Promise<boolean> {
     try {
-      await new Explorer(runner, findings, options).explore();
+      await new Explorer(runner, options, repeat).explore();
       return true;
     } catch (error) {
       if (!(error instanceof Halt)) throw error;
-      findings.doubt(error.message);
+      recorder.doubt(error.message);
       return false;
+    } finally {
+      recorder.add({ is: 'closed', notCompared: runner.notCompared });
     }
   }
-  return { findings, runner, explore };
+  return { recorder, runner, explore };
 }

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
-import { merged } from '../../explore/verdict/merge.ts';
-import { migratedExploration } from './earlier-explorations.ts';
+import { readRulings } from '../../explore/oracle/judge.ts';
+import { explorationOf } from '../../explore/verdict/exploration.ts';
+import type { Entry } from '../../explore/verdict/log.ts';
+import { plainShop } from '../explore/test-support/blueprints.ts';
+import { exploreSimulated } from '../explore/test-support/index.ts';
+import { logOf, migratedExploration } from './earlier-explorations.ts';
 
 /** As the first release of `explore` has stored a shard. */
 const stored = (...whys: (string | undefined)[]): Exploration => ({
@@ -30,8 +34,19 @@ it('tells why the trials of an earlier exploration were left out', () => {
 
 it('still demands a trial that none of the earlier shards has made', () => {
   const shards = [migratedExploration(stored(other, other)), migratedExploration(stored(undefined, other))] as const;
-  expect(merged(shards, () => true).trials).toMatchObject([
+  const joined: Entry = { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] };
+  expect(explorationOf([...shards.flatMap((shard) => logOf(shard, [])), joined]).trials).toMatchObject([
     { status: 'made' },
     { status: 'skipped', isRequired: true },
   ]);
 });
+
+it.each([false, true])(
+  'makes of a stored exploration a log that has found the same (fail-fast: %s)',
+  async (failFast) => {
+    const shop = { ...plainShop, handOver: 'saga', mistake: 'fresh key', noise: ['crash', 'pooled column'] } as const;
+    const found = explorationOf((await exploreSimulated(shop, { failFast, rulings: readRulings('') })).log);
+    expect(found.endings).not.toEqual([]);
+    expect(explorationOf(logOf(found, []))).toEqual(found);
+  },
+);

@@ -4,7 +4,7 @@ import { composeVerdict } from '../../../checkers/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { endingText, explorationIn } from '../../../reports/index.ts';
-import { readRulings, usualAcceptFile } from '../../explore/index.ts';
+import { explorationOf, readRulings, usualAcceptFile } from '../../explore/index.ts';
 import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Problem, RaceOrder } from '../../system/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
@@ -39,7 +39,7 @@ export async function exploreRaces(
   const access = { isIgnored: rulings.isIgnored, allowWrites: false };
   const start = async (): Promise<Instance> =>
     new Instance({ ...(await connect(run, deployment, source, access)), startedAt, close });
-  const { findings, explore } = wireExploration({
+  const { recorder, explore } = wireExploration({
     options: {
       only: [only === undefined ? 'race' : only.startsWith(`${name}: `) ? only : `${name}: race ${only}`],
       skip: [],
@@ -64,9 +64,9 @@ export async function exploreRaces(
   });
   await explore().catch((error: unknown) => {
     if (!run.signal.aborted) throw error;
-    findings.doubt('the test has ended');
+    recorder.doubt('the test has ended');
   });
-  const { exploration } = findings;
+  const exploration = explorationOf(recorder.log);
   const evidence = { ...noEvidence, workload: name, exploration };
   const verdict = await composeVerdict(evidence, [endings], checkLimits);
   const view = explorationIn({ evidence, verdict, run: { durationMs: 0, remarks: [], runDirectory: directory } });

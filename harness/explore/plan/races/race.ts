@@ -95,3 +95,7 @@ export function pointsIn({ requests }: Trace): readonly (Traced & { readonly isM
   if (![...points.values()].includes(true) && only !== undefined) points.set([...points.keys()].at(-1) ?? only, true);
   return [...points].map(([point, isMain]) => ({ ...point, isMain }));
 }
+
+/** As the subject of a sentence. */
+export const raceInWords = ({ journey, repeated }: Race): string =>
+  repeated === undefined ? `the race of ${journey}` : `${repeated.request} of ${journey}, sent twice,`;

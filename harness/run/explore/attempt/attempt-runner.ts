@@ -1,28 +1,20 @@
 /** Makes attempts on one instance of the system, and replaces that when a trial has left it unfit. */
 
 import type { Ending, Exploration, Question } from '../../../../core/evidence/exploration.ts';
-import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { msOf, nsOf } from '../../../../core/util/nanoseconds.ts';
 import { isOpen, Masks, Oracle, type Race, type Rulings } from '../../../explore/index.ts';
 import type { Snapshot } from '../../../stores/state.ts';
-import type { Remark } from '../../remarks.ts';
 import { type Learned, type Learning, learn } from '../learn/index.ts';
 import type { Visit } from '../sources/index.ts';
-import {
-  ChangeLog,
-  type Crash,
-  Halt,
-  IdleChanges,
-  type Instance,
-  type LateChange,
-  withoutReset,
-} from '../system/index.ts';
+import { ChangeLog, type Crash, Halt, IdleChanges, type Instance, withoutReset } from '../system/index.ts';
 import { type Attempt, type AttemptContext, makeAttempt, type Outcome, scheduleOf } from './attempt.ts';
+import { recordLate } from './late.ts';
 import { RaceLearner } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Orders } from './races/serial-orders.ts';
 import { RestartControl } from './restarts.ts';
 
-export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'onSight' | 'source'> {
+export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'recorder' | 'source'> {
   /** `number` counts from 1. */
   start(number: number): Promise<Instance>;
   /** `false`: there can't be a second instance. */
@@ -39,12 +31,6 @@ const oracleOf = (journeys: readonly Learned[], rulings: Rulings): Oracle =>
 export class AttemptRunner {
   readonly options: AttemptRunnerOptions;
   readonly masks: Masks;
-  /** With those of the instances that were closed. */
-  readonly remarks: Remark[] = [];
-  /** Of all attempts, probes included. Only the explorer adds those without an owner. */
-  readonly late: LateChange<Attempt | undefined>[] = [];
-  /** Those that a fault may have caused. */
-  readonly crashes: (Crash & { readonly trial?: string })[] = [];
   readonly leftovers: string[] = [];
   /** Of all instances. A table that is too large is added only once it has changed. */
   readonly unread: Snapshot['unread'][number][] = [];
@@ -121,7 +107,7 @@ export class AttemptRunner {
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name)) announce(failedExit);
     };
     this.#learning = await learn({ ...context, onFirstVisit }, this.options.source.journeys)
-      .then((learning) => new RaceLearner(context, this.late).addTo(learning, isWanted, this.orders))
+      .then((learning) => new RaceLearner(context).addTo(learning, isWanted, this.orders))
       .finally(() => this.#doubtCrashes(context.instance));
     this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
     return this.#learning;
@@ -138,10 +124,9 @@ export class AttemptRunner {
     const isRestored = race !== undefined && race.repeated === undefined;
     const outcome = await (isRestored ? context.sameStart.around(make) : make());
     if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
-    this.late.push(...outcome.late);
-    if (attempt.trial === undefined && race?.repeated) this.crashes.push(...context.instance.takeCrashes());
-    else if (attempt.trial === undefined) this.takeLateCrashes(context.instance);
-    else for (const crash of context.instance.takeCrashes()) this.crashes.push({ ...crash, trial: attempt.trial.name });
+    recordLate(context, outcome.late);
+    if (attempt.trial === undefined && !race?.repeated) await this.recordLateEnds(context.instance);
+    else await this.recordEnds(context.instance, attempt.trial?.name);
     if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
     const { recheck } = outcome.visit;
     if (
@@ -161,7 +146,7 @@ export class AttemptRunner {
     let hasLearned = false;
     for (const node of this.#restarts.suspects(context, ends, outcome.changes)) {
       const control = await this.#restarts.run(context, node, outcome.changes);
-      this.late.push(...context.changeLog.asLate(control.others));
+      recordLate(context, context.changeLog.asLate(control.others));
       hasLearned ||= control.hasLearned;
     }
     return hasLearned;
@@ -174,8 +159,7 @@ export class AttemptRunner {
   async #reconnect(learned: Learned): Promise<boolean> {
     for (let left = probes; left > 0; left -= 1) {
       const { finding, compared } = await this.attempt({ learned, retries: false });
-      if (isOpen(finding))
-        this.remarks.push({ text: `between two trials, without faults, ${finding.summary}`, preventsValid: true });
+      if (isOpen(finding)) this.options.recorder.doubt(`between two trials, without faults, ${finding.summary}`);
       if (compared.told === 'success') return true;
     }
     return false;
@@ -241,34 +225,50 @@ export class AttemptRunner {
     this.#context = undefined;
     this.#held.clear();
     if (instance === undefined) return;
-    this.takeLateCrashes(instance);
+    const { recorder } = this.options;
+    await this.recordLateEnds(instance);
     await sameStart?.forget(false);
-    if (sameStart?.notice !== undefined) this.remarks.push({ text: sameStart.notice, preventsValid: false });
+    if (sameStart?.notice !== undefined) recorder.notice(sameStart.notice);
     instance.seams.stop();
     instance.polls.stop();
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
     this.unread.push(...(changeLog?.unread ?? []).filter(({ isTooLarge }) => isTooLarge));
     for (const table of instance.system.state.unaged?.() ?? [])
-      this.remarks.push({
-        text: `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
-        preventsValid: false,
-      });
+      recorder.notice(
+        `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
+      );
     const { remarks, leftovers } = await instance.system.close();
-    this.remarks.push(...remarks);
+    recorder.remark(remarks);
     this.leftovers.push(...leftovers);
   }
 
+  /** What has changed since the last attempt, with no customer. */
+  async readLateChanges(): Promise<void> {
+    const context = await this.open();
+    recordLate(context, context.changeLog.asLate(await context.changeLog.read()));
+    context.changeLog.close();
+  }
+
+  /** Of the nodes that have ended since the last call. Resolves with those that did so by themselves. */
+  async recordEnds(instance: Instance, trial?: string): Promise<readonly Crash[]> {
+    const { recorder } = this.options;
+    const { ends, crashes } = instance.takeEnds();
+    for (const { node, at } of ends)
+      if (!instance.system.state.stores.includes(instance.roleOf(node)))
+        recorder.add({ is: 'timers ended', endedMs: msOf(at) });
+    for (const crash of crashes) await recorder.crash(crash, trial);
+    return crashes;
+  }
+
   /** A node that dies between two trials is the ending of neither. */
-  takeLateCrashes(instance: Instance): void {
-    const crashes = instance.takeCrashes();
-    this.crashes.push(...crashes);
-    for (const { node, exit } of crashes.filter(({ how }) => how === 'died'))
-      this.remarks.push({ text: `${node} ended by itself (${exit}) after a trial`, preventsValid: true });
+  async recordLateEnds(instance: Instance): Promise<void> {
+    for (const { node, exit, how } of await this.recordEnds(instance))
+      if (how === 'died') this.options.recorder.doubt(`${node} ended by itself (${exit}) after a trial`);
   }
 
   /** Must come before the first fault of an instance. */
   #doubtCrashes(instance: Instance): void {
-    for (const { node, exit } of instance.takeCrashes())
-      this.remarks.push({ text: `${node} ended by itself (${exit}), without a fault`, preventsValid: true });
+    for (const { node, exit } of instance.takeEnds().crashes)
+      this.options.recorder.doubt(`${node} ended by itself (${exit}), without a fault`);
   }
 }

@@ -23,6 +23,7 @@ import {
 import type { Busy } from '../../../journeys/quiet/index.ts';
 import { noteAfterMs } from '../../stage/patience.ts';
 import type { Learned } from '../learn/index.ts';
+import type { Recorder } from '../record/index.ts';
 import type { JourneySource, Visit } from '../sources/index.ts';
 import { type ChangeLog, type Crash, type Instance, killedBy, type LateChange } from '../system/index.ts';
 import { disturb } from './between.ts';
@@ -46,12 +47,16 @@ export interface Attempt {
    */
   readonly mode?: 'watched' | 'left alone';
   readonly watchMs?: number;
+  /** Once it is over, and owns what it has made. */
+  readonly beganMs?: number;
 }
 
 export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
 export interface Outcome extends Injected, Assessment {
   readonly seen: Observation;
+  readonly beganMs: number;
+  readonly endedMs: number;
   /** The user's own code went wrong, so the ending says nothing. */
   readonly mistake: string | undefined;
   readonly changes: readonly Change[];
@@ -82,8 +87,7 @@ export interface AttemptContext {
   readonly lasting: Set<string>;
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
   readonly watched: ReadonlySet<string>;
-  /** Is called with an ending that has stayed for some seconds, while the wait goes on. */
-  onSight(finding: Finding, attempt: Attempt): void;
+  readonly recorder: Recorder;
 }
 
 /** Recovery may go through several states, each with a timer of its own. */
@@ -96,7 +100,7 @@ export const scheduleOf = ({ schedule, trial, learned: { race } }: Attempt): Sch
   schedule ?? trial?.schedule ?? (race && { race, order: [0, 1], points: [] });
 
 /** What lasts in one trial may pass in another. */
-export const watchKey = ({ trial, retries }: Attempt, finding: Finding | undefined): string =>
+export const watchKey = ({ trial, retries }: Attempt, finding: Pick<Finding, 'id'> | undefined): string =>
   JSON.stringify([trial?.name, retries, finding?.id]);
 
 const ordersOf = ({ orders }: AttemptContext, attempt: Attempt): Orders | undefined =>
@@ -128,7 +132,7 @@ function hasRunOut({ sameStart }: AttemptContext, attempt: Attempt, { played }: 
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
   const { instance, changeLog, lasting, oracle } = context;
   const { clock, signal, settler, standIns, ends } = instance.system;
-  const { learned, mode, watchMs = 0 } = attempt;
+  const { learned, trial, mode, watchMs = 0 } = attempt;
   const from = clock.now();
   const earlierMistakes = standIns.mistakes.length;
   const ageing = ageingOf(context, attempt);
@@ -167,13 +171,14 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       next = (await ageing.of(changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
     }
     if (next === 'wait') {
-      if (finding !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
-        context.onSight(finding, attempt);
+      if (finding !== undefined && trial !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
+        context.recorder.sight(finding, trial);
       await wait.pause();
       signal.throwIfAborted();
     } else if (next !== 'look again') {
       if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);
-      changeLog.close({ owner: attempt, changes, ids: visit.ids });
+      const times = { beganMs: msOf(from), endedMs: msOf(clock.now()) };
+      changeLog.close({ owner: { ...attempt, beganMs: times.beganMs }, changes, ids: visit.ids });
       const subject = { ...visit.subject, alone: { from, to: clock.now() } };
       const assessment = { seen, finding, compared, suspects: [...new Set([...suspects, ...reading.lateSuspects])] };
       const { hasAged } = ageing;
@@ -183,6 +188,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
         ...idle,
         ...injected,
         ...assessment,
+        ...times,
         mistake,
         changes,
         hasAged,

@@ -1,8 +1,10 @@
-/** What an exploration has found so far, and the files in which it keeps that. */
+/** Appends to the log of an exploration, and writes the files of its run. */
 
 export { currentCommit } from './commit.ts';
-export { Findings, type FindingsOptions, type TrialResult } from './findings.ts';
-export { openJournal, readEarlier, readJournal } from './journal.ts';
+export { journeyOf } from './describe.ts';
+export { type Journal, openJournal, readEarlier, readJournal } from './journal.ts';
 export { claim, claimOf, type FirstLane, folderOfLane, type LanePart, type OtherLanes, seenFrom } from './lanes.ts';
+export { progressOf, resultAfter } from './progress.ts';
 export { publish } from './publish.ts';
+export { Recorder, type RecorderOptions } from './recorder.ts';
 export { commandFor, testFor } from './repeat.ts';

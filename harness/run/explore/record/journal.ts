@@ -1,14 +1,14 @@
-/** `trials.jsonl`: the settings of an exploration, then a line for each trial. `--resume` goes on from it. */
+/** `trials.jsonl`: the settings of an exploration, then its log, an entry on each line. */
 
 import { appendFileSync, realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
-import type { Trial } from '../../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../../core/history/index.ts';
 import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
-import { type Earlier, type ExploreSettings, exploreOptionsSchema } from '../../../explore/index.ts';
+import { type Earlier, type ExploreSettings, exploreOptionsSchema, type Log } from '../../../explore/index.ts';
 import { secretsOf } from '../../secrets.ts';
+import { logIn } from '../../stored/earlier-explorations.ts';
 import { runFiles } from '../../stored/files.ts';
 import { locatedConfig, storedConfig } from '../../stored/project-paths.ts';
 import { maskedSettings, realSettings } from '../../stored/unmasked.ts';
@@ -19,33 +19,29 @@ const head = z.object({
   options: exploreOptionsSchema,
 });
 
-/** Returns the function that adds a trial. */
+/** Returns the function that adds entries. */
 export function openJournal(
   directory: string,
-  { config, options, done }: ExploreSettings,
+  { config, options }: Omit<ExploreSettings, 'done'>,
   secrets = secretsOf(config),
-): (trial: Trial) => void {
-  const append = (value: object): void =>
-    appendFileSync(path.join(directory, runFiles.trials), `${JSON.stringify(value)}\n`);
-  const add = (trial: Trial): void => append(secrets.shown(trial));
-  append(maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets));
-  for (const trial of done) add(trial);
-  return add;
+): (entries: Log) => void {
+  const append = (values: readonly object[]): void =>
+    appendFileSync(path.join(directory, runFiles.trials), values.map((value) => `${JSON.stringify(value)}\n`).join(''));
+  append([maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets)]);
+  return (entries) => append(secrets.shown(entries));
 }
 
-/**
- * Trials with any other ending are made again, because the accept file may have changed. The settings stay masked
- * unless they are to be `resumed`.
- */
-export async function readJournal(directory: string, purpose?: 'resumed'): Promise<ExploreSettings> {
+export interface Journal extends Omit<ExploreSettings, 'done'> {
+  readonly log: Log;
+}
+
+/** The settings stay masked unless they are to be `resumed`. */
+export async function readJournal(directory: string, purpose?: 'resumed'): Promise<Journal> {
   try {
-    const [first, ...trials] = (await readJsonLines(path.join(directory, runFiles.trials), (value) => value as Trial))
-      .values;
-    const masked = head.parse(first);
+    const { values } = await readJsonLines(path.join(directory, runFiles.trials), (value) => value as object);
+    const masked = head.parse(values[0]);
     const { options, ...stored } = purpose === 'resumed' ? realSettings(directory, masked) : masked;
-    const latest = new Map(trials.map((trial) => [trial.name, trial]));
-    const done = [...latest.values()].filter(({ status, endings }) => status === 'made' && endings.length === 0);
-    return { config: locatedConfig(stored, realpathSync(directory)), options, done };
+    return { config: locatedConfig(stored, realpathSync(directory)), options, log: logIn(directory, values.slice(1)) };
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
     const expected = `a run of \`harness explore\`, which has ${runFiles.trials}`;

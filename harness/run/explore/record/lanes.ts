@@ -4,9 +4,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Exploration } from '../../../../core/evidence/exploration.ts';
-import { digestOf, type ExploreSettings, type PlannedTrial } from '../../../explore/index.ts';
+import { digestOf, type ExploreSettings, entriesOf, type Log, type PlannedTrial } from '../../../explore/index.ts';
 import type { PreparedRun } from '../../prepare/index.ts';
+import type { Recorder } from './recorder.ts';
 
 /** What the first lane knows of the others. */
 export interface OtherLanes {
@@ -21,36 +21,36 @@ export interface OtherLanes {
   join(atOnce: boolean): Promise<readonly LanePart[]>;
 }
 
-export interface LanePart extends Pick<ExploreSettings, 'done'> {
-  readonly exploration: Exploration;
+export interface LanePart {
+  readonly log: Log;
   /** After the first lane. */
   readonly beganAfterMs: number;
 }
 
 export interface FirstLane {
-  readonly settings: ExploreSettings;
+  readonly settings: Omit<ExploreSettings, 'done'>;
+  readonly recorder: Recorder;
   readonly prepared: PreparedRun;
   readonly directory: string;
   /** The folder of the claims, which is made with the second lane. */
   shareAt(claims: string): void;
   note(text: string): void;
-  notice(text: string): void;
-  doubt(text: string): void;
 }
 
 /** Where a further lane keeps its run: beside the claims, in the run of the first. */
 export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
 
-const startMsOf = ({ phasesMs = {} }: Exploration): number => (phasesMs['deploy'] ?? 0) + (phasesMs['learn'] ?? 0);
+const trialsBeganMs = (log: Log): number => entriesOf(log, 'planned')[0]?.atMs ?? 0;
 
 /** With the times of its findings counted from the first trial of the first lane. */
-export function seenFrom(first: Exploration, { exploration, beganAfterMs }: LanePart): Exploration {
-  const lagMs = beganAfterMs + startMsOf(exploration) - startMsOf(first);
-  return {
-    ...exploration,
-    endings: exploration.endings.map((one) => ({ ...one, foundAfterMs: one.foundAfterMs + lagMs })),
-  };
+export function seenFrom(first: Log, { log, beganAfterMs }: LanePart): Log {
+  const lagMs = beganAfterMs + trialsBeganMs(log) - trialsBeganMs(first);
+  return log.map((entry) =>
+    entry.is === 'observed' && entry.ending
+      ? { ...entry, ending: { ...entry.ending, foundAfterMs: entry.ending.foundAfterMs + lagMs } }
+      : entry,
+  );
 }
 
 /** The schedules of a race go together, because they share what is learned of it. */

@@ -64,5 +64,5 @@ export async function mendPools(
   if (visits > journeys.length) await settler.outlastTimers(clock.now(), signal);
   await instance.settle();
   // Attaching has reset its connections, so these are no crashes without a fault.
-  instance.takeCrashes();
+  instance.takeEnds();
 }

@@ -65,10 +65,11 @@ export class Instance {
     });
   }
 
-  takeCrashes(): readonly Crash[] {
-    const { crashes } = this;
+  /** Since they were last taken. */
+  takeEnds(): { readonly ends: readonly NodeEnd[]; readonly crashes: readonly Crash[] } {
+    const taken = { ends: this.system.ends.slice(this.#ends.taken), crashes: this.crashes };
     this.#ends.taken = this.system.ends.length;
-    return crashes;
+    return taken;
   }
 
   async visit(journey: string, customer: Omit<Customer, 'afterSpared'>): Promise<Visit> {

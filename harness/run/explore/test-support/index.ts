@@ -5,7 +5,7 @@
  * Try it: npx vitest run --project unit harness/run/explore
  */
 import { endings } from '../../../../checkers/endings/index.ts';
-import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
 import type { CheckResult } from '../../../../core/history/index.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
@@ -13,6 +13,7 @@ import { createTime } from '../../../../nemesis/test-support/virtual-time.ts';
 import type { ExploreOptions } from '../../../explore/model/options.ts';
 import { readRulings } from '../../../explore/oracle/judge.ts';
 import type { Rulings } from '../../../explore/policy/accept-file.ts';
+import { explorationOf, type Log } from '../../../explore/verdict/index.ts';
 import { checkLimits } from '../../judge/index.ts';
 import type { Clock } from '../../stage/settle.ts';
 import { Instance } from '../system/instance.ts';
@@ -25,11 +26,12 @@ import { simulateSystem } from './system.ts';
 export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim'> {
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
+  readonly done?: readonly Trial[];
   /** Changes what the explorer sees of each instance. */
   readonly system?: (simulated: RunningSystem) => RunningSystem;
 }
 
-export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'>;
+export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'> & { readonly log: Log };
 
 /**
  * What the shop's team has ruled: its log and its cache are bookkeeping, and a cancelled order that is refunded is
@@ -56,7 +58,13 @@ export const madeIn = ({ trials }: Explored): readonly string[] =>
 const timerMs = 50;
 
 export async function exploreSimulated(shop: Blueprint, simulation: Simulation = {}): Promise<Explored> {
-  const { rulings = teamRulings, system = (simulated) => simulated, failFast = false, ...given } = simulation;
+  const {
+    rulings = teamRulings,
+    system = (simulated) => simulated,
+    failFast = false,
+    done = [],
+    ...given
+  } = simulation;
   const usual = { hasNoTargetFile: false, only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
   const options: ExploreOptions = { ...usual, ...given };
   const time = createTime();
@@ -64,9 +72,10 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     now: () => nsOf(time.nowMs()),
     sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
   };
-  const { findings, explore } = wireExploration({
+  const { recorder, explore } = wireExploration({
     options: { ...options, failFast, clock },
     horizonMs,
+    done,
     rulings,
     canReset: true,
     source: { journeys: ['order'], checksEverything: false },
@@ -74,7 +83,11 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     repeat: ({ name }) => ({ command: name, test: name }),
   });
   await time.run(explore());
-  const { exploration } = findings;
+  return exploredIn(recorder.log);
+}
+
+export async function exploredIn(log: Log): Promise<Explored> {
+  const exploration = explorationOf(log);
   const { verdict, summary } = await endings.check({ ...noEvidence, workload: 'order', exploration }, checkLimits);
-  return { ...exploration, verdict, summary };
+  return { ...exploration, verdict, summary, log };
 }

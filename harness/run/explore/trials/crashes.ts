@@ -5,27 +5,22 @@
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import type { AttemptRunner } from '../attempt/index.ts';
+import { type Entry, entriesOf } from '../../../explore/index.ts';
 import type { Learned } from '../learn/index.ts';
-import type { Findings } from '../record/index.ts';
+import type { TrialRunner } from './trial-runner.ts';
 
 /** A node that ends after a fixed time still takes a varying time to start. */
 const margin = 1.2;
 
 /** The timers of the last fault must have fired. */
-export async function controlCrashes(
-  runner: AttemptRunner,
-  findings: Findings,
-  journeys: readonly Learned[],
-): Promise<void> {
+export async function controlCrashes({ runner, recorder, journeys }: TrialRunner): Promise<void> {
   const { instance } = await runner.open();
   const { clock } = instance.system;
   const beganAt = clock.now();
-  const suspects = [...runner.crashes];
-  const found = (): AttemptRunner['crashes'][number] | undefined => runner.crashes[suspects.length];
+  const suspects = entriesOf(recorder.log, 'crashed');
+  const found = (): Entry<'crashed'> | undefined => entriesOf(recorder.log, 'crashed')[suspects.length];
   const lifeMs = margin * maxOf(suspects.map((crash) => crash.lifeMs));
-  const visitsOf = ({ name }: Learned): number =>
-    maxOf(suspects.map((crash) => crash.journeys.filter((journey) => journey === name).length));
+  const visitsOf = ({ name }: Learned): number => maxOf(suspects.map(({ visits }) => visits[name] ?? 0));
   // Customers keep coming, because retries between services may have counted towards a crash too.
   for (let round = 0; !found(); round += 1) {
     const hasTimeLeft = msOf(clock.now() - beganAt) < lifeMs;
@@ -34,6 +29,7 @@ export async function controlCrashes(
     for (const learned of due) await runner.attempt({ learned, retries: false });
   }
   await instance.settle();
-  const crash = found() ?? instance.takeCrashes()[0];
-  if (crash !== undefined) findings.doubt(`${crash.node} ended by itself (${crash.exit}), also without a fault`);
+  await runner.recordEnds(instance);
+  const { node, crash } = found() ?? {};
+  if (crash !== undefined) recorder.doubt(`${node} ended by itself (${crash.exit}), also without a fault`);
 }

@@ -1,35 +1,48 @@
-/** The course of an exploration: learn, try single failures, try pairs, wait for late effects, confirm. */
+/**
+ * Learns, plans, and then does what `next` says is due, until nothing is. All that it sees goes into the log, and it
+ * decides nothing about the verdict.
+ */
 
-import { breaksPromise, type Ending, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import assert from 'node:assert';
+import { breaksPromise } from '../../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
+import { counted } from '../../../../core/util/counted.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
+  type AttemptOfTrial,
   automaticRaces,
+  type Check,
   changedSince,
+  type DueTry,
   type Earlier,
   type ExploreOptions,
+  entriesOf,
+  type Fact,
   inOrder,
   isNamed,
   type NodeCount,
+  next,
   Pairs,
   type PlannedTrial,
-  sample,
+  type Standing,
   schedulesOf,
+  standingIn,
   trialsAt,
+  waitingIn,
 } from '../../../explore/index.ts';
 import type { Clock } from '../../stage/settle.ts';
-import { type AttemptRunner, DataLost, type Outcome } from '../attempt/index.ts';
+import { type AttemptRunner, DataLost, type Outcome, type TrialAttempt } from '../attempt/index.ts';
 import type { Learned } from '../learn/index.ts';
-import { claimOf, type Findings, type OtherLanes, type TrialResult } from '../record/index.ts';
-import { isPossibleAt, noticesOnForeignStores, precautionsFor, withoutReset } from '../system/index.ts';
+import { claimOf, journeyOf, type OtherLanes, type Recorder } from '../record/index.ts';
+import { isPossibleAt, noticesOnForeignStores, precautionsFor } from '../system/index.ts';
 import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
-import { awaitLateChanges, explainLateChanges } from './late-changes.ts';
-import { Queue } from './queue.ts';
+import { awaitHorizon } from './horizon.ts';
+import { Planner } from './planner.ts';
 import { Races } from './races.ts';
-import { Repairs } from './repairs.ts';
-import { stackIn } from './stack.ts';
-import { isDisturbed, TrialRunner } from './trial-runner.ts';
+import { checkRepair, lookAgain } from './repairs.ts';
+import { isDisturbed, type Repeat, TrialRunner } from './trial-runner.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
@@ -41,57 +54,71 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly others?: Pick<OtherLanes, 'planned' | 'haveFound'> | undefined;
   /** Returns whether no other lane has this trial, race or confirmation. */
   claim?(what: string): boolean;
-  /** Shows what it is doing. `left`: how many trials are still planned. */
-  status?(phase: string, left?: number): void;
+  /** Shows what it is doing. */
+  status?(phase: string): void;
 }
 
-const triesMax = 3;
 /** With their waits and their restarts, trials take about so many times as long as a run without faults. */
 const trialFactor = 2;
 
+/** As the progress line and `phasesMs` call them. */
+const phaseOf: Readonly<Record<Check['is'], string>> = {
+  'cut timers': 'late effects',
+  horizon: 'late effects',
+  'crash control': 'control',
+  repair: 'late effects',
+  'race control': 'confirm',
+  confirmation: 'confirm',
+  'last look': 'confirm',
+  'late change': 'confirm',
+};
+
 export class Explorer {
   readonly #runner: AttemptRunner;
-  readonly #findings: Findings;
+  readonly #recorder: Recorder;
   readonly #trials: TrialRunner;
   readonly #races: Races;
   readonly #options: ExplorerOptions;
-  readonly #learned = new Map<string, Learned>();
-  readonly #queue: Queue;
+  readonly #planner: Planner;
   readonly #pairs = new Pairs();
   #nodesOf: NodeCount = () => 0;
   /** A journey could not be learned, and a doubt says so. */
   #hasDropped = false;
-  #hasTried = false;
-  /** What the verdict doesn't need must not use up the budget of what it does. */
-  #optionalMs = 0;
+  /** The schedules of races in which an actor got a 5xx, without harm. */
+  #harmlessErrors = 0;
 
-  constructor(runner: AttemptRunner, findings: Findings, options: ExplorerOptions) {
+  constructor(runner: AttemptRunner, options: ExplorerOptions, repeat: Repeat) {
     this.#runner = runner;
-    this.#findings = findings;
-    this.#trials = new TrialRunner(runner, findings);
-    this.#races = new Races(runner, findings, this.#trials);
-    this.#queue = new Queue(findings, options);
+    this.#recorder = runner.options.recorder;
+    this.#planner = new Planner(this.#recorder, options);
+    this.#trials = new TrialRunner(runner, this.#planner.planned, repeat);
+    this.#races = new Races(this.#trials);
     this.#options = options;
   }
 
   /** Closes the system in the end, whatever has happened. */
   async explore(): Promise<void> {
+    const { failFast, budgetMs, others } = this.#options;
+    const recorder = this.#recorder;
     const runner = this.#runner;
-    const findings = this.#findings;
     try {
       await this.#plan();
-      if (!this.#hasDropped) this.#queue.remarkOnChoice(false);
-      await this.#makeTrials();
-      if (!this.#hasDropped) this.#queue.remarkOnChoice(true);
-      if (this.#isCutShort) findings.cutShort();
-      else if (this.#hasTried) await this.#conclude();
+      if (!this.#hasDropped) this.#planner.remarkOnChoice(false);
+      for (;;) {
+        const isInvalidElsewhere = others?.haveFound === true;
+        const due = next(recorder.log, { failFast, budgetMs, canReset: runner.options.canReset, isInvalidElsewhere });
+        if (due === undefined) return;
+        const { length } = recorder.log;
+        if (due.is === 'try') await this.#try(due);
+        else if (due.is === 'end of trials') this.#endTrials(due);
+        else recorder.add({ is: 'checked', check: due, ...(await this.#check(due)) });
+        assert(recorder.log.length > length, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
+      }
     } finally {
-      await runner.close().finally(async () => {
-        const { remarks, questions } = describeUnread(runner.unread, [...this.#learned.values()]);
-        findings.remark([...runner.remarks, ...remarks]);
-        findings.ask(questions);
-        findings.leaveOut(runner.notCompared);
-        for (const crash of runner.crashes) findings.crash({ ...crash, stack: stackIn((await crash.output) ?? []) });
+      await runner.close().finally(() => {
+        const { remarks, questions } = describeUnread(runner.unread, this.#trials.journeys);
+        recorder.remark(remarks);
+        recorder.ask(questions);
       });
     }
   }
@@ -100,21 +127,12 @@ export class Explorer {
     return this.#options.claim?.(what) ?? true;
   }
 
-  get #isInvalid(): boolean {
-    return this.#findings.isInvalid || this.#options.others?.haveFound === true;
-  }
-
-  get #isCutShort(): string | false {
-    if (this.#options.failFast && this.#isInvalid) return 'stopped by --fail-fast';
-    return this.#trials.hasViolation && withoutReset;
-  }
-
   async #plan(): Promise<void> {
     const context = await this.#runner.open();
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
     for (const text of noticesOnForeignStores(instance.system.state, this.#options.allowWrites))
-      this.#findings.notice(text);
+      this.#recorder.notice(text);
     this.#options.status?.('learn');
     const isWanted = (journey: string): boolean =>
       !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
@@ -123,18 +141,19 @@ export class Explorer {
       doubts,
       questions,
       racing,
-    } = await this.#runner.learn(isWanted, (question) => this.#findings.announce(question));
+    } = await this.#runner.learn(isWanted, (question) => this.#recorder.announce(question));
     for (const name of racing.keys())
-      if (!isWanted(name)) this.#findings.notice(`the race of ${name} is left out by --skip`);
+      if (!isWanted(name)) this.#recorder.notice(`the race of ${name} is left out by --skip`);
     this.#hasDropped = doubts.length > 0;
-    for (const learned of all) this.#learned.set(learned.name, learned);
+    this.#trials.journeys = all;
     const blind = await describeBlindSpots(all, context, this.#runner.unread);
-    this.#findings.describe(all, this.#runner.masks.names, [
-      ...doubts.map((text) => ({ text, preventsValid: true })),
-      ...blind.remarks,
-    ]);
-    this.#findings.ask([...questions, ...blind.questions]);
-    this.#queue.precautions = precautionsFor(
+    this.#recorder.add({ is: 'learned', journeys: all.map(journeyOf), masks: this.#runner.masks.names });
+    for (const text of doubts) this.#recorder.doubtAtOnce(text);
+    for (const { text, preventsValid } of blind.remarks)
+      if (preventsValid) this.#recorder.doubtAtOnce(text);
+      else this.#recorder.notice(text);
+    this.#recorder.ask([...questions, ...blind.questions]);
+    this.#planner.precautions = precautionsFor(
       instance.system,
       all.flatMap(({ seams }) => seams),
       this.#options,
@@ -143,166 +162,125 @@ export class Explorer {
     const trialsOf = ({ name, seams, race }: Learned): readonly PlannedTrial[] =>
       race
         ? schedulesOf(race)
-        : [...trialsAt(name, seams, this.#nodesOf), ...automaticRaces(name, seams, this.#nodesOf, checksEverything)];
-    const isPossible = isPossibleAt(instance.system.state, (text) => this.#findings.notice(text));
+        : [
+            ...trialsAt(name, seams, instance.nodesOf),
+            ...automaticRaces(name, seams, instance.nodesOf, checksEverything),
+          ];
+    const isPossible = isPossibleAt(instance.system.state, (text) => this.#recorder.notice(text));
     const { earlier, others } = this.#options;
-    const isChanged = earlier && changedSince(earlier, (journey) => this.#learned.get(journey)?.seams ?? []);
-    const changed = this.#queue.add(inOrder(all.flatMap(trialsOf).filter(isPossible)), isChanged);
+    const isChanged =
+      earlier && changedSince(earlier, (journey) => all.find(({ name }) => name === journey)?.seams ?? []);
+    const urgent = this.#planner.add(inOrder(all.flatMap(trialsOf).filter(isPossible)), isChanged);
     for (const learned of all) {
       const notice = noticeOnUnsteadySeams(learned);
-      if (notice !== undefined) this.#findings.notice(notice);
-      this.#findings.ask(questionsOnUnsteadyWrites(learned, context, this.#queue.isChosen));
+      if (notice !== undefined) this.#recorder.notice(notice);
+      this.#recorder.ask(questionsOnUnsteadyWrites(learned, context, this.#planner.isChosen));
     }
+    const waiting = waitingIn(this.#recorder.log);
+    const changed = waiting.filter((name) => urgent.includes(name)).length;
     if (earlier)
-      this.#findings.notice(
-        `since the earlier exploration, ${changed} of ${this.#queue.length} trials are untried, changed or had an ending; they came first`,
+      this.#recorder.notice(
+        `since the earlier exploration, ${changed} of ${waiting.length} trials are untried, changed or had an ending; they came first`,
       );
     const runMs = all.reduce((sum, learned) => sum + learned.runMs, 0) / all.length;
-    if (this.#queue.length > 0)
+    if (waiting.length > 0)
       await others?.planned(
-        Math.min(trialFactor * runMs * this.#queue.length, this.#options.budgetMs ?? Number.POSITIVE_INFINITY),
+        Math.min(trialFactor * runMs * waiting.length, this.#options.budgetMs ?? Number.POSITIVE_INFINITY),
       );
   }
 
-  /** The queue grows meanwhile, by the pairs that first failures open. */
-  async #makeTrials(): Promise<void> {
-    const findings = this.#findings;
-    const queue = this.#queue;
-    findings.beginTrials();
-    for (let taken = queue.take(); taken.length > 0; taken = queue.take()) {
-      const own = taken.filter((trial) => findings.trial(trial.name).tries > 0 || this.#claims(claimOf(trial)));
-      for (const { name } of taken.filter((trial) => !own.includes(trial)))
-        findings.revise(name, { isRequired: false, leftOutBy: 'shard', why: 'it belongs to another lane' });
-      for (const { name, group } of await sample(own, (trial) => this.#endOf(trial))) {
-        if (findings.trial(name).tries > 0) continue;
-        findings.revise(name, {
-          isRequired: false,
-          leftOutBy: 'sample',
-          why: 'like those before and after, which end alike; --budget makes all',
-        });
-        // Once the ending of its neighbours is accepted, it must be made.
-        if (!group?.mayHoldAlike) findings.cutShort();
-      }
-    }
-    this.#races.conclude([...queue.planned.values()]);
-    findings.endTrials();
+  async #try({ trial: name, retries, mayRepeat, claims }: DueTry): Promise<void> {
+    const { clock, status } = this.#options;
+    const recorder = this.#recorder;
+    const lost = claims.filter((one) => !this.#claims(claimOf(this.#planner.planned.get(one) as PlannedTrial)));
+    const ofAnother = {
+      status: 'skipped',
+      isRequired: false,
+      leftOutBy: 'shard',
+      why: 'it belongs to another lane',
+    } as const;
+    for (const trial of lost) recorder.add({ is: 'untried', trial, as: ofAnother });
+    if (lost.length > 0) return;
+    status?.('trials');
+    const beganAt = clock.now();
+    const attempt = this.#trials.attemptOf({ trial: name, retries });
+    const { learned, trial } = attempt;
+    const refused = trial.schedule && (await this.#races.prepare(learned, trial.schedule.race));
+    if (refused !== undefined)
+      return recorder.add({ is: 'untried', trial: name, as: { status: 'not reached', why: refused } });
+    const outcome = await this.#trials.make(attempt, mayRepeat).catch((error: unknown) => this.#leaveOut(name, error));
+    if (outcome === undefined) return;
+    const { missed, mistake, apart, finding } = outcome;
+    const counts = (missed ?? mistake ?? apart) === undefined && !(mayRepeat && isDisturbed(outcome));
+    if (counts) this.#learnFrom(attempt, outcome);
+    recorder.add({
+      is: 'tried',
+      trial: name,
+      retries,
+      ms: msOf(clock.now() - beganAt),
+      ...defined({ missed, mistake, apart }),
+      isDisturbed: isDisturbed(outcome),
+      mayRetry: outcome.visit.mayRetry && entriesOf(recorder.log, 'spoilt').length === 0,
+      isAged: counts && outcome.hasAged && finding === undefined,
+    });
   }
 
-  /** Makes the trial, unless an earlier run has. See `sample` for the result. */
-  async #endOf(trial: PlannedTrial): Promise<string | undefined> {
-    const { status, clock, failFast, budgetMs = Number.POSITIVE_INFINITY } = this.#options;
-    const findings = this.#findings;
-    const usedMs = msOf(clock.now()) - (trial.isReduced && !trial.isOptional ? this.#optionalMs : 0);
-    const isOver = this.#isCutShort || (usedMs > budgetMs && 'the budget was used up');
-    const isDone = findings.trial(trial.name).tries > 0;
-    if (isOver && !isDone) return void findings.skip(trial, isOver, this.#isInvalid);
-    if (!isDone) {
-      status?.('trials', this.#queue.length + 1);
-      const beganAt = clock.now();
-      this.#hasTried = true;
-      const result = await this.#try(trial).catch((error: unknown) => this.#leaveOut(trial, error));
-      const ms = Math.round(msOf(clock.now() - beganAt));
-      findings.conclude(trial, { ...result, ms });
-      if (trial.isOptional) this.#optionalMs += ms;
-      if (failFast || !this.#runner.options.canReset) await this.#confirm();
-    }
-    const { endings, suspects, isAged, status: state } = findings.trial(trial.name);
-    const isBroken = findings.endings.some((one) => endings.includes(one.id) && wouldBeInvalid(one));
-    const mayStandForOthers = state === 'made' && (trial.group?.mayHoldAlike || isBroken);
-    return mayStandForOthers ? JSON.stringify([endings, suspects, isAged]) : undefined;
-  }
-
-  async #leaveOut({ name }: PlannedTrial, error: unknown): Promise<TrialResult> {
+  async #leaveOut(trial: string, error: unknown): Promise<undefined> {
     if (!(error instanceof DataLost)) throw error;
     await this.#trials.reset();
-    this.#findings.revise(name, { isRequired: false });
-    return { status: 'not reached', why: error.message, tries: 1, reached: 0 };
+    this.#recorder.add({ is: 'untried', trial, as: { status: 'not reached', why: error.message, isRequired: false } });
+    return undefined;
   }
 
-  async #conclude(): Promise<void> {
-    const runner = this.#runner;
-    const findings = this.#findings;
-    const journeys = [...this.#learned.values()];
-    const parts = { runner, findings, trials: this.#trials };
-    this.#options.status?.('late effects');
-    // An ending that breaks the promise is confirmed below, and the verdict is not valid either way.
-    const isBroken = (): boolean => findings.endings.some((one) => !one.ruling && breaksPromise(one));
-    for (const attempt of this.#trials.cutTimers.attempts) {
-      if (isBroken()) findings.cutShort();
-      else await this.#trials.make(attempt, false);
-    }
-    await awaitLateChanges(
-      parts,
-      journeys.filter(({ race }) => race === undefined),
-    );
-    if (runner.crashes.length > 0 && isBroken()) findings.cutShort();
-    else if (runner.crashes.length > 0) {
-      this.#options.status?.('control');
-      await controlCrashes(runner, findings, journeys);
-    }
-    const repairs = new Repairs();
-    await repairs.splitOff(runner, findings, this.#trials);
-    do await this.#confirm();
-    while (!this.#options.failFast && (await repairs.lookAgain(runner, findings, this.#trials)));
-    await explainLateChanges(parts, repairs.trials);
-    await this.#confirm();
-  }
-
-  /** First with a customer who gives up. One who retries differs only if a step had no answer. */
-  async #try(trial: PlannedTrial): Promise<TrialResult> {
-    const learned = this.#learned.get(trial.journey) as Learned;
-    const counts: { tries: number; reached: number; isAged?: true } = { tries: 0, reached: 0 };
-    const refused = trial.schedule && (await this.#races.prepare(learned, trial.schedule.race));
-    if (refused !== undefined) return { ...counts, status: 'not reached', why: refused };
-    for (const retries of [false, true]) {
-      let outcome: Outcome;
-      for (let left = triesMax - 1; ; left -= 1) {
-        outcome = await this.#trials.make({ learned, trial, retries }, left > 0);
-        counts.tries += 1;
-        if (outcome.missed === undefined) counts.reached += 1;
-        if (left === 0 || (outcome.missed === undefined && !isDisturbed(outcome))) break;
-      }
-      if (outcome.mistake !== undefined)
-        return { ...counts, status: 'skipped', why: `the journey's own code failed: ${outcome.mistake}` };
-      if (outcome.missed !== undefined) return { ...counts, status: 'not reached', why: outcome.missed };
-      this.#races.note(trial, outcome);
-      if (outcome.apart !== undefined) return { ...counts, reached: 0, status: 'not reached', why: outcome.apart };
-      if (outcome.hasAged && outcome.finding === undefined) counts.isAged = true;
-      this.#addPairs(trial, learned, outcome);
-      if (!outcome.visit.mayRetry || this.#trials.hasViolation) break;
-    }
-    const why = trial.planned[0]?.seam.doubt;
-    return why === undefined ? { ...counts, status: 'made' } : { ...counts, status: 'not reached', why };
-  }
-
-  #addPairs(first: PlannedTrial, { seams, unsteady }: Learned, { finding, seams: seen }: Outcome): void {
+  /** A first failure opens seams for second ones. */
+  #learnFrom({ trial, learned }: TrialAttempt, { finding, seen, seams }: Outcome): void {
+    if (finding === undefined && seen.race?.told.flat().some((step) => (step?.status ?? 0) >= 500))
+      this.#harmlessErrors += 1;
     if (finding !== undefined && breaksPromise(finding)) return;
-    const pairs = this.#pairs.after(first, [...seams, ...unsteady], seen, this.#nodesOf);
-    this.#queue.add(pairs.filter(({ name }) => !this.#queue.planned.has(this.#queue.masked(name))));
+    this.#planner.add(this.#pairs.after(trial, [...learned.seams, ...learned.unsteady], seams, this.#nodesOf));
   }
 
-  /**
-   * Repeats the simplest trial of each ending that would be invalid, without ageing, and watches it for the horizon.
-   */
-  async #confirm(): Promise<void> {
-    await this.#races.control();
-    const isDue = (ending: Ending): boolean => ending.isConfirmed === undefined && wouldBeInvalid(ending);
-    for (const ending of this.#findings.endings.filter(isDue)) {
-      const trial = this.#queue.planned.get(ending.trial);
-      if (trial === undefined || (this.#options.failFast && this.#findings.isInvalid)) continue;
-      if (!this.#claims(`confirm ${ending.id}`)) continue;
-      this.#options.status?.('confirm');
-      const attempt = {
-        learned: this.#learned.get(trial.journey) as Learned,
-        trial,
-        retries: ending.retries,
-        mode: 'watched',
-      } as const;
-      const { finding, missed, mistake, late } = await this.#trials.makeAndProbe(attempt);
-      const isClean = finding !== undefined && (missed ?? mistake) === undefined && late.length === 0;
-      this.#findings.confirm(ending.id, isClean && finding.id === ending.id);
-      // Three charges may come again as four. That ending has been watched too, and is the second of this trial.
-      if (isClean && breaksPromise(ending) && breaksPromise(finding)) this.#findings.confirm(finding.id, true);
+  #endTrials(end: Fact<'end of trials'>): void {
+    if (this.#harmlessErrors > 0)
+      this.#recorder.notice(
+        counted`in ${this.#harmlessErrors} schedule[s] of races, one of the two got a 5xx, which did no harm`,
+      );
+    if (!this.#hasDropped) this.#planner.remarkOnChoice(true);
+    this.#recorder.add(end);
+  }
+
+  async #check(check: Check): Promise<Omit<Fact<'checked'>, 'is' | 'check'>> {
+    const trials = this.#trials;
+    const standing = ({ beganMs }: AttemptOfTrial): Standing =>
+      standingIn(this.#recorder.log).find((one) => one.beganMs === beganMs) as Standing;
+    if (check.is === 'confirmation' && !this.#claims(`confirm ${standing(check.of).ending.id}`))
+      return { isElsewhere: true };
+    this.#options.status?.(phaseOf[check.is]);
+    switch (check.is) {
+      case 'confirmation':
+      case 'late change': {
+        const outcome = await trials.makeAndProbe({ ...trials.attemptOf(check.of), mode: 'watched' });
+        const isClean = (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
+        return outcome.finding && (isClean || check.is === 'late change') ? { again: outcome.beganMs } : {};
+      }
+      case 'cut timers':
+        await trials.make(trials.attemptOf(check.of), false);
+        return {};
+      case 'horizon':
+        await awaitHorizon(trials);
+        return {};
+      case 'crash control':
+        await controlCrashes(trials);
+        return {};
+      case 'repair':
+        await checkRepair(trials, standing(check.of), check.afterMs);
+        return {};
+      case 'last look':
+        await lookAgain(trials);
+        return {};
+      case 'race control':
+        await this.#races.control(standing(check.of));
+        return {};
     }
   }
 }

@@ -1,23 +1,46 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 
-import { type Finding, isOpen } from '../../../explore/index.ts';
+import assert from 'node:assert';
+import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import {
+  type AttemptOfTrial,
+  entriesOf,
+  type Finding,
+  isOpen,
+  judgementIn,
+  type PlannedTrial,
+  standingIn,
+} from '../../../explore/index.ts';
 import { type AttemptRunner, type Outcome, type TrialAttempt, watchKey } from '../attempt/index.ts';
-import type { Findings } from '../record/index.ts';
-import { CutTimers } from './cut-timers.ts';
+import type { Learned } from '../learn/index.ts';
+import type { Recorder } from '../record/index.ts';
+import { withoutReset } from '../system/index.ts';
+
+export type Repeat = (trial: PlannedTrial) => Pick<Ending, 'command' | 'test'>;
 
 export class TrialRunner {
-  readonly #runner: AttemptRunner;
-  readonly #findings: Findings;
-  /** The attempts whose endings were recorded, and when each began. */
-  readonly unexpected: { readonly attempt: TrialAttempt; readonly finding: Finding; readonly from: number }[] = [];
-  readonly cutTimers = new CutTimers();
+  readonly runner: AttemptRunner;
+  readonly recorder: Recorder;
+  journeys: readonly Learned[] = [];
+  readonly #planned: ReadonlyMap<string, PlannedTrial>;
+  readonly #repeat: Repeat;
   #previous: TrialAttempt | undefined;
-  #hasViolation = false;
   #isUnprobed = false;
 
-  constructor(runner: AttemptRunner, findings: Findings) {
-    this.#runner = runner;
-    this.#findings = findings;
+  constructor(runner: AttemptRunner, planned: ReadonlyMap<string, PlannedTrial>, repeat: Repeat) {
+    this.runner = runner;
+    this.recorder = runner.options.recorder;
+    this.#planned = planned;
+    this.#repeat = repeat;
+  }
+
+  /** What the log calls so. */
+  attemptOf({ trial: name, retries }: Omit<AttemptOfTrial, 'beganMs'>): TrialAttempt {
+    const trial = this.#planned.get(name);
+    const learned = this.journeys.find((one) => one.name === trial?.journey);
+    assert(trial !== undefined && learned !== undefined, `${name} is due, but was never planned`);
+    return { learned, trial, retries };
   }
 
   /** The last one on this instance. */
@@ -25,29 +48,24 @@ export class TrialRunner {
     return this.#previous;
   }
 
-  /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is made. */
-  get hasViolation(): boolean {
-    return this.#hasViolation;
-  }
-
   /** A system that an earlier trial has broken would make every later ending wrong, so a surprise leads to a probe. */
   async make(attempt: TrialAttempt, mayRepeat: boolean): Promise<Outcome> {
     const previous = this.#previous;
     this.#previous = attempt;
-    const outcome = await this.#runner.attempt(attempt);
+    const outcome = await this.runner.attempt(attempt);
     const { missed, finding, compared } = outcome;
     // An ending that others had is no surprise, but two in a row may both be the work of a broken system.
-    const isKnown = !this.#isUnprobed && this.unexpected.some((one) => one.finding.id === finding?.id);
+    const isKnown = !this.#isUnprobed && standingIn(this.recorder.log).some(({ ending }) => ending.id === finding?.id);
     const mayNotRecover = compared.told !== 'success' && attempt.trial.planned.some(({ kind }) => kind.isBetween);
     const isSurprise = missed !== undefined || mayNotRecover || (isOpen(finding) && !isKnown);
     this.#isUnprobed = isOpen(finding) && !isSurprise;
     const stuck =
-      isSurprise && !this.#runner.needsResetAfter(outcome)
-        ? await this.#runner.probe(attempt.learned, outcome)
+      isSurprise && !this.runner.needsResetAfter(outcome)
+        ? await this.runner.probe(attempt.learned, outcome)
         : undefined;
-    if (stuck !== undefined && !this.#runner.options.canReset) {
+    if (stuck !== undefined && !this.runner.options.canReset) {
       const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
-      this.#findings.doubt(`after ${suspects.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`);
+      this.recorder.doubt(`after ${suspects.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`);
       await this.#keep(attempt, stuck, true);
       return stuck;
     }
@@ -61,11 +79,11 @@ export class TrialRunner {
   }
 
   async makeAndProbe(attempt: TrialAttempt): Promise<Outcome> {
-    const first = await this.#runner.attempt(attempt);
+    const first = await this.runner.attempt(attempt);
     const outcome =
-      (this.#runner.needsResetAfter(first) ? undefined : await this.#runner.probe(attempt.learned, first)) ?? first;
+      (this.runner.needsResetAfter(first) ? undefined : await this.runner.probe(attempt.learned, first)) ?? first;
     if (outcome.laterDifference !== undefined)
-      this.#findings.doubt(
+      this.recorder.doubt(
         `after ${attempt.trial.name}, ${outcome.laterDifference}; if that comes without a fault too, ignore it in the accept file`,
       );
     await this.#keep(attempt, outcome, true);
@@ -74,38 +92,54 @@ export class TrialRunner {
 
   async #keep(attempt: TrialAttempt, outcome: Outcome, counts: boolean): Promise<void> {
     const { finding, missed, mistake } = outcome;
-    const isSound = counts && (missed ?? mistake) === undefined;
-    if (isSound) this.#findings.suspect(attempt.trial, outcome.suspects);
-    if (isSound) this.cutTimers.note(attempt, outcome, (await this.#runner.open()).instance);
-    if (isSound && finding !== undefined) {
-      this.unexpected.push({ attempt, finding, from: outcome.subject.alone?.from ?? 0 });
-      if (outcome.wasWatched && !isDisturbed(outcome)) this.#runner.watched.add(watchKey(attempt, finding));
-      await this.#findings.add(finding, attempt, () => this.#runner.storyOf(outcome));
+    if (counts && (missed ?? mistake) === undefined) {
+      await this.observe(attempt, outcome);
+      if (finding !== undefined && outcome.wasWatched && !isDisturbed(outcome))
+        this.runner.watched.add(watchKey(attempt, finding));
     }
-    if (!this.#runner.needsResetAfter(outcome)) return;
-    if (this.#runner.options.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true)
+    if (!this.runner.needsResetAfter(outcome)) return;
+    if (this.runner.options.canReset || finding?.kind === 'stuck' || finding?.hasFailedCheck !== true)
       await this.reset();
-    else if (!this.#hasViolation) {
-      this.#hasViolation = true;
-      this.#findings.doubt(
+    else if (entriesOf(this.recorder.log, 'spoilt').length === 0) {
+      this.recorder.add({ is: 'spoilt', why: withoutReset });
+      this.recorder.doubt(
         `a check failed during ${attempt.trial.name}; without --reset, an earlier trial can't be ruled out as its cause`,
       );
     }
   }
 
-  /** The first attempt of this trial that had this ending. */
-  attemptOf(name: string, id: string): TrialAttempt | undefined {
-    return this.unexpected.find(({ attempt, finding }) => attempt.trial.name === name && finding.id === id)?.attempt;
+  async observe(attempt: TrialAttempt, outcome: Outcome): Promise<void> {
+    const { trial, retries, mode } = attempt;
+    const { finding, suspects, beganMs, endedMs } = outcome;
+    const { ends } = (await this.runner.open()).instance.system;
+    // To repeat one that ends a node itself would cut the timers of others again.
+    const hasEndedNode = ends.some(({ at }) => msOf(at) >= beganMs && msOf(at) <= endedMs);
+    const mayHaveTimers = trial.planned.length > 0 && mode === undefined && !hasEndedNode && !isOpen(finding);
+    this.recorder.add({
+      is: 'observed',
+      trial: trial.name,
+      retries,
+      beganMs,
+      suspects,
+      ...(finding && { ending: await this.#endingOf(finding, attempt, outcome) }),
+      ...(finding?.isFinal && { isFinal: true }),
+      ...(mayHaveTimers && { hasTimersFromMs: endedMs }),
+    });
   }
 
-  /** Its ending has been withdrawn. */
-  forget(attempt: TrialAttempt): void {
-    this.unexpected.splice(0, Number.POSITIVE_INFINITY, ...this.unexpected.filter((one) => one.attempt !== attempt));
+  /** A story takes time to read, so only the first trial with an ending gets one. */
+  async #endingOf(finding: Finding, { trial, retries }: TrialAttempt, outcome: Outcome): Promise<Ending> {
+    const foundAfterMs = this.recorder.sight(finding, trial);
+    const same = standingIn(this.recorder.log).filter(({ ending }) => ending.id === finding.id);
+    const hasStory = same.some((one) => one.trial === trial.name && one.ending.story !== undefined);
+    const needsStory = !hasStory && (same[0]?.trial ?? trial.name) === trial.name;
+    const story = needsStory && (await this.runner.storyOf(outcome));
+    return { ...judgementIn(finding), ...this.#repeat(trial), trial: trial.name, retries, foundAfterMs, ...story };
   }
 
   async reset(): Promise<void> {
     this.#previous = undefined;
-    await this.#runner.close();
+    await this.runner.close();
   }
 }
 

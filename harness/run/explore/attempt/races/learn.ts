@@ -29,8 +29,9 @@ import {
   problemOf,
 } from '../../learn/index.ts';
 import type { Visit } from '../../sources/index.ts';
-import { Halt, isUnrepeatable, type LateChange } from '../../system/index.ts';
+import { Halt, isUnrepeatable } from '../../system/index.ts';
 import { type Attempt, type AttemptContext, readChanges } from '../attempt.ts';
+import { recordLate } from '../late.ts';
 import type { Orders } from './serial-orders.ts';
 import { rememberingRoute } from './stand-in-memory.ts';
 import { visitInRace } from './visit.ts';
@@ -51,12 +52,9 @@ export class CheckBrokenForGood extends Halt {}
 
 export class RaceLearner {
   readonly #context: AttemptContext;
-  readonly #late: LateChange<Attempt | undefined>[];
 
-  /** `late` gets what earlier trials change meanwhile. */
-  constructor(context: AttemptContext, late: LateChange<Attempt | undefined>[]) {
+  constructor(context: AttemptContext) {
     this.#context = context;
-    this.#late = late;
   }
 
   /** Adds the journeys with `t.race`, or why they were dropped. `orders` gets theirs. */
@@ -218,7 +216,7 @@ export class RaceLearner {
     await lateness?.untilComplete(instance.system.settler, async () => masks.compared(await changeLog.read()));
     await awaitCalm(instance, Math.max(isRepeat ? 0 : learningCalmMs.warm, learned.pauseMs));
     const { changes, late } = await readChanges(context, attempt, visit);
-    this.#late.push(...late);
+    recordLate(context, late);
     changeLog.close(lateness ? undefined : { owner: attempt, changes, ids: visit.ids });
     if (problem !== undefined || played === undefined)
       throw new Halt('not-repeatable', `it fails one after the other: ${problem ?? missed}`);

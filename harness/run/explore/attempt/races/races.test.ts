@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readRulings } from '../../../../explore/oracle/judge.ts';
+import { explorationOf } from '../../../../explore/verdict/exploration.ts';
 import { rejudge } from '../../../../explore/verdict/rejudge.ts';
 import { plainShop } from '../../test-support/blueprints.ts';
 import { exploreSimulated, madeIn, type Simulation } from '../../test-support/index.ts';
@@ -146,7 +147,9 @@ describe('a race', () => {
       ignored: ['pay.example'],
       isIgnored: (name: string) => name.startsWith('pay.example'),
     };
-    expect(rejudge(explored, rulings).endings.map(({ id }) => id)).toEqual(explored.endings.map(({ id }) => id));
-    expect(rejudge(explored, ignoring).endings).toEqual([]);
+    expect(explorationOf(rejudge(explored.log, rulings, '')).endings.map(({ id }) => id)).toEqual(
+      explored.endings.map(({ id }) => id),
+    );
+    expect(explorationOf(rejudge(explored.log, ignoring, '')).endings).toEqual([]);
   });
 });

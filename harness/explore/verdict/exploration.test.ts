@@ -1,23 +1,24 @@
 import { expect, it } from 'vitest';
-import type { Exploration, Trial } from '../../../core/evidence/exploration.ts';
+import type { Trial } from '../../../core/evidence/exploration.ts';
 import type { ExploreOptions } from '../model/options.ts';
 import type { PlannedTrial } from '../plan/plan.ts';
 import { type Selection, select } from '../plan/selection.ts';
-import { merged } from './merge.ts';
+import { explorationOf } from './exploration.ts';
+import type { Entry, Log } from './log.ts';
 
 const name = 'order: kill-caller api>db COMMIT';
 const unmade = { name, journey: 'order', failures: [], status: 'skipped', endings: [], tries: 0, reached: 0 } as const;
-const lists = { failures: [], journeys: [], endings: [], masks: [], doubts: [], notices: [] };
-const partWith = (selection: Selection): Exploration => ({
-  ...lists,
-  ...{ horizonMs: 0, trialsMs: 0, acceptFile: '' },
-  trials: [{ ...unmade, ...selection }],
-});
+const laneWith = (selection: Selection): Log => [
+  { is: 'began', atMs: 0, settings: { horizonMs: 0, acceptFile: '' }, held: [] },
+  { is: 'planned', atMs: 0, trials: [{ trial: { ...unmade, ...selection } }] },
+];
+const joined: Entry = { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] };
 
-function mergedEitherWay(a: Selection, b: Selection): readonly Trial[] {
-  const [one, other] = [partWith(a), partWith(b)];
-  return [...merged([one, other], () => true).trials, ...merged([other, one], () => true).trials];
-}
+const mergedEitherWay = (a: Selection, b: Selection): readonly Trial[] =>
+  [
+    [a, b],
+    [b, a],
+  ].flatMap((lanes) => explorationOf([...lanes.flatMap(laneWith), joined]).trials);
 
 const required = [{ isRequired: true }, { isRequired: true }];
 

@@ -1,0 +1,74 @@
+/**
+ * A trial ends once its state looks right. This says what follows from a change, or the end of a service, after that.
+ */
+import { repairedTrialsIn } from './endings.ts';
+import {
+  type AttemptOfTrial,
+  checkedIn,
+  checksOf,
+  type Entry,
+  entriesOf,
+  type Fact,
+  horizonMsIn,
+  isRepetitionOf,
+  type Log,
+} from './log.ts';
+
+export interface LateChanges {
+  /** These looked right too early, and have not been repeated yet. */
+  readonly toRepeat: readonly AttemptOfTrial[];
+  /** About the changes that no repetition has explained. */
+  readonly remarks: readonly Fact<'doubt' | 'notice' | 'question'>[];
+  /** The tables that change late also without faults. */
+  readonly distrusted: readonly string[];
+}
+
+/** They count once the horizon after the last trial has passed. */
+export function lateChangesIn(lane: Log): LateChanges {
+  const all = checksOf(lane, 'horizon').length === 0 ? [] : distinctIn(lane);
+  const repetitionOf = (owner: AttemptOfTrial): Entry<'checked'> | undefined =>
+    checksOf(lane, 'late change').find(({ check }) => 'of' in check && isRepetitionOf(check.of, owner));
+  const unexplained = all.filter(({ owner }) => {
+    const repetition = owner && repetitionOf(owner);
+    return owner === undefined || (repetition !== undefined && repetition.again === undefined);
+  });
+  return {
+    toRepeat: all.flatMap(({ owner }) => (owner === undefined || repetitionOf(owner) ? [] : owner)),
+    remarks: unexplained.map(remarkOn),
+    distrusted: unexplained.flatMap(({ owner, table }) => (owner === undefined ? table : [])),
+  };
+}
+
+/** By what has changed. A change that also comes without faults counts as that. */
+function distinctIn(lane: Log): readonly Entry<'late'>[] {
+  const repaired = repairedTrialsIn(lane);
+  const found = new Map<string, Entry<'late'>>();
+  for (const late of entriesOf(lane, 'late'))
+    if (late.owner === undefined || !(found.has(late.change) || repaired.includes(late.owner.trial)))
+      found.set(late.change, late);
+  return [...found.values()];
+}
+
+function remarkOn({ change, name, isOutside, journey, owner }: Entry<'late'>): LateChanges['remarks'][number] {
+  const whose = journey === undefined ? '' : `; it belongs to ${owner?.trial ?? `${journey} without faults`}`;
+  const text = `a late change that no trial explains: ${change}${whose}; if it is due anyway, raise \`horizon\``;
+  if (isOutside) return { is: 'doubt', text };
+  // A double click ends in the middle of its journey, and the watched repeat has shown no harm.
+  return owner?.isDoubleClick ? { is: 'notice', text } : { is: 'question', name, text };
+}
+
+/**
+ * A retry on a timer may still spoil a state that looks right. Later trials watch for such changes, but one that ends a
+ * service also ends the timers in its memory. These are the attempts just before, unless they have been repeated.
+ */
+export function cutTimersIn(lane: Log): readonly AttemptOfTrial[] {
+  const horizonMs = horizonMsIn(lane);
+  const ends = entriesOf(lane, 'timers ended');
+  const repeated = checkedIn(lane, 'cut timers');
+  return entriesOf(lane, 'observed').filter(
+    ({ hasTimersFromMs: fromMs, ...attempt }) =>
+      fromMs !== undefined &&
+      ends.some(({ endedMs }) => endedMs > fromMs && endedMs < fromMs + horizonMs) &&
+      !repeated.some((one) => isRepetitionOf(one, attempt)),
+  );
+}

@@ -1,0 +1,78 @@
+/** The verdict is the same however the log is split into lanes, shards or resumed runs. */
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { deep } from '../../../tests/test-support/cases.ts';
+import { digestOf } from '../../explore/model/digest.ts';
+import type { Log } from '../../explore/verdict/log.ts';
+import { heldIn } from '../../explore/verdict/resume.ts';
+import {
+  type Blueprint,
+  correctShops,
+  type Mistake,
+  mistakes,
+  plainShop,
+  shopsWith,
+} from './test-support/blueprints.ts';
+import { type Explored, exploredIn, exploreSimulated } from './test-support/index.ts';
+
+const shops = fc.oneof(correctShops, fc.constantFrom(...(Object.keys(mistakes) as Mistake[])).chain(shopsWith));
+const numRuns = deep ? 60 : 2;
+
+/** Its second charge comes after its trial has looked right, and the crash of the next trial ends the timer. */
+const lateRetry: Blueprint = { ...plainShop, effect: 'invoice', noise: ['crash'], startMs: 50, mistake: 'late retry' };
+
+const asStored = (log: Log): Log => JSON.parse(JSON.stringify(log));
+
+const joined = (parts: readonly Explored[]): Promise<Explored> =>
+  exploredIn([
+    ...parts.flatMap(({ log }) => asStored(log)),
+    { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] },
+  ]);
+
+describe('the verdict is that of the whole run', () => {
+  it('in shards', async () => {
+    const isSame = fc.asyncProperty(shops, fc.integer({ min: 2, max: 3 }), async (shop, of) => {
+      const parts: Explored[] = [];
+      for (let index = 1; index <= of; index += 1) parts.push(await exploreSimulated(shop, { shard: { index, of } }));
+      expect((await joined(parts)).verdict).toBe((await exploreSimulated(shop)).verdict);
+      expect((await joined(parts.slice(1))).verdict).not.toBe('valid');
+    });
+    await fc.assert(isSame, { numRuns, examples: [[plainShop, 2]] });
+  });
+
+  it('in lanes, whichever claims a trial', async () => {
+    const isSame = fc.asyncProperty(shops, fc.nat(), async (shop, salt) => {
+      const claimed = new Set<string>();
+      const mayBeFirst = (what: string): boolean => what.startsWith('confirm ') || digestOf(what + salt) < '8';
+      const first = await exploreSimulated(shop, { claim: (what) => mayBeFirst(what) && claimed.add(what).has(what) });
+      const second = await exploreSimulated(shop, { claim: (what) => !claimed.has(what) });
+      const { verdict } = await exploreSimulated(shop);
+      expect([(await joined([first, second])).verdict, (await joined([second, first])).verdict]).toEqual([
+        verdict,
+        verdict,
+      ]);
+    });
+    await fc.assert(isSame, { numRuns, examples: [[{ ...plainShop, mistake: 'fresh key' }, 0]] });
+  });
+
+  async function expectSameAfter(shop: Blueprint, stops: (log: Log) => readonly number[]): Promise<void> {
+    const whole = await exploreSimulated(shop);
+    for (const length of stops(whole.log)) {
+      const resumed = await exploreSimulated(shop, { done: heldIn(asStored(whole.log.slice(0, length))) });
+      expect(resumed.verdict, `after ${length} entries: ${resumed.summary}`).toBe(whole.verdict);
+    }
+  }
+
+  it('after it was killed and resumed', async () => {
+    const isSame = fc.asyncProperty(shops, fc.integer({ min: 1, max: 100 }), (shop, percent) =>
+      expectSameAfter(shop, ({ length }) => [Math.ceil((length * percent) / 100)]),
+    );
+    await fc.assert(isSame, { numRuns });
+  });
+
+  it('after it was killed between a trial and its late harm', async () => {
+    const beforeChecks = (log: Log): readonly number[] => [log.findIndex(({ is }) => is === 'end of trials')];
+    await expectSameAfter(lateRetry, beforeChecks);
+    await expectSameAfter({ ...plainShop, mistake: 'late retry' }, beforeChecks);
+  });
+});

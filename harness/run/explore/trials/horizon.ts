@@ -1,0 +1,40 @@
+/** A trial ends once its state looks right. After the last one, this waits for what changes later. */
+import type { TrialRunner } from './trial-runner.ts';
+
+/** Each journey runs once more without faults, to show that its fault-free state is final too. */
+export async function awaitHorizon(trials: TrialRunner): Promise<void> {
+  const { runner, recorder } = trials;
+  const journeys = trials.journeys.filter(({ race }) => race === undefined);
+  for (const learned of journeys) {
+    const outcome = await runner.attempt({ learned, retries: false });
+    const previous = trials.previous;
+    const isServed = outcome.compared.told === 'success' && outcome.finding === undefined;
+    if (isServed || (await runner.probe(learned, outcome)) === undefined) continue;
+    await trials.reset();
+    if (previous === undefined || (await trials.makeAndProbe(previous)).finding === undefined)
+      recorder.doubt(`after the last trial, ${learned.name} no longer worked without faults`);
+  }
+  const { instance } = await runner.open();
+  const { settler, clock, signal } = instance.system;
+  await settler.outlastTimers(clock.now(), signal);
+  await instance.settle();
+  await runner.readLateChanges();
+  await runner.recordLateEnds(instance);
+  const failed = await runner.recheck();
+  if (failed !== undefined) {
+    const { attempt, message } = failed;
+    const { trial } = attempt;
+    const finding = trial && (await trials.makeAndProbe({ ...attempt, trial, mode: 'watched' })).finding;
+    if (finding?.hasFailedCheck !== true)
+      recorder.doubt(
+        `the check of ${trial?.name ?? attempt.learned.name} held at first, but not in the end: ${message}`,
+      );
+  }
+  const [learned] = journeys;
+  if (learned === undefined || !runner.options.source.checksEverything) return;
+  // Built-in checkers and `checkAll` look at every earlier trial too, also where no store can be read.
+  const { finding } = await runner.attempt({ learned, retries: true });
+  if (finding?.hasFailedCheck !== true) return;
+  recorder.doubt(`a late change that no trial explains: ${finding.summary}`);
+  await trials.reset();
+}

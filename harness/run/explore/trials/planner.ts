@@ -1,0 +1,102 @@
+/** Writes into the log which trials are possible, which of them are to be made, and in what order. */
+import type { Secrets } from '../../../../core/secrets/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import {
+  type ExploreOptions,
+  isNamed,
+  type Planned,
+  type PlannedTrial,
+  type Precaution,
+  raceInWords,
+  type SampleGroup,
+  type Selection,
+  select,
+  withPartsOfNames,
+} from '../../../explore/index.ts';
+import type { Recorder } from '../record/index.ts';
+
+export class Planner {
+  /** All that are possible, by name. */
+  readonly planned = new Map<string, PlannedTrial>();
+  precautions: readonly Precaution[] = [];
+  readonly #groups = new Map<SampleGroup, number>();
+  readonly #recorder: Recorder;
+  readonly #options: ExploreOptions & { readonly secrets?: Secrets };
+
+  constructor(recorder: Recorder, options: ExploreOptions & { readonly secrets?: Secrets }) {
+    this.#recorder = recorder;
+    this.#options = options;
+  }
+
+  /** A trial has the name that reports show, because `--only`, `--resume` and shards find it by that. */
+  #masked<Names>(names: Names): Names {
+    return this.#options.secrets?.storedValues(names) ?? names;
+  }
+
+  #choice(...unplanned: readonly PlannedTrial[]): ExploreOptions {
+    const { only, skip } = this.#options;
+    return withPartsOfNames({ ...this.#options, ...this.#masked({ only, skip }) }, [
+      ...unplanned,
+      ...this.planned.values(),
+    ]);
+  }
+
+  /** Would the flags let it be made, in any shard, if it were planned? */
+  readonly isChosen = (trial: PlannedTrial): boolean => {
+    const named = { ...trial, name: this.#masked(trial.name) };
+    return select(named, { ...this.#choice(named), shard: undefined }, []).isRequired;
+  };
+
+  /** `isUrgent`: these go before the others of their round. Returns their names. */
+  add(trials: readonly PlannedTrial[], isUrgent?: (trial: PlannedTrial) => boolean): readonly string[] {
+    const named = trials
+      .map(({ group, ...given }): PlannedTrial => {
+        const trial = { ...given, ...this.#masked(defined({ name: given.name, alias: given.alias })) };
+        // No neighbour stands for what has changed.
+        return group === undefined || isUrgent?.(trial) ? trial : { ...trial, group };
+      })
+      .filter(({ name }) => !this.planned.has(name));
+    for (const trial of named) this.planned.set(trial.name, trial);
+    const options = this.#choice();
+    // What must come first of all stays there.
+    const urgent = named.filter((trial) => trial.rank < 0 || (trial.isReduced && isUrgent?.(trial)));
+    const plans = [...new Set([...urgent, ...named])].flatMap((trial) => {
+      const selection = select(trial, options, this.precautions);
+      // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
+      if (selection.why !== undefined && select(trial, options, []).why === undefined)
+        for (const { covers, notice } of this.precautions)
+          for (const failure of trial.planned.filter(covers)) this.#recorder.notice(notice(failure));
+      return trial.failures.length === 1 || selection.why === undefined ? this.#planOf(trial, selection, options) : [];
+    });
+    if (plans.length > 0) this.#recorder.add({ is: 'planned', trials: plans });
+    return urgent.flatMap((trial) => (isUrgent?.(trial) ? trial.name : []));
+  }
+
+  #planOf(trial: PlannedTrial, selection: Selection, { budgetMs, only }: ExploreOptions): Planned {
+    const { name, alias, journey, failures, isOptional, isReduced, group, schedule } = trial;
+    const seam = trial.planned[0]?.seam;
+    const isAskedFor = only.includes(name) || only.includes(alias ?? name);
+    const isSampled = group !== undefined && selection.why === undefined && budgetMs === undefined && !isAskedFor;
+    if (isSampled && !this.#groups.has(group)) this.#groups.set(group, this.#groups.size);
+    const unmade = { status: 'skipped', endings: [], tries: 0, reached: 0 } as const;
+    return {
+      trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
+      isReduced,
+      ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
+      ...defined({ race: schedule && raceInWords(schedule.race), doubt: seam?.doubt }),
+    };
+  }
+
+  /** A text that matches nothing would let a test pass that tries nothing. `isLast`: no pairs are to come. */
+  remarkOnChoice(isLast: boolean): void {
+    const { only, skip, budgetMs } = this.#choice();
+    const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
+    const isIdle = (pattern: string): boolean =>
+      (isLast || (budgetMs === undefined && !pattern.includes(' + '))) &&
+      ![...this.planned.values()].some((trial) => isNamed(trial, pattern));
+    for (const pattern of given.only.filter((_, at) => isIdle(only[at] ?? '')))
+      this.#recorder.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);
+    for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
+      this.#recorder.notice(`--skip "${pattern}" matches no trial`);
+  }
+}
