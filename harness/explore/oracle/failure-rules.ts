@@ -91,6 +91,13 @@ export function halfDone(facts: FailureFacts): Found {
   return { summary: `${listed(tablesOf(standing))} took effect, and ${rest}`, effects: standing };
 }
 
+/** An error type of GraphQL is right for a step that has left nothing. That it may leave all would be a guess. */
+export function otherAnswer({ told, steps, endsInErrorType, sinceOddStep, missing, extra }: FailureFacts): Found {
+  const isDone = sinceOddStep.length > 0 && missing.length + extra.length === 0;
+  const isOther = told === 'another answer' && (!endsInErrorType || isDone);
+  return isOther && `the customer got another answer than without faults: ${steps.at(-1)}`;
+}
+
 export function unfinished(facts: FailureFacts): Found {
   const { told, missing, extra, unfamiliar, doubled } = facts;
   if (told !== 'success' || extra.length === 0 || extra.some(({ kind }) => kind === 'cache')) return undefined;

@@ -26,7 +26,7 @@ function changesOf(calls: readonly Call[]) {
   return changesBetween({ tables: [], unread: [] }, { tables: tablesOfCalls(whole), unread: [] });
 }
 
-function endingOf(calls: readonly Call[], mayRepeatMail: boolean, usual = [charge, welcome]) {
+function endingOf(calls: readonly Call[], mayRepeatMail: boolean, usual = [charge, welcome], overruled = '') {
   const masks = new Masks(() => false);
   masks.learn([usual, usual, usual].map(changesOf));
   const steps = [{ name: 'signup', outcome: 'ok', attempts: 1 }] as const;
@@ -35,7 +35,7 @@ function endingOf(calls: readonly Call[], mayRepeatMail: boolean, usual = [charg
     isWritten: () => true,
     isNamed: () => false,
   });
-  return { ...compared, ...judge({ ...compared, ...differences, mayRepeatMail }, () => false) };
+  return { ...compared, ...judge({ ...compared, ...differences, mayRepeatMail }, (id) => id === overruled) };
 }
 
 describe('after success, an ending', () => {
@@ -75,4 +75,8 @@ it.each([
   const seams = [{ from: 'worker', view: { protocol: 'smtp' } }, { from: 'api' }] as SeenSeam[];
   const failure = { kind: failureKinds.find((kind) => kind.name === name), seam: { from } } as PlannedFailure;
   expect(leaveSenderInDoubt([failure], seams)).toBe(isInDoubt);
+});
+
+it('a second mail of a sender in doubt is doubled once that excuse is overruled', () => {
+  expect(endingOf([charge, welcome, welcome], true, undefined, 'mail-in-doubt').kind).toBe('doubled');
 });

@@ -23,11 +23,16 @@ const both = (first: ToldStep[], second = first): Order[] => [
   { told: [null, first], effects: rows('notes by=bob') },
   { told: [null, null], effects: [] },
 ];
-function kindOf(orders: Order[], told: Answers, effects: Effect[], { isRepeat = false, mayRetry = false } = {}) {
+function kindOf(
+  orders: Order[],
+  told: Answers,
+  effects: Effect[],
+  { isRepeat = false, mayRetry = false, overruled = '' } = {},
+) {
   const race = { actors: ['ann', 'bob'], isRepeat, told, orders } as const;
   const near = nearestOrders(effects, race);
   const facts = { ...differencesFrom(near.nearest, effects, race), effects, isRetrying: mayRetry };
-  return judge({ ...facts, race: { ...race, ...near } }, () => false)?.kind ?? 'expected';
+  return judge({ ...facts, race: { ...race, ...near } }, (id) => id === overruled)?.kind ?? 'expected';
 }
 
 describe('the ending of a race', () => {
@@ -44,6 +49,7 @@ describe('the ending of a race', () => {
     const ending = [both(post(201)), [post(201), post(201)], rows('notes by=ann')] as Parameters<typeof kindOf>;
     expect(kindOf(ending[0], ending[1], ending[2], { mayRetry: true })).toBe('review');
     expect(kindOf(ending[0], ending[1], ending[2], { isRepeat: true })).toBe('review');
+    expect(kindOf(ending[0], ending[1], ending[2], { isRepeat: true, overruled: 'merged-requests' })).toBe('lost');
   });
 
   it('must have the row of one who was refused no more', () => {
@@ -53,6 +59,9 @@ describe('the ending of a race', () => {
   it('keeps what an actor was promised before it failed', () => {
     const steps = (status: number) => [...post(201), step('POST /pay', status)];
     expect(kindOf(both(steps(200)), [steps(200), steps(500)], rows('notes by=ann'))).toBe('review');
+    const ending = [both(steps(200)), [steps(200), steps(200)], rows('notes by=ann')] as const;
+    expect(kindOf(ending[0], [...ending[1]], ending[2])).toBe('review');
+    expect(kindOf(ending[0], [...ending[1]], ending[2], { overruled: 'several-steps' })).toBe('lost');
   });
 
   it('has no loser by what an actor has read', () => {

@@ -13,6 +13,7 @@ import {
   doubledSteps,
   halfDone,
   lostRows,
+  otherAnswer,
   refusedButDone,
   tornTransaction,
   unfinished,
@@ -159,10 +160,7 @@ export const rules: readonly Rule[] = [
     kind: 'review',
     means: 'The customer got another answer than without faults.',
     example: 'The retry of an order gets 409.',
-    afterFailure: ({ told, steps, endsInErrorType }) =>
-      told === 'another answer' &&
-      !endsInErrorType &&
-      `the customer got another answer than without faults: ${steps.at(-1)}`,
+    afterFailure: otherAnswer,
   },
   {
     id: 'repeated-mail',

@@ -209,3 +209,16 @@ it('goes on when a table that is too large changes, but is not valid then', asyn
   expect(madeIn(explored)).toContain(lostCharge);
   expect(explored).toMatchObject({ verdict: 'unknown', questions: [{ name: 'events' }] });
 });
+
+it('finds a late retry although a reset after the next trial has ended its timer', async () => {
+  const shop = { ...plainShop, mistake: 'late retry' } as const;
+  const { verdict } = await exploreSimulated(shop, {
+    only: [lostCharge, 'restart '],
+    system(one) {
+      const empty = one.state.save?.();
+      const stop = async (node: string) => (await empty)?.restore(() => false).then(() => one.stop(node));
+      return { ...one, stop };
+    },
+  });
+  expect(verdict).toBe('invalid');
+});

@@ -33,8 +33,12 @@ export class Recorder {
     return this.#log;
   }
 
+  get nowMs(): number {
+    return this.#options.nowMs();
+  }
+
   add(fact: Fact): void {
-    const entry = { ...fact, atMs: this.#options.nowMs() };
+    const entry = { ...fact, atMs: this.nowMs };
     this.#log.push(entry);
     this.#options.onEntry(entry, this.#log);
   }
@@ -79,7 +83,7 @@ export class Recorder {
       this.add({ is: 'sighted', id: finding.id, text });
       this.#options.note(`${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: ${text}`);
     }
-    return (earlier?.atMs ?? this.#options.nowMs()) - (entriesOf(this.#log, 'planned')[0]?.atMs ?? 0);
+    return (earlier?.atMs ?? this.nowMs) - (entriesOf(this.#log, 'planned')[0]?.atMs ?? 0);
   }
 
   /** Crashes with the same error in the same place have the same id. */

@@ -140,6 +140,7 @@ export class TrialRunner {
   async reset(): Promise<void> {
     this.#previous = undefined;
     await this.runner.close();
+    this.recorder.add({ is: 'timers ended', endedMs: this.recorder.nowMs });
   }
 }
 
