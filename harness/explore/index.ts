@@ -95,5 +95,5 @@ export {
   withPartsOfNames,
   writesAfterAnswers,
 } from './plan/index.ts';
-export { addRuling, type Rulings, usualAcceptFile } from './policy/index.ts';
+export { addRuling, namesForeignKey, type Rulings, usualAcceptFile } from './policy/index.ts';
 export * from './verdict/index.ts';

@@ -6,6 +6,7 @@ export { RequestNames, withoutCodes } from './codes.ts';
 export { digestOf } from './digest.ts';
 export {
   areAlike,
+  areEqual,
   areSameState,
   columnsBetween,
   countOf,

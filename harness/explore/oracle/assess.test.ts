@@ -36,7 +36,7 @@ const charged = { ...placed, charge: 'pay.example/charges cents=5', log: 'audit_
 const paid = { ...charged, order: 'orders code=10 state=paid', user: 'users balance=70 paid_until=+37d' };
 const queued = { ...paid, job: 'jobs attempts=0 status=queued' };
 const running = { ...paid, job: 'jobs attempts=1 status=running' };
-const done = { ...paid, job: 'jobs attempts=1 status=done', mail: 'mail.example/send' };
+const done = { ...paid, job: 'jobs attempts=1 status=done', mail: 'mail.example/send', seen: 'devices changed seen=*' };
 const looks = [user, placed, charged, paid, queued, running, done].map((state) => ({
   effects: effectsOf(state),
   isOfOneTransaction: state === placed,
@@ -114,7 +114,63 @@ describe('an ending', () => {
     ],
     ['a charge and 409', 'review', told('refused', 409), charged, atProvider],
     ['a refusal after another failure', 'review', refusal, charged, { failedCalls: ['pay.example/refunds'] }],
-    ['a mail whose job stays running', 'unfinished', success, { ...done, job: running.job }],
+    ['a mail whose job stays running', 'unfinished', success, { ...done, job: running.job }, { polled: ['jobs'] }],
+    ['a paid order that stays new', 'lost', success, { ...done, order: placed.order }],
+    ['stock that is not taken', 'lost', success, { ...done, stock: undefined }],
+    [
+      'stock that is not taken, in a table that is polled',
+      'lost',
+      success,
+      { ...done, stock: undefined },
+      { polled: ['stock'] },
+    ],
+    [
+      'a balance that is not credited, and a date that is',
+      'lost',
+      success,
+      { ...done, user: 'users balance=50 paid_until=+37d' },
+    ],
+    [
+      'a job that stays running, and an order that stays new',
+      'lost',
+      success,
+      { ...done, job: running.job, order: placed.order },
+      { polled: ['jobs'] },
+    ],
+    ['an order in a state that no run has', 'review', success, { ...done, order: 'orders code=10 state=void' }],
+    [
+      'stock that is put back, and a cancelled order',
+      'review',
+      success,
+      { ...done, stock: undefined, order: 'orders code=10 state=void' },
+    ],
+    [
+      'no mail, and a smaller number',
+      'lost',
+      success,
+      { ...done, mail: undefined, line: 'lines count=0 number=1 sku=a' },
+    ],
+    [
+      'no mail, and a row of a restart',
+      'lost',
+      success,
+      { ...done, mail: undefined, row: 'workers' },
+      { untied: ['workers'] },
+    ],
+    [
+      'no mail, and a refund without an id of ours',
+      'review',
+      success,
+      { ...done, mail: undefined, refund },
+      { untied: [refund] },
+    ],
+    [
+      'no mail, and an alert without an id of ours',
+      'lost',
+      success,
+      { ...done, mail: undefined, call: 'pager.example/alerts' },
+      { untied: ['pager.example/alerts'] },
+    ],
     ['a loss that is repaired late', 'repaired', success, running, { repairedAfterMs: 40_000 }],
     ['a failed check, and a torn transaction', 'check', silence, { line: placed.line }, { failedCheck: 'no order' }],
   ])('with %s is %s', (_, kind, steps, state, rest) => expect(assess(steps, state, rest).finding?.kind).toBe(kind));
@@ -129,6 +185,15 @@ describe('an ending', () => {
       'pay.example/charges took effect, and all else of POST /orders was rolled back',
     );
   });
+
+  it.each<[State, string]>([
+    [{ order: placed.order }, 'orders.state is still new instead of paid'],
+    [{ stock: undefined }, 'stock.left has not moved by -1'],
+  ])('names the write that is lost', (state, words) =>
+    expect(assess(success, { ...done, ...state }).finding?.summary).toBe(
+      `the customer was told of success, but ${words}`,
+    ),
+  );
 
   it('suggests an entry with the columns that differ, which accepts it', () => {
     const state = { ...done, user: 'users balance=85 paid_until=+37d' };
@@ -174,6 +239,7 @@ describe('an excuse', () => {
     ['pending-retry', 'lost', success, { ...paid, job: 'jobs attempts=1 status=queued' }],
     ['other-body', 'lost', success.map((step) => ({ ...step, said: 'ok=false' })), running],
     ['number-is-code', 'doubled', success, { ...done, order: 'orders code=20 state=paid' }],
+    ['only-a-stamp', 'lost', success, { ...done, seen: undefined }],
     ['volatile-store', 'lost', success, running, { forgetful: 'redis' }],
     ['route-only-asks', 'refused but done', refusal, asked, { failedCalls: [asked.call] }],
   ])('%s is named, and without it the ending is %s', (id, kind, steps, state, rest) => {
@@ -196,6 +262,12 @@ describe('an excuse', () => {
     ['/checkout', false],
     ['/payment_intents/:id/capture', false],
   ])('takes %s for a query: %s', (route, isQuery) => expect(namesQuery(`tax.example${route}`)).toBe(isQuery));
+
+  it('work-item leaves a job unfinished, and without it that is lost', () => {
+    const kindOf = (file: string) => assess(success, { ...done, job: running.job }, { polled: ['jobs'] }, file).finding;
+    expect(kindOf('')).toMatchObject({ kind: 'unfinished', excuses: [{ id: 'work-item' }] });
+    expect(kindOf('overrule: { work-item: x }')?.kind).toBe('lost');
+  });
 
   it('is none for a failed check, not even that a service has died', () => {
     const rest = { failedCheck: 'no invoice', died: ['worker'] };

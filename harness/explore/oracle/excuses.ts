@@ -8,6 +8,7 @@
 import { isWaiting } from '../model/index.ts';
 import { namesQuery, namesState } from '../policy/index.ts';
 import type { Facts, Violation } from './facts.ts';
+import { isMasked } from './lost-writes.ts';
 import { mayBeCode } from './overshoot.ts';
 import { rules } from './rules.ts';
 import { hasSeveralWrites, hasUnknownAnswer, isAlone } from './serial-orders.ts';
@@ -26,20 +27,20 @@ export interface Excuse {
 }
 
 const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update'];
-const ofStoppedWork = ['lost-row', 'lost-update', 'torn-transaction'];
+const ofStoppedWork = ['lost-row', 'lost-write', 'lost-update', 'torn-transaction'];
 
 /** The first that applies decides whether later rules are asked. */
 export const excuses: readonly Excuse[] = [
   {
     id: 'compensation',
-    rules: [...ofRaces, 'doubled-step', 'refused-but-done', 'torn-transaction'],
-    because: 'a row or a call that no allowed ending has may make up for it',
+    rules: [...ofRaces, 'lost-write', 'doubled-step', 'refused-but-done', 'torn-transaction'],
+    because: 'a row or a call for this customer that no allowed ending has may make up for it',
     example: 'The invoice is missing, and there is a refund.',
     applies: ({ mayCompensate = [] }) => mayCompensate.length > 0,
   },
   {
     id: 'waiting-message',
-    rules: [...ofRaces, 'doubled-step', 'torn-transaction'],
+    rules: [...ofRaces, 'lost-write', 'doubled-step', 'torn-transaction'],
     because: 'a message or a job still waits, and may put it right',
     example: 'The mail is missing, and its job lies in a queue.',
     applies: (_, { extra }) => extra.some(isWaiting),
@@ -52,8 +53,24 @@ export const excuses: readonly Excuse[] = [
     applies: (_, { isRetrying }) => isRetrying === true,
   },
   {
+    id: 'work-item',
+    rules: ['lost-write'],
+    because: 'the row may be only a job, since an idle worker polls its table',
+    example: 'The mail is sent, and its row in `jobs` stays `running`.',
+    applies: ({ effects = [] }, { polled = [] }) =>
+      effects.every(({ is, table }) => is === 'added' && polled.includes(table)),
+  },
+  {
+    id: 'only-a-stamp',
+    rules: ['lost-write'],
+    because: 'only a time is missing, or a value that differs in every run',
+    example: '`users.last_seen` is not set.',
+    applies: ({ effects: [effect] = [], columns = [] }) =>
+      effect !== undefined && columns.every((column) => isMasked(effect, column)),
+  },
+  {
     id: 'other-body',
-    rules: ['lost-row', 'lost-update'],
+    rules: ['lost-row', 'lost-write', 'lost-update'],
     because: 'a response said something unusual, which may be a refusal',
     example: 'The status is 200, and the body has `"ok": false`.',
     applies: (_, facts) => (facts.race === undefined ? facts.saysOtherwise : hasUnknownAnswer(facts.race)),

@@ -25,6 +25,10 @@ export interface Circumstances {
   readonly failedCalls?: readonly string[];
   /** A store that the trial has killed, and that was not told to keep its data. */
   readonly forgetful?: string | undefined;
+  /** The tables in which idle workers look for work. */
+  readonly polled?: readonly string[];
+  /** Those in which no change has an id of this customer, or refers to one of their rows. */
+  readonly untied?: readonly string[];
   /** Repeated alone, the trial came right after this time, which is beyond the horizon. */
   readonly repairedAfterMs?: number;
 }
@@ -51,7 +55,7 @@ export interface Violation {
   readonly summary: string;
   /** Those that are there too often, or missing. */
   readonly effects?: readonly Effect[];
-  /** The number that is wrong, of the first of them. */
+  /** The column that is wrong, of the first of them. */
   readonly columns?: readonly string[];
   /** Further rows and calls, which may make up for it. */
   readonly mayCompensate?: readonly Effect[];

@@ -4,21 +4,14 @@
  */
 
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { asShown, countOf, type Effect, isOutside, isWaiting, stepInWords, tablesOf } from '../model/index.ts';
+import { asShown, countOf, isOutside, isWaiting, stepInWords, tablesOf } from '../model/index.ts';
 import { namesRefusal } from '../policy/index.ts';
 import { briefLineOf, briefly } from './brief.ts';
+import { compensationIn, hostOf } from './compensation.ts';
 import { type FailureFacts, type Found, withCheck } from './facts.ts';
 import { mayBeCode, overshootsOf } from './overshoot.ts';
-import { formsOn, onlyLacksColumns, tornIn } from './path.ts';
+import { tornIn } from './path.ts';
 import { differenceIn, lacking, listed, outsideFirst, times } from './summary.ts';
-
-const hostOf = (table: string): string => table.split('/', 1).join();
-
-/**
- * A row that has nothing but a part of a usual one's values shows that work was skipped, and not that it was undone.
- */
-const compensationIn = ({ unfamiliar, path }: FailureFacts): readonly Effect[] =>
-  unfamiliar.filter((effect) => !onlyLacksColumns(effect, formsOn(path)));
 
 export const doubledRows = (facts: FailureFacts): Found =>
   outsideFirst(facts.doubled).map((row) => {
@@ -27,7 +20,8 @@ export const doubledRows = (facts: FailureFacts): Found =>
   });
 
 /** It is not final, because a reservation that was made twice may be released. */
-export function doubledSteps({ unfamiliar, path }: FailureFacts): Found {
+export function doubledSteps(facts: FailureFacts): Found {
+  const { unfamiliar, path } = facts;
   const overshoots = unfamiliar.flatMap((effect) => overshootsOf(effect, path));
   const certain = overshoots.filter(({ effect, columns }) => !columns.some((column) => mayBeCode(effect, column)));
   return overshoots.map(({ effect, columns, usual }) => {
@@ -38,7 +32,9 @@ export function doubledSteps({ unfamiliar, path }: FailureFacts): Found {
       summary: `${effect.table}.${column} ${verb} ${values}, so a step was repeated`,
       effects: [effect],
       columns,
-      mayCompensate: unfamiliar.filter((other) => other !== effect && !certain.some((one) => one.effect === other)),
+      mayCompensate: compensationIn(facts).filter(
+        (other) => other !== effect && !certain.some((one) => one.effect === other),
+      ),
     };
   });
 }

@@ -18,6 +18,7 @@ import {
   tornTransaction,
   unfinished,
 } from './failure-rules.ts';
+import { lostWrites } from './lost-writes.ts';
 import { lostUpdates, rowsLostInRace, surplusRows, twoWinners, unlikeAnyOrder } from './race-rules.ts';
 import { differenceIn } from './summary.ts';
 
@@ -135,6 +136,13 @@ export const rules: readonly Rule[] = [
     afterFailure: doubledSteps,
   },
   {
+    id: 'lost-write',
+    kind: 'lost',
+    means: 'A row stays in an earlier state of its path, although the customer was told of success.',
+    example: 'The order is stored, the error of the debit is swallowed, and the balance has not moved.',
+    afterFailure: lostWrites,
+  },
+  {
     id: 'refused-but-done',
     kind: 'refused but done',
     means: 'A call of a stand-in failed but took effect, and the customer got a 4xx other than 408, 409 or 429.',
@@ -175,7 +183,7 @@ export const rules: readonly Rule[] = [
   {
     id: 'unfinished',
     kind: 'unfinished',
-    means: 'The effects are there, but a row stays in a passing state, or a job is left.',
+    means: 'The effects are there, but a job or a passing row is left.',
     example: 'The mail is sent, and its job stays `running`.',
     afterFailure: unfinished,
   },

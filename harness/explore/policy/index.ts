@@ -7,6 +7,7 @@ export {
   hasErrorType,
   holdsRetries,
   isErrorType,
+  namesForeignKey,
   namesId,
   namesQuantity,
   namesQuery,

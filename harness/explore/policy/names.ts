@@ -60,6 +60,8 @@ export const hasErrorType = (result: string): boolean => /Error\b/.test(result);
 export const namesId = (column: string): boolean =>
   /(?:^|[_.])(?:id|key|token|seq|at)$|[a-z](?:Id|ID|Key|At)$/.test(column);
 
+export const namesForeignKey = (column: string): boolean => /[^.]_id$|[a-z](?:Id|ID)$/.test(column);
+
 export const namesRow = (column: string): boolean =>
   /^(?:kind|type|template|subject|to|name|queue_?name|action|event)$/i.test(column);
 

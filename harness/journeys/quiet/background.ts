@@ -45,6 +45,7 @@ export class Background {
   /** By signature and effect. */
   readonly #seen = new Map<string, Recurring>();
   readonly #signatures = new Set<string>();
+  readonly #polls = new Set<string>();
   #isLearning = true;
 
   /** `declared`: how the names of further background requests begin. */
@@ -56,6 +57,11 @@ export class Background {
   /** Something has come only once so far, so its period is unknown. */
   get isUnsure(): boolean {
     return [...this.#seen.values()].some(({ count }) => count === 1);
+  }
+
+  /** The names of the requests that the idle system sends, and that find nothing. */
+  get polls(): readonly string[] {
+    return [...this.#polls];
   }
 
   /** `waiting`: what is in flight in the idle system. */
@@ -101,6 +107,7 @@ export class Background {
       if (!this.#isLearning || known.count > 1) known.lastAt = receivedAt;
     } else if (this.#isLearning) {
       const isPoller = (!isChange(record) || record.isEmpty === true) && endedAt - receivedAt < longPollNs;
+      if (!isChange(record) || record.isEmpty === true) this.#polls.add(requestName(record));
       this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, isPoller });
       this.#signatures.add(this.signatureOf(record));
     }

@@ -33,6 +33,7 @@ import { visitWithOverlap } from './races/overlap.ts';
 import type { SameStart } from './races/same-start.ts';
 import type { Orders } from './races/serial-orders.ts';
 import { type Raced, visitInRace } from './races/visit.ts';
+import { aboutTables } from './tables.ts';
 
 export interface Attempt {
   readonly learned: Learned;
@@ -298,6 +299,7 @@ function seenIn(
           orders: orders.all,
         },
       }),
+    ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
     leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),

@@ -54,6 +54,7 @@ const rows = {
   'fresh key': { in: handOvers, endsAs: ['doubled'] },
   'late retry': { in: ['sweeper'], endsAs: ['doubled'] },
   'swallowed error': { in: ['sweeper', 'outbox', 'timer'], endsAs: ['lost'] },
+  'swallowed debit': { in: handOvers, endsAs: ['lost'] },
   'no outbox': { in: ['outbox'], endsAs: ['lost'] },
   'ack first': { in: ['outbox'], endsAs: ['lost'] },
   'no recovery': { in: ['sweeper', 'saga'], endsAs: ['half done', 'review'] },

@@ -92,6 +92,8 @@ export class Service {
       throw error;
     });
     for (const table of this.#shop.lookups ?? []) await this.#clients.select(table, () => undefined, order);
+    if (this.#has('swallowed debit'))
+      await this.#clients.write(order, count('wallets', 'balance', -5)).catch(() => undefined);
     if (this.#has('blind retry')) await this.#retrying(() => this.#clients.write(order, count('stock', 'left', -1)));
     if (
       this.#has('error means declined') &&

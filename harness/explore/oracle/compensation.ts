@@ -1,0 +1,35 @@
+/**
+ * What may make up for missing work: an outside call, a new row, or a state that no fault-free run has, and only if it
+ * is this customer's.
+ */
+import { areAlike, columnsBetween, type Effect, type Form } from '../model/index.ts';
+import { namesState } from '../policy/index.ts';
+import type { FailureFacts } from './facts.ts';
+import { formsOn } from './path.ts';
+
+export const hostOf = (table: string): string => table.split('/', 1).join();
+
+export function compensationIn({ unfamiliar, effects, missing, path, untied = [] }: FailureFacts): readonly Effect[] {
+  const usual = [...missing, ...formsOn(path)];
+  // A refund may name nothing but the provider's own id of the charge.
+  const providers = effects.flatMap(({ kind, table }) =>
+    kind === 'call' && !untied.includes(table) ? hostOf(table) : [],
+  );
+  return unfamiliar
+    .filter(({ kind, table }) => !untied.includes(table) || (kind === 'call' && providers.includes(hostOf(table))))
+    .filter((effect) => !usual.some((form) => fallsShortOf(effect, form)));
+}
+
+/** It has only fewer values or smaller numbers. That shows that work was skipped, and not that it was undone. */
+function fallsShortOf(effect: Effect, usual: Form): boolean {
+  const isLess = (column: string): boolean => {
+    const share = Number(effect.cells.get(column)) / Number(usual.cells.get(column));
+    return !effect.cells.has(column) || (share >= 0 && share < 1 && !namesState(column));
+  };
+  return (
+    effect.kind === 'rows' &&
+    effect.cells.size > 0 &&
+    areAlike(effect, usual) &&
+    columnsBetween(effect, usual).every(isLess)
+  );
+}

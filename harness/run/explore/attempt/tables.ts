@@ -1,0 +1,36 @@
+/** What the oracle must know of an attempt's tables, and can't see in their masked effects. */
+import { type Change, namesForeignKey, type Observation } from '../../../explore/index.ts';
+import type { Learned } from '../learn/index.ts';
+import { carriesId } from '../system/index.ts';
+
+/** `polls`: the names of the requests with which idle workers look for work, such as `UPDATE jobs`. */
+export function aboutTables(
+  changes: readonly Change[],
+  learned: Pick<Learned, 'states' | 'path'>,
+  polls: readonly string[],
+): Pick<Observation, 'polled' | 'untied'> {
+  const tables = [...new Set(changes.map(({ table }) => table))];
+  // A function may be named after its table, as `claim_jobs` is.
+  const polled = tables.filter((table) => polls.some((poll) => poll.includes(table.replace(/^.*[/.]/, ''))));
+  const tied = tiedTables(changes, learned);
+  const untied = tables.filter((table) => !tied.has(table));
+  return { ...(polled.length > 0 && { polled }), ...(untied.length > 0 && { untied }) };
+}
+
+/** Those that the journey writes without faults, and those with a change that has its id or refers to one of its rows. */
+function tiedTables(
+  changes: readonly Change[],
+  { states, path }: Pick<Learned, 'states' | 'path'>,
+): ReadonlySet<string> {
+  const tied = new Set([...states.flat(), ...path.flatMap(({ forms }) => forms)].map(({ table }) => table));
+  for (const change of changes) if (carriesId(change)) tied.add(change.table);
+  for (let known = 0; known < tied.size; ) {
+    known = tied.size;
+    const keys = changes.flatMap(({ table, key }) => (tied.has(table) ? (key.match(/[\w-]+/g) ?? []) : []));
+    // A UUID is masked by now, so only the name of its column tells that it refers to something.
+    const refers = ([column, value]: readonly [string, string]): boolean =>
+      namesForeignKey(column) && (value === '*' || keys.includes(value));
+    for (const { table, cells } of changes) if ([...cells].some(refers)) tied.add(table);
+  }
+  return tied;
+}
