@@ -17,7 +17,7 @@ import {
 export interface LateChanges {
   /** These looked right too early, and have not been repeated yet. */
   readonly toRepeat: readonly AttemptOfTrial[];
-  /** About the changes that no repetition has explained. */
+  /** About what no repetition has cleared up. */
   readonly remarks: readonly Fact<'doubt' | 'notice' | 'question'>[];
   /** The tables that change late also without faults. */
   readonly distrusted: readonly string[];
@@ -28,13 +28,19 @@ export function lateChangesIn(lane: Log): LateChanges {
   const all = checksOf(lane, 'horizon').length === 0 ? [] : distinctIn(lane);
   const repetitionOf = (owner: AttemptOfTrial): Entry<'checked'> | undefined =>
     checksOf(lane, 'late change').find(({ check }) => 'of' in check && isRepetitionOf(check.of, owner));
+  const withEndings = entriesOf(lane, 'observed').flatMap(({ beganMs, ending }) => (ending ? beganMs : []));
   const unexplained = all.filter(({ owner }) => {
     const repetition = owner && repetitionOf(owner);
-    return owner === undefined || (repetition !== undefined && repetition.again === undefined);
+    return owner === undefined || (repetition !== undefined && !withEndings.includes(repetition.again ?? -1));
   });
   return {
     toRepeat: all.flatMap(({ owner }) => (owner === undefined || repetitionOf(owner) ? [] : owner)),
-    remarks: unexplained.map(remarkOn),
+    remarks: [
+      ...unexplained.map(remarkOn),
+      ...cutTimersIn(lane)
+        .filter((one) => !mayRepeat(lane, one))
+        .map(doubtOnTimers),
+    ],
     distrusted: unexplained.flatMap(({ owner, table }) => (owner === undefined ? table : [])),
   };
 }
@@ -59,16 +65,25 @@ function remarkOn({ change, name, isOutside, journey, owner }: Entry<'late'>): L
 
 /**
  * A retry on a timer may still spoil a state that looks right. Later trials watch for such changes, but one that ends a
- * service also ends the timers in its memory. These are the attempts just before, unless they have been repeated.
+ * service also ends the timers in its memory. These are the attempts just before, unless a repetition was watched.
  */
 export function cutTimersIn(lane: Log): readonly AttemptOfTrial[] {
   const horizonMs = horizonMsIn(lane);
   const ends = entriesOf(lane, 'timers ended');
-  const repeated = checkedIn(lane, 'cut timers');
-  return entriesOf(lane, 'observed').filter(
-    ({ hasTimersFromMs: fromMs, ...attempt }) =>
-      fromMs !== undefined &&
-      ends.some(({ endedMs }) => endedMs > fromMs && endedMs < fromMs + horizonMs) &&
-      !repeated.some((one) => isRepetitionOf(one, attempt)),
+  const latest = new Map(entriesOf(lane, 'observed').map((one) => [`${one.retries} ${one.trial}`, one]));
+  return [...latest.values()].filter(
+    ({ hasTimersFromMs: fromMs }) =>
+      fromMs !== undefined && ends.some(({ endedMs }) => endedMs >= fromMs && endedMs < fromMs + horizonMs),
   );
 }
+
+const repetitionsMax = 3;
+
+/** A repetition may miss its seam, or have its timers cut too. */
+export const mayRepeat = (lane: Log, attempt: AttemptOfTrial): boolean =>
+  checkedIn(lane, 'cut timers').filter((one) => isRepetitionOf(one, attempt)).length < repetitionsMax;
+
+const doubtOnTimers = ({ trial }: AttemptOfTrial): Fact<'doubt'> => ({
+  is: 'doubt',
+  text: `a service ended soon after ${trial}, and no repetition has shown what its timers would have done`,
+});

@@ -104,12 +104,13 @@ interface Kinds {
   'end of trials': { readonly why?: string; readonly isLast?: true };
   checked: {
     readonly check: Check;
-    /** The `beganMs` of the repetition, if that had an ending. */
+    /** The `beganMs` of the repetition. Absent: it has missed its seam, or was disturbed. */
     readonly again?: number;
     /** Another lane makes it. */
     readonly isElsewhere?: true;
   };
-  doubt: { readonly text: string };
+  /** `causes`: the trials that may have led to it, and that `--resume` must make again. */
+  doubt: { readonly text: string; readonly causes?: readonly string[] | 'any trial' };
   notice: { readonly text: string };
   question: Question;
   /** The system has been stopped. */

@@ -4,7 +4,7 @@
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
-import { cutTimersIn, lateChangesIn } from './late-changes.ts';
+import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
 import {
   attemptIn,
   type Check,
@@ -117,7 +117,7 @@ const reopenedTrial = (lane: Log, trials: readonly TrialState[]): Due | undefine
 
 /** The attempt is made again at the end, where a whole horizon follows it. */
 function cutTimers(lane: Log): Due | undefined {
-  const [attempt] = cutTimersIn(lane);
+  const attempt = cutTimersIn(lane).find((one) => mayRepeat(lane, one));
   return attempt && { is: 'cut timers', of: attemptIn(attempt) };
 }
 

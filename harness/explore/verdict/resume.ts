@@ -8,13 +8,16 @@ import { trialsIn } from './trials.ts';
 export function heldIn(log: Log): readonly Trial[] {
   const all = lanesIn(log).flatMap((lane) => {
     const untilMs = watchedUntilMs(lane);
-    // The repetition of a trial whose timers were cut must have been watched too.
-    const cut = cutTimersIn(lane.filter(({ is, atMs }) => is !== 'checked' || atMs < untilMs)).map(
-      ({ trial }) => trial,
-    );
+    const causes = entriesOf(lane, 'doubt').flatMap((doubt) => doubt.causes ?? []);
+    const suspects = [
+      ...cutTimersIn(lane).map(({ trial }) => trial),
+      ...entriesOf(lane, 'late').flatMap(({ owner }) => owner?.trial ?? []),
+      ...entriesOf(lane, 'observed').flatMap(({ trial, atMs }) => (atMs < untilMs ? [] : trial)),
+      ...causes,
+    ];
     const own = trialsIn(lane).flatMap(({ trial, tries }) => {
-      const isWatched = (tries.at(-1)?.atMs ?? Number.POSITIVE_INFINITY) < untilMs && !cut.includes(trial.name);
-      return isWatched && trial.status === 'made' && trial.endings.length === 0 && !trial.crashes ? trial : [];
+      const hasHeld = tries.length > 0 && trial.status === 'made' && trial.endings.length === 0 && !trial.crashes;
+      return hasHeld && !suspects.includes(trial.name) && !causes.includes('any trial') ? trial : [];
     });
     return [...(entriesOf(lane, 'began')[0]?.held ?? []), ...own];
   });

@@ -4,7 +4,7 @@ import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../explore/oracle/judge.ts';
 import { tooLarge } from '../../stores/state.ts';
 import type { NodeEnd, RunningSystem } from './system/running-system.ts';
-import { plainShop } from './test-support/blueprints.ts';
+import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 
 describe('the explorer', () => {
@@ -118,7 +118,7 @@ describe('a service with a restart policy', () => {
 
   it('may not end over and over, even if that happens only among the trials', async () => {
     const { verdict, doubts } = await exploreSimulated({ ...plainShop, mistake: 'ends every few orders' });
-    expect([verdict, doubts]).toEqual(['unknown', ['api-1 ended by itself (1), also without a fault']]);
+    expect([verdict, doubts[0]]).toEqual(['unknown', 'api-1 ended by itself (1), also without a fault']);
   });
 
   it('may not do so if the retries of customers count, and faults end it too', async () => {
@@ -217,8 +217,22 @@ it('finds a late retry although a reset after the next trial has ended its timer
     system(one) {
       const empty = one.state.save?.();
       const stop = async (node: string) => (await empty)?.restore(() => false).then(() => one.stop(node));
-      return { ...one, stop };
+      const close = () => one.close().finally(() => one.clock.sleep(2 * horizonMs));
+      return { ...one, stop, close };
     },
   });
   expect(verdict).toBe('invalid');
+});
+
+it('is not valid if the repetitions of a trial whose timers were cut miss their seam', async () => {
+  const shop = { ...plainShop, effect: 'invoice', noise: ['crash'], startMs: 50, mistake: 'late retry' } as const;
+  const { log } = await exploreSimulated(shop);
+  const trialsEndMs = log.find(({ is }) => is === 'end of trials')?.atMs ?? 0;
+  const system = (one: RunningSystem): RunningSystem => ({
+    ...one,
+    arm: (failure, aim) =>
+      one.arm(failure, one.clock.now() < trialsEndMs * 1e6 ? aim : { ...aim, matches: () => false }),
+  });
+  const { verdict, doubts } = await exploreSimulated(shop, { system });
+  expect([verdict, doubts[0]]).toEqual(['unknown', expect.stringContaining('no repetition has shown')]);
 });

@@ -13,7 +13,7 @@ import {
   plainShop,
   shopsWith,
 } from './test-support/blueprints.ts';
-import { type Explored, exploredIn, exploreSimulated } from './test-support/index.ts';
+import { type Explored, exploredIn, exploreSimulated, lostCharge } from './test-support/index.ts';
 
 const shops = fc.oneof(correctShops, fc.constantFrom(...(Object.keys(mistakes) as Mistake[])).chain(shopsWith));
 const numRuns = deep ? 60 : 2;
@@ -75,4 +75,13 @@ describe('the verdict is that of the whole run', () => {
     await expectSameAfter(lateRetry, beforeChecks);
     await expectSameAfter({ ...plainShop, mistake: 'late retry' }, beforeChecks);
   });
+});
+
+it('a trial that a doubt is about has not held', async () => {
+  const { log } = await exploreSimulated(plainShop, { only: ['lost-re'] });
+  const namesAfter = (causes: readonly string[] | 'any trial') =>
+    heldIn([...log, { is: 'doubt', atMs: 0, text: '', causes }]).map(({ name }) => name);
+  expect(namesAfter([])).toContain(lostCharge);
+  expect(namesAfter([lostCharge])).not.toContain(lostCharge);
+  expect(namesAfter('any trial')).toEqual([]);
 });

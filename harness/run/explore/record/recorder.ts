@@ -43,8 +43,8 @@ export class Recorder {
     this.#options.onEntry(entry, this.#log);
   }
 
-  doubt(text: string): void {
-    this.add({ is: 'doubt', text });
+  doubt(text: string, causes?: Fact<'doubt'>['causes']): void {
+    this.add({ is: 'doubt', text, ...(causes && { causes }) });
   }
 
   doubtAtOnce(text: string): void {

@@ -1,6 +1,5 @@
 /**
- * Learns, plans, and then does what `next` says is due, until nothing is. All that it sees goes into the log, and it
- * decides nothing about the verdict.
+ * Learns, plans, and then does what `next` says is due, until nothing is. All that it sees goes into the log.
  */
 
 import assert from 'node:assert';
@@ -249,7 +248,7 @@ export class Explorer {
     this.#recorder.add(end);
   }
 
-  async #check(check: Check): Promise<Omit<Fact<'checked'>, 'is' | 'check'>> {
+  async #check(check: Check): Promise<Omit<Fact<'checked'>, 'is' | 'check'> | undefined> {
     const trials = this.#trials;
     const standing = ({ beganMs }: AttemptOfTrial): Standing =>
       standingIn(this.#recorder.log).find((one) => one.beganMs === beganMs) as Standing;
@@ -261,26 +260,20 @@ export class Explorer {
       case 'late change': {
         const outcome = await trials.makeAndProbe({ ...trials.attemptOf(check.of), mode: 'watched' });
         const isClean = (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
-        return outcome.finding && (isClean || check.is === 'late change') ? { again: outcome.beganMs } : {};
+        return isClean || check.is === 'late change' ? { again: outcome.beganMs } : undefined;
       }
       case 'cut timers':
-        await trials.make(trials.attemptOf(check.of), false);
-        return {};
+        return void (await trials.make(trials.attemptOf(check.of), false));
       case 'horizon':
-        await awaitHorizon(trials);
-        return {};
+        return void (await awaitHorizon(trials));
       case 'crash control':
-        await controlCrashes(trials);
-        return {};
+        return void (await controlCrashes(trials));
       case 'repair':
-        await checkRepair(trials, standing(check.of), check.afterMs);
-        return {};
+        return void (await checkRepair(trials, standing(check.of), check.afterMs));
       case 'last look':
-        await lookAgain(trials);
-        return {};
+        return void (await lookAgain(trials));
       case 'race control':
-        await this.#races.control(standing(check.of));
-        return {};
+        return void (await this.#races.control(standing(check.of)));
     }
   }
 }

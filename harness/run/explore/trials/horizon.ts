@@ -12,7 +12,7 @@ export async function awaitHorizon(trials: TrialRunner): Promise<void> {
     if (isServed || (await runner.probe(learned, outcome)) === undefined) continue;
     await trials.reset();
     if (previous === undefined || (await trials.makeAndProbe(previous)).finding === undefined)
-      recorder.doubt(`after the last trial, ${learned.name} no longer worked without faults`);
+      recorder.doubt(`after the last trial, ${learned.name} no longer worked without faults`, 'any trial');
   }
   const { instance } = await runner.open();
   const { settler, clock, signal } = instance.system;
@@ -28,6 +28,7 @@ export async function awaitHorizon(trials: TrialRunner): Promise<void> {
     if (finding?.hasFailedCheck !== true)
       recorder.doubt(
         `the check of ${trial?.name ?? attempt.learned.name} held at first, but not in the end: ${message}`,
+        trial ? [trial.name] : 'any trial',
       );
   }
   const [learned] = journeys;
@@ -35,6 +36,6 @@ export async function awaitHorizon(trials: TrialRunner): Promise<void> {
   // Built-in checkers and `checkAll` look at every earlier trial too, also where no store can be read.
   const { finding } = await runner.attempt({ learned, retries: true });
   if (finding?.hasFailedCheck !== true) return;
-  recorder.doubt(`a late change that no trial explains: ${finding.summary}`);
+  recorder.doubt(`a late change that no trial explains: ${finding.summary}`, 'any trial');
   await trials.reset();
 }

@@ -65,7 +65,10 @@ export class TrialRunner {
         : undefined;
     if (stuck !== undefined && !this.runner.options.canReset) {
       const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
-      this.recorder.doubt(`after ${suspects.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`);
+      this.recorder.doubt(
+        `after ${suspects.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`,
+        suspects,
+      );
       await this.#keep(attempt, stuck, true);
       return stuck;
     }
@@ -85,6 +88,7 @@ export class TrialRunner {
     if (outcome.laterDifference !== undefined)
       this.recorder.doubt(
         `after ${attempt.trial.name}, ${outcome.laterDifference}; if that comes without a fault too, ignore it in the accept file`,
+        [attempt.trial.name],
       );
     await this.#keep(attempt, outcome, true);
     return outcome;
@@ -139,8 +143,8 @@ export class TrialRunner {
 
   async reset(): Promise<void> {
     this.#previous = undefined;
-    await this.runner.close();
     this.recorder.add({ is: 'timers ended', endedMs: this.recorder.nowMs });
+    await this.runner.close();
   }
 }
 
