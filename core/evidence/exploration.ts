@@ -13,6 +13,10 @@ export interface Seam {
   readonly transaction?: number;
   /** A digest of its text without values. */
   readonly shape?: string;
+  /** Of SQL and the like: its text, without the values of its parameters. Only the seams of a journey have it. */
+  readonly statement?: string;
+  /** What its caller was working on, if that is certain: `while it serves POST /orders`. */
+  readonly during?: string;
 }
 
 export interface PlacedFailure {
@@ -93,6 +97,9 @@ export const endingKinds: Readonly<Record<EndingKind, EndingTraits>> = kinds;
 export const kindsWith = (trait: keyof EndingTraits): readonly EndingKind[] =>
   (Object.keys(endingKinds) as EndingKind[]).filter((kind) => endingKinds[kind][trait]);
 
+/** What an ending hurts, the worst first. */
+export const harms = ['money', 'outside effect', 'read', 'record'] as const;
+
 /** An ending that differs from the fault-free one. Effects are lines such as `payments kind=capture amount=1250`. */
 export interface Ending {
   readonly id: string;
@@ -120,6 +127,8 @@ export interface Ending {
   readonly isOfRace?: true;
   /** Its harm is a call of a stand-in or a mail, which can't be taken back. */
   readonly isOutside?: true;
+  /** The worst that its summary speaks of. Absent: it speaks of no effect, or the run is older. */
+  readonly harm?: (typeof harms)[number];
   /** The guesses by which it is only to review, and the kind that it would have without them. */
   readonly excuses?: readonly { readonly id: string; readonly kind: EndingKind; readonly because: string }[];
   /** What the judge was given, so that it can judge again: an `Observation` of the explorer. */

@@ -4,11 +4,13 @@ import {
   type Ending,
   type Exploration,
   endingKinds,
+  harms,
   ignoreKeyOf,
   type Trial,
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
 import type { StoryRow, SubjectStory } from '../sequence/story.ts';
 import { formatDuration, shortenIds } from '../text/format.ts';
 
@@ -22,6 +24,8 @@ export interface ShownEnding extends Ending {
   readonly when: string;
   /** Why it has its verdict, in a sentence or two. */
   readonly standing: string;
+  /** `UPDATE orders SET state = $1, while api serves POST /orders` */
+  readonly place: string | undefined;
   /** All that end so. */
   readonly trials: readonly Trial[];
   readonly story?: SubjectStory;
@@ -29,46 +33,59 @@ export interface ShownEnding extends Ending {
 
 const worstFirst: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-/** What can't be taken back comes first. */
-const harms: readonly ((ending: Ending) => boolean | undefined)[] = [
-  (ending) => breaksPromise(ending) && ending.isOutside,
-  breaksPromise,
-  ({ kind, isOutside }) => kind === 'half done' && isOutside,
-  ({ isOutside }) => isOutside,
-  () => true,
-];
-const harmOf = (ending: Ending): number => harms.findIndex((applies) => applies(ending));
+/** Older runs have not stored their harm. */
+function harmOf({ harm, isOutside, brief, summary }: Ending): number {
+  const isMoney = (table: string): boolean =>
+    /\/.*(?:charg|pay|refund|transfer|captur|debit)/i.test(table) && summary.includes(table);
+  return harms.indexOf(harm ?? (brief?.outside.some(isMoney) ? 'money' : isOutside ? 'outside effect' : 'record'));
+}
 
-function movesMoney(ending: Ending): boolean {
-  const { brief, summary, kind } = ending;
-  const tables = brief?.outside.filter((table) => /\/.*(?:charg|pay|refund|transfer|captur|debit)/i.test(table)) ?? [];
-  return (breaksPromise(ending) || kind === 'half done') && tables.some((table) => summary.includes(table));
+/** Lower numbers come first, and the first that differs decides. */
+function ranksOf(ending: Ending): readonly number[] {
+  const verdict = verdictOfEnding(ending);
+  const severity = breaksPromise(ending) ? 0 : ending.kind === 'half done' && ending.isOutside ? 1 : 2;
+  // Even if it is only to review, money that has moved for nothing matters more than a mail that came twice.
+  const movesMoney = harms[harmOf(ending)] === 'money' && severity < 2 && verdict !== 'valid';
+  return [movesMoney ? 0 : 1, worstFirst.indexOf(verdict), Number(severity > 0), harmOf(ending), severity];
+}
+
+function byHarm(one: Ending, other: Ending): number {
+  const others = ranksOf(other);
+  return (
+    ranksOf(one)
+      .map((rank, at) => rank - (others[at] ?? 0))
+      .find((difference) => difference !== 0) ?? 0
+  );
+}
+
+/** The statement of its first failure, and the request or job in which that came. */
+function placeOf(trial: Trial | undefined, { journeys }: Exploration): string | undefined {
+  const { from, to, request } = trial?.failures[0]?.seam ?? {};
+  const seams = journeys.find(({ name }) => name === trial?.journey)?.seams ?? [];
+  const { statement, during } =
+    seams.find((one) => one.from === from && one.to === to && one.request === request) ?? {};
+  return during === undefined ? statement : [statement ?? request, during].join(', ');
 }
 
 export function showEndings(exploration: Exploration): readonly ShownEnding[] {
   const { endings, trials } = exploration;
-  const byVerdict = (ending: Ending): number =>
-    harms.length * worstFirst.indexOf(verdictOfEnding(ending)) + harmOf(ending);
-  // Even if it is only to review, money that has moved for nothing matters more than a mail that came twice.
-  const isFirst = (ending: Ending): boolean => movesMoney(ending) && verdictOfEnding(ending) !== 'valid';
-  return endings
-    .toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)) || byVerdict(a) - byVerdict(b))
-    .map(({ story, ...ending }, position) => {
-      const simplest = trials.find(({ name }) => name === ending.trial);
-      const { status, standing } = standingOf(ending, exploration);
-      const told = story as SubjectStory | undefined;
-      return {
-        ...ending,
-        ...(told !== undefined && told.rows.length > 0 && { story: { ...told, rows: told.rows.map(withArrows) } }),
-        letter: letterOf(position),
-        verdict: verdictOfEnding(ending),
-        label: `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
-        when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.retries ? ', and the customer retries' : ''}`,
-        standing,
-        trials: trials.filter((trial) => trial.endings.includes(ending.id)),
-        test: ending.test.startsWith('await system.') ? ending.test : `${importsOf(ending.test)}\n\n${ending.test}`,
-      };
-    });
+  return endings.toSorted(byHarm).map(({ story, ...ending }, position) => {
+    const simplest = trials.find(({ name }) => name === ending.trial);
+    const { status, standing } = standingOf(ending, exploration);
+    const told = story as SubjectStory | undefined;
+    return {
+      ...ending,
+      ...(told !== undefined && told.rows.length > 0 && { story: { ...told, rows: told.rows.map(withArrows) } }),
+      letter: letterOf(position),
+      verdict: verdictOfEnding(ending),
+      label: `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
+      when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.retries ? ', and the customer retries' : ''}`,
+      standing,
+      place: placeOf(simplest, exploration),
+      trials: trials.filter((trial) => trial.endings.includes(ending.id)),
+      test: ending.test.startsWith('await system.') ? ending.test : `${importsOf(ending.test)}\n\n${ending.test}`,
+    };
+  });
 }
 
 /** A stored story names the links of a fault as `faults.json` does. The table and the sentences write `api → db`. */
@@ -142,6 +159,16 @@ export function differenceOf(ending: Ending, isWhole = false): readonly Differen
   return [...same, ...signed('-', without), ...signed('+', more)].sort(
     (a, b) => Number(isOutside(b)) - Number(isOutside(a)) || tableOf(a).localeCompare(tableOf(b), 'en'),
   );
+}
+
+/** The outside effects that are there, by their tables, also if they are the usual ones. */
+export function standingOutside({ brief, same, with: more }: Ending): readonly string[] {
+  const tables = [...same, ...more].map((line) => line.split(' ', 1).join());
+  const outside = groupBy(
+    tables.filter((table) => brief?.outside.includes(table)),
+    String,
+  );
+  return [...outside].map(([table, { length }]) => (length === 1 ? table : `${table} (${length})`));
 }
 
 export const differenceTitle = ({ isOfRace }: Ending): string =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { Ending, Trial } from '../../core/evidence/exploration.ts';
+import { type Ending, harms, type Trial } from '../../core/evidence/exploration.ts';
 import { endingOf, explorationOf, trialOf } from '../../core/evidence/test-support/exploration.ts';
 import { createGithubReporter } from '../github.ts';
 import { reportPage } from '../html/page.ts';
@@ -12,7 +12,7 @@ import { runEntry } from '../runs/entry.ts';
 import { explored, large, mixed, mixedWith } from '../test-support/explorations.ts';
 import { collectingOutput, hostile } from '../test-support/small.ts';
 import type { ReportInput } from '../types.ts';
-import { rulingsFor } from './endings.ts';
+import { rulingsFor, showEndings } from './endings.ts';
 import { cellsOf, keyOf } from './table.ts';
 
 const input = explored('invalid', mixed);
@@ -154,6 +154,51 @@ describe('an exploration in the terminal', () => {
     ];
     expect(terminal(explored('invalid', explorationOf([mailed, charged], { endings })))).toMatch(
       /\?A HALF DONE.*✗B DOUBLED.*INVALID.*mail\.example\/send is there twice/s,
+    );
+  });
+
+  it('puts money first, then other outside effects, then what is read, then records', () => {
+    const trials = ['record', 'read', 'money', 'outside effect'].map((id) => trialOf('late', id, { endings: [id] }));
+    const endings = trials.map((trial) => endingOf(trial, { isConfirmed: true, harm: trial.endings[0] as 'money' }));
+    expect(showEndings(explorationOf(trials, { endings })).map(({ id }) => id)).toEqual([...harms]);
+  });
+
+  it('has the statement, the diagnosis and the outside effects also where it has no room for a story', async () => {
+    const other = trialOf('late', 'POST /mails', { endings: ['b'] });
+    const story = {
+      title: 'place',
+      gist: 'It was sent twice, with another key.',
+      rows: [{ kind: 'gap', at: 0, text: '' }],
+      logLines: [],
+      omitted: 0,
+    };
+    const brief = { with: [], without: [], stoppedAt: [], outside: ['payments'] };
+    const endings = [endingOf(struck, { story }), endingOf(other, { brief, summary: 'b', with: [] })];
+    const withPlace = (doubts: string[]) => {
+      const { journeys, ...rest } = explorationOf([struck, other], { endings, doubts });
+      const place = { statement: 'UPDATE a SET b', during: 'while api serves POST /orders' };
+      return explored('unknown', {
+        ...rest,
+        journeys: journeys.map((one) => ({ ...one, seams: one.seams.map((seam) => ({ ...seam, ...place })) })),
+      });
+    };
+    const all = Array.from({ length: 50 }, (_, length) =>
+      terminal(withPlace(Array.from({ length }, (_, at) => `doubt ${at}`))),
+    );
+    expect(all).toContainEqual(
+      expect.stringMatching(
+        /At: UPDATE a SET b, while api serves POST \/orders\s+How: It was sent twice.*Took effect: payments/s,
+      ),
+    );
+    expect(await page(withPlace([]))).toContain('<code>UPDATE a SET b, while api serves POST /orders</code>');
+  });
+
+  it('does not fold a seam with a question among those that held', () => {
+    const trials = Array.from({ length: 30 }, (_, at) =>
+      trialOf('late', `GET /${at}`, at === 7 ? { suspects: ['log'] } : {}),
+    );
+    expect(terminal(explored('unknown', explorationOf(trials)))).toMatch(
+      /\? +api → payments +GET \/7\s.*29 seams where all/s,
     );
   });
 

@@ -76,7 +76,8 @@ function differenceLines(ending: ShownEnding, isWhole: boolean): readonly Markup
 
 function outcome(ending: ShownEnding): Markup {
   const lines = differenceLines(ending, false);
-  return html`<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${toldOf(ending)}</code></p>
+  return html`${ending.place && html`<p class="small under"><span class="quiet">At:</span> <code>${ending.place}</code></p>`}
+<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${toldOf(ending)}</code></p>
 ${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle(ending)}:</p><pre class="difference">${lines}</pre>`}`;
 }
 

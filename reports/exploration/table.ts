@@ -160,11 +160,13 @@ const heldPairsMax = 5;
 /** Without what was never tried, and in a long table also without what held. `omitted` counts that, in words. */
 export function shortened(table: Table): Table & { readonly omitted: string } {
   const isNotable = (cell: Cell): boolean =>
-    isTried(cell) && (cell.state !== 'held' || cell.trial.crashes !== undefined);
+    isTried(cell) && (cell.state !== 'held' || cell.verdict !== 'valid' || cell.trial.crashes !== undefined);
   const tried = table.rows.filter(({ cells }) => [...cells.values()].some(isTried));
   const rows = tried.length <= rowsMax ? tried : tried.filter(({ cells }) => [...cells.values()].some(isNotable));
   const columns = table.columns.filter(({ name }) => tried.some(({ cells }) => isTried(cells.get(name))));
-  const pairs = table.pairs.filter(({ state }) => table.pairs.length <= heldPairsMax || state !== 'held');
+  const pairs = table.pairs.filter(
+    ({ state, verdict }) => table.pairs.length <= heldPairsMax || state !== 'held' || verdict !== 'valid',
+  );
   const omitted = (
     [
       [tried.length - rows.length, 'seam', 'where all that was tried held'],

@@ -12,6 +12,7 @@ import {
   type ShownEnding,
   type Snippet,
   sentenceOf,
+  standingOutside,
   toldOf,
 } from './endings.ts';
 import { scheduleLines } from './schedule.ts';
@@ -151,7 +152,12 @@ function endingLines(
   const { paint, isWhole } = style;
   const { story, schedule, command, test, verdict, standing } = ending;
   const standingLines = hanging('   ', 3, standing, (line) => paint('quiet', line));
-  if (detail === 'head') return [...headLines(ending, style, alike), ...(ending.ruling ? standingLines : [])];
+  const labelled = (label: string, text: string | undefined): readonly string[] =>
+    text ? hanging(paint('quiet', `   ${label}: `), label.length + 5, text) : [];
+  if (detail === 'head') {
+    const rest = ending.ruling ? standingLines : labelled('Took effect', standingOutside(ending).join(', '));
+    return [...headLines(ending, style, alike), ...rest];
+  }
   const isFull = detail === 'full';
   const told = schedule
     ? scheduleLines(schedule, paint, isWhole).map((line) => ` ${line}`)
@@ -164,7 +170,10 @@ function endingLines(
   return [
     ...headLines(ending, style, alike),
     ...standingLines,
-    ...hanging(paint('quiet', '   Told: '), 9, toldOf(ending, isWhole)),
+    ...labelled('At', ending.place),
+    // A story begins with this.
+    ...labelled('How', isFull || schedule ? undefined : story?.gist),
+    ...labelled('Told', toldOf(ending, isWhole)),
     ...differenceLines(ending, style),
     ...(isFull && told !== undefined ? ['', ...told.map((line) => `  ${line}`), ''] : []),
     ...snippets.flatMap((snippet) => snippetLines(snippet, style, '   ')),

@@ -48,6 +48,7 @@ export function faultOf(record: TrafficRecord): string | undefined {
   const { faults, receivedAt, forwardedAt = receivedAt } = record;
   const [label] = faults;
   if (label === undefined || faults.includes(copyLabel)) return undefined;
+  if (label === 'crash-point') return 'the point at which a node was stopped';
   if (neverArrived(record)) return 'lost';
   if (label === 'held') return `held for ${formatLatency(forwardedAt - receivedAt)}`;
   if (label === 'error-injected') return 'answered with an injected error';

@@ -167,3 +167,19 @@ it('folds a long story, but not what a fault hit', async () => {
   expect(rows.filter(({ fault }) => fault === 'lost')).toHaveLength(3);
   expect(unfolded(rows).length + omitted).toBe(1503);
 });
+
+it('does not say of a kill that a response was lost', async () => {
+  const killed = request(1, 'api->db', 'COMMIT', { ...own, outcome: 'dropped', faults: ['crash-point'] });
+  expect((await storyOf([killed])).gist).toBe(
+    'The request COMMIT from api to db was the point at which a node was stopped.',
+  );
+});
+
+it('does not take two different webhooks for one that was sent twice', async () => {
+  const hook = (at: number, more = {}) =>
+    request(at, 'api->hooks', 'POST /hook', { ...own, requestDigest: `${at}`, ...more });
+  const repeatsIn = async (...traffic: TrafficRecord[]) =>
+    (await storyOf(traffic)).rows.flatMap(({ repeat }) => repeat ?? []);
+  expect(await repeatsIn(hook(1), request(2, 'api->db', 'COMMIT', { ...own, ...lost }), hook(3))).toEqual([]);
+  expect(await repeatsIn(hook(1, lost), hook(3))).toEqual(['followed by a similar one, with another body']);
+});

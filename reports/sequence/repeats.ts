@@ -16,6 +16,7 @@ export type Attempts = readonly [TrafficRecord, ...TrafficRecord[]];
 
 export const isToReplica = ({ kind }: TrafficRecord): boolean => kind?.startsWith('replica-') === true;
 const isCopy = ({ faults }: TrafficRecord): boolean => faults.includes(copyLabel);
+const isHttp = ({ protocol = 'http1' }: TrafficRecord): boolean => protocol.startsWith('http');
 const writes = ({ effect }: TrafficRecord): boolean => effect === 'applied' || effect === 'unknown';
 
 export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): readonly Attempts[] {
@@ -62,7 +63,9 @@ function repeats(record: TrafficRecord, earlier: TrafficRecord, isRedone: IsRedo
     record[name] !== undefined && record[name] === earlier[name];
   if (isCopy(record) || same('step') || same('idempotencyKey')) return true;
   if (hasFailed(earlier) && earlier.endedAt <= record.receivedAt) return true;
-  if (!writes(earlier) || !writes(record)) return false;
+  // Two calls with different bodies that both succeeded are two messages, such as two webhooks.
+  if (!writes(earlier) || !writes(record) || (isHttp(record) && record.requestDigest !== earlier.requestDigest))
+    return false;
   return (same('requestDigest') && same('to')) || isRedone(record, earlier);
 }
 
@@ -72,14 +75,21 @@ const times = (count: number): string => (count === 2 ? 'twice' : `${count} time
 export function repeatText(first: TrafficRecord, last: TrafficRecord, count: number): string {
   if (isCopy(last)) return `delivered ${times(count)}, by a fault`;
   if (last.purpose === 'delivery') return `delivered ${times(count)}`;
-  return `sent ${times(count)}${differenceOf(first, last)}`;
+  const hasOtherBody =
+    last.requestDigest !== undefined && last.requestDigest !== (first.requestDigest ?? last.requestDigest);
+  const hasSameId = (['step', 'idempotencyKey'] as const).some(
+    (id) => last[id] !== undefined && last[id] === first[id],
+  );
+  // It may be a retry with a new timestamp, or the next of two webhooks.
+  if (hasOtherBody && !hasSameId && last.path === first.path)
+    return `followed by a similar one, with another body${last.idempotencyKey === undefined ? '' : ' and idempotency key'}`;
+  return `sent ${times(count)}${differenceOf(first, last, hasOtherBody)}`;
 }
 
-function differenceOf(first: TrafficRecord, { idempotencyKey, requestDigest, path }: TrafficRecord): string {
+function differenceOf(first: TrafficRecord, { idempotencyKey, path }: TrafficRecord, hasOtherBody: boolean): string {
   if (path !== first.path) return ', with other values';
   if (idempotencyKey !== first.idempotencyKey) return ', with another idempotency key';
-  if (requestDigest !== undefined && requestDigest !== (first.requestDigest ?? requestDigest))
-    return ', with another body';
+  if (hasOtherBody) return ', with another body';
   return idempotencyKey === undefined ? '' : ', with the same idempotency key';
 }
 

@@ -195,6 +195,22 @@ describe('an ending', () => {
     ),
   );
 
+  it.each<[State, string, string]>([
+    [{ more: done.mail, again: done.charge }, 'money', 'pay.example/charges cents=5 is there twice instead of once'],
+    [{ more: done.mail, charge: undefined }, 'money', 'nothing was sent to pay.example/charges'],
+    [{ more: done.line, mail: undefined }, 'outside effect', 'nothing was sent to mail.example/send'],
+    [
+      { order: 'orders code=10 state=failed' },
+      'money',
+      'pay.example/charges took effect, and something differs in orders.state',
+    ],
+  ])('is named after its worst harm: %j', (state, harm, words) =>
+    expect(assess(success, { ...done, ...state }).finding).toMatchObject({
+      harm,
+      summary: expect.stringContaining(words),
+    }),
+  );
+
   it('suggests an entry with the columns that differ, which accepts it', () => {
     const state = { ...done, user: 'users balance=85 paid_until=+37d' };
     const entry = acceptanceOf(assess(success, state).finding as never);
@@ -272,6 +288,11 @@ describe('an excuse', () => {
   it('is none for a failed check, not even that a service has died', () => {
     const rest = { failedCheck: 'no invoice', died: ['worker'] };
     expect(assess(success, { ...done, refund: 'pay.example/refunds' }, rest).finding?.kind).toBe('check');
+  });
+
+  it('never makes an ending allowed, also if no later rule names it', () => {
+    const { finding } = assess(success, done, { unanswered: 'POST /orders', forgetful: 'redis' });
+    expect(finding?.kind).toBe('review');
   });
 
   it('names only rules that exist', () => {

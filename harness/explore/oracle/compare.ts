@@ -48,6 +48,8 @@ export interface Differences {
    */
   readonly sinceOddStep: readonly Effect[];
   readonly oddStep: ToldStep | undefined;
+  /** In its place, without faults. */
+  readonly usualStep?: ToldStep | undefined;
   readonly path: Path;
   /** The statuses were the usual ones, but a body was not. */
   readonly saysOtherwise: boolean;
@@ -86,7 +88,14 @@ export function compare(
   const { isWritten } = tables;
   const steps = withoutPolls(given);
   const { states, path } = baseline;
-  const { told, allowed, oddStep, saysOtherwise = false, endsInErrorType = false } = whatWasTold(steps, baseline);
+  const {
+    told,
+    allowed,
+    oddStep,
+    usualStep,
+    saysOtherwise = false,
+    endsInErrorType = false,
+  } = whatWasTold(steps, baseline);
   // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
   const distance = (state: readonly Effect[]): number =>
     missingOf(state, effects, tables).length + 2 * minus(effects, state).length;
@@ -121,7 +130,10 @@ export function compare(
   };
   const sinceOddStep = oddStep === undefined ? [] : minus(effects, allowed[0] ?? []);
   const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep };
-  return { compared, differences: { ...rows, path, oddStep, saysOtherwise, endsInErrorType, usualCount: usual } };
+  return {
+    compared,
+    differences: { ...rows, path, oddStep, usualStep, saysOtherwise, endsInErrorType, usualCount: usual },
+  };
 }
 
 /** The columns in which a row differs from its fault-free form, if no fault-free run ever has a value there. */
@@ -142,7 +154,9 @@ function whatWasTold(
   steps: readonly ToldStep[],
   { steps: usual, states }: Baseline,
 ): Pick<Ending, 'told'> &
-  Partial<Pick<Differences, 'oddStep' | 'saysOtherwise' | 'endsInErrorType'>> & { allowed: Baseline['states'] } {
+  Partial<Pick<Differences, 'oddStep' | 'usualStep' | 'saysOtherwise' | 'endsInErrorType'>> & {
+    allowed: Baseline['states'];
+  } {
   const differs = steps.findIndex(
     ({ name, outcome, result }, at) =>
       name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,
@@ -161,6 +175,7 @@ function whatWasTold(
     told,
     endsInErrorType,
     oddStep: steps[alike],
+    usualStep: usual[alike],
     allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1),
   };
 }

@@ -91,6 +91,14 @@ describe('an ending', () => {
     expect(summaryOf({ orders: [{ state: 'new' }, { state: 'old' }] })).toBe('something differs in orders');
   });
 
+  it.each<[ToldStep[], string]>([
+    [[step('place', 'refused'), step('pay')], 'the customer got another answer than without faults: place → refused'],
+    [[step('place')], 'the journey ended after place → ok, and not as without faults'],
+    [[step('place'), step('cancel')], 'the journey went on with cancel → ok instead of pay'],
+  ])('names the step that went otherwise', (steps, summary) =>
+    expect(endingOf(steps, placed).wrong?.summary).toBe(summary),
+  );
+
   it('is a difference without ids, also in a table that only failures write', () => {
     const ending = endingOf(success, {
       ...paid,

@@ -3,20 +3,27 @@
  * told otherwise.
  */
 
+import { harms } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { asShown, countOf, isOutside, isWaiting, stepInWords, tablesOf } from '../model/index.ts';
+import { asShown, countOf, type Effect, isOutside, isWaiting, minus, stepInWords, tablesOf } from '../model/index.ts';
 import { namesRefusal } from '../policy/index.ts';
 import { briefLineOf, briefly } from './brief.ts';
 import { compensationIn, hostOf } from './compensation.ts';
-import { type FailureFacts, type Found, withCheck } from './facts.ts';
+import { type FailureFacts, type Found, type Violation, withCheck } from './facts.ts';
 import { mayBeCode, overshootsOf } from './overshoot.ts';
 import { tornIn } from './path.ts';
-import { differenceIn, lacking, listed, outsideFirst, times } from './summary.ts';
+import { differenceIn, harmOf, lacking, listed, times, worstFirst } from './summary.ts';
 
 export const doubledRows = (facts: FailureFacts): Found =>
-  outsideFirst(facts.doubled).map((row) => {
-    const counts = `${times(countOf(row, facts.effects))} instead of ${times(facts.usualCount(row))}`;
-    return { summary: withCheck(facts, `${briefLineOf(row)} is there ${counts}`), effects: [row], isFinal: true };
+  worstFirst(facts.doubled).map((row) => {
+    const count = countOf(row, facts.effects);
+    const usual = facts.usualCount(row);
+    // Rows that look equal here may differ in a masked column, so none of them need be there three times.
+    const summary =
+      usual === 1
+        ? `${briefLineOf(row)} is there ${times(count)} instead of once`
+        : `there are ${count} like ${briefLineOf(row)} instead of ${usual}`;
+    return { summary: withCheck(facts, summary), effects: [row], isFinal: true };
   });
 
 /** It is not final, because a reservation that was made twice may be released. */
@@ -39,11 +46,21 @@ export function doubledSteps(facts: FailureFacts): Found {
   });
 }
 
+function unsent(absent: readonly Effect[], effects: readonly Effect[]): string {
+  const countIn = (all: readonly Effect[], table: string): number => all.filter((one) => one.table === table).length;
+  const untouched = tablesOf(absent).filter((table) => countIn(effects, table) === 0);
+  const others = tablesOf(absent)
+    .filter((table) => !untouched.includes(table))
+    .map((table) => `${table} got only ${countIn(effects, table)} of ${countIn([...effects, ...absent], table)}`);
+  return [...(untouched.length > 0 ? [`nothing was sent to ${listed(untouched)}`] : []), ...others].join(', and ');
+}
+
 export function lostRows(facts: FailureFacts): Found {
   const absent = lacking(facts);
   if (facts.told !== 'success' || absent.length === 0) return undefined;
-  const what = absent.some(isOutside)
-    ? `nothing was sent to ${listed(tablesOf(absent.filter(isOutside)))}`
+  const [worst] = worstFirst(absent) as [Effect];
+  const what = isOutside(worst)
+    ? unsent(worstFirst(absent.filter(isOutside)), facts.effects)
     : differenceIn({ missing: absent, extra: [] });
   const summary = facts.failedCheck ?? `the customer was told of success, but ${what}`;
   return { summary, effects: absent, mayCompensate: compensationIn(facts) };
@@ -81,17 +98,42 @@ export function halfDone(facts: FailureFacts): Found {
   const isOnPath = unfamiliar.length === 0 && doubled.length === 0;
   if (!isOpen || !isOnPath || missing.length + extra.length === 0) return undefined;
   const stopped = `the work stopped halfway: ${differenceIn(facts)}`;
-  const standing = sinceOddStep.filter(isOutside);
-  if (standing.length === 0) return stopped;
+  const standing = worstFirst(sinceOddStep.filter(isOutside));
+  if (standing.length === 0) return withMoneyThatStands(facts, { summary: stopped });
   const rest = standing.length === sinceOddStep.length ? `all else of ${oddStep?.name} was rolled back` : stopped;
   return { summary: `${listed(tablesOf(standing))} took effect, and ${rest}`, effects: standing };
 }
 
 /** An error type of GraphQL is right for a step that has left nothing. That it may leave all would be a guess. */
-export function otherAnswer({ told, steps, endsInErrorType, sinceOddStep, missing, extra }: FailureFacts): Found {
+export function otherAnswer(facts: FailureFacts): Found {
+  const { told, endsInErrorType, sinceOddStep, missing, extra } = facts;
   const isDone = sinceOddStep.length > 0 && missing.length + extra.length === 0;
   const isOther = told === 'another answer' && (!endsInErrorType || isDone);
-  return isOther && `the customer got another answer than without faults: ${steps.at(-1)}`;
+  return isOther && withMoneyThatStands(facts, { summary: otherAnswerIn(facts) });
+}
+
+/** The last step may have ended as it always does. */
+function otherAnswerIn({ oddStep, usualStep, steps }: FailureFacts): string {
+  const odd = oddStep === undefined ? `the journey ended after ${steps.at(-1) ?? 'no step'}` : stepInWords(oddStep);
+  if (oddStep === undefined) return `${odd}, and not as without faults`;
+  if (usualStep === undefined) return `the journey went on with ${odd}, unlike without faults`;
+  return usualStep.name === oddStep.name
+    ? `the customer got another answer than without faults: ${odd}`
+    : `the journey went on with ${odd} instead of ${usualStep.name}`;
+}
+
+export function otherState(facts: FailureFacts): Found {
+  const effects = [...facts.missing, ...facts.extra];
+  return effects.length > 0 && withMoneyThatStands(facts, { summary: differenceIn(facts), effects });
+}
+
+/** A charge is no difference, but it is what matters about a payment that is stored as failed. */
+function withMoneyThatStands(facts: FailureFacts, { summary, effects = [] }: Violation): Violation {
+  const moved = minus(facts.effects, facts.extra).filter(
+    (one) => one.kind === 'call' && harms[harmOf(one)] === 'money',
+  );
+  if (moved.length === 0) return { summary, effects };
+  return { summary: `${listed(tablesOf(moved))} took effect, and ${summary}`, effects: [...moved, ...effects] };
 }
 
 export function unfinished(facts: FailureFacts): Found {

@@ -1,7 +1,7 @@
 /** After success, the work must finish. A row that stays in an earlier state of its path has lost a write. */
 import { areEqual, columnsBetween, type Effect, type Form, pairsOf } from '../model/index.ts';
 import { compensationIn } from './compensation.ts';
-import type { FailureFacts, Found } from './facts.ts';
+import { type FailureFacts, type Found, withCheck } from './facts.ts';
 import type { Path } from './path.ts';
 
 interface Behind {
@@ -26,7 +26,7 @@ export function lostWrites(facts: FailureFacts): Found {
     if (first === undefined) return [];
     const columns = [...telling(first), ...first.columns].slice(0, 1);
     return {
-      summary: `the customer was told of success, but ${inWords(first, columns.join())}`,
+      summary: withCheck(facts, `the customer was told of success, but ${inWords(first, columns.join())}`),
       effects: rows.map(({ usual }) => usual),
       columns,
       mayCompensate: compensationIn(facts).filter((effect) => !all.some(({ found }) => found === effect)),

@@ -80,3 +80,9 @@ it.each([
 it('a second mail of a sender in doubt is doubled once that excuse is overruled', () => {
   expect(endingOf([charge, welcome, welcome], true, undefined, 'mail-in-doubt').kind).toBe('doubled');
 });
+
+it('says of two equal mails how many there are', () => {
+  const twice = [welcome, welcome];
+  expect(endingOf([welcome], false, twice).summary).toContain('smtp.example/mails got only 1 of 2');
+  expect(endingOf([...twice, welcome], false, twice).summary).toMatch(/^there are 3 like smtp.* instead of 2$/);
+});

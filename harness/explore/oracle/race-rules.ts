@@ -28,7 +28,7 @@ import {
   sides,
   winnersIn,
 } from './serial-orders.ts';
-import { differenceIn, listed, outsideFirst, times } from './summary.ts';
+import { differenceIn, listed, times, worstFirst } from './summary.ts';
 
 const countIn = (effects: readonly Effect[], table: string): number =>
   effects.filter((one) => one.table === table && isNewRecord(one)).length;
@@ -70,7 +70,7 @@ export function twoWinners(facts: RaceFacts): Found {
 }
 
 export const surplusRows = (facts: RaceFacts): Found =>
-  outsideFirst(surplusOf(facts)).map((row) => {
+  worstFirst(surplusOf(facts)).map((row) => {
     const count = times(countIn(facts.effects, row.table));
     const most = times(mostIn(facts.race.orders, row.table));
     const summary = `${briefLineOf(row)} is there ${count}; one after the other, it is there ${most}`;

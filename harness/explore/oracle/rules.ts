@@ -1,6 +1,7 @@
 /**
  * The rules that name how an ending differs from the nearest allowed one. They use evidence alone; guesses are in
- * `excuses.ts`. The first rule that finds something without an excuse names the ending.
+ * `excuses.ts`. The first rule that finds something without an excuse names the ending, unless a later one finds a
+ * broken promise that does more harm.
  *
  * `npm run docs` writes docs/reference/endings.md from this table.
  */
@@ -14,6 +15,7 @@ import {
   halfDone,
   lostRows,
   otherAnswer,
+  otherState,
   refusedButDone,
   tornTransaction,
   unfinished,
@@ -177,6 +179,7 @@ export const rules: readonly Rule[] = [
     example: 'A worker is killed between sending a mail and noting that.',
     afterFailure: ({ doubled, extra, missing }) =>
       doubled.length > 0 &&
+      doubled.every(({ kind }) => kind === 'mail') &&
       doubled.length === extra.length + missing.length &&
       `a mail is sent again, because its sender can't know that it arrived: ${linesOf(doubled)[0]}`,
   },
@@ -192,10 +195,7 @@ export const rules: readonly Rule[] = [
     kind: 'review',
     means: 'Any other difference. It may be compensation.',
     example: 'The order is cancelled, and the charge refunded.',
-    afterFailure(facts) {
-      const effects = [...facts.missing, ...facts.extra];
-      return effects.length > 0 && { summary: differenceIn(facts), effects };
-    },
+    afterFailure: otherState,
     afterRace: unlikeAnyOrder,
   },
   {

@@ -1,14 +1,23 @@
-/** Says in a clause how an ending differs. Outside effects come first, and a long list is cut short. */
+/** Says in a clause how an ending differs. The worst harm comes first, and a long list is cut short. */
+import { harms } from '../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { areAlike, columnsBetween, type Effect, isNewRecord, isOutside, tablesOf } from '../model/index.ts';
+import { namesMoney, namesQuery } from '../policy/index.ts';
 import type { Differences } from './compare.ts';
 
 const namesMax = 3;
 
 export const times = (count: number): string => ['never', 'once', 'twice'][count] ?? `${count} times`;
 
-export const outsideFirst = (effects: readonly Effect[]): readonly Effect[] =>
-  effects.toSorted((a, b) => Number(isOutside(b)) - Number(isOutside(a)));
+/** Its place among `harms`. */
+export function harmOf(effect: Effect): number {
+  if (effect.kind !== 'mail' && namesMoney(effect.table) && !namesQuery(effect.table)) return harms.indexOf('money');
+  return harms.indexOf(isOutside(effect) ? 'outside effect' : 'record');
+}
+
+/** Of two that move money, the outside effect comes first. */
+export const worstFirst = (effects: readonly Effect[]): readonly Effect[] =>
+  effects.toSorted((a, b) => harmOf(a) - harmOf(b) || Number(isOutside(b)) - Number(isOutside(a)));
 
 export function listed(names: readonly string[]): string {
   const more = names.length - namesMax;
@@ -24,7 +33,7 @@ export function lacking({ missing, extra }: Pick<Differences, 'missing' | 'extra
 
 export function differenceIn(differences: Pick<Differences, 'missing' | 'extra'>): string {
   const inOrder = (effects: readonly Effect[]): readonly Effect[] =>
-    outsideFirst(effects.toSorted((a, b) => (a.table < b.table ? -1 : 1)));
+    worstFirst(effects.toSorted((a, b) => (a.table < b.table ? -1 : 1)));
   const missing = inOrder(differences.missing);
   const extra = inOrder(differences.extra);
   const less = tablesOf(missing);

@@ -9,6 +9,7 @@ export {
   isErrorType,
   namesForeignKey,
   namesId,
+  namesMoney,
   namesQuantity,
   namesQuery,
   namesRefusal,

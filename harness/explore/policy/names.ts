@@ -14,6 +14,10 @@ const ofColumns = anyOf('rev epoch generation lock locked claimed worker next du
 /** As in `locked_amount`. */
 const ofValue = anyOf('amounts? balances? cents price total stock quantity');
 
+const ofMoney = anyOf(
+  'charges? pay payments? payouts? refunds? transfers? captures? debits? credits? wallets? balances? ledgers?',
+);
+
 const ofCount = anyOf('value count qty uses used seats points credits left available');
 const ofState = anyOf('state status type kind code result outcome phase stage step level mode role priority flags?');
 
@@ -43,6 +47,9 @@ export const holdsRetries = (table: string): boolean => / retr(?:y|ies) /.test(w
 
 /** A number there is a code, such as 2 for a payment that has failed. */
 export const namesState = (column: string): boolean => ofState.test(wordsOf(column));
+
+/** It only decides what is named first. The host of a stand-in says nothing of its routes. */
+export const namesMoney = (table: string): boolean => ofMoney.test(wordsOf(table.slice(table.indexOf('/') + 1)));
 
 export const namesQuantity = (column: string): boolean =>
   [ofValue, ofCount].some((words) => words.test(wordsOf(column)));

@@ -17,7 +17,9 @@ export function aboutTables(
   return { ...(polled.length > 0 && { polled }), ...(untied.length > 0 && { untied }) };
 }
 
-/** Those that the journey writes without faults, and those with a change that has its id or refers to one of its rows. */
+/**
+ * Those that the journey writes without faults, and those with a change that has its id or refers to one of its rows.
+ */
 function tiedTables(
   changes: readonly Change[],
   { states, path }: Pick<Learned, 'states' | 'path'>,

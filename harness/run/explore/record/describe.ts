@@ -1,7 +1,8 @@
 /** What is stored and shown of a journey that was learned. */
 import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
-import { briefly, distinct, formsOn, isAmong, linesOf, storeBaseline } from '../../../explore/index.ts';
+import { briefly, distinct, formsOn, isAmong, linesOf, type SeenSeam, storeBaseline } from '../../../explore/index.ts';
 import type { Learned } from '../learn/index.ts';
+import { contextOf } from './seam-context.ts';
 
 export function journeyOf({ name, seams, steps, states, path }: Learned): ExploredJourney {
   const final = states.at(-1) ?? [];
@@ -9,10 +10,11 @@ export function journeyOf({ name, seams, steps, states, path }: Learned): Explor
   const transactions = seams.map(({ record }) => record?.transaction);
   return {
     name,
-    seams: seams.map(({ from, to, request, record, view }) => ({
+    seams: seams.map(({ from, to, request, record, view }, at) => ({
       from,
       to,
       request,
+      ...contextOf(seams[at] as SeenSeam, seams),
       ...(view?.shape !== undefined && { shape: view.shape }),
       ...(record?.transaction !== undefined && { transaction: transactions.indexOf(record.transaction) }),
     })),
