@@ -7,9 +7,12 @@ import { withoutAgeing } from '../../stores/ageing.ts';
 import { differingRows, type Row, type Snapshot, type Table } from '../../stores/state.ts';
 import { anyTime, isTypedTime } from '../../stores/times.ts';
 import type { Change } from '../model/index.ts';
+import { cursorsAmong } from './cursors.ts';
+import { epochOf } from './epochs.ts';
 import { tablesOfMails } from './mails.ts';
 import { differenceOf } from './numbers.ts';
 import { hasSlid, offsetOf, type Period, stepBetween, timeOf } from './offsets.ts';
+import { byColumn, type RowDifference, type Values } from './row-difference.ts';
 
 const depthMax = 4;
 const fresh =
@@ -23,15 +26,31 @@ export function changesBetween(before: Snapshot, after: Snapshot): readonly Chan
   const unread = new Set(
     [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
   );
-  return [...new Map([...old, ...now])]
+  const differences = [...new Map([...old, ...now])]
     .filter(([, { name }]) => !unread.has(name))
     .flatMap(([id, table]) => {
       const [was, is] = differingRows(old.get(id), now.get(id));
-      return changesOf(table, was, is, (key, earlier, row) =>
-        cellsOf(withoutAgeing(before, table.name, key, earlier), withoutAgeing(after, table.name, key, row), period),
+      return differencesOf(table, was, is, (key, earlier, row) =>
+        valuesOf(withoutAgeing(before, table.name, key, earlier), withoutAgeing(after, table.name, key, row)),
       );
+    });
+  const cursorsOf = cursorsAmong(differences);
+  return differences
+    .map((difference): Change => {
+      const { table, key, is, values } = difference;
+      const cursors = cursorsOf(difference);
+      const epochs = byColumn(values, (value, column) => epochOf(value, column, period));
+      return {
+        table: table.name,
+        kind: table.kind,
+        key,
+        is,
+        cells: byColumn(values, (value, column) => cellOf(value, column, period)),
+        ...(cursors.size > 0 && { cursors }),
+        ...(epochs.size > 0 && { epochs }),
+      };
     })
-    .filter(({ is, cells }) => is !== 'changed' || cells.size > 0);
+    .filter(({ is, cells, epochs }) => is !== 'changed' || cells.size > 0 || epochs !== undefined);
 }
 
 /** A stream of Redis is there twice: as the store has it, and as the traffic shows it. */
@@ -45,25 +64,26 @@ function byId({ tables }: Snapshot): ReadonlyMap<string, Table> {
   return named;
 }
 
-function changesOf(
-  { name: table, kind, isKeyless }: Table,
+function differencesOf(
+  table: Table,
   was: Table['rows'],
   is: Table['rows'],
-  cellsAt: (key: string, earlier: Row, row: Row) => Change['cells'],
-): readonly Change[] {
+  valuesAt: (key: string, earlier: Row, row: Row) => RowDifference['values'],
+): readonly RowDifference[] {
+  const { kind, isKeyless } = table;
   if (kind === 'topic')
-    return [...is.keys()].some((key) => !was.has(key)) ? [{ table, kind, key: '', is: 'added', cells: new Map() }] : [];
+    return [...is.keys()].some((key) => !was.has(key)) ? [{ table, key: '', is: 'added', values: new Map() }] : [];
   // Keys of a cache go by themselves.
   const gone = new Map(kind === 'cache' ? [] : [...was].filter(([key]) => !is.has(key)));
-  const changes: Change[] = [];
+  const differences: RowDifference[] = [];
   for (const [key, row] of is) {
     const earlier = was.get(key) ?? (isKeyless ? takeEarlierForm(gone, row) : undefined);
-    if (earlier === undefined) changes.push({ table, kind, key, is: 'added', cells: cellsAt(key, {}, row) });
+    if (earlier === undefined) differences.push({ table, key, is: 'added', values: valuesAt(key, {}, row) });
     else if (!isDeepStrictEqual(earlier, row))
-      changes.push({ table, kind, key, is: 'changed', cells: cellsAt(key, earlier, row) });
+      differences.push({ table, key, is: 'changed', values: valuesAt(key, earlier, row) });
   }
-  for (const [key, row] of gone) changes.push({ table, kind, key, is: 'removed', cells: cellsAt(key, {}, row) });
-  return changes;
+  for (const [key, row] of gone) differences.push({ table, key, is: 'removed', values: valuesAt(key, {}, row) });
+  return differences;
 }
 
 /**
@@ -81,21 +101,20 @@ function takeEarlierForm(gone: Map<string, Row>, row: Row): Row | undefined {
   return nearest?.[1];
 }
 
-function cellsOf(before: Row, after: Row, period: Period): ReadonlyMap<string, string> {
+function valuesOf(before: Row, after: Row): RowDifference['values'] {
   const old = new Map(leavesOf(before, '', 0));
   const now = new Map(leavesOf(after, '', 0));
-  const cells = new Map<string, string>();
+  const values = new Map<string, Values>();
   for (const column of new Set([...now.keys(), ...old.keys()])) {
     const was = old.get(column);
     const is = now.get(column) ?? null;
-    const cell = was === is ? undefined : cellOf(was, is, column, period);
-    if (cell !== undefined) cells.set(column, cell);
+    if (was !== is) values.set(column, { was, is });
   }
-  return cells;
+  return values;
 }
 
 /** `undefined`: no change that counts. */
-function cellOf(was: unknown, is: unknown, column: string, period: Period): string | undefined {
+function cellOf({ was, is }: Values, column: string, period: Period): string | undefined {
   const step = stepBetween(was, is, column, period);
   if (step !== undefined) return step;
   const old = timeOf(was, column, period);

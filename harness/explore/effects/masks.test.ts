@@ -24,6 +24,42 @@ describe('of a well-known job queue', () => {
     ]);
   });
 
+  const inRedis = (table: string, key: string, cells: Record<string, string> = {}): Change =>
+    added(`redis/${table}`, cells, `0 ${key}`);
+
+  it("Celery's results and bindings are left out", () => {
+    const result = inRedis('*', 'celery-task-meta-d51bd7b7-9ef5-471b-ab35-951677ce8abd', { 'value.status': 'SUCCESS' });
+    const tables = ['_kombu.binding_deadlines', 'unacked_index', 'unacked'].map((table) => inRedis(table, table));
+    expect(effectsOf([result, ...tables])).toEqual(['queue: redis/unacked']);
+  });
+
+  it("Dramatiq's messages wait until they are acknowledged", () => {
+    const tables = ['__heartbeats__', 'default', 'default.msgs', 'default.XQ', 'default.XQ.msgs'];
+    expect(effectsOf(tables.map((table) => added(`redis/dramatiq:${table}`)))).toEqual([
+      'queue: redis/dramatiq:default.msgs',
+      'queue: redis/dramatiq:default.XQ.msgs',
+    ]);
+  });
+
+  it("Sidekiq's keys are known by their content, since an application may choose the same names", () => {
+    const job = inRedis('retry', 'retry {"class":"Mail","jid":"b4a577edbccf1d805744efa9"} 1', {
+      'value.class': 'Mail',
+      'value.retry_count': '0',
+    });
+    const others = [
+      inRedis('processes', 'processes web:4711:0a1b2c3d4e5f 1'),
+      inRedis('queues', 'queues default 1'),
+      inRedis('stat:processed:*', 'stat:processed:2031-05-01'),
+      inRedis('*:*', 'j|20310501|13:5'),
+    ];
+    const own = [inRedis('schedule', 'schedule {"talk":7} 1'), inRedis('processes', 'processes billing 1')];
+    expect(effectsOf([job, ...others, ...own])).toEqual([
+      'queue: redis/retry value.class=Mail',
+      'rows: redis/schedule',
+      'rows: redis/processes',
+    ]);
+  });
+
   it('all is compared if the user asks for that', () =>
     expect(effectsOf([done], true)).toEqual(['rows: pgboss.job name=mail retry_count=1 state=completed']));
 

@@ -5,6 +5,8 @@
 
 import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
 import { libraryOf, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
+import { References } from './cursors.ts';
+import { quantitiesIn, withQuantities } from './epochs.ts';
 
 const valueLengthMax = 40;
 
@@ -16,8 +18,11 @@ export class Masks {
   readonly #written = new Set<string>();
   /** The same with the tables of which nothing that a run changes is compared. */
   readonly #touched = new Set<string>();
-  /** Tables and columns that vary without faults. */
+  /** Tables and columns that vary without faults, or can't be tied to a customer. */
   readonly #suspected = new Set<string>();
+  /** The columns whose numbers only look like times. */
+  readonly #quantities = new Set<string>();
+  #references = new References();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
@@ -39,6 +44,8 @@ export class Masks {
     const copy = new Masks(this.#isIgnored, this.#comparesLibraries, this.isNamed);
     for (const [name, mask] of this.#masks) copy.#masks.set(name, mask);
     for (const name of this.#written) copy.#written.add(name);
+    for (const name of this.#quantities) copy.#quantities.add(name);
+    copy.#references = this.#references.copy();
     return copy;
   }
 
@@ -60,14 +67,19 @@ export class Masks {
 
   /** `runs`: what the same journey has changed in the end. */
   learn(runs: readonly (readonly Change[])[]): void {
+    for (const name of quantitiesIn(runs)) this.#quantities.add(name);
+    this.#references.learn(runs);
     this.#learn(runs, (values) => values);
   }
 
   /** `runs`: all that it has changed at some moment. Two runs can differ by chance, so they overrule nothing. */
   learnPassing(runs: readonly (readonly Change[])[]): void {
+    this.#references.learnPassing(runs.flat());
     const known = new Set(this.#written);
     const isNew = ({ table }: Change, column: string): boolean => !known.has(`${table}.${column}`);
-    const news = runs.map((all) => all.map((change) => withColumns(change, (column) => isNew(change, column))));
+    const news = runs.map((all) =>
+      all.map((change) => withColumns(this.#withNumbersRead(change), (column) => isNew(change, column))),
+    );
     this.#learn(news, (values) => [...new Set(values)]);
   }
 
@@ -99,7 +111,9 @@ export class Masks {
    */
   suspect(runs: readonly (readonly Change[])[]): readonly string[] {
     const names = [...new Set(this.compared(runs.flat()).map(({ table }) => table))].flatMap((table) => {
-      const ofTable = runs.map((changes) => changes.filter((change) => change.table === table));
+      const ofTable = runs.map((changes) =>
+        changes.filter((change) => change.table === table).map((change) => this.#withNumbersRead(change)),
+      );
       const variesIn = (isKept: (column: string) => boolean): boolean =>
         this.differ(ofTable.map((changes) => changes.map((change) => withColumns(change, isKept))));
       if (!variesIn(() => true)) return [];
@@ -107,8 +121,13 @@ export class Masks {
       const varying = [...columns].filter((column) => variesIn((other) => other === column));
       return variesIn((column) => !varying.includes(column)) ? table : varying.map((column) => `${table}.${column}`);
     });
-    for (const name of names) this.#suspected.add(name);
+    this.leaveOut(names);
     return names;
+  }
+
+  /** Takes tables and `table.column`, about which a person is asked. */
+  leaveOut(names: readonly string[]): void {
+    for (const name of names) this.#suspected.add(name);
   }
 
   /** Do these runs have different effects? */
@@ -119,14 +138,23 @@ export class Masks {
 
   /** Without what is ignored, suspected, or the bookkeeping of a library. */
   compared(changes: readonly Change[]): readonly Change[] {
-    return changes.flatMap((given) => {
-      const library = this.#comparesLibraries ? undefined : libraryOf(given.table);
+    return changes.flatMap((raw) => {
+      const given = this.#withNumbersRead(raw);
+      const library = this.#comparesLibraries ? undefined : libraryOf(given.table, given.key);
       if (library !== undefined) this.libraries.add(library);
       const change = library === undefined ? given : withoutLibraryData(given, this.isNamed);
       if (this.#isIgnored(given.table) || change === undefined) return [];
       const kept = withColumns(change, (column) => !this.#isIgnored(`${change.table}.${column}`));
       return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
     });
+  }
+
+  /** Has nothing but `cells` then, so that a column which is taken out of those stays out. */
+  #withNumbersRead(change: Change): Change {
+    if (change.cursors === undefined && change.epochs === undefined) return change;
+    const { table, kind, key, is } = change;
+    const cells = this.#references.withoutGaps(withQuantities(change, this.#quantities), this.isNamed);
+    return { table, kind, key, is, cells };
   }
 
   /** Without keys, which may be secrets such as the token of a session. */

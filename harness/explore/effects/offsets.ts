@@ -41,10 +41,13 @@ export function stepBetween(was: unknown, is: unknown, column: string, period: P
   return sign + (minutes % 60 === 0 ? `${minutes / 60}h` : `${minutes}m`);
 }
 
+/** Also in the second before, as 23:59:59 is the end of a day. */
+export const isMultipleOf = (unitMs: number, ms: number): boolean => (ms + 1000) % unitMs <= 1000;
+
 /** From now. */
 export function offsetOf({ ms, form }: Time, { fromMs, toMs }: Period): string {
   // Midnight or a booked hour comes nearer from trial to trial, but not to the start of the harness.
-  const isByCalendar = (ms + 1000) % (15 * minuteMs) <= 1000;
+  const isByCalendar = isMultipleOf(15 * minuteMs, ms);
   const aheadMs = ms - (isByCalendar ? Math.min(performance.timeOrigin, fromMs) : fromMs);
   const days =
     form === 'date' ? ms / dayMs - Math.floor(fromMs / dayMs) : Math.floor((aheadMs - dayBeginsMs) / dayMs) + 1;

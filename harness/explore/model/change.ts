@@ -11,4 +11,24 @@ export interface Change {
    * as offsets.
    */
   readonly cells: ReadonlyMap<string, string>;
+  /** The whole numbers that have grown, by column. They may be references. */
+  readonly cursors?: ReadonlyMap<string, Cursor>;
+  /** The numbers that `cells` takes for times, by column. They may be quantities, so `cells` may be empty. */
+  readonly epochs?: ReadonlyMap<string, Epoch>;
+}
+
+export interface Cursor {
+  /** Its table, row and column. */
+  readonly place: string;
+  /** By each `table.column` in which a new row has its new value: how many new values it has passed there. */
+  readonly passed: ReadonlyMap<string, number>;
+}
+
+export interface Epoch {
+  /** Its cell, if it is a quantity. */
+  readonly asQuantity: string;
+  /** If it is a time, how far that lay ahead of the clock when it was written: at least, and at most. */
+  readonly leadMs: readonly [number, number];
+  /** A whole minute, or a step of a time. Such a time may well be the same in some runs. */
+  readonly isRound: boolean;
 }

@@ -1,7 +1,7 @@
 /** What the other folders pass each other: plain data, and how it is printed. */
 
 export { answerInWords, repeatsRead, stepInWords, withoutPolls } from './answers.ts';
-export type { Change } from './change.ts';
+export type { Change, Cursor, Epoch } from './change.ts';
 export { RequestNames, withoutCodes } from './codes.ts';
 export { digestOf } from './digest.ts';
 export {

@@ -10,8 +10,14 @@ interface Library {
   readonly name: string;
   /** What follows the store, the database or the schema in the names of all its tables, and of those with jobs. */
   readonly tables: string;
-  readonly jobs: string;
+  readonly jobs?: string;
+  /** The same for keys of Redis whose tables have names that tell too little. A member follows its key after a space. */
+  readonly keys?: string;
+  readonly jobKeys?: string;
 }
+
+/** `host:pid:nonce` */
+const sidekiqProcess = '\\S+:\\d+:[\\da-f]{12}';
 
 const libraries: readonly Library[] = [
   {
@@ -29,8 +35,17 @@ const libraries: readonly Library[] = [
   { name: 'Asynq', tables: 'asynq:.+', jobs: '.+:(?:pending|active|scheduled|retry|archived|completed)' },
   {
     name: 'Celery',
-    tables: '_kombu\\.binding\\..+|unacked(?:_index|_mutex)?|celery_task(?:set)?meta',
+    tables: '_kombu\\.binding[._].+|unacked(?:_index|_mutex)?|celery_task(?:set)?meta',
     jobs: 'unacked',
+    keys: 'celery-task(?:set)?-meta-\\S+',
+  },
+  // `dramatiq:*` has the jobs that each worker has fetched, and the queues with a digit in their names.
+  { name: 'Dramatiq', tables: 'dramatiq(?:-results)?:.+', jobs: 'dramatiq:(?:.+\\.msgs|\\*)' },
+  {
+    name: 'Sidekiq',
+    tables: 'stat:(?:processed|failed)(?::\\*)?',
+    keys: `queues \\S+ 1|processes ${sidekiqProcess} 1|${sidekiqProcess}:work(?:ers)?(?: .+)?|[jh]\\|\\S*\\d\\S*(?: .+)?`,
+    jobKeys: '(?:queue:\\S+|schedule|retry|dead) \\{.*"jid":".+',
   },
   { name: 'pg-boss', tables: 'pgboss\\..+', jobs: 'pgboss\\.job(?:_common)?' },
   { name: 'Graphile Worker', tables: 'graphile_worker\\..+', jobs: '.+\\.(?:_private_)?jobs' },
@@ -42,18 +57,26 @@ const libraries: readonly Library[] = [
   { name: 'DBOS', tables: 'dbos\\..+', jobs: 'dbos\\.workflow_status' },
 ];
 
-const patternOf = (text: string): RegExp => new RegExp(`(?:^|[/.])(?:${text})$`);
-const known = libraries.map(({ name, tables, jobs }) => ({
+const nothing = '(?!)';
+const tablePattern = (text = nothing): RegExp => new RegExp(`(?:^|[/.])(?:${text})$`);
+/** After the number of the database, and perhaps a namespace. */
+const keyPattern = (text = nothing): RegExp => new RegExp(`^\\d+ (?:\\S+:)?(?:${text})$`, 's');
+const known = libraries.map(({ name, tables, jobs, keys, jobKeys }) => ({
   name,
-  tables: patternOf(tables),
-  jobs: patternOf(jobs),
+  tables: tablePattern(tables),
+  jobs: tablePattern(jobs),
+  keys: keyPattern(keys),
+  jobKeys: keyPattern(jobKeys),
 }));
 
+const knownAt = (table: string, key: string): (typeof known)[number] | undefined =>
+  known.find(({ tables, keys, jobKeys }) => tables.test(table) || keys.test(key) || jobKeys.test(key));
+
 /** The columns that say which job it is, and how far it is. */
-const ofJob = /^(?:state|status|statename|name|task_name|kind|worker)$/;
+const ofJob = /^(?:state|status|statename|name|task_name|kind|worker|value\.class)$/;
 const done = /(?:^|:)(?:completed|finished|succeeded|success)(?::|$)/i;
 
-export const libraryOf = (table: string): string | undefined => known.find(({ tables }) => tables.test(table))?.name;
+export const libraryOf = (table: string, key = ''): string | undefined => knownAt(table, key)?.name;
 
 /**
  * A job that is not done is a message that waits. Those that are done count once, as a topic does, because a queue
@@ -61,10 +84,10 @@ export const libraryOf = (table: string): string | undefined => known.find(({ ta
  * speaks of stays as it is.
  */
 export function withoutLibraryData(change: Change, isNamed: (name: string) => boolean): Change | undefined {
-  const { table, is } = change;
-  const library = known.find(({ tables }) => tables.test(table));
+  const { table, key, is } = change;
+  const library = knownAt(table, key);
   if (library === undefined) return change;
-  if (!library.jobs.test(table)) return isNamed(table) ? change : undefined;
+  if (!library.jobs.test(table) && !library.jobKeys.test(key)) return isNamed(table) ? change : undefined;
   if ([...change.cells.keys()].some((column) => !ofJob.test(column) && isNamed(`${table}.${column}`))) return change;
   if (is === 'removed') return undefined;
   const cells = new Map([...change.cells].filter(([column]) => ofJob.test(column)));

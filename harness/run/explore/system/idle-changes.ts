@@ -60,7 +60,7 @@ export class IdleChanges {
       const isIdle = (column: string): boolean =>
         this.#cells.has(`${row}\n${column}`) || (is === 'changed' && this.#columns.has(`${table}\n${column}`));
       const cells = new Map([...change.cells].filter(([path]) => !isIdle(columnOf(path))));
-      return is === 'changed' && cells.size === 0 ? [] : { ...change, cells };
+      return is === 'changed' && cells.size === 0 && change.epochs === undefined ? [] : { ...change, cells };
     });
   }
 }

@@ -1,0 +1,97 @@
+/**
+ * Tells a reference from a quantity. A cursor names the newest row, so it moves by +3 for two rows if a retry has used
+ * up a number of their sequence. It counts as the number of new rows that it has passed, which is +2 again.
+ *
+ * A total of orders may equal their ids by chance. Once it is moved twice it names no new row, and counts as it is.
+ */
+import { groupBy } from '../../../core/util/group-by.ts';
+import type { Change, Cursor } from '../model/index.ts';
+import { byColumn, type RowDifference } from './row-difference.ts';
+
+const wholeNumberIn = (value: unknown): bigint | undefined =>
+  typeof value !== 'object' && /^\d{1,20}$/.test(String(value)) ? BigInt(String(value)) : undefined;
+
+/** Returns a function that finds the cursors of one of these rows. */
+export function cursorsAmong(all: readonly RowDifference[]): (row: RowDifference) => ReadonlyMap<string, Cursor> {
+  let newNumbers: ReadonlyMap<string, ReadonlySet<bigint>> | undefined;
+  return ({ table, key, values }) =>
+    byColumn(values, ({ was, is }, column) => {
+      const from = wholeNumberIn(was);
+      const to = wholeNumberIn(is);
+      if (from === undefined || to === undefined || to <= from) return undefined;
+      newNumbers ??= newNumbersIn(all);
+      const passed = new Map<string, number>();
+      for (const [name, numbers] of newNumbers)
+        if (numbers.has(to)) passed.set(name, [...numbers].filter((one) => one > from && one <= to).length);
+      // Without a key of its own, a row is known by its content, which changes.
+      return { place: [table.name, table.isKeyless ? '' : key, column].join('\n'), passed };
+    });
+}
+
+/** By `table.column`. */
+function newNumbersIn(all: readonly RowDifference[]): ReadonlyMap<string, ReadonlySet<bigint>> {
+  const found = new Map<string, Set<bigint>>();
+  for (const { table, values } of all.filter(({ is, table: { kind } }) => is === 'added' && kind === 'rows'))
+    for (const [column, number] of byColumn(values, ({ is }) => wholeNumberIn(is))) {
+      const name = `${table.name}.${column}`;
+      found.set(name, (found.get(name) ?? new Set<bigint>()).add(number));
+    }
+  return found;
+}
+
+interface Sighting {
+  readonly place: string;
+  /** The columns in which it has passed one new value for each of its steps. */
+  readonly follows: readonly string[];
+}
+
+function sightingsIn({ cursors, cells }: Change): readonly Sighting[] {
+  return [...(cursors ?? [])].map(([column, { place, passed }]) => ({
+    place,
+    follows: [...passed].flatMap(([name, count]) => (cells.get(column) === `+${count}` ? name : [])),
+  }));
+}
+
+export class References {
+  /** By the place of a cursor: the columns that it has followed in every fault-free run. */
+  #followed = new Map<string, readonly string[]>();
+
+  copy(): References {
+    const copy = new References();
+    copy.#followed = new Map(this.#followed);
+    return copy;
+  }
+
+  /** `runs`: what the same journey has changed in the end. */
+  learn(runs: readonly (readonly Change[])[]): void {
+    const sightings = runs.flat().flatMap(sightingsIn);
+    for (const [place, same] of groupBy(sightings, (one) => one.place))
+      if (same.length >= runs.length && !this.#followed.has(place)) this.#followed.set(place, same[0]?.follows ?? []);
+    this.#narrow(sightings);
+  }
+
+  /**
+   * A number that moves before the row is there follows nothing. It hands numbers out, as a count of sold seats does,
+   * and a gap means that it was moved twice.
+   */
+  learnPassing(changes: readonly Change[]): void {
+    this.#narrow(changes.flatMap(sightingsIn));
+  }
+
+  #narrow(sightings: readonly Sighting[]): void {
+    for (const { place, follows } of sightings) {
+      const still = this.#followed.get(place)?.filter((name) => follows.includes(name));
+      if (still !== undefined) this.#followed.set(place, still);
+    }
+  }
+
+  /** The cells of a change. A column that an entry of the accept file speaks of keeps its gaps, as the entry has. */
+  withoutGaps({ table, cells, cursors }: Change, isNamed: (name: string) => boolean): Change['cells'] {
+    const counted = [...(cursors ?? [])].flatMap(([column, { place, passed }]) => {
+      const followed = this.#followed.get(place)?.find((name) => passed.has(name));
+      const isCounted = followed !== undefined && cells.has(column) && !isNamed(`${table}.${column}`);
+      return isCounted ? [[column, `+${passed.get(followed)}`] as const] : [];
+    });
+    return new Map([...cells, ...counted]);
+  }
+}
