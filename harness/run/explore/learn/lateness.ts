@@ -3,7 +3,8 @@
  * takes depends on when the poller comes next, so a run waits until its state resembles a final one. Values can't be
  * compared yet, since no masks are known.
  */
-import type { Change } from '../../../explore/index.ts';
+import { maxOf } from '../../../../core/util/extremes.ts';
+import type { Change, Masks } from '../../../explore/index.ts';
 import type { Settler } from '../../stage/settle.ts';
 
 const word = /^[a-z_ -]{1,24}$/i;
@@ -18,33 +19,45 @@ function outlineOf(changes: readonly Change[]): ReadonlySet<string> {
   );
 }
 
+interface Pause {
+  readonly ms: number;
+  readonly before: readonly Change[];
+  readonly after: readonly Change[];
+}
+
 export class Lateness {
   /** Absent: a run must outlast the horizon first. */
-  #final: ReadonlySet<string> | undefined;
+  #final: readonly Change[] | undefined;
   /** What one run had after a whole horizon, and another had not. */
   readonly #varying = new Set<string>();
-  readonly #counts: (part: string) => boolean;
-  #pauseMs = 0;
+  readonly #expected: readonly string[] | undefined;
+  readonly #compared: Masks['compared'];
+  readonly #pauses: Pause[] = [];
 
-  /** Without `expected`, all of the state counts. Otherwise only that these tables have changed. */
-  constructor(expected?: readonly string[]) {
-    this.#final = expected && new Set(expected);
-    this.#counts = (part) => !this.#varying.has(part) && (expected?.includes(part) ?? true);
+  /**
+   * Without `expected`, all of the state counts. Otherwise only that these tables have changed. What `masks` leave out
+   * later is no longer waited for.
+   */
+  constructor(expected?: readonly string[], masks?: Masks) {
+    this.#expected = expected;
+    this.#final = expected?.map((table) => ({ table, kind: 'call', key: '', is: 'added', cells: new Map() }));
+    this.#compared = (changes) => masks?.compared(changes) ?? changes;
   }
 
   /** The longest time without a change after which work went on. */
   get pauseMs(): number {
-    return this.#pauseMs;
+    const pauses = this.#pauses.filter(({ before, after }) => this.#differences(before, after).length > 0);
+    return maxOf([0, ...pauses.map(({ ms }) => ms)]);
   }
 
+  /** It looks at least once, which sets what comes later apart from the customer's own work. */
   async untilComplete(settler: Settler, read: () => Promise<readonly Change[]>): Promise<void> {
-    if (this.#final?.size === 0) return;
-    let before = undefined as ReadonlySet<string> | undefined;
+    let before = undefined as readonly Change[] | undefined;
     let calmBeforeMs = 0;
     for (const wait = settler.beginWait(); ; await wait.pause()) {
-      const { seen, calmMs, isHorizonOver, isOverdue } = await wait.look(async () => outlineOf(await read()));
+      const { seen, calmMs, isHorizonOver, isOverdue } = await wait.look(read);
       if (before !== undefined && this.#differences(before, seen).length > 0)
-        this.#pauseMs = Math.max(this.#pauseMs, calmBeforeMs);
+        this.#pauses.push({ ms: calmBeforeMs, before, after: seen });
       before = seen;
       calmBeforeMs = Math.max(calmMs, calmBeforeMs);
       const differences = this.#final && this.#differences(this.#final, seen);
@@ -56,7 +69,10 @@ export class Lateness {
     }
   }
 
-  #differences(one: ReadonlySet<string>, other: ReadonlySet<string>): readonly string[] {
-    return [...one, ...other].filter((part) => one.has(part) !== other.has(part) && this.#counts(part));
+  #differences(some: readonly Change[], others: readonly Change[]): readonly string[] {
+    const one = outlineOf(this.#compared(some));
+    const other = outlineOf(this.#compared(others));
+    const counts = (part: string): boolean => !this.#varying.has(part) && (this.#expected?.includes(part) ?? true);
+    return [...one, ...other].filter((part) => one.has(part) !== other.has(part) && counts(part));
   }
 }

@@ -11,6 +11,7 @@ import { isChange, longPollNs, type SeenRequest } from '../../../journeys/quiet/
 import { sortRare } from '../../../journeys/quiet/rare.ts';
 import { patienceMsOf } from '../../stage/patience.ts';
 import { carriesId, columnOf, rowOf } from '../system/index.ts';
+import { burstOf, joined } from './bursts.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
 
 export interface Watched {
@@ -63,7 +64,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   const isOwn = (change: Change): boolean => {
     const row = change.is === 'added' ? change : made.get(rowOf(change));
     const movesOn = row !== change && [...change.cells.values()].some((value) => /^[a-z_]+$/i.test(value));
-    return row !== undefined && (carriesId(row) || movesOn);
+    return row !== undefined && (change.is !== 'changed' || change.cells.size > 0) && (carriesId(row) || movesOn);
   };
   const leftMs = (): number => horizonMs - msOf(clock.now() - workAt);
   while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
@@ -91,8 +92,21 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
     .some(({ record, isPoll }) => !isPoll && record !== undefined && mayHaveFound(record));
   await instance.settle();
   const hasLateWork =
-    hasFoundWork || masks.effectsOf(late).length > 0 || records.some((one) => one.journeys && isChange(one));
+    hasFoundWork ||
+    warmUps.some((run) => hasMetTimer(context, run)) ||
+    masks.effectsOf(late).length > 0 ||
+    records.some((one) => one.journeys && isChange(one));
   return { background: found, hasLateWork, questions };
+}
+
+/** A timer may have come early by chance too. Then a write has followed the customer's work, with nothing between. */
+function hasMetTimer({ instance, masks }: LearningContext, { seams, changes }: CleanRun): boolean {
+  const { background } = instance.system.settler.activity;
+  const records = seams.flatMap(({ record }) => (record === undefined || background.includes(record) ? [] : record));
+  const last = joined(records.map((record) => burstOf(record, background))).at(-1);
+  if (last === undefined || last.isForCustomer) return false;
+  const hasWritten = records.some((record) => isChange(record) && record.receivedAt >= last.from);
+  return hasWritten && masks.compared(changes).some((change) => !carriesId(change));
 }
 
 /** `touched`: the rows that the warm-ups have changed. Returns a question for each that may be a journey's too. */

@@ -16,18 +16,28 @@ export interface LateChange<Owner> {
   readonly at: number;
 }
 
+/** From the beginning of one read to the end of the next. */
+export interface Interval {
+  readonly from: number;
+  readonly to: number;
+  changes(): readonly Change[];
+}
+
 const idleMs = 1000;
 const rereads = 20;
 const rereadMs = 250;
 
 export class ChangeLog<Owner> {
   readonly idle: IdleChanges;
+  /** Is called after each read. */
+  onInterval: ((interval: Interval) => void) | undefined;
   readonly #instance: Instance;
   /** By row, and by id. */
   readonly #rows = new Map<string, Owner>();
   readonly #ids = new Map<string, Owner>();
   #before: Snapshot = { tables: [], unread: [] };
   #latest = this.#before;
+  #latestFrom = 0;
 
   constructor(instance: Instance, idle: IdleChanges) {
     this.idle = idle;
@@ -53,18 +63,30 @@ export class ChangeLog<Owner> {
   /** Everything since the last `close`. */
   async read(ids: Visit['ids'] = new Map()): Promise<readonly Change[]> {
     for (let left = rereads; ; left -= 1) {
+      const from = this.#instance.system.clock.now();
       const snapshot = await this.#instance.snapshot();
       const lost = snapshot.unread.find(
         ({ name, isTooLarge }) => !isTooLarge && !this.#before.unread.some((known) => known.name === name),
       );
       if (lost === undefined) {
-        this.#latest = snapshot;
+        this.#advance(snapshot, from);
         break;
       }
       if (left === 0) throw new Halt('unreadable', `${lost.name} can no longer be read: ${lost.reason}`);
       await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
     return withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
+  }
+
+  #advance(snapshot: Snapshot, from: number): void {
+    const previous = this.#latest;
+    this.onInterval?.({
+      from: this.#latestFrom,
+      to: this.#instance.system.clock.now(),
+      changes: () => changesBetween(previous, snapshot),
+    });
+    this.#latest = snapshot;
+    this.#latestFrom = from;
   }
 
   /** Its own ids have been replaced by their names, so any id in it is an earlier visit's. */
