@@ -160,6 +160,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
       isWatched: mode === 'watched' && !context.watched.has(watchKey(attempt, finding)),
+      mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && waited.calmMs < learned.pauseMs,
       // Until its usual pause is over, the state may be a passing one.
       mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
       isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,

@@ -16,6 +16,8 @@ export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'
   readonly hasMistake: boolean;
   /** The attempt is watched for the whole horizon, whatever the state is. */
   readonly isWatched: boolean;
+  /** The customer has stopped early, and fault-free work pauses for longer than the system has been calm. */
+  readonly mayHaveLateWork: boolean;
   readonly mayAge: boolean;
   /** The same ending has outlasted a horizon in an earlier attempt. */
   readonly isKnownToLast: boolean;
@@ -29,7 +31,8 @@ export function nextStep(look: Look): NextStep {
   if (look.isTorn) return 'look again';
   if (look.hasMistake) return 'done';
   if (look.isWatched) return look.isHorizonOver ? 'lasted' : 'wait';
-  if (!mayStillChange(look.finding)) return 'done';
+  // A customer who has stopped early may have left work on a timer, for which the next trial would get the blame.
+  if (!mayStillChange(look.finding)) return look.mayHaveLateWork && !look.isHorizonOver ? 'wait' : 'done';
   if (look.mayAge) return 'age';
   return look.isHorizonOver || (look.isKnownToLast && look.calmMs >= noteAfterMs) ? 'lasted' : 'wait';
 }

@@ -16,6 +16,7 @@ import {
 } from '../../../explore/index.ts';
 import { Halt, isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
+import { watchFlushes } from './flushes.ts';
 import { Lateness } from './lateness.ts';
 import { doubtTurns } from './turns.ts';
 import { type FaultFreeRuns, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
@@ -61,6 +62,7 @@ export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 :
 export async function learn(context: LearningContext, names: readonly string[]): Promise<Learning> {
   const { instance, masks } = context;
   const doubts: string[] = [];
+  const leaveOutFlushes = watchFlushes(context);
   const warm = await withEach(context, names, doubts, async (name) => ({
     name,
     warmUp: await runClean(context, name, 'cold'),
@@ -75,6 +77,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   );
   const others = warm.filter(({ name }) => !racing.has(name));
   const all = await withEach(context, others, doubts, (one) => runWithoutFaults(context, one, watched));
+  const flushes = leaveOutFlushes(all.flatMap(({ plain, paced }) => [...plain, ...paced]));
   // Masks are shared, so effects can be made only once all journeys have run.
   const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
   const steady = all.filter((runs) => {
@@ -86,7 +89,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   return {
     doubts,
     racing,
-    questions: [...watched.questions, ...steady.flatMap((runs) => questionsAbout(runs, masks))],
+    questions: [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))],
     journeys: steady.map((runs) => learnedFrom(runs, masks)),
     async warmUp(later) {
       later.instance.system.settler.activity.background.adopt(watched.background);
@@ -124,7 +127,7 @@ async function runWithoutFaults(
   const called = tablesOfCalls(instance.system.standIns.calls).map((table) => table.name);
   // A timer in memory shows in no traffic, and may have come early by chance. So outside effects are always awaited.
   const outside = masks.compared(warmUp.changes).flatMap(({ table }) => (called.includes(table) ? table : []));
-  const lateness = new Lateness(hasLateWork ? undefined : outside);
+  const lateness = new Lateness(hasLateWork ? undefined : outside, masks);
   const runPlain = (): Promise<CleanRun> => runClean(context, name, 'plain', lateness);
   const plain = [await runPlain(), await runPlain(), await runPlain()] as const;
   const runPaced = (): Promise<CleanRun> => runTraced(context, name, plain[0], lateness);
