@@ -22,7 +22,8 @@ type HandOver = (typeof handOvers)[number];
  * only the first order changes a row. `pooled column`: an order names one of two connections. `rare heartbeat`: it
  * comes once or twice in a horizon. `statistics`: a worker adds a row now and then. `registration`: each start adds
  * one. `slow relay`: the outbox is polled once in a horizon. `claim`: by a function, whose response doesn't tell if it
- * wrote.
+ * wrote. `cursor`: it names the newest order, and each try uses up a number. `flushed count`: requests are counted in
+ * memory, and written on a timer. `credits`: their number looks like a time.
  */
 export const noises = [
   'heartbeat',
@@ -39,6 +40,9 @@ export const noises = [
   'slow relay',
   'claim',
   'attempt counter',
+  'cursor',
+  'flushed count',
+  'credits',
 ] as const;
 
 interface MistakeRow {
@@ -61,6 +65,12 @@ const rows = {
   // It is a loss only where a write between the response and the effect gives a kill its place.
   'no recovery at start': { in: ['timer'], endsAs: ['half done', 'lost'] },
   'blind retry': { in: handOvers, endsAs: ['doubled'] },
+  // Their number looks like a time.
+  'blind retry of credits': { in: handOvers, endsAs: ['doubled'] },
+  // Without faults, the total equals the number of the newest order, as a cursor does.
+  'blind retry of a total': { in: handOvers, endsAs: ['doubled'] },
+  // So does a count of sold seats, which gives each order its number.
+  'seat taken for each try': { in: handOvers, endsAs: ['doubled'] },
   'statement after rollback': { in: ['outbox'], endsAs: ['torn', 'lost'], needs: { hasRetry: false } },
   'error means declined': { in: ['saga'], endsAs: ['refused but done'] },
   'retry only at start': { in: ['timer'], endsAs: ['lost'] },
@@ -95,6 +105,10 @@ export interface Blueprint {
    * Of a sweeper: it leaves every other order to the worker, so the same call comes now from one, now from the other.
    */
   readonly takesTurns?: true;
+  /** Between two writes of a `flushed count`. Default: 3.1 s. */
+  readonly flushMs?: number;
+  /** So long after a cart is made, a row is added that names no customer. */
+  readonly suggestsAfterMs?: number;
   /** At the provider. Default: `/charges`. */
   readonly route?: string;
   /** Takes the place of the shop's services. */

@@ -39,7 +39,7 @@ export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'> & 
  */
 export const teamRulings: Rulings = {
   ...readRulings(''),
-  isIgnored: (name) => ['attempts', 'cache', 'orders.backend', 'orders.attempts', 'statistics'].includes(name),
+  isIgnored: (name) => ['attempts', 'cache', 'orders.backend', 'orders.attempts', 'statistics', 'usage'].includes(name),
   rulingOn({ told, kind, with: more }) {
     const isCompensated =
       more.some((line) => line.includes('state=cancelled')) && more.some((line) => line.includes('/refunds'));

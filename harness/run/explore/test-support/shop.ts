@@ -7,6 +7,11 @@ import type { Clients, Rows, Statement } from './backends.ts';
 import type { Blueprint, Mistake } from './blueprints.ts';
 import type { Process } from './nodes.ts';
 
+/** Seconds since 1970, as it would seem: some days ago. */
+const credits = Math.floor(Date.now() / 1000) - 1_000_003;
+/** The last number of each sequence. No snapshot has it. */
+const sequences = new WeakMap<Rows, number>();
+
 /** One process of the role `api` or `worker`. */
 export class Service {
   readonly #shop: Blueprint;
@@ -17,6 +22,7 @@ export class Service {
   #orders = 0;
   #connections = 0;
   #isBroken = false;
+  #unflushed = 0;
 
   /** `fresh` never returns the same number twice. */
   constructor(shop: Blueprint, process: Process, clients: Clients, time: Time, fresh: () => number) {
@@ -38,6 +44,7 @@ export class Service {
       void this.#clients
         .write(undefined, ['INSERT channels', (rows) => !rows.has('main') && put(rows, 'main', { health: 'untried' })])
         .catch(() => undefined);
+    if (this.#shop.noise.includes('flushed count')) this.#every(this.#shop.flushMs ?? 3100, () => this.#flush());
     if (this.#has('ends every few seconds')) void this.#process.sleep(8000).then(this.#process.exit);
     if (this.#shop.handOver === 'timer' && !this.#has('no recovery at start'))
       void this.#untilDone(async () => {
@@ -73,6 +80,13 @@ export class Service {
   /** `POST /carts`. Resolves with the status. */
   async addToCart(order: string): Promise<number> {
     await this.#clients.write(order, ['INSERT carts', (rows) => !rows.has(order) && put(rows, order, { order })]);
+    const { suggestsAfterMs } = this.#shop;
+    const suggestion: Statement = ['INSERT suggestions', (rows) => put(rows, String(this.#fresh()), { item: 'socks' })];
+    if (suggestsAfterMs !== undefined)
+      void this.#process
+        .sleep(suggestsAfterMs)
+        .then(() => this.#clients.write(undefined, suggestion))
+        .catch(() => undefined);
     return 201;
   }
 
@@ -80,6 +94,7 @@ export class Service {
   async order(order: string): Promise<number> {
     if (this.#isBroken) return 503;
     this.#orders += 1;
+    this.#unflushed += 1;
     if (this.#has('ends every few orders') && this.#orders === 8) void this.#process.sleep(20).then(this.#process.exit);
     const { handOver, noise } = this.#shop;
     const store = (): Promise<unknown> => this.#store(order);
@@ -95,6 +110,9 @@ export class Service {
     if (this.#has('swallowed debit'))
       await this.#clients.write(order, count('wallets', 'balance', -5)).catch(() => undefined);
     if (this.#has('blind retry')) await this.#retrying(() => this.#clients.write(order, count('stock', 'left', -1)));
+    if (this.#has('blind retry of credits')) await this.#retrying(() => this.#clients.write(order, debit));
+    if (this.#has('blind retry of a total'))
+      await this.#retrying(() => this.#clients.write(order, count('sales', 'total', 1)));
     if (
       this.#has('error means declined') &&
       !(await this.#causeEffect(order).then(
@@ -124,13 +142,31 @@ export class Service {
     return this.#shop.mistake === mistake;
   }
 
-  #store(order: string): Promise<unknown> {
+  async #flush(): Promise<void> {
+    const requests = this.#unflushed;
+    this.#unflushed = 0;
+    if (requests > 0) await this.#clients.write(undefined, count('usage', 'calls', requests));
+  }
+
+  /** Each try gets another. */
+  async #numberFor(order: string): Promise<number | undefined> {
+    if (this.#has('seat taken for each try')) {
+      await this.#clients.write(order, count('seats', 'sold', 1));
+      return this.#clients.select('seats', (rows) => Number(rows.get('all')?.['sold']), order);
+    }
+    const hasSequence = this.#shop.noise.includes('cursor') || this.#has('blind retry of a total');
+    return hasSequence ? this.#clients.select('sequence', nextNumber, order) : undefined;
+  }
+
+  async #store(order: string): Promise<unknown> {
     const { handOver, noise } = this.#shop;
+    const number = await this.#numberFor(order);
     const key = this.#has('no unique order') ? String(this.#fresh()) : order;
     const row = {
       id: this.#fresh(),
       order,
       at: this.#time.nowMs(),
+      ...(number && { number }),
       ...(handOver !== 'outbox' && { state: 'pending' }),
       ...(this.#shop.driftsAt && { encoding: this.#orders < this.#shop.driftsAt ? 'short' : 'long' }),
       ...(noise.includes('pooled column') && { backend: this.#connections++ % 2 }),
@@ -140,6 +176,8 @@ export class Service {
       statements.push(['INSERT outbox', (rows) => put(rows, order, { order })]);
     if (this.#has('statement after rollback')) statements.push(['INSERT lines', (rows) => put(rows, order, { order })]);
     if (noise.includes('counter')) statements.push(count('totals', 'orders', 1));
+    if (noise.includes('cursor')) statements.push(['UPDATE streams', (rows) => put(rows, 'all', { newest: number })]);
+    if (noise.includes('credits')) statements.push(debit);
     if (noise.includes('first use'))
       statements.push(['UPDATE channels', (rows) => put(rows, 'main', { health: 'good' })]);
     return this.#clients
@@ -264,9 +302,17 @@ export class Service {
   }
 }
 
-function count(table: string, column: string, step: number, key = 'all'): Statement {
+const debit = count('accounts', 'credits', -10, 'all', credits);
+
+function nextNumber(sequence: Rows): number {
+  const number = (sequences.get(sequence) ?? 0) + 1;
+  sequences.set(sequence, number);
+  return number;
+}
+
+function count(table: string, column: string, step: number, key = 'all', first = 0): Statement {
   const add = (rows: Rows): true =>
-    put(rows, key, { ...rows.get(key), [column]: Number(rows.get(key)?.[column] ?? 0) + step });
+    put(rows, key, { ...rows.get(key), [column]: Number(rows.get(key)?.[column] ?? first) + step });
   return [`UPDATE ${table}`, add];
 }
 
