@@ -128,11 +128,11 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   let nextRecordId = 0;
   let closed = false;
 
-  const record: SharedLink['record'] = (fields, mail) => {
+  const record: SharedLink['record'] = (fields, mail, objects) => {
     const numbered: TrafficRecord = Object.assign({ id: nextRecordId }, fields);
     nextRecordId += 1;
     options.onRecord(numbered);
-    for (const observer of observers) observer(numbered, mail);
+    for (const observer of observers) observer(numbered, mail, objects);
   };
 
   const calleeAt = (target: Callee): Presence => {
@@ -230,7 +230,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     },
 
     onTraffic(listener) {
-      const added: typeof listener = (record, mail) => listener(record, mail);
+      const added: typeof listener = (record, mail, objects) => listener(record, mail, objects);
       observers.add(added);
       return () => void observers.delete(added);
     },

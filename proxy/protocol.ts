@@ -14,6 +14,7 @@ import type {
   RequestView,
 } from '../core/contracts/links.ts';
 import type { SentMail } from '../core/contracts/mails.ts';
+import type { ObjectEvent } from '../core/contracts/objects.ts';
 import type { Darkness, TrafficRecord } from '../core/evidence/index.ts';
 import type { Flow } from './bytes/flow.ts';
 import type { Dial } from './dial.ts';
@@ -72,7 +73,7 @@ export interface Link {
   decide(request: RequestView, isAnswered?: boolean): FaultAction | undefined;
   /** `isUnderstood`: they belong to no request, as a handshake does. Otherwise a request could hide in them. */
   decideBytes(direction: Direction, bytes: number, isUnderstood?: boolean): ByteAction | undefined;
-  record(record: UnnumberedRecord, mail?: SentMail): void;
+  record(record: UnnumberedRecord, mail?: SentMail, objects?: readonly ObjectEvent[]): void;
   /** No more requests can be found on this connection. */
   wentDark(why: Darkness): void;
   /** What `create` has returned for this run. Some things that a protocol learns on one connection hold on others. */

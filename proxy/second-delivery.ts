@@ -4,6 +4,7 @@
  */
 
 import type { Delivered, FaultAction, RequestView } from '../core/contracts/links.ts';
+import type { ObjectEvent } from '../core/contracts/objects.ts';
 import { copyLabel, type TrafficRecord } from '../core/evidence/index.ts';
 import { type CalleeEvents, CalleeLink } from './callee-link.ts';
 import type { Link, UnnumberedRecord } from './protocol.ts';
@@ -18,6 +19,7 @@ export interface Copy {
   read(received: Buffer | 'end'): 'open' | 'complete' | 'malformed';
   recordOf(outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord;
   beginning?(): string;
+  objectEvents?(): readonly ObjectEvent[] | undefined;
 }
 
 /**
@@ -106,7 +108,7 @@ class SecondDelivery {
     this.#timers.clear();
     this.#callee.discard();
     const record = this.#copy.recordOf(outcome, this.#link.now());
-    this.#link.record({ ...record, faults: [...record.faults, copyLabel] });
+    this.#link.record({ ...record, faults: [...record.faults, copyLabel] }, undefined, this.#copy.objectEvents?.());
     this.#link.closed(this);
     this.#onEnd({ ...record, beginning: this.#copy.beginning?.() ?? '' });
   }

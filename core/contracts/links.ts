@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Effect, RequestFacts, TrafficRecord } from '../evidence/index.ts';
 import type { SentMail } from './mails.ts';
+import type { ObjectEvent } from './objects.ts';
 
 /** The address that a connection goes to. */
 export interface Address {
@@ -324,9 +325,10 @@ export interface FaultPlane {
    */
   addRule(rule: FaultRule): () => void;
   /**
-   * Calls `listener` for every request that has ended, with its mail if it is one. Returns a function that stops this.
+   * Calls `listener` for every request that has ended, with its mail if it is one, or what it has done to objects of
+   * S3. Returns a function that stops this.
    */
-  onTraffic(listener: (record: TrafficRecord, mail?: SentMail) => void): () => void;
+  onTraffic(listener: (record: TrafficRecord, mail?: SentMail, objects?: readonly ObjectEvent[]) => void): () => void;
   /** Does this link have a proxy? Then the harness sees every request on it. */
   watches(edge: EdgeName): boolean;
 }

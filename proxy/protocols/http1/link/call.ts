@@ -4,6 +4,7 @@
  */
 
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
+import type { ObjectEvent } from '../../../../core/contracts/objects.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
@@ -18,6 +19,7 @@ import { createBodyReader } from './framing/body.ts';
 import type { BodyFraming, BodyReader } from './framing/body-reader.ts';
 import { ResponseReader } from './framing/response.ts';
 import type { RequestCopy } from './request-copy.ts';
+import { S3Reader } from './s3.ts';
 
 export interface ProxiedCall {
   readonly request: RequestView;
@@ -27,6 +29,7 @@ export interface ProxiedCall {
   readonly requestDigest: BodyDigest;
   /** Only in runs with journeys. */
   readonly journeys: JourneySearch | undefined;
+  readonly s3: S3Reader | undefined;
   readonly response: ResponseReader;
   readonly requestArrival: Arrival;
   /** Request bytes that wait until the fault releases them, or until the callee's connection is open. */
@@ -58,13 +61,15 @@ export function startCall(
   journeys: JourneySearch | undefined,
   graphql?: GraphqlRequest,
 ): ProxiedCall {
+  const s3 = S3Reader.of(request);
   return {
     request,
     journeys,
+    s3,
     action,
     requestBody: createBodyReader(framing),
     requestDigest: new BodyDigest(),
-    response: new ResponseReader(request.method, graphql),
+    response: new ResponseReader(request.method, graphql, s3 && ((part) => s3.addToResponse(part))),
     requestArrival: awaitArrival(),
     outbound: new Backlog(),
     inbound: new Backlog(),
@@ -85,6 +90,15 @@ export function startCall(
 /** Has the whole response arrived, and has the proxy passed all of it to the caller? */
 export function isAnswered(call: ProxiedCall): boolean {
   return call.response.state === 'complete' && call.inbound.bytes === 0 && !withholdsResponse(call.action);
+}
+
+/** `undefined`: it is no request of S3, or the callee can't have carried it out. */
+export function objectEventsOf(call: ProxiedCall): readonly ObjectEvent[] | undefined {
+  const { s3, response, forwardedAt } = call;
+  if (s3 === undefined) return undefined;
+  const isSent = forwardedAt !== undefined || (call.begun && call.requestBody.state === 'complete');
+  if (!isSent && response.status === undefined) return undefined;
+  return s3.events(response.status, response.state === 'complete');
 }
 
 export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord {

@@ -11,6 +11,7 @@
  */
 import type { Socket } from 'node:net';
 import type { ByteAction, Direction, FaultAction, RequestView } from '../../../../core/contracts/links.ts';
+import type { ObjectEvent } from '../../../../core/contracts/objects.ts';
 import type { Darkness, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
@@ -31,7 +32,7 @@ import {
   withholdsRequest,
   withholdsResponse,
 } from './actions/index.ts';
-import { isAnswered, type ProxiedCall, recordOf, startCall } from './call.ts';
+import { isAnswered, objectEventsOf, type ProxiedCall, recordOf, startCall } from './call.ts';
 import { CallerLink } from './caller-link.ts';
 import { endingOf } from './ending.ts';
 import { regulate } from './flow.ts';
@@ -50,7 +51,7 @@ export interface ConnectionContext {
   view(head: RequestHead, receivedAt: number, graphql: GraphqlRequest | undefined): RequestView;
   decide(request: RequestView): FaultAction | undefined;
   decideBytes(direction: Direction, bytes: number): ByteAction | undefined;
-  record(record: UnnumberedRecord): void;
+  record(record: UnnumberedRecord, objects: readonly ObjectEvent[] | undefined): void;
   /** The callee refused the connection. */
   refused(): void;
   wentDark(why: Darkness): void;
@@ -195,6 +196,7 @@ export class Connection implements CallerConnection {
       call.requestDigest.add(part);
       call.journeys?.addChunk(part);
       call.copy?.add(part);
+      call.s3?.addToRequest(part);
     });
     call.requestBytes += end;
     call.requestArrival.received(call.requestBytes, call.requestBody.state === 'complete');
@@ -424,7 +426,7 @@ export class Connection implements CallerConnection {
   #finish(call: ProxiedCall, outcome: TrafficRecord['outcome']): void {
     this.#call = undefined;
     const isLost = outcome === 'completed' && this.#ended.has('response');
-    this.#context.record(recordOf(call, isLost ? 'dropped' : outcome, this.#context.now()));
+    this.#context.record(recordOf(call, isLost ? 'dropped' : outcome, this.#context.now()), objectEventsOf(call));
     if (call.forwardedAt !== undefined || call.action?.does === 'capture') this.#deliverAgain(call);
   }
 

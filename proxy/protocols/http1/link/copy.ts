@@ -1,7 +1,7 @@
 /** The copy of an HTTP/1 request that a fault delivers a second time. */
 import type { Copy } from '../../../second-delivery.ts';
 import { copyRequest, repeatedBody } from './actions/index.ts';
-import { type ProxiedCall, recordOf, startCall } from './call.ts';
+import { objectEventsOf, type ProxiedCall, recordOf, startCall } from './call.ts';
 import type { RequestCopy } from './request-copy.ts';
 
 const beginningBytes = 8192;
@@ -22,6 +22,7 @@ export function copyOf(kept: RequestCopy, original: ProxiedCall, receivedAt: num
   );
   let beginning = '';
   call.requestDigest.add(body);
+  call.s3?.addToRequest(body);
   call.requestBytes = bytes.length;
   return {
     call,
@@ -36,6 +37,7 @@ export function copyOf(kept: RequestCopy, original: ProxiedCall, receivedAt: num
       return state === 'complete' || state === 'malformed' ? state : 'open';
     },
     beginning: () => beginning,
+    objectEvents: () => objectEventsOf(call),
     recordOf: (outcome, endedAt) => recordOf(call, outcome, endedAt),
   };
 }

@@ -18,7 +18,7 @@ export function accept(caller: Socket, link: Link): CallerConnection {
     view: (head, receivedAt, graphql) => viewRequest(viewpoint, head, meaningOfHttp(head, graphql), receivedAt),
     decide,
     decideBytes,
-    record,
+    record: (fields, objects) => record(fields, undefined, objects),
     refused,
     wentDark: link.wentDark,
     deliverAgain(call, kept) {

@@ -19,13 +19,15 @@ export class ResponseReader {
   #problem: ProblemReader | undefined;
   readonly graphql: GraphqlRequest | undefined;
   #answer: AnswerReader | undefined;
+  readonly #onBody: ((part: Buffer) => void) | undefined;
   #partialHead: Buffer | undefined;
   #body: BodyReader | undefined;
   #state: ResponseState = 'head';
   #status: number | undefined;
 
   /** `method` is the method of the request. */
-  constructor(method: string, graphql?: GraphqlRequest) {
+  constructor(method: string, graphql?: GraphqlRequest, onBody?: (part: Buffer) => void) {
+    this.#onBody = onBody;
     this.graphql = graphql;
     this.#method = method;
   }
@@ -112,6 +114,7 @@ export class ResponseReader {
       this.#digest.add(part);
       this.#problem?.add(part);
       this.#answer?.add(part);
+      this.#onBody?.(part);
     });
     if (body.state !== 'open') this.#state = body.state;
     return end;
