@@ -18,6 +18,7 @@ import type {
   Preparation,
   RunDriver,
 } from '../core/contracts/driver.ts';
+import type { Volume } from '../core/contracts/volumes.ts';
 import { defined } from '../core/util/defined.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
 import type { OwnClocks, OwnDisks } from './hardware/index.ts';
@@ -33,6 +34,7 @@ import { runBeside } from './run-beside.ts';
 import { findCaller } from './socket-owner.ts';
 import { askToStop, isIdle, isOneProgram, remarkOnPid1 } from './stop-service.ts';
 import { killStrays } from './strays.ts';
+import { volumesOfProcesses } from './volumes/of-processes.ts';
 
 export interface LocalDriverOptions {
   /** Each node's log is `logs/<node>.log` in this directory. */
@@ -92,6 +94,7 @@ class LocalProcesses implements RunDriver {
   /** Present if nodes run as another user than the harness. */
   #user: User | undefined;
   #remark: Preparation['remark'];
+  #services: Preparation['services'];
   #disposed = false;
 
   constructor({ runDirectory, journal, basePort, host, networking, disks, clocks, graceMs }: LocalDriverOptions) {
@@ -124,6 +127,7 @@ class LocalProcesses implements RunDriver {
   async prepare({ nodes, asOrdinaryUser, ...around }: Preparation): Promise<ReadonlyMap<string, NodePlace>> {
     this.#user = asOrdinaryUser === true ? ordinaryUser() : undefined;
     this.#remark = around.remark;
+    this.#services = around.services;
     const bindings = await this.#networking.open(nodes, around, this.#user);
     const places = new Map(
       [...bindings].map(([name, { host, ports }]) => {
@@ -186,6 +190,15 @@ class LocalProcesses implements RunDriver {
 
   exec(name: string, command: readonly string[], signal: AbortSignal): Promise<CommandResult> {
     return runBeside(this.#inNetwork(this.#find(name).spec, command), this.#journal.runId, signal);
+  }
+
+  async openVolumes(nodes: readonly string[]): Promise<readonly Volume[]> {
+    if (this.#services === undefined) return [];
+    return volumesOfProcesses(nodes, {
+      services: this.#services,
+      dataDirectoryOf: (node) => this.#dataDirectoryOf(node),
+      inView: (file) => this.#networking.inView?.(file) ?? file,
+    });
   }
 
   async emptyDisk(name: string): Promise<void> {

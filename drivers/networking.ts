@@ -21,6 +21,8 @@ export interface Networking {
   commandIn(node: string, argv: readonly string[], user?: User): readonly string[];
   /** Variables that the node's commands get, unless they set them themselves. */
   variablesOf?(node: string): Readonly<Record<string, string>> | undefined;
+  /** Where the harness finds what the nodes see at this real path. Absent: at the same. */
+  inView?(file: string): string;
   /** Where proxies listen for the nodes. */
   readonly listenHost: string;
   readonly network?: NodeNetwork;

@@ -8,6 +8,7 @@ import type { Attaching } from './found.ts';
 import type { Arrival, Callee } from './links.ts';
 import type { Outside } from './outside.ts';
 import type { ServiceFiles, ServiceHost } from './service-host.ts';
+import type { Volume } from './volumes.ts';
 
 export interface NodeSpec {
   readonly name: string;
@@ -143,6 +144,8 @@ export interface Driver {
   readonly restartsNodes?: { readonly expectedMs: number; readonly longestMs: number };
   /** This verb is impossible for the node, or would cost its data. So only a user may choose it, and no random draw. */
   spares?(node: string, verb: 'pause' | 'kill' | 'stop'): boolean;
+  /** Of these nodes, which run. Only the services of a compose file have any. Absent: the driver can't read them. */
+  openVolumes?(nodes: readonly string[]): Promise<readonly Volume[]>;
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
   /** Present only in runs with a fault that breaks the disks of any program. */

@@ -23,8 +23,18 @@ export interface ServiceFiles {
   readonly mounted: readonly string[];
   /** The folders in which services run, and the sources that are not mounted read-only. */
   readonly writable: readonly string[];
+  /** The folders that stand for the mounts to which services may write. */
+  readonly volumes?: readonly ServiceVolume[];
   /** Services write to a view of those, and leave the originals alone. */
   readonly arePrivate: boolean;
   /** The user wants services to change these. */
   readonly asIs: readonly string[];
+}
+
+export interface ServiceVolume {
+  readonly node: string;
+  /** Its path in the container. */
+  readonly target: string;
+  /** It need not exist yet. */
+  readonly folder: string;
 }

@@ -123,6 +123,7 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
       return [...into(node), ...(user === undefined ? withoutCapabilities : becoming(user)), ...argv];
     },
     variablesOf: (node) => services?.foldersOf(node)?.variables,
+    inView: (file) => view?.pathOf(file) ?? file,
     listenHost: harnessAddress,
     network: cutter(wires),
     get addresses(): Networking['addresses'] {

@@ -9,6 +9,7 @@ import path from 'node:path';
 import type { Preparation, ServicesPreparation } from '../../core/contracts/driver.ts';
 import { isWithin, real } from '../../core/util/paths.ts';
 import { runTool } from '../networks/tools.ts';
+import { isOfSystem } from '../volumes/system-folders.ts';
 import { watchFiles } from './changed-files.ts';
 import { coverSockets } from './covers.ts';
 import { openMountNamespace } from './mount-namespace.ts';
@@ -24,6 +25,8 @@ export interface ViewOptions extends Pick<Preparation, 'services' | 'remark'> {
 export interface View {
   /** The words that start a command in it. A mount namespace made from there follows it. */
   readonly enter: readonly string[];
+  /** Where the harness finds what is at this real path in it. */
+  pathOf(file: string): string;
   /** Is a socket of the machine at this real path meant for the nodes? */
   mayReach(socket: string): boolean;
   /** Hides at once what has appeared lately. */
@@ -37,10 +40,6 @@ const runFolder = '/run';
 
 /** The C library asks these for the names of users, without which PostgreSQL doesn't start. */
 const userDatabases = ['/run/systemd/userdb', '/var/lib/sss/pipes/nss'];
-
-/** A service may mount these, but they hold no files of a project. */
-const isOfSystem = (file: string): boolean =>
-  file === '/' || ['/dev', '/proc', '/sys'].some((folder) => isWithin(file, folder));
 
 export async function openView(options: ViewOptions): Promise<View> {
   const { runId, services, remark = () => undefined } = options;
@@ -79,6 +78,7 @@ export async function openView(options: ViewOptions): Promise<View> {
     const covers = await coverSockets({ namespace, insiders, mayReach, remark });
     return {
       enter: namespace.enter,
+      pathOf: namespace.pathOf,
       mayReach,
       renew: covers.renew,
       async close() {

@@ -33,6 +33,7 @@ export interface Creation {
 export interface CreatedProject {
   readonly model: Model;
   readonly nodes: ReadonlyMap<string, HeldNode>;
+  readonly relayImage: string;
 }
 
 const copyWithinMs = 600_000;
@@ -43,7 +44,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
   const labels = labelsOf(runId);
   const given = await readModel(creation);
   const own = isolate(given, { name: nameOf(runId, 'project'), labels, without: project.without });
-  const hold = (model: Model, image: string): CreatedProject =>
+  const hold = (model: Model, image: string): Omit<CreatedProject, 'relayImage'> =>
     withHolders(model, {
       image,
       labels,
@@ -72,7 +73,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
     outside === undefined ? held : { ...held, model: withAuthority(held.model, held.nodes, outside, labels) };
   const { failed, all } = await runCompose(settings, ['create'], signal, created.model);
   signal.throwIfAborted();
-  if (!failed) return created;
+  if (!failed) return { ...created, relayImage: image };
   const advice = /overlaps/.test(all) ? 'the fixed addresses are in use: `docker compose down` frees them; ' : '';
   throw new InfrastructureError(
     'deploy',

@@ -7,6 +7,7 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeExit, NodeNetwork, NodeStatus, RelayedNode } from '../../../core/contracts/driver.ts';
 import type { ComposeProject, ProjectDriver, ProjectStart } from '../../../core/contracts/project.ts';
+import type { Volume } from '../../../core/contracts/volumes.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { withDeadline, within } from '../../../core/util/deadline.ts';
 import type { Journal } from '../../journal.ts';
@@ -14,6 +15,7 @@ import { Relays } from '../../relay/relays.ts';
 import { connectEngine, type Engine } from '../engine.ts';
 import { explainEngineError } from '../engine-error.ts';
 import { collectLog } from '../evidence.ts';
+import { labelsOf } from '../labels.ts';
 import { NodeContainers } from '../node-containers.ts';
 import { execRelay, placeOf } from '../relay-stream.ts';
 import { removeProject, removeRun } from '../removal.ts';
@@ -22,6 +24,7 @@ import { type ComposeSettings, requireCompose, runCompose } from './command.ts';
 import { type CreatedProject, createProject } from './create.ts';
 import { explainFailedStart } from './failed-start.ts';
 import { holderOf, nameServer } from './holders.ts';
+import { type OpenVolumes, openVolumes } from './volumes.ts';
 
 export interface ComposeDriverOptions {
   readonly project: ComposeProject;
@@ -42,6 +45,7 @@ export class ComposeDriver implements ProjectDriver {
   readonly #watched: NodeContainers;
   /** Of the nodes, from their creation on. They are watched only once compose has started them. */
   readonly #containers = new Map<string, Docker.Container>();
+  readonly #volumes: OpenVolumes[] = [];
   #engine: Engine | undefined;
   #relays: Relays | undefined;
   #created: (CreatedProject & { readonly settings: ComposeSettings }) | undefined;
@@ -135,6 +139,21 @@ export class ComposeDriver implements ProjectDriver {
     );
   }
 
+  async openVolumes(nodes: readonly string[]): Promise<readonly Volume[]> {
+    if (this.#engine === undefined || this.#created === undefined) throw new Error('the project was not created');
+    const { project, journal, runsDirectory } = this.#options;
+    const opening = openVolumes(new Map([...this.#containers].filter(([node]) => nodes.includes(node))), {
+      docker: this.#engine.docker,
+      image: this.#created.relayImage,
+      labels: labelsOf(journal.runId),
+      mountAsIs: project.mountAsIs,
+      runsDirectory,
+    });
+    const opened = await within(engineWorksMs, opening);
+    this.#volumes.push(opened);
+    return opened.volumes;
+  }
+
   onExit(listener: (node: string, exit: NodeExit) => void): () => void {
     return this.#watched.onExit(listener);
   }
@@ -155,6 +174,7 @@ export class ComposeDriver implements ProjectDriver {
       this.#watched.all.map(([name, node]) => this.#watched.verb(name, () => node.stopWatching())),
     );
     this.#relays?.close();
+    for (const opened of this.#volumes) opened.close();
     try {
       const { left } = await within(
         engineWorksMs,

@@ -10,6 +10,7 @@ import { connect, createServer, Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { serveNames } from '../../networks/name-server.ts';
+import { Lister } from '../../volumes/lister.ts';
 import { splice } from '../splice.ts';
 import { Tunnel } from '../tunnel.ts';
 import type { TunnelSocket } from '../tunnel-socket.ts';
@@ -25,6 +26,8 @@ const relayTable = 'seamproof_relay';
 let watchdog: NodeJS.Timeout | undefined;
 let intercepts = false;
 const sockets = new Set<Socket>();
+/** By root. */
+const listers = new Map<string, Lister>();
 let isEnding = false;
 
 // Node.js writes to a pipe synchronously. If the harness stopped reading, no timer could end the relay.
@@ -67,6 +70,8 @@ async function answer(question: Question): Promise<string> {
       return intercept(question);
     case 'list-ports':
       return JSON.stringify(listeningPorts());
+    case 'list-files':
+      return JSON.stringify(listerOf(question.root, question.leftOut).list());
     case 'try-rules':
       return tryTable(question.for === 'calls' ? relayRules(own, false) : 'chain lose { counter drop; }');
     case 'add-table':
@@ -76,6 +81,12 @@ async function answer(question: Question): Promise<string> {
     case 'remove-table':
       return removeTable(question.name);
   }
+}
+
+function listerOf(root: string, leftOut: readonly string[]): Lister {
+  const lister = listers.get(root) ?? new Lister(root, leftOut);
+  listers.set(root, lister);
+  return lister;
 }
 
 async function intercept({ acceptsAll, confinedWithout, nameServer }: RelaySettings): Promise<string> {

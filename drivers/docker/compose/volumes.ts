@@ -1,0 +1,79 @@
+/**
+ * The volumes of containers. The engine may run in a virtual machine, and an image may have no shell. So one container
+ * of the harness mounts them all, read-only, and a relay in it lists their files.
+ */
+import path from 'node:path';
+import type Docker from 'dockerode';
+import type { Listing, Volume } from '../../../core/contracts/volumes.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
+import { isWithin, real } from '../../../core/util/paths.ts';
+import { Relay } from '../../relay/relay.ts';
+import { isOfSystem } from '../../volumes/system-folders.ts';
+import { execRelay } from '../relay-stream.ts';
+
+export interface VolumesOptions {
+  readonly docker: Docker;
+  /** That of the relays. */
+  readonly image: string;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly mountAsIs: readonly string[];
+  readonly runsDirectory: string;
+}
+
+export interface OpenVolumes {
+  readonly volumes: readonly Volume[];
+  /** The container stays, until the run is removed. */
+  close(): void;
+}
+
+type Mounted = Docker.ContainerInspectInfo['Mounts'][number];
+
+const nothing = (): void => undefined;
+const placeOf = (index: number): string => `/volumes/${index}`;
+
+/** `containers`: by node. */
+export async function openVolumes(
+  containers: ReadonlyMap<string, Docker.Container>,
+  { docker, image, labels, mountAsIs, runsDirectory }: VolumesOptions,
+): Promise<OpenVolumes> {
+  const mounts: (Mounted & { readonly node: string })[] = [];
+  for (const [node, container] of containers)
+    for (const mount of (await container.inspect()).Mounts) if (holdsFiles(mount)) mounts.push({ ...mount, node });
+  const groups = [...groupBy(mounts, ({ Source }) => Source).values()];
+  const distinct = groups.flatMap((same) => same.slice(0, 1));
+  if (distinct.length === 0) return { volumes: [], close: nothing };
+  const container = await docker.createContainer({
+    Image: image,
+    Labels: { ...labels },
+    HostConfig: {
+      NetworkMode: 'none',
+      CapDrop: ['ALL'],
+      // A service may keep its folders closed to other users.
+      CapAdd: ['DAC_OVERRIDE'],
+      SecurityOpt: ['label=disable'],
+      Mounts: distinct.map(readOnly),
+    },
+  });
+  await container.start();
+  const relay = new Relay(await execRelay(container), { arrived: nothing, refusedName: nothing, lost: nothing });
+  const others = [real(runsDirectory), ...distinct.map(({ Source }) => Source)];
+  const volumes = distinct.map(({ Source, Destination }, index): Volume => {
+    const leftOut = others.filter((other) => isWithin(other, Source)).map((other) => path.relative(Source, other));
+    return {
+      nodes: [...new Set(groups[index]?.map(({ node }) => node))],
+      name: path.posix.basename(Destination),
+      isShared: mountAsIs.some((one) => isWithin(Source, real(one))),
+      list: async () => JSON.parse(await relay.ask({ does: 'list-files', root: placeOf(index), leftOut })) as Listing,
+    };
+  });
+  return { volumes, close: () => relay.close() };
+}
+
+const holdsFiles = ({ Type, RW, Source }: Mounted): boolean =>
+  RW && (Type === 'volume' || (Type === 'bind' && !isOfSystem(Source) && !Source.endsWith('.sock')));
+
+const readOnly = ({ Type, Name = '', Source }: Mounted, index: number): Docker.MountSettings => ({
+  ...(Type === 'volume' ? { Type, Source: Name } : { Type: 'bind', Source }),
+  Target: placeOf(index),
+  ReadOnly: true,
+});
