@@ -53,7 +53,7 @@ export interface Differences {
   readonly path: Path;
   /** The statuses were the usual ones, but a body was not. */
   readonly saysOtherwise: boolean;
-  /** The other answer is an error type of GraphQL, with which the journey ends. */
+  /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
   readonly endsInErrorType?: boolean;
   /** How often a fault-free state has it at most. */
   usualCount(effect: Effect): number;

@@ -58,7 +58,7 @@ describe('an ending', () => {
     ['no answer, and all of that step', silence, paid, undefined],
     ['another type of result, and nothing of that step', ofType('PaymentQueued'), placed, 'review'],
     ['an error type, and nothing of that step', ofType('PaymentError'), placed, undefined],
-    ['an error type, and all of that step', ofType('PaymentError'), paid, 'review'],
+    ['an error type, and all of that step', ofType('PaymentError'), paid, undefined],
     ['an error type, and half of that step', ofType('PaymentError'), { ...placed, payments: [capture] }, 'half done'],
     ['an error type, and a further step', [...ofType('PaymentError'), step('ship')], paid, 'review'],
     ['a row in an ignored table', success, { ...paid, audit: [{}] }, undefined],

@@ -104,13 +104,10 @@ export function halfDone(facts: FailureFacts): Found {
   return { summary: `${listed(tablesOf(standing))} took effect, and ${rest}`, effects: standing };
 }
 
-/** An error type of GraphQL is right for a step that has left nothing. That it may leave all would be a guess. */
-export function otherAnswer(facts: FailureFacts): Found {
-  const { told, endsInErrorType, sinceOddStep, missing, extra } = facts;
-  const isDone = sinceOddStep.length > 0 && missing.length + extra.length === 0;
-  const isOther = told === 'another answer' && (!endsInErrorType || isDone);
-  return isOther && withMoneyThatStands(facts, { summary: otherAnswerIn(facts) });
-}
+export const otherAnswer = (facts: FailureFacts): Found =>
+  facts.told === 'another answer' &&
+  !facts.endsInErrorType &&
+  withMoneyThatStands(facts, { summary: otherAnswerIn(facts) });
 
 /** The last step may have ended as it always does. */
 function otherAnswerIn({ oddStep, usualStep, steps }: FailureFacts): string {
