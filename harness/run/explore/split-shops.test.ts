@@ -18,9 +18,6 @@ import { type Explored, exploredIn, exploreSimulated, lostCharge } from './test-
 const shops = fc.oneof(correctShops, fc.constantFrom(...(Object.keys(mistakes) as Mistake[])).chain(shopsWith));
 const numRuns = deep ? 60 : 2;
 
-/** Its second charge comes after its trial has looked right, and the crash of the next trial ends the timer. */
-const lateRetry: Blueprint = { ...plainShop, effect: 'invoice', noise: ['crash'], startMs: 50, mistake: 'late retry' };
-
 const asStored = (log: Log): Log => JSON.parse(JSON.stringify(log));
 
 const joined = (parts: readonly Explored[]): Promise<Explored> =>
@@ -40,41 +37,55 @@ describe('the verdict is that of the whole run', () => {
     await fc.assert(isSame, { numRuns, examples: [[plainShop, 2]] });
   });
 
-  it('in lanes, whichever claims a trial', async () => {
-    const isSame = fc.asyncProperty(shops, fc.nat(), async (shop, salt) => {
-      const claimed = new Set<string>();
-      const mayBeFirst = (what: string): boolean => what.startsWith('confirm ') || digestOf(what + salt) < '8';
-      const first = await exploreSimulated(shop, { claim: (what) => mayBeFirst(what) && claimed.add(what).has(what) });
-      const second = await exploreSimulated(shop, { claim: (what) => !claimed.has(what) });
-      const { verdict } = await exploreSimulated(shop);
-      expect([(await joined([first, second])).verdict, (await joined([second, first])).verdict]).toEqual([
-        verdict,
-        verdict,
-      ]);
+  async function expectSameInLanes(shop: Blueprint, isOfFirst: (trial: string) => boolean, only: string[] = []) {
+    const claimed = new Set<string>();
+    const mayBeFirst = (what: string): boolean => what.startsWith('confirm ') || isOfFirst(what);
+    const first = await exploreSimulated(shop, {
+      only,
+      claim: (what) => mayBeFirst(what) && claimed.add(what).has(what),
     });
-    await fc.assert(isSame, { numRuns, examples: [[{ ...plainShop, mistake: 'fresh key' }, 0]] });
-  });
-
-  async function expectSameAfter(shop: Blueprint, stops: (log: Log) => readonly number[]): Promise<void> {
-    const whole = await exploreSimulated(shop);
-    for (const length of stops(whole.log)) {
-      const resumed = await exploreSimulated(shop, { done: heldIn(asStored(whole.log.slice(0, length))) });
-      expect(resumed.verdict, `after ${length} entries: ${resumed.summary}`).toBe(whole.verdict);
-    }
+    const second = await exploreSimulated(shop, { only, claim: (what) => !claimed.has(what) });
+    const { verdict } = await exploreSimulated(shop, { only });
+    expect((await joined([first, second])).verdict).toBe(verdict);
+    expect((await joined([second, first])).verdict).toBe(verdict);
   }
 
-  it('after it was killed and resumed', async () => {
-    const isSame = fc.asyncProperty(shops, fc.integer({ min: 1, max: 100 }), (shop, percent) =>
-      expectSameAfter(shop, ({ length }) => [Math.ceil((length * percent) / 100)]),
+  it('in lanes, whichever claims a trial', async () => {
+    const isSame = fc.asyncProperty(shops, fc.nat(), (shop, salt) =>
+      expectSameInLanes(shop, (trial) => digestOf(trial + salt) < '8'),
     );
     await fc.assert(isSame, { numRuns });
   });
 
-  it('after it was killed between a trial and its late harm', async () => {
-    const beforeChecks = (log: Log): readonly number[] => [log.findIndex(({ is }) => is === 'end of trials')];
-    await expectSameAfter(lateRetry, beforeChecks);
-    await expectSameAfter({ ...plainShop, mistake: 'late retry' }, beforeChecks);
+  it('in two lanes with one ending, which only one of them confirms', () =>
+    expectSameInLanes({ ...plainShop, mistake: 'fresh key' }, (trial) => trial === lostCharge, [
+      lostCharge,
+      'error-after',
+    ]));
+
+  async function expectSameAfter(shop: Blueprint, lengthOf: (log: Log) => number, only: string[] = []) {
+    const whole = await exploreSimulated(shop, { only });
+    const done = heldIn(asStored(whole.log.slice(0, lengthOf(whole.log))));
+    const resumed = await exploreSimulated(shop, { only, done });
+    expect(resumed.verdict, resumed.summary).toBe(whole.verdict);
+  }
+
+  it('after it was killed and resumed', async () => {
+    const isSame = fc.asyncProperty(shops, fc.integer({ min: 1, max: 100 }), (shop, percent) =>
+      expectSameAfter(shop, ({ length }) => Math.ceil((length * percent) / 100)),
+    );
+    await fc.assert(isSame, { numRuns });
   });
+
+  it('after it has ended and is resumed', () =>
+    expectSameAfter({ ...plainShop, mistake: 'no recovery' }, ({ length }) => length, ['kill-caller']));
+
+  it('after it was killed before it repeated a trial whose timers were cut', () =>
+    expectSameAfter(
+      { ...plainShop, startMs: 2000, mistake: 'late retry' },
+      (log) => log.findIndex(({ is }) => is === 'end of trials'),
+      [lostCharge, 'kill-callee', 'kill-caller api>db'],
+    ));
 });
 
 it('a trial that a doubt is about has not held', async () => {
