@@ -48,15 +48,21 @@ describe('of a well-known job queue', () => {
     });
     const others = [
       inRedis('processes', 'processes web:4711:0a1b2c3d4e5f 1'),
+      inRedis('web:*:*', 'web:4711:0a1b2c3d4e5f', { 'info.pid': '4711', rss: '5120' }),
       inRedis('queues', 'queues default 1'),
       inRedis('stat:processed:*', 'stat:processed:2031-05-01'),
       inRedis('*:*', 'j|20310501|13:5'),
     ];
-    const own = [inRedis('schedule', 'schedule {"talk":7} 1'), inRedis('processes', 'processes billing 1')];
+    const own = [
+      inRedis('schedule', 'schedule {"talk":7} 1'),
+      inRedis('processes', 'processes billing 1'),
+      inRedis('cart:*:*', 'cart:7:0a1b2c3d4e5f', { cents: '5' }),
+    ];
     expect(effectsOf([job, ...others, ...own])).toEqual([
       'queue: redis/retry value.class=Mail',
       'rows: redis/schedule',
       'rows: redis/processes',
+      'rows: redis/cart:*:* cents=5',
     ]);
   });
 

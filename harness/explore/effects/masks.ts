@@ -4,7 +4,7 @@
  */
 
 import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
-import { libraryOf, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
+import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
 import { References } from './cursors.ts';
 import { quantitiesIn, withQuantities } from './epochs.ts';
 
@@ -140,7 +140,7 @@ export class Masks {
   compared(changes: readonly Change[]): readonly Change[] {
     return changes.flatMap((raw) => {
       const given = this.#withNumbersRead(raw);
-      const library = this.#comparesLibraries ? undefined : libraryOf(given.table, given.key);
+      const library = this.#comparesLibraries ? undefined : libraryOfRow(given);
       if (library !== undefined) this.libraries.add(library);
       const change = library === undefined ? given : withoutLibraryData(given, this.isNamed);
       if (this.#isIgnored(given.table) || change === undefined) return [];

@@ -14,6 +14,8 @@ interface Library {
   /** The same for keys of Redis whose tables have names that tell too little. A member follows its key after a space. */
   readonly keys?: string;
   readonly jobKeys?: string;
+  /** Hashes whose keys tell too little too, so they must have no other fields than these. */
+  readonly hashes?: { readonly keys: string; readonly fields: RegExp };
 }
 
 /** `host:pid:nonce` */
@@ -46,6 +48,7 @@ const libraries: readonly Library[] = [
     tables: 'stat:(?:processed|failed)(?::\\*)?',
     keys: `queues \\S+ 1|processes ${sidekiqProcess} 1|${sidekiqProcess}:work(?:ers)?(?: .+)?|[jh]\\|\\S*\\d\\S*(?: .+)?`,
     jobKeys: '(?:queue:\\S+|schedule|retry|dead) \\{.*"jid":".+',
+    hashes: { keys: sidekiqProcess, fields: /^(?:info\..+|busy|beat|rtt_us|rss|quiet|concurrency)$/ },
   },
   { name: 'pg-boss', tables: 'pgboss\\..+', jobs: 'pgboss\\.job(?:_common)?' },
   { name: 'Graphile Worker', tables: 'graphile_worker\\..+', jobs: '.+\\.(?:_private_)?jobs' },
@@ -61,22 +64,29 @@ const nothing = '(?!)';
 const tablePattern = (text = nothing): RegExp => new RegExp(`(?:^|[/.])(?:${text})$`);
 /** After the number of the database, and perhaps a namespace. */
 const keyPattern = (text = nothing): RegExp => new RegExp(`^\\d+ (?:\\S+:)?(?:${text})$`, 's');
-const known = libraries.map(({ name, tables, jobs, keys, jobKeys }) => ({
+const known = libraries.map(({ name, tables, jobs, keys, jobKeys, hashes }) => ({
   name,
   tables: tablePattern(tables),
   jobs: tablePattern(jobs),
   keys: keyPattern(keys),
   jobKeys: keyPattern(jobKeys),
+  hashes: hashes && { ...hashes, keys: keyPattern(hashes.keys) },
 }));
 
-const knownAt = (table: string, key: string): (typeof known)[number] | undefined =>
-  known.find(({ tables, keys, jobKeys }) => tables.test(table) || keys.test(key) || jobKeys.test(key));
+type Known = (typeof known)[number];
+
+function owns({ tables, keys, jobKeys, hashes }: Known, { table, key, cells }: Change): boolean {
+  if (tables.test(table) || keys.test(key) || jobKeys.test(key)) return true;
+  return hashes?.keys.test(key) === true && [...cells.keys()].every((field) => hashes.fields.test(field));
+}
 
 /** The columns that say which job it is, and how far it is. */
 const ofJob = /^(?:state|status|statename|name|task_name|kind|worker|value\.class)$/;
 const done = /(?:^|:)(?:completed|finished|succeeded|success)(?::|$)/i;
 
-export const libraryOf = (table: string, key = ''): string | undefined => knownAt(table, key)?.name;
+export const libraryOf = (table: string): string | undefined => known.find(({ tables }) => tables.test(table))?.name;
+
+export const libraryOfRow = (change: Change): string | undefined => known.find((one) => owns(one, change))?.name;
 
 /**
  * A job that is not done is a message that waits. Those that are done count once, as a topic does, because a queue
@@ -85,7 +95,7 @@ export const libraryOf = (table: string, key = ''): string | undefined => knownA
  */
 export function withoutLibraryData(change: Change, isNamed: (name: string) => boolean): Change | undefined {
   const { table, key, is } = change;
-  const library = knownAt(table, key);
+  const library = known.find((one) => owns(one, change));
   if (library === undefined) return change;
   if (!library.jobs.test(table) && !library.jobKeys.test(key)) return isNamed(table) ? change : undefined;
   if ([...change.cells.keys()].some((column) => !ofJob.test(column) && isNamed(`${table}.${column}`))) return change;
