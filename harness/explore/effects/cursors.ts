@@ -4,6 +4,7 @@
  *
  * A total of orders may equal their ids by chance. Once it is moved twice it names no new row, and counts as it is.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../../core/util/group-by.ts';
 import type { Change, Cursor } from '../model/index.ts';
 import { byColumn, type RowDifference } from './row-difference.ts';
@@ -11,50 +12,69 @@ import { byColumn, type RowDifference } from './row-difference.ts';
 const wholeNumberIn = (value: unknown): bigint | undefined =>
   typeof value !== 'object' && /^\d{1,20}$/.test(String(value)) ? BigInt(String(value)) : undefined;
 
+/** What the new rows have in one column. */
+interface NewNumbers {
+  readonly numbers: Set<bigint>;
+  readonly isKey: boolean;
+}
+
 /** Returns a function that finds the cursors of one of these rows. */
 export function cursorsAmong(all: readonly RowDifference[]): (row: RowDifference) => ReadonlyMap<string, Cursor> {
-  let newNumbers: ReadonlyMap<string, ReadonlySet<bigint>> | undefined;
+  let columns: ReadonlyMap<string, NewNumbers> | undefined;
   return ({ table, key, values }) =>
     byColumn(values, ({ was, is }, column) => {
       const from = wholeNumberIn(was);
       const to = wholeNumberIn(is);
       if (from === undefined || to === undefined || to <= from) return undefined;
-      newNumbers ??= newNumbersIn(all);
-      const passed = new Map<string, number>();
-      for (const [name, numbers] of newNumbers)
-        if (numbers.has(to)) passed.set(name, [...numbers].filter((one) => one > from && one <= to).length);
+      columns ??= newNumbersIn(all);
+      const countIn = (numbers: ReadonlySet<bigint>): number =>
+        [...numbers].filter((one) => one > from && one <= to).length;
+      const passed = [...columns].flatMap(([name, { numbers, isKey }]) =>
+        numbers.has(to) ? [[name, { count: countIn(numbers), isKey }] as const] : [],
+      );
       // Without a key of its own, a row is known by its content, which changes.
-      return { place: [table.name, table.isKeyless ? '' : key, column].join('\n'), passed };
+      return { place: [table.name, table.isKeyless ? '' : key, column].join('\n'), passed: new Map(passed) };
     });
 }
 
 /** By `table.column`. */
-function newNumbersIn(all: readonly RowDifference[]): ReadonlyMap<string, ReadonlySet<bigint>> {
-  const found = new Map<string, Set<bigint>>();
-  for (const { table, values } of all.filter(({ is, table: { kind } }) => is === 'added' && kind === 'rows'))
+function newNumbersIn(all: readonly RowDifference[]): ReadonlyMap<string, NewNumbers> {
+  const found = new Map<string, NewNumbers>();
+  for (const { table, key, values } of all.filter(({ is, table: { kind } }) => is === 'added' && kind === 'rows'))
     for (const [column, number] of byColumn(values, ({ is }) => wholeNumberIn(is))) {
       const name = `${table.name}.${column}`;
-      found.set(name, (found.get(name) ?? new Set<bigint>()).add(number));
+      const { numbers, isKey } = found.get(name) ?? { numbers: new Set<bigint>(), isKey: true };
+      found.set(name, { numbers: numbers.add(number), isKey: isKey && key === `["${number}"]` });
     }
   return found;
 }
 
-interface Sighting {
-  readonly place: string;
-  /** The columns in which it has passed one new value for each of its steps. */
-  readonly follows: readonly string[];
+interface Followed {
+  /** `table.column` */
+  readonly name: string;
+  /** How far the cursor moves for each new row. */
+  readonly stride: number;
 }
 
+interface Sighting {
+  readonly place: string;
+  readonly follows: readonly Followed[];
+}
+
+/** Keys may share their sequence with another table. Any other column with gaps may be the balance in a ledger. */
 function sightingsIn({ cursors, cells }: Change): readonly Sighting[] {
   return [...(cursors ?? [])].map(([column, { place, passed }]) => ({
     place,
-    follows: [...passed].flatMap(([name, count]) => (cells.get(column) === `+${count}` ? name : [])),
+    follows: [...passed].flatMap(([name, { count, isKey }]) => {
+      const stride = Number(cells.get(column)) / count;
+      return stride === 1 || (isKey && Number.isInteger(stride)) ? { name, stride } : [];
+    }),
   }));
 }
 
 export class References {
   /** By the place of a cursor: the columns that it has followed in every fault-free run. */
-  #followed = new Map<string, readonly string[]>();
+  #followed = new Map<string, readonly Followed[]>();
 
   copy(): References {
     const copy = new References();
@@ -80,7 +100,7 @@ export class References {
 
   #narrow(sightings: readonly Sighting[]): void {
     for (const { place, follows } of sightings) {
-      const still = this.#followed.get(place)?.filter((name) => follows.includes(name));
+      const still = this.#followed.get(place)?.filter((one) => follows.some((other) => isDeepStrictEqual(one, other)));
       if (still !== undefined) this.#followed.set(place, still);
     }
   }
@@ -88,9 +108,12 @@ export class References {
   /** The cells of a change. A column that an entry of the accept file speaks of keeps its gaps, as the entry has. */
   withoutGaps({ table, cells, cursors }: Change, isNamed: (name: string) => boolean): Change['cells'] {
     const counted = [...(cursors ?? [])].flatMap(([column, { place, passed }]) => {
-      const followed = this.#followed.get(place)?.find((name) => passed.has(name));
-      const isCounted = followed !== undefined && cells.has(column) && !isNamed(`${table}.${column}`);
-      return isCounted ? [[column, `+${passed.get(followed)}`] as const] : [];
+      if (!cells.has(column) || isNamed(`${table}.${column}`)) return [];
+      for (const { name, stride } of this.#followed.get(place) ?? []) {
+        const count = passed.get(name)?.count;
+        if (count !== undefined) return [[column, `+${count * stride}`] as const];
+      }
+      return [];
     });
     return new Map([...cells, ...counted]);
   }

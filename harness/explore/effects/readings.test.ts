@@ -86,6 +86,16 @@ describe('a number that equals a value of a new row', () => {
     expect(learned(twoEvents)(moved(6, is, ids))[0]).toBe(`stream changed n=${cell}`);
   });
 
+  it('follows keys that share their sequence with another table', () => {
+    const withKey = (was: number, id: number): readonly Change[] =>
+      changesOfRun(
+        0,
+        { stream: { all: { n: was } } },
+        { stream: { all: { n: id } }, events: { [`["${id}"]`]: { id } } },
+      );
+    expect(learned((run) => withKey(2 * run, 2 * run + 2))(withKey(6, 10))[0]).toBe('stream changed n=+2');
+  });
+
   it('keeps its gaps if the accept file speaks of it', () => {
     expect(learned(twoEvents, 'stream.n')(moved(6, 9, [7, 9]))[0]).toBe('stream changed n=+3');
   });

@@ -21,7 +21,7 @@ export interface Cursor {
   /** Its table, row and column. */
   readonly place: string;
   /** By each `table.column` in which a new row has its new value: how many new values it has passed there. */
-  readonly passed: ReadonlyMap<string, number>;
+  readonly passed: ReadonlyMap<string, { readonly count: number; readonly isKey: boolean }>;
 }
 
 export interface Epoch {
