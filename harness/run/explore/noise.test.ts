@@ -62,9 +62,9 @@ describe('a count that is flushed from memory', () => {
 });
 
 it('waits for late work when the customer stops early, so that the next trial does not get it', async () => {
-  const found = await explore({ noise: ['cart'], suggestsAfterMs: 2000 }, [
-    'error client>api',
-    'client>api POST /orders',
+  const found = await explore({ noise: ['cart'], suggestsAfterMs: 2000 }, ['lost-response client>api']);
+  expect(found.endings).toMatchObject([
+    { trial: 'order: lost-response client>api POST /carts', with: ['suggestions item=socks'] },
   ]);
-  expect(found.endings.map(({ kind }) => kind)).not.toContain('doubled');
+  expect(questionsOf(found)).toEqual([]);
 });
