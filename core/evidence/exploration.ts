@@ -13,7 +13,7 @@ export interface Seam {
   readonly transaction?: number;
   /** A digest of its text without values. */
   readonly shape?: string;
-  /** Of SQL and the like: its text, without the values of its parameters. Only the seams of a journey have it. */
+  /** Of SQL: the beginning of its text, without parameters and quoted values. Only the seams of a journey have it. */
   readonly statement?: string;
   /** What its caller was working on, if that is certain: `while it serves POST /orders`. */
   readonly during?: string;

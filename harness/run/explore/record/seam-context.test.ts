@@ -19,16 +19,16 @@ function seam(link: string, request: string, [atMs, respondedAt]: number[], more
 it('a seam has its statement, and the request or job in which it came', () => {
   const seams = [
     seam('client>api', 'POST /orders', [0, 5]),
-    seam('api>db', 'UPDATE orders #2', [1, 2], { path: 'UPDATE orders\n  SET paid = $1' }),
+    seam('api>db', 'UPDATE orders #2', [1, 2], { path: "UPDATE orders\n  SET paid = $1, pin = 'it''s 7'" }),
     seam('api>db', 'COMMIT', [6, 7]),
-    seam('worker>db', 'UPDATE jobs (poll)', [8, 9], { path: `select ${'a, '.repeat(200)}b from jobs` }, true),
+    seam('worker>db', 'UPDATE jobs (poll)', [8, 9], { path: `select ${'a, '.repeat(70)}` }, true),
     seam('worker>mail', 'POST /send', [10, 11]),
   ];
   expect(seams.map((one) => contextOf(one, seams))).toEqual([
     {},
-    { statement: 'UPDATE orders SET paid = $1', during: 'while api serves POST /orders' },
+    { statement: 'UPDATE orders SET paid = $1, pin = ?', during: 'while api serves POST /orders' },
     { during: 'after api has answered POST /orders' },
-    { statement: 'select … FROM jobs' },
+    {},
     { during: 'after worker has got work by UPDATE jobs (poll)' },
   ]);
 });

@@ -3,19 +3,22 @@ import type { Seam } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { SeenSeam } from '../../../explore/index.ts';
 
-const statementLengthMax = 300;
+/** The proxies record no more of a statement. */
+const recordedLength = 200;
+const literal = /'(?:[^'\\]|\\.|'')*(?:'|\\?$)/g;
 
 export const contextOf = (seam: SeenSeam, all: readonly SeenSeam[]): Pick<Seam, 'statement' | 'during'> =>
   defined({ statement: statementOf(seam), during: workOf(seam, all) });
 
+/** Without its literals, which are those of a run without faults, and may be secret. */
 function statementOf({ record }: SeenSeam): string | undefined {
-  const text =
-    record?.protocol === 'postgres' || record?.protocol === 'mysql' ? record.path.replace(/\s+/g, ' ').trim() : '';
+  if (record?.protocol !== 'postgres' && record?.protocol !== 'mysql') return undefined;
+  const text = record.path.replace(/\s+/g, ' ').trim().replace(literal, '?');
   // A COMMIT has its statements in its name.
   if (!text.includes(' ')) return undefined;
-  // A long list of columns would hide the table and the condition.
-  const short = text.length > statementLengthMax ? text.replace(/^(select) .*? from /i, '$1 … FROM ') : text;
-  return short.length > statementLengthMax ? `${short.slice(0, statementLengthMax)}…` : short;
+  if (record.path.length < recordedLength) return text;
+  // A list of columns without its table and its condition says nothing.
+  return /^select (?!.* from )/i.test(text) ? undefined : `${text.replace(/…$/, '')}…`;
 }
 
 /** The only request that its caller was serving, or else the last thing that set it to work. */
