@@ -144,7 +144,7 @@ export interface Driver {
   readonly restartsNodes?: { readonly expectedMs: number; readonly longestMs: number };
   /** This verb is impossible for the node, or would cost its data. So only a user may choose it, and no random draw. */
   spares?(node: string, verb: 'pause' | 'kill' | 'stop'): boolean;
-  /** Of these nodes, which run. Only the services of a compose file have any. Absent: the driver can't read them. */
+  /** The volumes of these running nodes. Only the services of a compose file have any. Absent: none can be read. */
   openVolumes?(nodes: readonly string[]): Promise<readonly Volume[]>;
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
