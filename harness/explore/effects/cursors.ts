@@ -98,6 +98,17 @@ export class References {
     this.#narrow(changes.flatMap(sightingsIn));
   }
 
+  /**
+   * A total falls behind the ids at their first gap, and a second step would then look like a cursor that catches up.
+   * But meanwhile it moves without naming a new row, in attempts that end as expected.
+   */
+  learnExpected(changes: readonly Change[]): void {
+    for (const { place, passed } of changes.flatMap(({ cursors }) => [...(cursors?.values() ?? [])])) {
+      const still = this.#followed.get(place)?.filter(({ name }) => passed.has(name));
+      if (still !== undefined) this.#followed.set(place, still);
+    }
+  }
+
   #narrow(sightings: readonly Sighting[]): void {
     for (const { place, follows } of sightings) {
       const still = this.#followed.get(place)?.filter((one) => follows.some((other) => isDeepStrictEqual(one, other)));

@@ -83,6 +83,11 @@ export class Masks {
     this.#learn(news, (values) => [...new Set(values)]);
   }
 
+  /** `changes`: of an attempt whose ending was expected. */
+  learnExpected(changes: readonly Change[]): void {
+    this.#references.learnExpected(changes);
+  }
+
   #learn(runs: readonly (readonly Change[])[], counted: (values: string[]) => string[]): void {
     const columns = new Map<string, string[][]>();
     for (const [at, changes] of runs.entries()) {
