@@ -17,6 +17,12 @@ describe('a number that equals that of the newest order', () => {
     expect([found.verdict, harmsIn(found)]).toEqual(['valid', []]);
   });
 
+  it('is a total once it has fallen behind, although a second step makes it equal again', async () => {
+    const shop = { handOver: 'outbox', noise: ['crash'], hasRetry: true, mistake: 'blind retry of a total' } as const;
+    const { verdict, summary } = await exploreSimulated({ ...plainShop, ...shop }, { failFast: true });
+    expect(verdict, summary).toBe('invalid');
+  });
+
   it.each([
     ['blind retry of a total', 'lost-response api>db UPDATE sales', 'sales.total'],
     ['seat taken for each try', 'lost-response api>db UPDATE seats', 'seats.sold'],

@@ -125,6 +125,7 @@ export class AttemptRunner {
     const outcome = await (isRestored ? context.sameStart.around(make) : make());
     if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
     recordLate(context, outcome.late);
+    if (outcome.finding === undefined) this.masks.learnExpected(outcome.changes);
     if (attempt.trial === undefined && !race?.repeated) await this.recordLateEnds(context.instance);
     else await this.recordEnds(context.instance, attempt.trial?.name);
     if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
