@@ -81,6 +81,8 @@ const kinds = {
   torn: { breaksPromise: true },
   'two winners': { breaksPromise: true },
   'lost update': { breaksPromise: true },
+  unreadable: { breaksPromise: true, label: 'read fails', needsName: true },
+  stale: { breaksPromise: true, label: 'stale read', needsName: true },
   stuck: { breaksPromise: true, needsName: true },
   check: { breaksPromise: true, label: 'check failed', differsBySummary: true },
   crashed: { breaksPromise: true, needsName: true, differsBySummary: true },

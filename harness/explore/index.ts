@@ -18,7 +18,9 @@ export {
   type ExploreOptions,
   type ExploreSettings,
   exploreOptionsSchema,
+  type Form,
   isAmong,
+  isNewRecord,
   isOutside,
   isRecord,
   linesOf,
@@ -36,6 +38,7 @@ export {
   answerOf,
   type Baseline,
   briefly,
+  type FieldDifference,
   type Finding,
   formsOn,
   hasFailed,
@@ -46,8 +49,11 @@ export {
   Oracle,
   type Order,
   pathOf,
+  type ReadBack,
   readRulings,
+  statusField,
   storeBaseline,
+  tableOfRead,
 } from './oracle/index.ts';
 export {
   automaticRaces,
@@ -95,5 +101,5 @@ export {
   withPartsOfNames,
   writesAfterAnswers,
 } from './plan/index.ts';
-export { addRuling, namesForeignKey, type Rulings, usualAcceptFile } from './policy/index.ts';
+export { addRuling, namesForeignKey, type Rulings, suspectsIn, usualAcceptFile } from './policy/index.ts';
 export * from './verdict/index.ts';

@@ -60,6 +60,8 @@ interface Identity {
 export interface RunContext extends Access, Identity {
   /** One operation with any library. It throws `refused(…)` if the system said no; any other error is no answer. */
   step<Result>(name: string, work: (signal: AbortSignal) => Result, options?: StepOptions): Promise<Awaited<Result>>;
+  /** Names a read that `harness explore` sends after each trial, as it does the journey's own. It is not sent now. */
+  readBack(input: string | URL, options?: Omit<FetchOptions, 'retry' | 'signal'>): Promise<void>;
   /** For steps that only prepare, such as a login. */
   withoutFaults<Result>(steps: () => Result): Promise<Awaited<Result>>;
   /**

@@ -89,6 +89,8 @@ export interface Host {
   race(key: string, actors: readonly [string, string]): Promise<void>;
   /** For checks: past the proxies, and no operation. `key` chooses the cookies. */
   read(key: string, request: HttpRequest, retryMs: number): Promise<Attempted>;
+  /** Keeps the request, and doesn't send it. */
+  readBack(key: string, request: HttpRequest): void;
   query(query: StoreQuery): Promise<unknown>;
   spare(key: string, isSpared: boolean): Promise<void>;
   sleep(ms: number): Promise<void>;

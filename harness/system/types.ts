@@ -66,6 +66,7 @@ export const ofExplore = [
   'reset',
   'killStores',
   'compareLibraries',
+  'readBack',
   'crashPoints',
   'acceptFile',
 ] as const satisfies readonly (keyof ExploreOptions)[];
@@ -96,6 +97,8 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly killStores?: boolean;
   /** Compares all data of well-known job queues, and not only the state of their jobs. */
   readonly compareLibraries?: boolean;
+  /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
+  readonly readBack?: string;
   /** On Kubernetes: also the trials that kill. */
   readonly crashPoints?: boolean;
   /** The file of accepted endings. Default: `explore.accepted.yaml`. */

@@ -31,6 +31,8 @@ export const endingsGolden: Golden = {
     torn: clause('torn', 'lines is there without orders, which one transaction writes with it'),
     'two winners': clause('two winners', 'both were told 201; one after the other, the second is told 409'),
     'lost update': clause('lost update', 'accounts.balance is 110, as after ann alone, and not 130'),
+    unreadable: clause('unreadable', 'GET /orders/:id gets 500 instead of 200'),
+    stale: clause('stale', 'GET /orders/:id shows status=new instead of paid, as in an earlier state'),
     crashed: clause('crashed', 'api crashes'),
     stuck: clause('stuck', 'the system never comes to rest'),
     check: {

@@ -72,6 +72,12 @@ const own: readonly Omit<Flag, 'group'>[] = [
     defaultText: 'on',
   },
   {
+    name: 'read-back',
+    kind: 'list',
+    placeholder: 'path',
+    description: 'For a command: also GET this after each trial; it may have $SEAMPROOF_ID. Can be given several times',
+  },
+  {
     name: 'compare-libraries',
     kind: 'switch',
     description: 'Compare all data of well-known job queues, and not only the state of their jobs',
@@ -130,7 +136,7 @@ const reworded: Readonly<Record<string, Partial<Flag>>> = {
 const headings: Readonly<Record<string, readonly string[]>> = {
   'Your system': ['target', 'driver', 'horizon', 'op-deadline', 'target-option'],
   Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
-  Endings: ['review', 'rejudge', 'accept-file', 'compare-libraries'],
+  Endings: ['review', 'rejudge', 'accept-file', 'read-back', 'compare-libraries'],
   Results: [],
   General: ['use'],
   Processes: ['network', 'base-port'],

@@ -74,6 +74,15 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       happened: 'no command follows --',
       advice: 'harness explore -- ./place-order.sh',
     });
+  const readBack = listOf(args['read-back']).join(' ') || undefined;
+  if (readBack?.split(' ').some((one) => !one.startsWith('/')))
+    throw wrong('read-back', readBack, "a path in single quotes, such as '/orders?key=$SEAMPROOF_ID'");
+  if (readBack !== undefined && command === undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--read-back is for a command as the journey',
+      advice: "in a journey, write: await t.readBack('/orders')",
+    });
   // `runs/latest` is about to lead elsewhere.
   const earlier =
     args['since'] === undefined ? undefined : path.resolve(context.workingDirectory, String(args['since']));
@@ -82,7 +91,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
     throw wrong('accept-file', acceptFile, 'a file that exists');
   const options: ExploreOptions = {
-    ...defined({ command, budgetMs, shard: shardOf(args['shard']), reset: args['reset']?.toString(), since }),
+    ...defined({ command, readBack, budgetMs, shard: shardOf(args['shard']), reset: args['reset']?.toString(), since }),
     hasNoTargetFile,
     acceptFile,
     only: listOf(args['only']),

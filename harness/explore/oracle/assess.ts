@@ -3,13 +3,15 @@
  * stored run once the accept file has changed.
  */
 import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
-import { type Effect, type IsLeftOut, isAmong, leavingOut } from '../model/index.ts';
+import { type Effect, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '../model/index.ts';
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
-import { type Assessment, findingOf, type Observation } from './finding.ts';
+import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
 import { formsOn, type Path, pathWithout } from './path.ts';
+import { raisedBy } from './raise.ts';
+import { type OddRead, oddReadsIn } from './read-back.ts';
 
 const distanceOf = ({ differences: { missing, extra } }: Comparison): number => missing.length + extra.length;
 
@@ -43,15 +45,21 @@ export class Oracle {
     const seen = { ...given, effects: leavingOut(given.effects, this.#rulings.isIgnored) };
     const whole = this.#compare(seen, []);
     const { states, path } = this.#baselines.get(seen.journey) as Baseline;
-    const names = distanceOf(whole) === 0 ? [] : this.suspectsIn([...seen.effects, ...states.flat()]);
+    const ofReads = (seen.changedByReads ?? []).filter(
+      (name) => !this.#rulings.isNamed(name) && !this.#rulings.isIgnored(name),
+    );
+    const names = distanceOf(whole) === 0 ? [] : [...this.suspectsIn([...seen.effects, ...states.flat()]), ...ofReads];
     const judged = names.length === 0 ? whole : this.#compare(seen, names);
     const { compared, differences } = judged;
     const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, path, names);
-    const judgement = judge(
-      { ...seen, ...compared, ...differences, isRetrying: mayRetry, race: undefined },
-      this.#rulings.isOverruled,
-    );
-    const finding = judgement && findingOf(seen, judged, judgement, this.#rulings);
+    const facts = { ...seen, ...compared, ...differences, isRetrying: mayRetry, race: undefined };
+    const judgeWith = (oddReads: readonly OddRead[], shown: Comparison): Finding | undefined => {
+      const judgement = judge({ ...facts, oddReads }, this.#rulings.isOverruled);
+      return judgement && findingOf(seen, shown, judgement, this.#rulings);
+    };
+    const oddReads = oddReadsIn(seen, judged, this.#baselineOf(seen.journey, names).states, this.#rulings);
+    const hasRetryRow = mayRetry && whole.differences.extra.some(isNewRecord);
+    const finding = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow, judgeWith);
     const others = (name: string): readonly string[] => names.filter((other) => other !== name);
     const isWider = distanceOf(whole) !== distanceOf(judged);
     const differing = names.filter(
@@ -59,7 +67,7 @@ export class Oracle {
         hasUnusualValue(name, whole.differences) ||
         (isWider && distanceOf(this.#compare(seen, others(name))) > distanceOf(judged)),
     );
-    return { compared, finding, suspects: isWider && differing.length === 0 ? names : differing };
+    return { compared, finding, oddReads, suspects: isWider && differing.length === 0 ? names : differing };
   }
 
   /** Does something show that work which is missing will be tried again? `suspects`: what `judged` leaves out. */
@@ -83,13 +91,17 @@ export class Oracle {
     );
   }
 
-  #compare({ journey, steps, effects }: Observation, leftOut: readonly string[]): Comparison {
+  #baselineOf(journey: string, leftOut: readonly string[]): Baseline {
     const isLeftOut = (name: string): boolean => leftOut.includes(name);
     const key = [journey, ...leftOut].join(' ');
     const baseline = this.#reduced.get(key) ?? baselineWithout(this.#baselines.get(journey) as Baseline, isLeftOut);
     this.#reduced.set(key, baseline);
-    const kept = leftOut.length === 0 ? effects : leavingOut(effects, isLeftOut);
-    return compare(steps, kept, baseline, {
+    return baseline;
+  }
+
+  #compare({ journey, steps, effects }: Observation, leftOut: readonly string[]): Comparison {
+    const kept = leftOut.length === 0 ? effects : leavingOut(effects, (name) => leftOut.includes(name));
+    return compare(steps, kept, this.#baselineOf(journey, leftOut), {
       isWritten: (table) => this.#usual.has(table),
       isNamed: this.#rulings.isNamed,
     });

@@ -4,6 +4,7 @@ import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { Busy } from '../../journeys/quiet/index.ts';
 import type { Effect } from '../model/index.ts';
 import type { Differences } from './compare.ts';
+import type { OddRead } from './read-back.ts';
 import type { NearestOrders, RaceObservation } from './serial-orders.ts';
 
 /** What the state doesn't show. */
@@ -36,6 +37,8 @@ export interface Circumstances {
 interface CommonFacts extends Circumstances, Pick<Differences, 'effects' | 'missing' | 'extra'> {
   /** A row shows that its work is being tried again. */
   readonly isRetrying?: boolean;
+  /** The reads that show more than the stores do. */
+  readonly oddReads?: readonly OddRead[];
 }
 
 /** After a failure, the allowed endings are the fault-free run and its prefixes. */

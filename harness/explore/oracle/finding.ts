@@ -8,6 +8,7 @@ import { briefly } from './brief.ts';
 import type { Comparison, EndingLines } from './compare.ts';
 import type { Circumstances } from './facts.ts';
 import type { Judgement } from './judge.ts';
+import type { OddRead, ReadsBack } from './read-back.ts';
 import type { RaceObservation } from './serial-orders.ts';
 
 /** What the judge is given: plain data, which is stored with an ending. */
@@ -19,6 +20,9 @@ export interface Observation extends Circumstances {
   readonly race?: RaceObservation;
   /** The tables that the readers of stores have left out on purpose. */
   readonly leftOut?: readonly string[];
+  /** Tables and columns that a mere read changes too. */
+  readonly changedByReads?: readonly string[];
+  readonly readBack?: ReadsBack;
 }
 
 export interface Finding extends EndingLines, Judgement, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
@@ -33,6 +37,8 @@ export interface Assessment {
   readonly finding: Finding | undefined;
   /** The suspected bookkeeping in which it differs. */
   readonly suspects: readonly string[];
+  /** Also those that don't name the ending. */
+  readonly oddReads?: readonly OddRead[];
 }
 
 export function findingOf(

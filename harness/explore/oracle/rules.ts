@@ -22,6 +22,7 @@ import {
 } from './failure-rules.ts';
 import { lostWrites } from './lost-writes.ts';
 import { lostUpdates, rowsLostInRace, surplusRows, twoWinners, unlikeAnyOrder } from './race-rules.ts';
+import { oddReadsInWords } from './read-back.ts';
 import { differenceIn } from './summary.ts';
 
 export interface Rule {
@@ -159,6 +160,20 @@ export const rules: readonly Rule[] = [
     afterFailure: tornTransaction,
   },
   {
+    id: 'failing-read',
+    kind: 'unreadable',
+    means: 'A read of the customer gets a 5xx, for longer than the horizon.',
+    example: 'An order is left without its address, and its page fails.',
+    afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'failing'),
+  },
+  {
+    id: 'stale-read',
+    kind: 'stale',
+    means: 'A read of the customer is that of an earlier state, while the rows are in a later one.',
+    example: 'The response to a COMMIT is lost, so the API keeps the unpaid order in its cache.',
+    afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'stale'),
+  },
+  {
     id: 'half-done',
     kind: 'half done',
     means: 'The customer got no answer, and the work stopped on its path.',
@@ -197,6 +212,13 @@ export const rules: readonly Rule[] = [
     example: 'The order is cancelled, and the charge refunded.',
     afterFailure: otherState,
     afterRace: unlikeAnyOrder,
+  },
+  {
+    id: 'other-read',
+    kind: 'review',
+    means: 'The stores are as expected, but a read of the customer differs in another way.',
+    example: 'A total that the API keeps in memory is twice as high.',
+    afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'other'),
   },
   {
     id: 'no-answer',

@@ -29,6 +29,9 @@ const excerptBytes = 200;
 /** All services are one site, whichever way leads to them, and it is secure. */
 const site = 'https://site.example';
 
+export const cookiesFor = ({ jar }: Session, url: URL): string | undefined =>
+  jar?.getCookieStringSync(site + url.pathname);
+
 export class HttpClient {
   // Nodes have certificates that no authority has signed.
   readonly #agent = new Agent({ connect: { rejectUnauthorized: false }, maxResponseSize: responseBytesMax });
@@ -65,7 +68,7 @@ export class HttpClient {
     signal: AbortSignal,
   ): Promise<HttpResponse> {
     const { method, hasCookies, body = null } = request;
-    const stored = hasCookies ? session.jar?.getCookieStringSync(site + url.pathname) : undefined;
+    const stored = hasCookies ? cookiesFor(session, url) : undefined;
     // No `...` in front of other properties here, since that takes V8 several times as long.
     const headers: Record<string, string> = Object.assign({ host: url.host, accept: '*/*' }, request.headers);
     if (stored) headers['cookie'] = headers['cookie'] ? `${headers['cookie']}; ${stored}` : stored;

@@ -5,7 +5,7 @@ import type { Recorder } from '../../../core/history/index.ts';
 import type { Remote } from '../../../core/util/channel.ts';
 import { deferred } from '../../../core/util/deferred.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { graphqlIn, masked } from '../../../proxy/index.ts';
+import { type GraphqlRequest, graphqlIn, masked } from '../../../proxy/index.ts';
 import type { Stores } from '../../stores/index.ts';
 import { isRead } from '../is-read.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
@@ -13,6 +13,7 @@ import type { Activity } from '../quiet/index.ts';
 import { type Attempts, keepTrying } from './attempts.ts';
 import { ExpectedErrors } from './expected-errors.ts';
 import { HttpClient, judgedAsGraphql } from './http.ts';
+import { frozen } from './kept-reads.ts';
 import { type Browser, type Performance, type RecordStep, stepRecorder, type ToldStep, toldIn } from './performance.ts';
 import type { Routes } from './routes.ts';
 
@@ -37,7 +38,9 @@ export interface Manner {
   readonly retries?: boolean;
   /** No fault has hit so far, so the errors of GraphQL that it gets are ones that it expects. */
   isFaultFree?(): boolean;
-  beforeStep?(name: string): Promise<void>;
+  /** Its reads are kept, to be sent again. */
+  readonly keepsReads?: boolean;
+  beforeStep?(name: string, journey: Performance): Promise<void>;
   onNoAnswer?(): void;
   /** Directs its race. Absent: both actors begin at once. */
   race?(actors: readonly [Actor, Actor]): Promise<unknown>;
@@ -91,6 +94,7 @@ export class JourneyHost implements Host {
       steps: [],
       said: new Map(),
       open: new Map(),
+      reads: manner.keepsReads ? [] : undefined,
       position,
       spared: 0,
       retryMs: 0,
@@ -145,12 +149,9 @@ export class JourneyHost implements Host {
 
   fetch(order: StepOrder, request: HttpRequest): Promise<Attempted> {
     const journey = this.#current(order.key);
-    const { pathname, search } = this.#options.routes.resolve(request.url, journey.position);
-    const graphql = graphqlIn(
-      { method: request.method, path: pathname + search, headers: request.headers },
-      request.body,
-    );
-    const name = graphql?.name ?? `${request.method} ${masked(pathname, '/').text}`;
+    const url = this.#options.routes.resolve(request.url, journey.position);
+    const { name, graphql } = meaningOf(request, url);
+    if (journey.reads !== undefined && isRead(name)) keep(journey, name, request, url);
     const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
     Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
     const send = this.#sender(journey.actors?.get(order.actor ?? '') ?? journey, request, way);
@@ -162,6 +163,12 @@ export class JourneyHost implements Host {
       if (this.#running.get(journey)?.isFaultFree?.()) this.#expectedErrors.learn(step, ended);
       return Object.assign(this.#expectedErrors.judge(step, ended), { isRead: isRead(name) });
     });
+  }
+
+  readBack(key: string, request: HttpRequest): void {
+    const journey = this.#current(key);
+    const url = this.#options.routes.resolve(request.url, journey.position);
+    keep(journey, meaningOf(request, url).name, request, url);
   }
 
   step(order: StepOrder, name: string): Promise<Attempted> {
@@ -242,7 +249,7 @@ export class JourneyHost implements Host {
     afterRetries?: (ended: Attempts) => Attempts,
   ): Promise<Attempted> {
     const { retries = true, beforeStep, onNoAnswer } = this.#running.get(journey) ?? {};
-    if (beforeStep !== undefined) await beforeStep(names.name);
+    if (beforeStep !== undefined) await beforeStep(names.name, journey);
     const { step, actor } = order;
     if (actor === undefined && journey.open.size > 0) journey.hasOverlap = true;
     const retryMs = retries || journey.spared > 0 ? order.retryMs : 0;
@@ -260,3 +267,13 @@ export class JourneyHost implements Host {
 }
 
 type Attempt = Parameters<typeof keepTrying>[0];
+
+function meaningOf(request: HttpRequest, url: URL): { name: string; graphql: GraphqlRequest | undefined } {
+  const { method, headers, body } = request;
+  const graphql = graphqlIn({ method, path: url.pathname + url.search, headers }, body);
+  return { name: graphql?.name ?? `${method} ${masked(url.pathname, '/').text}`, graphql };
+}
+
+function keep(journey: Performance, name: string, request: HttpRequest, url: URL): void {
+  journey.reads?.push({ name, request: frozen(request, url, journey), afterSteps: journey.steps.length });
+}

@@ -8,6 +8,7 @@ import type { StepOutcome } from '../definition.ts';
 import type { JourneyOutline } from '../messages.ts';
 import type { Attempts, Trying } from './attempts.ts';
 import { type Session, saidBy } from './http.ts';
+import type { KeptRead } from './kept-reads.ts';
 
 export interface Browser extends Session {
   /** Which of the nodes that clients call it talks to. It moves on when that one refuses connections. */
@@ -28,6 +29,8 @@ export interface Performance extends Browser {
   hasOverlap?: true;
   /** The browsers of the actors of its race, by their names. */
   actors?: ReadonlyMap<string, Browser>;
+  /** Only in an exploration. */
+  readonly reads?: KeptRead[] | undefined;
   /** By their numbers. */
   readonly open: Map<number, Trying>;
   /** How deep it is in `withoutFaults`. */

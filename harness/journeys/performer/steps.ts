@@ -28,7 +28,7 @@ interface OpenStep {
 }
 
 export interface Steps extends Pick<Performer, 'attempt' | 'abortAttempt'> {
-  of(key: string): Pick<RunContext, 'fetch' | 'step' | 'withoutFaults'>;
+  of(key: string): Pick<RunContext, 'fetch' | 'readBack' | 'step' | 'withoutFaults'>;
   /** Is called when `run` has ended. The errors of GraphQL that its last write got, if it never looked at them. */
   overlookedErrors(key: string): string | undefined;
 }
@@ -85,6 +85,7 @@ export function createSteps(host: Remote<Host>): Steps {
           options.signal?.removeEventListener('abort', giveUp);
         }
       },
+      readBack: async (input, options = {}) => host('readBack', key, await requestOf(input, options)),
       async step(name, work, options = {}): Promise<Awaited<ReturnType<typeof work>>> {
         if (typeof name !== 'string' || typeof work !== 'function')
           throw new TypeError("t.step: expected a name and a function, for example t.step('pay', () => client.pay())");

@@ -46,6 +46,8 @@ const calmNs = 150e6;
 /** Reads that go on for longer after the last change are a poller that has begun late. */
 const readsAloneNs = 2e9;
 const idleWatchMs = { least: 1200, most: 4000, step: 100 };
+/** A change that comes so soon after a read is learned as its echo. Later on, a busy machine may delay that. */
+const echoNs = { learned: 500e6, known: 1500e6 };
 const pollMs = 10;
 const pendingPollMs = 100;
 
@@ -60,6 +62,13 @@ export class Activity {
   #changedAt = 0;
   #lastChange: TrafficRecord | undefined;
   #ownReads = 0;
+  #readAt: number | undefined;
+  #changesWhileReading = 0;
+  /**
+   * By `Background.keyOf`: the changes that follow a mere read, such as a line in a log of requests, with their delay.
+   */
+  readonly #echoes = new Map<string, number>();
+  #learnsEchoes = false;
   #learnsOwnReads = false;
   /** When all pollers were first found to have come round after the last work. */
   #polledAt = -1;
@@ -110,7 +119,35 @@ export class Activity {
     this.#ownReads += 1;
     return read().finally(() => {
       this.#ownReads -= 1;
+      this.#readAt = this.#options.now();
     });
+  }
+
+  get hasOwnReads(): boolean {
+    return this.#readAt !== undefined;
+  }
+
+  /** How many requests have changed something during the harness's own reads, and were no known echo. */
+  get changesWhileReading(): number {
+    return this.#changesWhileReading;
+  }
+
+  /**
+   * `read` must do nothing but read in a calm system, and wait. The changes that follow its reads are no progress from
+   * then on. Otherwise a check that is asked again and again would keep the horizon from ever ending.
+   */
+  async learnEchoes(read: () => Promise<unknown>): Promise<void> {
+    this.#learnsEchoes = true;
+    await read().finally(() => {
+      this.#learnsEchoes = false;
+    });
+  }
+
+  /** Waits for the echoes of the last read: twice as long as they took while they were learned. */
+  async outlastEchoes(): Promise<void> {
+    const { now, sleep } = this.#options;
+    const leftNs = (this.#readAt ?? 0) + 2 * Math.max(0, ...this.#echoes.values()) - now();
+    if (leftNs > 0) await sleep(leftNs / 1e6);
   }
 
   /** Resolves with `undefined` once the system is quiet, or with what keeps it busy after `limitMs`. */
@@ -145,13 +182,29 @@ export class Activity {
     return work(open === undefined ? this.#unfinished.first(now, patienceNs) : `${describe(open)} has no response yet`);
   }
 
+  #isEcho(record: TrafficRecord): boolean {
+    if (this.#readAt === undefined && this.#ownReads === 0) return false;
+    const delayNs = this.#ownReads > 0 ? 0 : record.endedAt - (this.#readAt ?? 0);
+    const key = this.background.keyOf(record);
+    if (!this.#learnsEchoes) return delayNs < echoNs.known && this.#echoes.has(key);
+    if (delayNs < echoNs.learned) this.#echoes.set(key, Math.max(delayNs, this.#echoes.get(key) ?? 0));
+    return false;
+  }
+
   #add(record: TrafficRecord): void {
     if (this.#learnsOwnReads) this.background.addOwn(record);
     this.background.add(record);
     const isWork = !this.background.includes(record);
     this.#unfinished.add(record, isWork);
-    if (!isWork || this.#ownReads > 0) return;
-    if (isChange(record) || record.outcome === 'dropped') {
+    if (!isWork) return;
+    // What changes after the next customer's request is that customer's work.
+    if (record.from === clients && this.#readAt !== undefined) this.#readAt = Number.NEGATIVE_INFINITY;
+    const isEcho = isChange(record) && this.#isEcho(record);
+    if (this.#ownReads > 0) {
+      if (isChange(record) && !isEcho) this.#changesWhileReading += 1;
+      return;
+    }
+    if ((isChange(record) && !isEcho) || record.outcome === 'dropped') {
       this.#changedAt = record.endedAt;
       this.#lastChange = record;
     }

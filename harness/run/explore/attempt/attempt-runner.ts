@@ -6,12 +6,22 @@ import { isOpen, Masks, Oracle, type Race, type Rulings } from '../../../explore
 import type { Snapshot } from '../../../stores/state.ts';
 import { type Learned, type Learning, learn } from '../learn/index.ts';
 import type { Visit } from '../sources/index.ts';
-import { ChangeLog, type Crash, Halt, IdleChanges, type Instance, withoutReset } from '../system/index.ts';
+import {
+  ChangeLog,
+  type Crash,
+  Halt,
+  IdleChanges,
+  type Instance,
+  type NodeEnd,
+  withoutReset,
+} from '../system/index.ts';
 import { type Attempt, type AttemptContext, makeAttempt, type Outcome, scheduleOf } from './attempt.ts';
 import { recordLate } from './late.ts';
 import { RaceLearner } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Orders } from './races/serial-orders.ts';
+import { readBack, type WithReads } from './read-back.ts';
+import { ReadControl } from './read-control.ts';
 import { RestartControl } from './restarts.ts';
 
 export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'recorder' | 'source'> {
@@ -37,6 +47,7 @@ export class AttemptRunner {
   readonly idle = new IdleChanges();
   readonly orders = new Map<Race, Orders>();
   readonly #restarts = new RestartControl();
+  readonly #reads = new ReadControl();
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
@@ -69,6 +80,10 @@ export class AttemptRunner {
       ...[...new Map([...this.#leftUnread, ...this.idle.reasons])].flatMap(([name, why]) =>
         isListed(name) ? [] : { name, why },
       ),
+      ...(this.#learning?.journeys ?? []).flatMap(({ reads }) => [
+        ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
+        ...(reads?.usual.notCompared ?? []),
+      ]),
     ];
   }
 
@@ -122,13 +137,21 @@ export class AttemptRunner {
     const race = scheduleOf(attempt)?.race;
     const make = (): Promise<Outcome> => makeAttempt(context, attempt);
     const isRestored = race !== undefined && race.repeated === undefined;
-    const outcome = await (isRestored ? context.sameStart.around(make) : make());
+    const ofStores = await (isRestored ? context.sameStart.around(make) : make());
+    const isReadBack = attempt.trial !== undefined && race === undefined;
+    const read: WithReads = isReadBack ? await readBack(context, attempt, ofStores) : ofStores;
+    const ends = context.instance.system.ends.slice(earlierEnds);
     if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
-    recordLate(context, outcome.late);
-    if (outcome.finding === undefined) this.masks.learnExpected(outcome.changes);
+    recordLate(context, read.late);
+    if (read.finding === undefined) this.masks.learnExpected(read.changes);
     if (attempt.trial === undefined && !race?.repeated) await this.recordLateEnds(context.instance);
     else await this.recordEnds(context.instance, attempt.trial?.name);
-    if (await this.#learnsFromRestart(context, outcome, earlierEnds)) return this.attempt(attempt);
+    if (await this.#learnsFromRestart(context, ofStores, ends)) return this.attempt(attempt);
+    const needsControl = read.oddReadings !== undefined && !this.needsResetAfter(read);
+    const outcome = needsControl
+      ? await this.#reads.run(context, attempt, read, ends, (one) => this.attempt(one))
+      : read;
+    if (needsControl) await this.recordLateEnds(context.instance);
     const { recheck } = outcome.visit;
     if (
       recheck !== undefined &&
@@ -141,9 +164,8 @@ export class AttemptRunner {
   }
 
   /** Resolves with whether a restart explains some of this ending. */
-  async #learnsFromRestart(context: AttemptContext, outcome: Outcome, earlierEnds: number): Promise<boolean> {
+  async #learnsFromRestart(context: AttemptContext, outcome: Outcome, ends: readonly NodeEnd[]): Promise<boolean> {
     if (!isOpen(outcome.finding) || this.needsResetAfter(outcome)) return false;
-    const ends = context.instance.system.ends.slice(earlierEnds);
     let hasLearned = false;
     for (const node of this.#restarts.suspects(context, ends, outcome.changes)) {
       const control = await this.#restarts.run(context, node, outcome.changes);

@@ -302,6 +302,7 @@ function seenIn(
       }),
     ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
     leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
+    ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: rolesThat('died'),

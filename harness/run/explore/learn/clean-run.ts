@@ -5,7 +5,7 @@ import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withN
 import type { ToldStep } from '../../../journeys/host/performance.ts';
 import { isBrokenStep } from '../../journeys/index.ts';
 import { learningCalmMs } from '../../stage/patience.ts';
-import type { Visit } from '../sources/index.ts';
+import type { Reads, Visit } from '../sources/index.ts';
 import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { lookAfterEachWrite } from './path.ts';
@@ -31,9 +31,13 @@ export interface CleanRun {
   readonly changes: readonly Change[];
   /** Before each step, if it was paced. */
   readonly earlier: readonly (readonly Change[])[];
+  readonly readsBefore: readonly (Reads | undefined)[];
   /** After each write, if it was traced. */
   readonly path: readonly { readonly changes: readonly Change[]; readonly isOfOneTransaction: boolean }[];
 }
+
+/** Is awaited before the step with this position, once the system is quiet. `changes`: of the run so far. */
+export type Pause = (at: number, reads: Reads, changes: readonly Change[]) => Promise<void>;
 
 const coldTriesMax = 4;
 
@@ -49,6 +53,7 @@ export async function runClean(
   name: string,
   mode: RunMode,
   lateness?: Lateness,
+  onPause?: Pause,
 ): Promise<CleanRun> {
   const { instance, changeLog, masks } = context;
   const { settler, signal, clock } = instance.system;
@@ -57,12 +62,17 @@ export async function runClean(
   const path: CleanRun['path'][number][] = [];
   let lastStep = '';
   let pausing = Promise.resolve();
-  const pause = async (): Promise<void> => {
+  const readsBefore: (Reads | undefined)[] = [];
+  const pause = async (readsSoFar?: () => Promise<Reads>): Promise<void> => {
     await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
-    earlier.push(await changeLog.read());
+    const changes = await changeLog.read();
+    const reads = await readsSoFar?.();
+    if (reads !== undefined) await onPause?.(earlier.length, reads, changes);
+    earlier.push(changes);
+    readsBefore.push(reads);
   };
-  const beforeStep = (step: string): Promise<void> => {
-    if (!repeatsRead(step, lastStep)) pausing = pausing.then(pause);
+  const beforeStep = (step: string, readsSoFar?: () => Promise<Reads>): Promise<void> => {
+    if (!repeatsRead(step, lastStep)) pausing = pausing.then(() => pause(readsSoFar));
     lastStep = step;
     return pausing;
   };
@@ -99,6 +109,7 @@ export async function runClean(
     seams: instance.seams.seen,
     changes,
     earlier: earlier.map(named),
+    readsBefore,
     path: path.map((one) => ({ ...one, changes: named(one.changes) })),
   };
 }

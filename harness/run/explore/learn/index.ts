@@ -3,3 +3,5 @@
 export { awaitCalm, awaitCheck, forgetLastRun, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
 export { type Learned, type Learning, learn, pauseMsOf } from './learn.ts';
+export { namesOf } from './read-effects.ts';
+export type { Readings, UsualReads } from './usual-reads.ts';

@@ -1,6 +1,7 @@
 /**
  * Describes the application by runs without faults. Each journey runs once to warm up. The system is then watched for
  * a horizon. Three plain runs give the seams, the masks and the final state, and two traced ones the states in between.
+ * Last come the customers whose reads are sent again.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import {
@@ -18,6 +19,7 @@ import { Halt, isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness } from './lateness.ts';
+import { type LearnedReads, learnReads } from './reads.ts';
 import { doubtTurns } from './turns.ts';
 import { type FaultFreeRuns, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
 import { type Watched, watchHorizon } from './watch.ts';
@@ -34,6 +36,7 @@ export interface Learned extends Baseline {
   readonly pauseMs: number;
   /** How long a run takes until the system is quiet. */
   readonly runMs: number;
+  readonly reads?: LearnedReads | undefined;
   /** Of its `t.race`. Such a journey gets no other trials. */
   readonly race?: Race;
 }
@@ -52,6 +55,7 @@ export interface Learning {
 interface JourneyRuns extends FaultFreeRuns {
   readonly paced: readonly CleanRun[];
   readonly lateness: Lateness;
+  readonly reads?: LearnedReads | undefined;
   withDoubt(seam: SeenSeam): SeenSeam;
 }
 
@@ -80,11 +84,15 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const flushes = leaveOutFlushes(all.flatMap(({ plain, paced }) => [...plain, ...paced]));
   // Masks are shared, so effects can be made only once all journeys have run.
   const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
-  const steady = all.filter((runs) => {
+  const repeatable = all.filter((runs) => {
     const problem = whyUnrepeatable(runs, masks, outside);
     if (problem !== undefined) doubts.push(problem);
     return problem === undefined;
   });
+  const steady = await withEach(context, repeatable, doubts, async (runs) => ({
+    ...runs,
+    reads: await learnReads(context, runs),
+  }));
   if (steady.length + racing.size === 0) throw new Halt('not-repeatable', doubts.join('; '));
   return {
     doubts,
@@ -157,7 +165,7 @@ async function runTraced(
   return runClean(context, name, 'paced', lateness);
 }
 
-function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: JourneyRuns, masks: Masks): Learned {
+function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }: JourneyRuns, masks: Masks): Learned {
   const steps = withoutPolls(plain[0].visit.steps);
   const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
   const isSteady = (seam: SeenSeam): boolean =>
@@ -188,5 +196,6 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt }: Journe
     failedExit: plain.find(({ visit }) => visit.failedExit)?.visit.failedExit,
     pauseMs: pauseMsOf(lateness),
     runMs: plain[0].ms,
+    reads,
   };
 }

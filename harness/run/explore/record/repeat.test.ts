@@ -26,6 +26,7 @@ const full: Required<ExploreOptions> = {
   crashPoints: true,
   killStores: true,
   compareLibraries: true,
+  readBack: '/orders',
 };
 
 /** Runs the printed test, and returns the options that it explores with. */
@@ -46,7 +47,7 @@ describe('a trial is repeated with all options that shape it', () => {
     const command = commandFor(config, full, trial);
     expect(command).toBe(
       "npx harness explore --horizon 2s --accept-file ours.yaml --no-ageing --allow-writes --reset './reset.sh '\\''all'\\''' " +
-        `--crash-points --kill-stores --compare-libraries --only '${trial}' -- ./order.sh`,
+        `--crash-points --kill-stores --compare-libraries --read-back /orders --only '${trial}' -- ./order.sh`,
     );
     const flags = [...command.matchAll(/ --(?:no-)?(\w\S*)/g)].map(([, name]) => name);
     expect(exploreCommand.flags.map(({ name }) => name)).toEqual(expect.arrayContaining(flags));
@@ -68,6 +69,7 @@ describe('a trial is repeated with all options that shape it', () => {
       crashPoints: true,
       killStores: true,
       compareLibraries: true,
+      readBack: '/orders',
     });
     expect(ofExplore).toEqual(expect.arrayContaining(Object.keys(own)));
   });

@@ -37,7 +37,7 @@ async function sourceOf(
   { config, options }: Omit<ExploreSettings, 'done'>,
   packaged: Registry,
 ): Promise<JourneySource> {
-  if (options.command !== undefined) return commandSource(options.command);
+  if (options.command !== undefined) return commandSource(options.command, options.readBack?.split(' ') ?? []);
   const registry = await withDefinitions(packaged, config);
   const workload = registry.workloads.find(({ name }) => name === allJourneys);
   if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);

@@ -1,11 +1,12 @@
 /** Explores the journeys that `defineJourney` has made. */
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { toldIn } from '../../../journeys/host/performance.ts';
+import { type Performance, toldIn } from '../../../journeys/host/performance.ts';
 import type { JourneyOutline } from '../../../journeys/messages.ts';
 import type { Workload } from '../../../workloads/index.ts';
 import { askAll, type Check, checksOf, totalsOf } from '../../stage/checks.ts';
 import { stageInThread } from '../../stage/in-thread.ts';
+import { type Reads, readsOf } from './reads.ts';
 import type { JourneySource } from './source.ts';
 
 export function codeSource(
@@ -19,14 +20,18 @@ export function codeSource(
     checksEverything: outlines.some(({ hasCheckAll }) => hasCheckAll),
     async open(run, deployment) {
       const stage = await stageOf(run, deployment);
+      const readsIn = async ({ record, reads = [], steps }: Performance): Promise<Reads> =>
+        readsOf(stage, reads, steps, await stage.performer('idsOf', record.key).catch(() => new Map()));
       return {
         stage,
         isSparing: () => stage.host.isSparing,
-        async visit(name, customer) {
+        async visit(name, { beforeStep, ...customer }) {
           const outline = outlines.find((one) => one.name === name) as JourneyOutline;
           const journey = await stage.host.perform(outline, {
             race: () => Promise.resolve(),
             ...customer,
+            ...(beforeStep && { beforeStep: (step, soFar) => beforeStep(step, () => readsIn(soFar)) }),
+            keepsReads: true,
             isFaultFree: () => customer.isFaultFree === true,
           });
           const { key, words, thrown } = journey.record;
@@ -36,11 +41,13 @@ export function codeSource(
             await askAll(run, stage, some);
             return together(some.map(({ outcome }) => outcome));
           };
+          const reads = await readsIn(journey);
           return {
+            reads,
             steps: toldIn(journey),
             mayRetry: journey.mayRetry === true,
             subject: { title: name, journey: key, words },
-            ids: await stage.performer('idsOf', key).catch(() => new Map()),
+            ids: reads.ids,
             ...defined({
               actors: journey.actors && ([...journey.actors.keys()] as [string, string]),
               hasOverlap: journey.hasOverlap,

@@ -4,7 +4,7 @@
  */
 
 import path from 'node:path';
-import type { Delivered } from '../../../../core/contracts/links.ts';
+import type { Delivered, RequestView } from '../../../../core/contracts/links.ts';
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { copyLabel, type TrafficRecord } from '../../../../core/evidence/index.ts';
 import { idLengths } from '../../../../core/evidence/journeys.ts';
@@ -18,12 +18,15 @@ import type { Run } from '../../run.ts';
 import { setUp } from '../../stage/in-thread.ts';
 import { openStage } from '../../stage/index.ts';
 import { runFiles } from '../../stored/files.ts';
+import { namedReads, seenReads } from './command-reads.ts';
 import { type Executed, execute } from './execute.ts';
+import { type Reads, readsOf } from './reads.ts';
 import type { Customer, JourneySource, Visit } from './source.ts';
 
 const usualDeadlineMs = 15_000;
 
-export function commandSource(argv: readonly string[]): JourneySource {
+/** `readBack`: the paths of further reads. */
+export function commandSource(argv: readonly string[], readBack: readonly string[] = []): JourneySource {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
   const name = path.parse(script).name.replace(/[^\w-]/g, '-') || 'command';
   const expectedErrors = new Set<string>();
@@ -45,7 +48,10 @@ export function commandSource(argv: readonly string[]): JourneySource {
           const log = path.join(run.directory, runFiles.clientLog);
           // A proxy that the environment names would take the requests to loopback elsewhere.
           const variables = { SEAMPROOF_ID: id, SEAMPROOF_URL: url, no_proxy: '*', NO_PROXY: '*' };
-          const { steps, executed } = await watchSteps(run, customer, () =>
+          const ids = new Map([['id', id]]);
+          const readsAfter: ReadsAfter = (views, sent, told) =>
+            readsOf(stage, [...namedReads(readBack, id), ...seenReads(views, sent, told)], told, ids);
+          const { steps, executed, reads } = await watchSteps(run, customer, readsAfter, () =>
             execute(argv, {
               log,
               variables,
@@ -62,7 +68,8 @@ export function commandSource(argv: readonly string[]): JourneySource {
             steps: withExpectedErrors(steps, expectedErrors, customer),
             mayRetry: false,
             subject: { title: name, journey: key, words: [] },
-            ids: new Map([['id', id]]),
+            ids,
+            reads,
             ...defined({ mistake, failedExit: questionOn(name, executed, run) }),
           };
         },
@@ -96,19 +103,27 @@ interface SeenStep extends StepOutcome {
   readonly graphqlError: string | undefined;
 }
 
+type ReadsAfter = (...seen: Parameters<typeof seenReads>) => Reads;
+
 async function watchSteps(
   { links }: Run,
   { beforeStep }: Customer,
+  readsAfter: ReadsAfter,
   work: () => Promise<Executed>,
-): Promise<{ steps: readonly SeenStep[]; executed: Executed }> {
+): Promise<{ steps: readonly SeenStep[]; executed: Executed; reads: Reads }> {
+  const views: RequestView[] = [];
   const records: TrafficRecord[] = [];
   const stopListening = links.onTraffic((record) => {
     if (isStep(record.from, record.purpose) && !record.faults.includes(copyLabel)) records.push(record);
   });
   const removeRule = links.addRule({
     id: 'steps',
-    decide: ({ edge, purpose, name = '' }) =>
-      beforeStep && isStep(edge.from, purpose) ? { label: 'held', does: 'hold', until: beforeStep(name) } : undefined,
+    decide(request) {
+      if (!isStep(request.edge.from, request.purpose)) return undefined;
+      const count = views.push(request);
+      const readsSoFar = async (): Promise<Reads> => readsAfter(views.slice(0, count), [], []);
+      return beforeStep && { label: 'held', does: 'hold', until: beforeStep(request.name ?? '', readsSoFar) };
+    },
   });
   const beganWith = new Set(links.inFlight());
   const executed = await work();
@@ -118,7 +133,8 @@ async function watchSteps(
   const open = links.inFlight().filter((one) => !beganWith.has(one) && isStep(one.edge.from, one.purpose));
   const earlier = new Set([...beganWith].map(({ receivedAt }) => receivedAt));
   const sent = [...records, ...open].filter(({ receivedAt }) => !earlier.has(receivedAt));
-  return { steps: stepsOf(sent.sort((a, b) => a.receivedAt - b.receivedAt)), executed };
+  const steps = stepsOf(sent.sort((a, b) => a.receivedAt - b.receivedAt));
+  return { steps, executed, reads: readsAfter(views, sent, steps) };
 }
 
 /** The same request after one without an answer is the program's own retry. */

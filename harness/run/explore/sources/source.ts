@@ -7,6 +7,7 @@ import type { Workload } from '../../../workloads/index.ts';
 import type { Deployment } from '../../deploy/index.ts';
 import type { Run } from '../../run.ts';
 import type { Stage } from '../../stage/index.ts';
+import type { Reads } from './reads.ts';
 
 /** How the customer of one trial behaves. */
 export interface Customer {
@@ -14,8 +15,8 @@ export interface Customer {
   readonly retries: boolean;
   /** It meets no fault and no race, so the errors of GraphQL that it gets are ones that the journey expects. */
   readonly isFaultFree?: boolean;
-  /** Is awaited before each step is sent. */
-  beforeStep?(name: string): Promise<void>;
+  /** Is awaited before each step is sent. `readsSoFar` is absent where `Visit.reads` is. */
+  beforeStep?(name: string, readsSoFar?: () => Promise<Reads>): Promise<void>;
   /** Is called after each attempt without an answer. */
   onNoAnswer?(): void;
   /** Directs `t.race`. Absent: the journey ends before it. */
@@ -35,6 +36,8 @@ export interface Visit {
   readonly subject: Omit<Subject, 'alone'>;
   /** Values that are new in each visit, by the names that endings show for them. */
   readonly ids: ReadonlyMap<string, string>;
+  /** Absent: this kind of journey can't be read back. */
+  readonly reads?: Reads;
   /** The journey's own code went wrong, so nothing can be concluded. */
   readonly mistake?: string;
   /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
