@@ -30,7 +30,8 @@ readonly programs=(
 )
 readonly deep_programs=('java: default-jre-headless' 'mvn: maven' 'pgbouncer: pgbouncer')
 readonly deep_libraries=(python3-venv python3-pika python3-psycopg python3-psycopg2 python3-pymysql)
-readonly deep_modules=(confluent-kafka nats-py pymongo)
+readonly deep_modules=(boto3 confluent-kafka nats-py pymongo)
+readonly deep_packages=(@aws-sdk/client-s3 @aws-sdk/lib-storage @aws-sdk/s3-request-presigner)
 
 has_one_of() {
   local program
@@ -98,6 +99,8 @@ fi
 from_debian $(packages_for_missing "${programs[@]}" "${deep_programs[@]}") $(missing_packages "${deep_libraries[@]}")
 [ -x "$prefix/bin/pip" ] || /usr/bin/python3 -m venv --system-site-packages "$prefix"
 "$prefix/bin/pip" install --quiet --disable-pip-version-check "${deep_modules[@]}"
+[ -d "$prefix/node_modules/@aws-sdk" ] || npm install --silent --ignore-scripts --prefix "$prefix" "${deep_packages[@]}"
+from_conda_forge seaweedfs weed
 from_conda_forge mongodb mongod
 from_conda_forge mysql-server mysqld
 old_postgresql 10

@@ -1,4 +1,6 @@
-/** The volumes of services that run as processes: the data folder of each, and the folders that its mounts stand for. */
+/**
+ * The volumes of services that run as processes: the data folder of each, and the folders that its mounts stand for.
+ */
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { ServicesPreparation } from '../../core/contracts/driver.ts';

@@ -16,10 +16,10 @@ export interface Table {
   readonly name: string;
   /**
    * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`,
-   * a `call` of a stand-in and `mail` can be doubled or lost. A `cache` has keys that expire after the horizon, and a
-   * `queue` a row for each waiting message.
+   * a `call` of a stand-in, `mail`, an `object` of S3 and a `file` can be doubled or lost. A `cache` has keys that
+   * expire after the horizon, and a `queue` a row for each waiting message.
    */
-  readonly kind: 'rows' | 'call' | 'mail' | 'cache' | 'queue' | 'topic';
+  readonly kind: 'rows' | 'call' | 'mail' | 'object' | 'file' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. */
   readonly rows: ReadonlyMap<string, Row>;
   readonly isKeyless?: true;
@@ -57,6 +57,8 @@ export interface StateReader extends StoreReader {
   readonly survives: ReadonlyMap<string, Survival>;
   /** The stores whose nodes may lead to a server that the run did not start, each with the reason. */
   readonly foreign: ReadonlyMap<string, string>;
+  /** The tables of this role's volumes, unless it also keeps data in a file that it writes to again. */
+  volumesWithAllOf?(role: string): readonly string[];
 }
 
 export interface StoreReader {

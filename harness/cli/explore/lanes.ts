@@ -66,6 +66,10 @@ class Lanes implements OtherLanes {
     this.#context = context;
   }
 
+  get areAskedFor(): boolean {
+    return this.#wanted !== undefined;
+  }
+
   get #claims(): string {
     return path.join(this.#first.directory, 'claims');
   }

@@ -7,6 +7,7 @@ import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns 
 import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
 import { References } from './cursors.ts';
 import { quantitiesIn, withQuantities } from './epochs.ts';
+import { SteadyFiles } from './files.ts';
 
 const valueLengthMax = 40;
 
@@ -23,6 +24,7 @@ export class Masks {
   /** The columns whose numbers only look like times. */
   readonly #quantities = new Set<string>();
   #references = new References();
+  readonly #files = new SteadyFiles();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
@@ -46,6 +48,7 @@ export class Masks {
     for (const name of this.#written) copy.#written.add(name);
     for (const name of this.#quantities) copy.#quantities.add(name);
     copy.#references = this.#references.copy();
+    copy.#files.adopt(this.#files);
     return copy;
   }
 
@@ -69,6 +72,7 @@ export class Masks {
   learn(runs: readonly (readonly Change[])[]): void {
     for (const name of quantitiesIn(runs)) this.#quantities.add(name);
     this.#references.learn(runs);
+    this.#files.learn(runs);
     this.#learn(runs, (values) => values);
   }
 
@@ -143,7 +147,7 @@ export class Masks {
 
   /** Without what is ignored, suspected, or the bookkeeping of a library. */
   compared(changes: readonly Change[]): readonly Change[] {
-    return changes.flatMap((raw) => {
+    return this.#files.among(changes).flatMap((raw) => {
       const given = this.#withNumbersRead(raw);
       const library = this.#comparesLibraries ? undefined : libraryOfRow(given);
       if (library !== undefined) this.libraries.add(library);

@@ -13,8 +13,11 @@ export interface Effect extends Form, Pick<Change, 'kind'> {}
 /** It can't be taken back. */
 export const isOutside = ({ kind }: Pick<Effect, 'kind'>): boolean => kind === 'call' || kind === 'mail';
 
+/** An object of S3, or a file. No transaction covers it. */
+export const isBlob = ({ kind }: Pick<Effect, 'kind'>): boolean => kind === 'object' || kind === 'file';
+
 /** Unlike a key of a cache or a waiting message, it is meant to stay. */
-export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isOutside(effect);
+export const isRecord = (effect: Effect): boolean => effect.kind === 'rows' || isBlob(effect) || isOutside(effect);
 
 export const isNewRecord = (effect: Effect): boolean => isRecord(effect) && effect.is === 'added';
 

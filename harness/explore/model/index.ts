@@ -16,6 +16,7 @@ export {
   type Form,
   type IsLeftOut,
   isAmong,
+  isBlob,
   isNewRecord,
   isOutside,
   isRecord,

@@ -7,6 +7,7 @@ import { type Effect, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '.
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
+import { danglingIn } from './dangling.ts';
 import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
 import { formsOn, type Path, pathWithout } from './path.ts';
@@ -48,7 +49,11 @@ export class Oracle {
     const ofReads = (seen.changedByReads ?? []).filter(
       (name) => !this.#rulings.isNamed(name) && !this.#rulings.isIgnored(name),
     );
-    const names = distanceOf(whole) === 0 ? [] : [...this.suspectsIn([...seen.effects, ...states.flat()]), ...ofReads];
+    const suspected =
+      distanceOf(whole) === 0 ? [] : [...this.suspectsIn([...seen.effects, ...states.flat()]), ...ofReads];
+    // A table whose rows point at objects has records, also if it is called `versions`.
+    const pointing = danglingIn(whole.differences).map(({ table }) => table);
+    const names = suspected.filter((name) => !pointing.includes(name));
     const judged = names.length === 0 ? whole : this.#compare(seen, names);
     const { compared, differences } = judged;
     const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, path, names);

@@ -5,7 +5,7 @@
  * `npm run docs` writes docs/reference/endings.md from this table.
  */
 
-import { isWaiting } from '../model/index.ts';
+import { isBlob, isWaiting } from '../model/index.ts';
 import { namesQuery, namesState } from '../policy/index.ts';
 import type { Facts, Violation } from './facts.ts';
 import { isMasked } from './lost-writes.ts';
@@ -88,6 +88,13 @@ export const excuses: readonly Excuse[] = [
     because: "its sender can't know whether the first mail arrived",
     example: "The server's reply to a mail is lost.",
     applies: ({ effects = [] }, { mayRepeatMail }) => mayRepeatMail === true && effects[0]?.kind === 'mail',
+  },
+  {
+    id: 'orphaned-upload',
+    rules: ['doubled-row', 'surplus-row'],
+    because: 'a second object or file may be an orphan that no customer sees',
+    example: 'An upload is repeated under a new key, and only that key is stored.',
+    applies: ({ effects = [] }) => effects.length > 0 && effects.every(isBlob),
   },
   {
     id: 'number-is-code',

@@ -8,6 +8,7 @@
 
 import type { EndingKind } from '../../../core/evidence/exploration.ts';
 import { linesOf } from '../model/index.ts';
+import { danglingReferences } from './dangling.ts';
 import type { Facts, FailureFacts, Found, RaceFacts } from './facts.ts';
 import {
   doubledRows,
@@ -158,6 +159,13 @@ export const rules: readonly Rule[] = [
     means: 'One new row of a transaction is there without another.',
     example: 'After a deadlock, the API repeats only its last INSERT, and leaves a line without its order.',
     afterFailure: tornTransaction,
+  },
+  {
+    id: 'dangling-reference',
+    kind: 'torn',
+    means: 'All rows are those of finished work, but an object or a file that one of them names is missing.',
+    example: 'The row of a release is committed, and the API is killed before it uploads the archive.',
+    afterFailure: danglingReferences,
   },
   {
     id: 'failing-read',

@@ -9,6 +9,7 @@ export {
   isErrorType,
   namesForeignKey,
   namesId,
+  namesLog,
   namesMoney,
   namesQuantity,
   namesQuery,

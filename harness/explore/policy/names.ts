@@ -28,11 +28,14 @@ const ofQuery = anyOf(`checks? verif\\w+ valid validat\\w+ scores? fraud risks? 
 const wordsOf = (name: string): string =>
   ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ').toLowerCase()} `.replace(/ +/g, ' ');
 
+export const namesLog = (table: string): boolean =>
+  [ofTries, ofTables].some((words) => words.test(wordsOf(table.slice(table.indexOf('/') + 1))));
+
 function isSuspectedTable(table: string): boolean {
   const words = wordsOf(table.slice(table.indexOf('/') + 1));
   // A table of `refund_requests` has records, and a key such as `order:id` hands out numbers.
   const isCounter = ofBoth.test(words.replace(/ requests? /, ' ')) || /:id$|[/:]requests$/.test(table);
-  return ofTries.test(words) || ofTables.test(words) || isCounter;
+  return namesLog(table) || isCounter;
 }
 
 function isSuspectedColumn(column: string): boolean {

@@ -88,7 +88,8 @@ export async function runExploration(
     async start(number) {
       if (number > 1) await renew?.(place);
       const own = { ...place, directory: path.join(directory, `copy-${number}`) };
-      const access = { isIgnored: rulings.isIgnored, allowWrites: options.allowWrites };
+      const hasLanes = options.lane !== undefined || others?.areAskedFor === true;
+      const access = { isIgnored: rulings.isIgnored, allowWrites: options.allowWrites, hasLanes };
       const instance = new Instance(await deploySystem(prepared, own, source, access));
       if (config.attach !== undefined)
         await mendPools(instance, config, source.journeys).catch(async (error: unknown) => {

@@ -72,6 +72,9 @@ export function startInComposeFile(service: Service): Pick<Service, 'command' | 
   return { command, directory };
 }
 
+/** The working directory of its container. */
+export const workdirOf = (service: Service): string => viewOf(service, stageOf(service) ?? emptyStage).workdir;
+
 /** Without a shell that only splits words, and without an init process, whose work the driver does. */
 function plain(words: readonly string[]): readonly string[] {
   const [program = '', flag, script = ''] = words;

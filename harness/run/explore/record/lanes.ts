@@ -10,6 +10,8 @@ import type { Recorder } from './recorder.ts';
 
 /** What the first lane knows of the others. */
 export interface OtherLanes {
+  /** They start even if the services change files of the project. */
+  readonly areAskedFor: boolean;
   /** Is called before its system starts. */
   begin(first: FirstLane): Promise<void>;
   /** Is called once the trials are planned, with how long they would take in one lane. */

@@ -31,7 +31,9 @@ export class IdleChanges {
 
   /** `at a start`: each start has another row, but of the same form. Returns the names of what is now left out. */
   learn(change: Change, why: string, when: 'over time' | 'at a start' = 'over time'): readonly string[] {
-    const { table, is, cells } = change;
+    const { table, is, cells, kind } = change;
+    // A file that grows is never compared.
+    if (kind === 'file' && is === 'changed') return [];
     const columns = is === 'changed' ? [...new Set([...cells.keys()].map(columnOf))] : [];
     if (is !== 'changed') {
       if (when === 'over time') this.#tables.add(table);

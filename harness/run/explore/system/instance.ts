@@ -3,6 +3,7 @@
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { s3RequestIn } from '../../../../proxy/index.ts';
 import { RequestNames, SeamWatch, tablesOfCalls } from '../../../explore/index.ts';
 import type { Busy, Waiting } from '../../../journeys/quiet/index.ts';
 import type { Snapshot } from '../../../stores/state.ts';
@@ -82,10 +83,11 @@ export class Instance {
     return { ...visit, steps: visit.steps.map((step) => ({ ...step, name: this.names.steady(step.name) })) };
   }
 
-  /** With the effects at stand-ins. */
+  /** With the effects at stand-ins. Those of S3 are there already, as objects. */
   async snapshot(): Promise<Snapshot> {
     const { tables, ...rest } = await this.system.state.read();
-    return { ...rest, tables: [...tables, ...tablesOfCalls(this.system.standIns.keptCalls)] };
+    const calls = this.system.standIns.keptCalls.filter((call) => s3RequestIn(call, call.standIn) === undefined);
+    return { ...rest, tables: [...tables, ...tablesOfCalls(calls)] };
   }
 
   /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */

@@ -1,4 +1,7 @@
-/** Finds the stores of a target by the protocol or the number of their main ports. Brokers show in the traffic. */
+/**
+ * Finds the stores of a target by the protocol or the number of their main ports. Brokers and S3 show in the traffic,
+ * and services may keep files.
+ */
 import path from 'node:path';
 import { within } from '../../../../core/util/deadline.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
@@ -6,8 +9,10 @@ import { missingLibraries } from '../../../client/index.ts';
 import { UsageError } from '../../../config/index.ts';
 import { brokerReader } from '../../../explore/index.ts';
 import { rememberingAgeing } from '../../../stores/ageing.ts';
+import { openFiles } from '../../../stores/files.ts';
 import type { StoreKind, StorePlace } from '../../../stores/kind.ts';
 import { kindAtPort } from '../../../stores/login.ts';
+import { objectReader } from '../../../stores/objects.ts';
 import { type StoreNode, whyForeign, withoutWrites } from '../../../stores/origin.ts';
 import { openReader } from '../../../stores/reader.ts';
 import { type StateReader, type Survival, together } from '../../../stores/state.ts';
@@ -23,6 +28,8 @@ export interface StoreAccess {
   readonly isIgnored: IsIgnored;
   /** Stores that the run did not start may be aged. */
   readonly allowWrites: boolean;
+  /** Other lanes run on this machine. */
+  readonly hasLanes?: boolean;
 }
 
 interface FoundStore {
@@ -59,7 +66,7 @@ export async function openState(
   run: Run,
   { nodes }: Deployment,
   { stores, activity, horizonMs }: Stage,
-  { isIgnored, allowWrites }: StoreAccess,
+  { isIgnored, allowWrites, hasLanes = false }: StoreAccess,
 ): Promise<StateReader> {
   const { target, config, links, driver } = run;
   const placeOf = ({ store, kind }: FoundStore, prefix = ''): StorePlace => ({
@@ -94,17 +101,21 @@ export async function openState(
     return { unread, tables: tables.filter(({ kind, name }) => kind !== 'topic' || !queues.ofBackground.has(name)) };
   };
   const settings = target.services?.(optionValuesOf(target, config.targetOptions)).settings ?? [];
-  const isStore = (role: string): boolean => running.some(({ store }) => store === role) || queues.brokers.has(role);
+  const objects = objectReader(links, roleOf);
+  const isStore = (role: string): boolean =>
+    running.some(({ store }) => store === role) || queues.brokers.has(role) || objects.servers.has(role);
+  const services = nodes.flatMap(({ name, role }) => (isStore(role) || isIgnored(role) ? [] : name));
+  const volumes = await driver.openVolumes?.(services).catch(() => undefined);
+  const files = await openFiles(volumes ?? [], { roleOf, isStore, isIgnored, hasLanes });
   const notCompared: StateReader['notCompared'] = () => [
     ...[...queues.ofBackground].map((name) => ({ name, why: 'messages of background traffic' })),
     ...[...settings].flatMap(([role, { keepsFiles }]) =>
-      keepsFiles && !isStore(role) ? { name: `the files of ${role}`, why: 'volumes are not read' } : [],
+      keepsFiles && !isStore(role) && volumes === undefined
+        ? { name: `the files of ${role}`, why: 'its volumes could not be read' }
+        : [],
     ),
   ];
-  const all = together([
-    { ...stored, read },
-    { ...queues, notCompared },
-  ]);
+  const all = together([{ ...stored, read }, { ...queues, notCompared }, objects, files]);
   const survivalOf = async (one: FoundStore): Promise<readonly [string, Survival]> => {
     const asked = async (): Promise<Survival | undefined> => one.kind.survivalOf?.(placeOf(one));
     return [one.store, (await within(askMs, asked()).catch(() => undefined)) ?? 'a kill'];
@@ -112,6 +123,7 @@ export async function openState(
   return {
     ...rememberingAgeing(all),
     foreign,
+    volumesWithAllOf: files.volumesWithAllOf,
     survives: new Map(await Promise.all(found.map(survivalOf))),
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];

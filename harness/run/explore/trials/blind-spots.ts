@@ -1,6 +1,8 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
+import { isSignedForS3 } from '../../../../proxy/index.ts';
+import type { SeenSeam } from '../../../explore/index.ts';
 import { errorsResult } from '../../../journeys/host/expected-errors.ts';
 import type { Snapshot } from '../../../stores/state.ts';
 import type { Remark } from '../../remarks.ts';
@@ -12,18 +14,25 @@ export interface BlindSpots {
   readonly questions: Question[];
 }
 
+/** Mails and objects are. */
+const isReadOnLink = ({ record, view }: SeenSeam): boolean =>
+  record?.protocol === 'smtp' || (view?.protocol === 'http1' && isSignedForS3(view));
+
 export async function describeBlindSpots(
   journeys: readonly Learned[],
-  { instance, rulings }: AttemptContext,
+  { instance, rulings, masks }: AttemptContext,
   unread: Snapshot['unread'],
 ): Promise<BlindSpots> {
   const seams = journeys.flatMap((journey) => journey.seams);
-  // A service that takes writes and passes nothing on must keep them itself. Mails are read on their link.
-  const writes = seams.filter(({ record }) => record?.effect !== 'none' && record?.protocol !== 'smtp');
+  // A service that takes writes and passes nothing on must keep them itself.
+  const writes = seams.filter((seam) => seam.record?.effect !== 'none' && !isReadOnLink(seam));
+  const keepsOnlyFiles = (role: string): boolean =>
+    instance.system.state.volumesWithAllOf?.(role).some((table) => masks.isWritten(table)) === true;
   const keepers = [...new Set(writes.map(({ to }) => to))].filter(
     (role) =>
       instance.nodesOf(role) > 0 &&
       !instance.system.state.stores.includes(role) &&
+      !keepsOnlyFiles(role) &&
       !seams.some(({ from }) => from === role) &&
       !rulings.isIgnored(role),
   );
