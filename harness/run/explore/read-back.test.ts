@@ -162,6 +162,27 @@ describe('a read that is sent again', () => {
     expect(found.notCompared).toContainEqual(expect.objectContaining({ name }));
   });
 
+  it('blames no trial for a count of cached reads, which only reading back moves, and which is flushed late', async () => {
+    const system = (simulated: RunningSystem): RunningSystem => {
+      const readAt: number[] = [];
+      const read = async () => {
+        const snapshot = await simulated.state.read();
+        const value = readAt.filter((at) => simulated.clock.now() - at > 2.5e9).length;
+        const counts = { name: 'counts', kind: 'rows', rows: new Map([['cached', { value }]]) } as const;
+        return { ...snapshot, tables: [...snapshot.tables, counts] };
+      };
+      const page: Page = (moment) => {
+        readAt.push(simulated.clock.now());
+        return right(moment);
+      };
+      return withPage(page)({ ...simulated, state: { ...simulated.state, read } });
+    };
+    const withLateWork: Blueprint = { ...shop, handOver: 'outbox', noise: ['slow relay'] };
+    const found = await exploreSimulated(withLateWork, { system, only: ['lost-response'] });
+    expect(found.endings.map(({ summary }) => summary)).toEqual([]);
+    expect(found.notCompared).toContainEqual({ name: 'counts.value', why: 'a mere read changes it' });
+  });
+
   it('asks if it is stale for later customers too', async () => {
     const found = await explore((moment) => stale({ ...moment, hasFailed: moment.failures > 0 }));
     expect([found.verdict, found.questions?.map(({ name }) => name)]).toEqual(['unknown', ['GET:/order']]);

@@ -85,14 +85,24 @@ export async function learnReadEffects(
   const names = [...new Set(effects.flatMap(namesOf))].filter((name) => !masks.isNamed(name));
   const suspects = suspectsIn(effects);
   const isBookkeeping = (name: string): boolean => suspects.some((one) => `${name}.`.startsWith(`${one}.`));
-  const bookkeeping = masks
-    .compared(changed)
-    .filter((change) => namesOf(change).every((name) => names.includes(name) && isBookkeeping(name)));
-  return {
-    // Against a run without them they vary, so the masks leave them out.
-    bookkeeping: masks.suspect([bookkeeping, []]),
-    suspected: names.filter((name) => !isBookkeeping(name) && ofWrites.has(name)),
-  };
+  const bookkeeping = names.filter(isBookkeeping);
+  masks.leaveOut(bookkeeping);
+  return { bookkeeping, suspected: names.filter((name) => !isBookkeeping(name) && ofWrites.has(name)) };
+}
+
+/**
+ * Comes after a read. A service may count in memory what only a repeated read does, such as a hit of its cache, and
+ * write that during the next trial. Resolves with the columns that no journey writes and that change within a horizon.
+ */
+export async function learnLateCounts({ instance, changeLog, masks }: LearningContext): Promise<readonly string[]> {
+  const { settler, clock, signal } = instance.system;
+  await settler.outlastTimers(clock.now(), signal);
+  await instance.settle();
+  const changes = masks.compared(await changeLog.read()).filter(({ is }) => is === 'changed');
+  changeLog.close();
+  const names = [...new Set(changes.flatMap(namesOf))].filter((name) => !masks.isWritten(name) && !masks.isNamed(name));
+  masks.leaveOut(names);
+  return names;
 }
 
 function changedByWrites({ masks }: LearningContext, { visit, earlier, changes }: CleanRun): readonly Form[] {

@@ -9,7 +9,7 @@ import type { Reads } from '../sources/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, type Pause, runClean } from './clean-run.ts';
 import type { Lateness } from './lateness.ts';
-import { changesBy, learnReadEffects, namesOf } from './read-effects.ts';
+import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
 import { UsualReads } from './usual-reads.ts';
 import type { FaultFreeRuns } from './variation.ts';
 
@@ -69,7 +69,8 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
   // The others were read at one moment, and so have all seen the same of what customers share.
   const last = (await runWith())?.visit.reads;
   if (last !== undefined) await changesBy(context, async () => usual.learn(await usual.read(last)));
-  return { usual, ...effects };
+  const flushed = runs.hasLateWork && last !== undefined ? await learnLateCounts(context) : [];
+  return { usual, suspected: effects.suspected, bookkeeping: [...effects.bookkeeping, ...flushed] };
 }
 
 async function readInPause(
