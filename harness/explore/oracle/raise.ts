@@ -26,6 +26,8 @@ export function raisedBy(
   const reads = harmful.length > 0 ? harmful : others;
   const raised = reads.length === 0 ? undefined : judgeWith(reads, withReads(comparison, reads));
   if (raised === undefined || (ofStores !== undefined && !breaksPromise(raised))) return ofStores;
+  // To accept a read accepts no difference of the stores.
+  if (ofStores !== undefined && raised.ruling?.is === 'accepted') return ofStores;
   return { ...raised, harm: 'read' };
 }
 
@@ -47,7 +49,10 @@ function isHarmful({ is, laterRows }: OddRead, { compared, differences }: Compar
   return laterRows === 'all' || (laterRows === 'most' && compared.told === 'success' && !extra.some(isNewRecord));
 }
 
-/** Each read is a row on either side, so the accept file can rule on it as on any other. */
+/**
+ * Each read is a row on either side, so the accept file can rule on it as on any other. What differs in the stores is
+ * left out, or their noise would make the ending another one in each trial.
+ */
 function withReads({ compared, differences }: Comparison, reads: readonly OddRead[]): Comparison {
   const rowsOn = (side: 'seen' | 'usual'): readonly Effect[] =>
     reads.map(({ name, fields }) => ({
@@ -62,15 +67,15 @@ function withReads({ compared, differences }: Comparison, reads: readonly OddRea
   return {
     compared: {
       ...compared,
-      with: [...seen.map(lineOf), ...compared.with],
-      without: [...usual.map(lineOf), ...compared.without],
-      ignorable: [...compared.ignorable, ...others.map(({ name }) => tableOfRead(name))],
+      with: seen.map(lineOf),
+      without: usual.map(lineOf),
+      ignorable: others.map(({ name }) => tableOfRead(name)),
     },
     differences: {
       ...differences,
-      missing: [...usual, ...differences.missing],
-      extra: [...seen, ...differences.extra],
-      unfamiliar: [...seen, ...differences.unfamiliar],
+      missing: usual,
+      extra: seen,
+      unfamiliar: seen,
     },
   };
 }

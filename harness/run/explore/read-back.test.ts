@@ -199,6 +199,13 @@ describe('a read that is sent again', () => {
     expect(kindsIn(found)).toEqual(['invalid', 'doubled']);
   });
 
+  it('has only the read as its lines, and to accept it leaves the stores to review', async () => {
+    const page: Page = (moment) => (moment.state === 'pending' ? 500 : right(moment));
+    const found = await explore(page, 'order: kill-caller api>pay', { ...shop, mistake: 'no recovery' });
+    expect(found.endings[0]?.with).toEqual(['GET:/order http-status=500']);
+    expect(kindsIn(await judgedAgain(found, found.endings[0]?.acceptance ?? ''))).toEqual(['unknown', 'half done']);
+  });
+
   it('leaves an accepted ending accepted', async () => {
     const only = 'order: kill-caller api>pay';
     const stopped = { ...shop, mistake: 'no recovery' } as const;
