@@ -12,6 +12,7 @@ const patterns = {
   'explore/tickets': /explore-tickets/,
   'explore/races': /explore-(races|everyday)/,
   'explore/protocols': /explore-(mail|grpc|graphql)/,
+  'explore/harm': /explore-(files|objects|provider|read-back)/,
   'explore/tests': /explore/,
   stores: /^tests\/(stores|postgresql|redis|etcd|database)/,
   protocols: /^tests\/(protocols\/|grpc)/,

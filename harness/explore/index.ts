@@ -9,7 +9,15 @@
  * 6. `verdict/`: the log of observations, what is due by it, and what it has found.
  */
 
-export { brokerReader, changesBetween, Masks, tableOfCall, tablesOfCalls, withNames } from './effects/index.ts';
+export {
+  brokerReader,
+  changesBetween,
+  Masks,
+  providerReader,
+  tableOfCall,
+  tablesOfCalls,
+  withNames,
+} from './effects/index.ts';
 export {
   type Change,
   digestOf,
@@ -67,7 +75,6 @@ export {
   isNamed,
   keyOf,
   leaveSenderInDoubt,
-  leftOutByName,
   type NodeCount,
   type Overlap,
   occurrencesAt,
@@ -79,7 +86,6 @@ export {
   type Precaution,
   type Race,
   raceInWords,
-  raceKinds,
   refuseImpossible,
   type SampleGroup,
   type Schedule,

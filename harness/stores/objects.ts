@@ -67,7 +67,11 @@ class ObjectServer {
   }
 }
 
-export function objectReader(plane: Pick<FaultPlane, 'onTraffic'>, roleOf: (node: string) => string): ObjectReader {
+export function objectReader(
+  plane: Pick<FaultPlane, 'onTraffic'>,
+  roleOf: (node: string) => string,
+  isLeftOut: (server: string) => boolean = () => false,
+): ObjectReader {
   const servers = new Map<string, ObjectServer>();
   let tables: readonly Table[] | undefined;
   plane.onTraffic(({ to, respondedAt, forwardedAt, endedAt }, _mail, events) => {
@@ -82,7 +86,7 @@ export function objectReader(plane: Pick<FaultPlane, 'onTraffic'>, roleOf: (node
       return new Set(servers.keys());
     },
     read() {
-      tables ??= [...servers].flatMap(([name, { objects }]) => tablesOf(name, objects));
+      tables ??= [...servers].flatMap(([name, { objects }]) => (isLeftOut(name) ? [] : tablesOf(name, objects)));
       return Promise.resolve({ tables, unread: [] });
     },
     age: () => Promise.resolve(0),

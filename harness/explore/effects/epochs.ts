@@ -1,6 +1,6 @@
 /**
- * Tells a time from a quantity that looks like one, such as 1,797,614,428 credits. A time moves with the clock. A number
- * that doesn't, and has the same value or makes the same step in every fault-free run, is a quantity.
+ * Tells a time from a quantity that looks like one, such as 1,797,614,428 credits. A time moves with the clock. A
+ * number that doesn't, and has the same value or makes the same step in every fault-free run, is a quantity.
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';

@@ -3,3 +3,4 @@
 export { brokerReader } from './brokers.ts';
 export { changesBetween, tableOfCall, tablesOfCalls, withNames } from './changes.ts';
 export { Masks } from './masks.ts';
+export { providerReader } from './providers.ts';

@@ -304,6 +304,17 @@ describe('an excuse', () => {
     expect(() => assess(success, done, {}, 'overrule: { rout: x }')).toThrow('overrules rout, which is no excuse'));
 });
 
+it.each([
+  ['accept: [{ with: [s3.example/packages/:id method=PUT], because: x }]', true],
+  ['ignore: { s3.example/packages/tmp: x }', true],
+  ['accept: [{ with: [s3.example/packages key=a/b.zip size=3], because: x }]', false],
+  ['ignore: { s3.example/packages.size: x, pay.example/a/b: x }', false],
+])('%s speaks of the requests of S3 as calls: %s', (text, asCalls) => {
+  const file = path.join(directory.path, 'calls.yaml');
+  writeFileSync(file, text);
+  expect(readRulings(file).namesCallsOf('s3.example')).toBe(asCalls);
+});
+
 describe('suspected bookkeeping', () => {
   const noisy = { ...done, again: done.log, job: 'jobs attempts=2 last_error=* status=done' };
 

@@ -1,6 +1,6 @@
 /**
- * What odd reads make of an ending. They can raise a finding, and never lower one: an orphaned basket and a doubled post
- * look alike from outside.
+ * What odd reads make of an ending. They can raise a finding, and never lower one: an orphaned basket and a doubled
+ * post look alike from outside.
  */
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { type Effect, isNewRecord, isWaiting, lineOf } from '../model/index.ts';

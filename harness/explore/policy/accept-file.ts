@@ -31,6 +31,7 @@ const fileSchema = z.strictObject({
   accept: z.array(entrySchema).nullish(),
   reject: z.array(entrySchema).nullish(),
   overrule: z.record(z.string(), reason, 'expected lines such as "route-only-asks: it moves money"').nullish(),
+  outside: z.record(z.string(), reason, 'expected lines such as "payments: our fake of the provider"').nullish(),
   crashes: z.literal('invalid', 'expected "crashes: invalid"').optional(),
 });
 
@@ -44,6 +45,10 @@ export interface Rulings {
   stillIgnores(key: string): boolean;
   /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
   isNamed(name: string): boolean;
+  /** Is this role a provider, whose writes are outside effects? */
+  isOutside(role: string): boolean;
+  /** Does the file speak of the requests of this server of S3 as calls, as it did before objects were read? */
+  namesCallsOf(server: string): boolean;
   /** Takes the id of an excuse. */
   isOverruled(excuse: string): boolean;
   /** `leftOut`: the tables that the readers of stores have left out on purpose. */
@@ -62,9 +67,12 @@ export interface Rulings {
 const star = '\0';
 const withStars = (key: string): string => key.replaceAll('\\*', star);
 
+/** A table of objects is one bucket. That of a call has a whole path, and other columns. */
+const ofCall = /\/|:id|\.(?:method|body)$/;
+
 /** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
 export function readAcceptFile(file: string, excuses: readonly string[], secrets = new Secrets()): Rulings {
-  const { ignore, accept, reject, overrule, crashes } = open(file).content;
+  const { ignore, accept, reject, overrule, outside, crashes } = open(file).content;
   const overruled = Object.keys(overrule ?? {});
   const unknown = overruled.find((id) => !excuses.includes(id));
   if (unknown !== undefined) {
@@ -73,6 +81,8 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
   }
   const idle = new Set(overruled);
   const ignored = Object.keys(ignore ?? {});
+  const providers = Object.keys(outside ?? {});
+  const uncalled = new Set(providers);
   const used = new Set<Entry | string>();
   const first = <One extends Entry | string>(among: readonly One[], fits: (one: One) => boolean): One | undefined => {
     const found = among.find(fits);
@@ -93,6 +103,14 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
       idle.delete(excuse);
       return overruled.includes(excuse);
     },
+    isOutside(role) {
+      uncalled.delete(role);
+      return providers.includes(role);
+    },
+    namesCallsOf: (server) =>
+      [...named, ...ignored].some(
+        (name) => name.startsWith(`${server}/`) && ofCall.test(name.slice(server.length + 1)),
+      ),
     isNamed: (name) => named.has(name),
     isIgnored: (name) => isCovered(name.replaceAll('*', star)),
     stillIgnores: (key) => isCovered(withStars(key)),
@@ -106,6 +124,7 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
       [
         ...ignored.filter((key) => !used.has(key)).map((key) => `ignore: ${key}`),
         ...entries.filter((entry) => !used.has(entry)).map(({ because }) => `"${because}"`),
+        ...[...uncalled].map((role) => `outside: ${role}`),
         ...[...idle].map((id) => `overrule: ${id}`),
       ].map((what) => `nothing matched ${what} in ${file}`),
   };

@@ -11,7 +11,9 @@ interface Library {
   /** What follows the store, the database or the schema in the names of all its tables, and of those with jobs. */
   readonly tables: string;
   readonly jobs?: string;
-  /** The same for keys of Redis whose tables have names that tell too little. A member follows its key after a space. */
+  /**
+   * The same for keys of Redis whose tables have names that tell too little. A member follows its key after a space.
+   */
   readonly keys?: string;
   readonly jobKeys?: string;
   /** Hashes whose keys tell too little too, so they must have no other fields than these. */

@@ -89,7 +89,7 @@ export async function runExploration(
       if (number > 1) await renew?.(place);
       const own = { ...place, directory: path.join(directory, `copy-${number}`) };
       const hasLanes = options.lane !== undefined || others?.areAskedFor === true;
-      const access = { isIgnored: rulings.isIgnored, allowWrites: options.allowWrites, hasLanes };
+      const access = { rulings, allowWrites: options.allowWrites, hasLanes };
       const instance = new Instance(await deploySystem(prepared, own, source, access));
       if (config.attach !== undefined)
         await mendPools(instance, config, source.journeys).catch(async (error: unknown) => {

@@ -36,7 +36,7 @@ export async function exploreRaces(
   const source = codeSource(run.workload, [outline], () => Promise.resolve(stage));
   // The nodes belong to the tests, which go on using them.
   const close = async () => ({ remarks: [], leftovers: [] });
-  const access = { isIgnored: rulings.isIgnored, allowWrites: false };
+  const access = { rulings, allowWrites: false };
   const start = async (): Promise<Instance> =>
     new Instance({ ...(await connect(run, deployment, source, access)), startedAt, close });
   const { recorder, explore } = wireExploration({

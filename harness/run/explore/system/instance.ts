@@ -86,7 +86,10 @@ export class Instance {
   /** With the effects at stand-ins. Those of S3 are there already, as objects. */
   async snapshot(): Promise<Snapshot> {
     const { tables, ...rest } = await this.system.state.read();
-    const calls = this.system.standIns.keptCalls.filter((call) => s3RequestIn(call, call.standIn) === undefined);
+    const { standIns, state } = this.system;
+    const calls = standIns.keptCalls.filter(
+      (call) => state.readsAsCalls?.(call.standIn) || s3RequestIn(call, call.standIn) === undefined,
+    );
     return { ...rest, tables: [...tables, ...tablesOfCalls(calls)] };
   }
 

@@ -7,7 +7,7 @@ import { within } from '../../../../core/util/deadline.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { missingLibraries } from '../../../client/index.ts';
 import { UsageError } from '../../../config/index.ts';
-import { brokerReader } from '../../../explore/index.ts';
+import { brokerReader, providerReader, type Rulings } from '../../../explore/index.ts';
 import { rememberingAgeing } from '../../../stores/ageing.ts';
 import { openFiles } from '../../../stores/files.ts';
 import type { StoreKind, StorePlace } from '../../../stores/kind.ts';
@@ -24,8 +24,8 @@ import type { Stage } from '../../stage/index.ts';
 type IsIgnored = (name: string) => boolean;
 
 export interface StoreAccess {
-  /** Stores and tables that need not be read. */
-  readonly isIgnored: IsIgnored;
+  /** What it ignores need not be read. */
+  readonly rulings: Pick<Rulings, 'isIgnored' | 'isOutside' | 'namesCallsOf'>;
   /** Stores that the run did not start may be aged. */
   readonly allowWrites: boolean;
   /** Other lanes run on this machine. */
@@ -66,8 +66,9 @@ export async function openState(
   run: Run,
   { nodes }: Deployment,
   { stores, activity, horizonMs }: Stage,
-  { isIgnored, allowWrites, hasLanes = false }: StoreAccess,
+  { rulings, allowWrites, hasLanes = false }: StoreAccess,
 ): Promise<StateReader> {
+  const { isIgnored, isOutside, namesCallsOf } = rulings;
   const { target, config, links, driver } = run;
   const placeOf = ({ store, kind }: FoundStore, prefix = ''): StorePlace => ({
     store,
@@ -101,7 +102,10 @@ export async function openState(
     return { unread, tables: tables.filter(({ kind, name }) => kind !== 'topic' || !queues.ofBackground.has(name)) };
   };
   const settings = target.services?.(optionValuesOf(target, config.targetOptions)).settings ?? [];
-  const objects = objectReader(links, roleOf);
+  const isNode = (name: string): boolean => nodes.some((node) => node.name === name);
+  const readsAsCalls = (server: string): boolean => !isNode(server) && namesCallsOf(server);
+  const objects = objectReader(links, roleOf, readsAsCalls);
+  const providers = providerReader(links, roleOf, (node) => isNode(node) && isOutside(roleOf(node)));
   const isStore = (role: string): boolean =>
     running.some(({ store }) => store === role) || queues.brokers.has(role) || objects.servers.has(role);
   const services = nodes.flatMap(({ name, role }) => (isStore(role) || isIgnored(role) ? [] : name));
@@ -115,7 +119,7 @@ export async function openState(
         : [],
     ),
   ];
-  const all = together([{ ...stored, read }, { ...queues, notCompared }, objects, files]);
+  const all = together([{ ...stored, read }, { ...queues, notCompared }, objects, files, providers]);
   const survivalOf = async (one: FoundStore): Promise<readonly [string, Survival]> => {
     const asked = async (): Promise<Survival | undefined> => one.kind.survivalOf?.(placeOf(one));
     return [one.store, (await within(askMs, asked()).catch(() => undefined)) ?? 'a kill'];
@@ -123,6 +127,7 @@ export async function openState(
   return {
     ...rememberingAgeing(all),
     foreign,
+    readsAsCalls,
     volumesWithAllOf: files.volumesWithAllOf,
     survives: new Map(await Promise.all(found.map(survivalOf))),
     get stores() {

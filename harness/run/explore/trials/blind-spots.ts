@@ -33,6 +33,9 @@ export async function describeBlindSpots(
       instance.nodesOf(role) > 0 &&
       !instance.system.state.stores.includes(role) &&
       !keepsOnlyFiles(role) &&
+      !(
+        rulings.isOutside(role) && writes.every(({ to, record }) => to !== role || record?.protocol?.startsWith('http'))
+      ) &&
       !seams.some(({ from }) => from === role) &&
       !rulings.isIgnored(role),
   );
@@ -42,7 +45,10 @@ export async function describeBlindSpots(
   const hidden = [
     ...unread,
     ...outside,
-    ...keepers.map((name) => ({ name, reason: 'it is no store that the harness knows' })),
+    ...keepers.map((name) => ({
+      name,
+      reason: 'it is no store that the harness knows, and no provider under `outside` of the accept file',
+    })),
   ];
   const { remarks, questions } = describeUnread(hidden, journeys);
   const notice = (text: string): void => void remarks.push({ text, preventsValid: false });

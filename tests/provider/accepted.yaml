@@ -1,0 +1,2 @@
+outside:
+  bank: it plays the provider
