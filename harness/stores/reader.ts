@@ -15,7 +15,11 @@ export async function openReader(kind: StoreKind, place: StorePlace): Promise<St
   const failed = (error: unknown): StoreReader => unreadable(place.store, messageOf(error));
   try {
     const reader = await kind.openReader(place);
-    await within(firstReadMs, reader.read());
+    // A migration that is still running may drop a table between the catalog and its rows.
+    await within(
+      firstReadMs,
+      reader.read().catch(() => reader.read()),
+    );
     return {
       ...reader,
       read: () => within(readMs, reader.read()).catch((error) => failed(error).read()),
