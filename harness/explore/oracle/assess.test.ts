@@ -175,6 +175,13 @@ describe('an ending', () => {
     ['a failed check, and a torn transaction', 'check', silence, { line: placed.line }, { failedCheck: 'no order' }],
   ])('with %s is %s', (_, kind, steps, state, rest) => expect(assess(steps, state, rest).finding?.kind).toBe(kind));
 
+  it('with a mail that only lacks its tickets makes up for no missing call', () => {
+    const usual = effectsOf({ order: 'venue.example/orders', mail: 'mail.example/send code=7 template=tickets' });
+    const oracle = new Oracle(new Map([['order', { steps: success, states: [[], usual], path: [] }]]), readRulings(''));
+    const effects = effectsOf({ mail: 'mail.example/send template=tickets' });
+    expect(oracle.assess({ journey: 'order', steps: success, effects }).finding?.kind).toBe('lost');
+  });
+
   it('names the outside effect first, and where the work stopped', () => {
     expect(assess(success, running).finding).toMatchObject({
       summary: 'the customer was told of success, but nothing was sent to mail.example/send',

@@ -20,16 +20,14 @@ export function compensationIn({ unfamiliar, effects, missing, path, untied = []
     .filter((effect) => !usual.some((form) => fallsShortOf(effect, form)));
 }
 
-/** It has only fewer values or smaller numbers. That shows that work was skipped, and not that it was undone. */
+/**
+ * It has only fewer values or smaller numbers. That shows that work was skipped, and not that it was undone. But a call
+ * with a smaller amount may take a part back.
+ */
 function fallsShortOf(effect: Effect, usual: Form): boolean {
   const isLess = (column: string): boolean => {
     const share = Number(effect.cells.get(column)) / Number(usual.cells.get(column));
-    return !effect.cells.has(column) || (share >= 0 && share < 1 && !namesState(column));
+    return !effect.cells.has(column) || (effect.kind === 'rows' && share >= 0 && share < 1 && !namesState(column));
   };
-  return (
-    effect.kind === 'rows' &&
-    effect.cells.size > 0 &&
-    areAlike(effect, usual) &&
-    columnsBetween(effect, usual).every(isLess)
-  );
+  return effect.cells.size > 0 && areAlike(effect, usual) && columnsBetween(effect, usual).every(isLess);
 }
