@@ -13,7 +13,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type ExploreOptions, explore, run } from 'seamproof';
-import { breaksPromise, type Exploration, type Trial } from '../core/evidence/exploration.ts';
+import { breaksPromise, type Exploration, sumOfSpent, type Trial } from '../core/evidence/exploration.ts';
 import { groupBy } from '../core/util/group-by.ts';
 import { measureRaces } from './explore/races.ts';
 
@@ -58,6 +58,8 @@ async function byExploring(options: ExploreOptions): Promise<Measured> {
   console.log(
     `  trials of all lanes: ${byFailure.map(([name, some]) => `${some.length} ${name} ${seconds(msOf(some))} s`).join(', ')}`,
   );
+  const spent = Object.entries(sumOfSpent(made)).toSorted(([, a], [, b]) => b - a);
+  console.log(`  their time went into: ${spent.map(([use, ms]) => `${use} ${seconds(ms)} s`).join(', ')}`);
   console.log(
     `  ${trials.filter(({ leftOutBy }) => leftOutBy === 'sample').length} were like their neighbours; races add ${rounded((100 * msOf(races)) / (msOf(made) - msOf(races)))} % to the other trials`,
   );

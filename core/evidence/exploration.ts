@@ -60,6 +60,24 @@ export interface Trial {
   readonly reached: number;
   /** How long that took. */
   readonly ms?: number;
+  readonly spentMs?: SpentMs;
+}
+
+/**
+ * - `visit`: the customer's steps, and the faults until they have healed.
+ * - `boot`: until a node that has ended, or a new instance, is ready and quiet.
+ * - `settling`: until the system is quiet.
+ * - `looking`: reads of the stores, and the journey's check.
+ * - `horizon`: the wait for what may still change.
+ * - `control`: customers and restarts without a fault.
+ */
+export type TimeUse = 'visit' | 'boot' | 'settling' | 'looking' | 'horizon' | 'reading back' | 'control' | 'other';
+export type SpentMs = Readonly<Partial<Record<TimeUse, number>>>;
+
+export function sumOfSpent(all: readonly { readonly spentMs?: SpentMs }[]): SpentMs {
+  const sum: Record<string, number> = {};
+  for (const [use, ms] of all.flatMap(({ spentMs = {} }) => Object.entries(spentMs))) sum[use] = (sum[use] ?? 0) + ms;
+  return sum;
 }
 
 export interface EndingTraits {

@@ -84,6 +84,7 @@ export {
   type PlannedTrial,
   type Point,
   type Precaution,
+  Order,
   type Race,
   raceInWords,
   refuseImpossible,
@@ -107,5 +108,5 @@ export {
   withPartsOfNames,
   writesAfterAnswers,
 } from './plan/index.ts';
-export { addRuling, namesForeignKey, type Rulings, suspectsIn, usualAcceptFile } from './policy/index.ts';
+export { addRuling, isSuspectedTable, namesForeignKey, type Rulings, suspectsIn, usualAcceptFile } from './policy/index.ts';
 export * from './verdict/index.ts';

@@ -52,6 +52,7 @@ export function lanesFor(
 
 class Lanes implements OtherLanes {
   haveFound = false;
+  findings = 0;
   readonly leftovers: string[] = [];
   readonly #wanted: number | undefined;
   readonly #context: RegistryContext;
@@ -122,6 +123,7 @@ class Lanes implements OtherLanes {
     child.stdin.on('error', () => undefined);
     createInterface(child.stderr).on('line', (line) => {
       lane.lastLine = line || (lane.lastLine ?? '');
+      if (line.startsWith('found, confirmed')) this.findings += 1;
       if (/^(?:found|to review), /.test(line) || (line && this.#first.settings.config.verbose))
         this.#first.note(`lane ${index}: ${line}`);
     });
@@ -194,11 +196,22 @@ class Lanes implements OtherLanes {
     return parts.flat();
   }
 
-  async #partOf({ index, folder = '', lastLine }: Lane): Promise<readonly LanePart[]> {
+  async soFar(): Promise<readonly LanePart[]> {
+    const parts = await Promise.all(this.#lanes.flatMap(({ folder }) => (folder ? this.#partIn(folder) : [])));
+    return parts.filter(({ log }) => log.some(({ is }) => is === 'planned'));
+  }
+
+  async #partIn(folder: string): Promise<LanePart> {
     const { log = [] } = await readJournal(path.join(folder, 'latest')).catch(() => ({}) as Partial<Journal>);
+    return { log, beganAfterMs: this.#startedAfterMs };
+  }
+
+  async #partOf({ index, folder = '', lastLine }: Lane): Promise<readonly LanePart[]> {
+    const part = await this.#partIn(folder);
+    const { log } = part;
     // It may have found something, also in a trial that is not required.
     if (!log.some(({ is }) => is === 'ended'))
       this.#first.recorder.doubt(`lane ${index} ended without a verdict: ${lastLine}`);
-    return log.length === 0 ? [] : [{ log, beganAfterMs: this.#startedAfterMs }];
+    return log.length === 0 ? [] : [part];
   }
 }

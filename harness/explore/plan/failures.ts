@@ -25,6 +25,8 @@ export interface FailureKind {
   readonly failure: Failure | { readonly name: 'restart' | 'close-idle' };
   /** It comes between two customers, and its seam only gives it a place in the table. */
   readonly isBetween?: true;
+  /** It is over at once, and finds most. So every write gets it before any gets another. */
+  readonly isQuick?: true;
   readonly reduced: readonly SeamTrait[];
   /** Where it is reduced too, but comes after all others, because it is slow. */
   readonly reducedLast?: readonly SeamTrait[];
@@ -67,6 +69,7 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'lost-response',
     failure: { name: 'lost-response' },
+    isQuick: true,
     reduced: [...writes, 'client', 'turn'],
     also: ['read', 'inner', 'ack', 'delivery'],
     inWords: ({ request }) => `the response to ${request} is lost`,
@@ -74,6 +77,7 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'lost-request',
     failure: { name: 'lost-request' },
+    isQuick: true,
     // The code that handles a failed write is often not the code that handles a failed COMMIT.
     reduced: ['commit', 'inner-write', 'publish', 'ack', 'delivery', 'read'],
     also: ['call', 'client', 'inner', 'quorum'],
@@ -82,6 +86,7 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'duplicate',
     failure: { name: 'duplicate' },
+    isQuick: true,
     reduced: ['call'],
     also: ['client'],
     // Without a key, no sender would repeat it. But providers do repeat webhooks.
@@ -94,6 +99,7 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'error',
     ...error(),
+    isQuick: true,
     reduced: ['call', 'mail'],
     also: [...commits, 'publish', 'read', 'inner'],
     inWords: ({ request }) => `${request} gets a transient error`,

@@ -4,6 +4,7 @@ export { occurrencesAt } from './aim.ts';
 export { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 export { writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
+export { Order } from './order.ts';
 export { Pairs } from './pairs.ts';
 export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 export type { Overlap } from './races/overlaps.ts';

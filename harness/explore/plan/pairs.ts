@@ -29,7 +29,7 @@ export class Pairs {
     const sequel = [first.journey, ...[opened, recovery].map((seams) => seams.map(seamName).sort())].join('\n');
     if (this.#sequels.has(sequel)) return [];
     this.#sequels.add(sequel);
-    const pairs = trialsAt(first.journey, seen, nodesOf, first).filter(
+    const pairs = trialsAt(first.journey, seen, nodesOf, { first }).filter(
       ({ planned: [, next] }) => next?.seam.record?.faults.length === 0 && !next.kind.isBetween,
     );
     const stopsRecovery = ({ planned: [, next] }: PlannedTrial): boolean =>

@@ -1,11 +1,12 @@
-/** Makes trials of seams. The order is by failure, not by seam, which finds the first mistake three times sooner. */
+/** Makes trials of seams. */
 import type { Seam, Trial } from '../../../core/evidence/exploration.ts';
 import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 import { landmarksIn } from './landmarks.ts';
+import { noHints, Order } from './order.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
 import { type SampleGroup, sampleGroupsIn } from './sampling.ts';
-import { type SeamTrait, seamKinds, traitsOf } from './seam-kinds.ts';
+import { type SeamTrait, traitsOf } from './seam-kinds.ts';
 import { type SeenSeam, seamName } from './seams.ts';
 
 export interface PlannedFailure {
@@ -32,16 +33,13 @@ export function trialsAt(
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
-  first?: PlannedTrial,
+  { first, order = new Order(seams, noHints) }: { readonly first?: PlannedTrial; readonly order?: Order } = {},
 ): readonly PlannedTrial[] {
   const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
-  const groups = sampleGroupsIn(seams);
-  const queues = new Set(seams.flatMap(({ to, isPoll, record }) => (isPoll && record?.protocol === 'redis' ? to : [])));
+  const groupOf = sampleGroupsIn(seams);
   return seams.flatMap((seam) => {
     const [seamKind, ...finer] = traitsOf(seam, seams);
     const traits = [seamKind, ...finer, ...landmarks.flatMap(([name, marked]) => (marked.includes(seam) ? name : []))];
-    // A write to a store from which workers take their jobs is likely the hand-over of one.
-    const harm = seamKinds.indexOf(seamKind === 'commit' && queues.has(seam.to) ? 'publish' : seamKind);
     const isAmong = (listed: readonly SeamTrait[] = []): boolean => traits.some((trait) => listed.includes(trait));
     const isReduced = ({ reduced, reducedLast }: FailureKind): boolean => isAmong(reduced) || isAmong(reducedLast);
     const possible = failureKinds.filter(
@@ -50,11 +48,10 @@ export function trialsAt(
     // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
     const own = possible.filter(({ isBetween }) => !isBetween);
     const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
-    const group = groups.get(seam);
     return possible.map((kind): PlannedTrial => {
       const { from, to, request } = seam;
       const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
-      const position = isAmong(kind.reducedLast) ? failureKinds.length : failureKinds.indexOf(kind);
+      const group = first === undefined && (isReduced(kind) || kind === substitute) ? groupOf(seam, kind) : undefined;
       const nameOf = (before: string | undefined, at: Seam): string =>
         `${before === undefined ? `${journey}:` : `${before} +`} ${kind.name} ${seamName(at)}`;
       const name = nameOf(first?.name, seam);
@@ -66,8 +63,8 @@ export function trialsAt(
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
         isReduced: isReduced(kind) || kind === substitute,
-        rank: position * seamKinds.length + harm,
-        ...(kind.name === 'lost-request' && first === undefined && group && { group }),
+        rank: order.rankOf(kind, seam, isAmong(kind.reducedLast)),
+        ...(group && { group }),
         // A service that connects anew each time has none.
         ...(kind.name === 'close-idle' && { isOptional: true }),
       };

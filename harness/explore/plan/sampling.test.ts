@@ -39,6 +39,11 @@ describe('a sample', () => {
   });
 });
 
+const groupsOf = (seams: readonly SeenSeam[], name = 'lost-request') => {
+  const groupOf = sampleGroupsIn(seams);
+  return seams.map((seam) => groupOf(seam, { name }));
+};
+
 it('the next step makes early only the reads of the role that it calls', () => {
   const seams = (
     [
@@ -49,7 +54,7 @@ it('the next step makes early only the reads of the role that it calls', () => {
       ['api', 'db', 'none'],
     ] as const
   ).map(([from, to, effect]) => ({ from, to, record: { effect, purpose: 'work' } }) as SeenSeam);
-  expect([...sampleGroupsIn(seams).values()].map(({ mayHoldAlike }) => mayHoldAlike)).toEqual([false, true]);
+  expect(groupsOf(seams).flatMap((group) => group?.mayHoldAlike ?? [])).toEqual([false, true]);
 });
 
 it('a group ends at a durable write, and reads behind one may not hold for each other', () => {
@@ -69,9 +74,23 @@ it('a group ends at a durable write, and reads behind one may not hold for each 
   ).map(
     ([from, effect, transaction]) => ({ from, to: 'db', record: { effect, transaction, purpose: 'work' } }) as SeenSeam,
   );
-  const found = seams.map((seam) => sampleGroupsIn(seams).get(seam)?.mayHoldAlike);
+  const found = groupsOf(seams).map((group) => group?.mayHoldAlike);
   expect(found).toEqual([undefined, true, true, true, undefined, true, true, undefined, false, false]);
-  const groups = sampleGroupsIn(seams);
-  const all = [...new Set(groups.values())];
-  expect([...groups.values()].map((one) => all.indexOf(one))).toEqual([0, 0, 1, 2, 2, 3, 3]);
+  const groups = groupsOf(seams).filter(Boolean);
+  expect(groups.map((one) => [...new Set(groups)].indexOf(one))).toEqual([0, 0, 1, 2, 2, 3, 3]);
+});
+
+it.each([
+  ['a loop', 'step read write read write read write', [-1, -1, 0, -1, 0, -1, 0]],
+  ['one statement behind different requests', 'step write call write read write', [-1, -1, -1, -1, -1, -1]],
+  ['a loop in each of two steps', 'step read write read write step read write', Array(8).fill(-1)],
+  ['calls', 'step call call call call', Array(5).fill(-1)],
+])('groups only what a step repeats in one place: %s', (_, requests, expected) => {
+  const seams = requests.split(' ').map((name, at) => {
+    const protocol = ['step', 'call'].includes(name) ? 'http1' : 'postgres';
+    const record = { protocol, purpose: 'work', effect: name === 'read' ? 'none' : 'applied' };
+    return { from: name === 'step' ? 'client' : 'api', to: 'db', name, request: `${name} #${at}`, record } as SeenSeam;
+  });
+  const groups = groupsOf(seams, 'kill-caller');
+  expect(groups.map((one) => (one ? [...new Set(groups.filter(Boolean))].indexOf(one) : -1))).toEqual(expected);
 });

@@ -1,20 +1,65 @@
 /**
  * Most requests that follow each other with no durable write between them fail alike: the statements of a transaction,
- * or a row of reads. So a few are tried, and more only between two that end differently.
+ * or a row of reads. So does a statement that one step repeats. A few are tried, and more only between two that end
+ * differently.
  */
+import { groupBy } from '../../../core/util/group-by.ts';
 import { clients } from '../../../nemesis/index.ts';
-import { isDurable, type SeenSeam } from './seams.ts';
+import type { FailureKind } from './failures.ts';
+import { isDurable, type SeenSeam, stepOf } from './seams.ts';
 
 export interface SampleGroup {
   /**
-   * Nothing of its step is durable yet, or its transaction is rolled back as a whole. Otherwise a read whose error is
+   * They are one statement, nothing of their step is durable yet, or their transaction is rolled back. Otherwise a read whose error is
    * swallowed would lose the rest of the work, so samples that hold say nothing of their neighbours.
    */
   readonly mayHoldAlike: boolean;
 }
 
-/** The seams of one group share its object. */
-export function sampleGroupsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, SampleGroup> {
+/** The first and the last of a group are always made. */
+const membersLeast = 3;
+
+/** The trials of one group get the same object. */
+export function sampleGroupsIn(
+  seams: readonly SeenSeam[],
+): (seam: SeenSeam, kind: Pick<FailureKind, 'name'>) => SampleGroup | undefined {
+  const neighbours = neighboursIn(seams);
+  const sizes = groupBy([...neighbours.values()], (group) => group);
+  const repetitions = repetitionsIn(seams);
+  const groups = new Map<string, SampleGroup>();
+  return (seam, { name }) => {
+    const row = name === 'lost-request' ? neighbours.get(seam) : undefined;
+    const statement = repetitions.get(seam);
+    const isRowEnough = row?.mayHoldAlike === true && (sizes.get(row)?.length ?? 0) >= membersLeast;
+    if (statement === undefined || isRowEnough) return row;
+    const key = `${name} ${statement}`;
+    groups.set(key, groups.get(key) ?? { mayHoldAlike: true });
+    return groups.get(key);
+  };
+}
+
+const ofStores = ['postgres', 'mysql', 'mongodb', 'redis'];
+
+/**
+ * A key for each statement that a step repeats behind the same request, as a loop does. One that comes behind another
+ * request has likely another place in the code, where its error may be handled in another way.
+ */
+function repetitionsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, string> {
+  const textOf = (seam: SeenSeam | undefined): unknown => seam && [seam.to, seam.name, seam.view?.shape];
+  const statementOf = (seam: SeenSeam): string => {
+    const own = seams.slice(0, seams.indexOf(seam)).filter(({ from }) => from === seam.from);
+    const before = seam.name.startsWith('COMMIT') ? own.filter((one) => isOfTransaction(one, seam)) : own.slice(-1);
+    return JSON.stringify([stepOf(seam, seams)?.request, seam.from, seam.record?.effect, [...before, seam].map(textOf)]);
+  };
+  const statements = seams.filter(({ record }) => ofStores.includes(record?.protocol ?? ''));
+  const repeated = [...groupBy(statements, statementOf)].filter(([, same]) => same.length >= membersLeast);
+  return new Map(repeated.flatMap(([key, same]) => same.map((seam) => [seam, key] as const)));
+}
+
+const isOfTransaction = ({ record }: SeenSeam, commit: SeenSeam): boolean =>
+  record?.transaction !== undefined && record.transaction === commit.record?.transaction;
+
+function neighboursIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, SampleGroup> {
   const groups = new Map<SeenSeam, SampleGroup>();
   const open = new Map<string, Map<string, SampleGroup>>();
   // After the first durable write, any role but the one that the step called may be at work for an earlier step.

@@ -5,6 +5,7 @@
 import type { EdgeName, FaultPlane, RequestView } from '../../../core/contracts/links.ts';
 import type { Seam } from '../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { clients } from '../../../nemesis/index.ts';
 import { type Background, requestName, withOneNameForScripts } from '../../journeys/quiet/background.ts';
 
 export interface SeenSeam extends Seam {
@@ -40,6 +41,10 @@ export const isDurable = ({ effect, transaction, name = '' }: TrafficRecord): bo
   effect === 'applied' || (effect === 'unknown' && (transaction === undefined || /^(?:COMMIT|EXEC)/.test(name)));
 
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
+
+/** The customer's last request before it, or itself. */
+export const stepOf = (seam: SeenSeam, all: readonly SeenSeam[]): SeenSeam | undefined =>
+  all.slice(0, all.indexOf(seam) + 1).findLast(({ from }) => from === clients);
 
 export interface SeamWatchOptions {
   readonly plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>;

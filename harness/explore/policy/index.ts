@@ -7,6 +7,7 @@ export {
   hasErrorType,
   holdsRetries,
   isErrorType,
+  isSuspectedTable,
   namesForeignKey,
   namesId,
   namesLog,

@@ -31,7 +31,7 @@ const wordsOf = (name: string): string =>
 export const namesLog = (table: string): boolean =>
   [ofTries, ofTables].some((words) => words.test(wordsOf(table.slice(table.indexOf('/') + 1))));
 
-function isSuspectedTable(table: string): boolean {
+export function isSuspectedTable(table: string): boolean {
   const words = wordsOf(table.slice(table.indexOf('/') + 1));
   // A table of `refund_requests` has records, and a key such as `order:id` hands out numbers.
   const isCounter = ofBoth.test(words.replace(/ requests? /, ' ')) || /:id$|[/:]requests$/.test(table);

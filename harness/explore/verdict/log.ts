@@ -2,7 +2,7 @@
  * What an exploration has observed, in order. Entries are plain data and are never changed: `next.ts` reads from them
  * what is due, and `exploration.ts` what was found. A log of lanes or shards is their logs, one after the other.
  */
-import type { Crash, Ending, Exploration, Question, Trial } from '../../../core/evidence/exploration.ts';
+import type { Crash, Ending, Exploration, Question, SpentMs, Trial } from '../../../core/evidence/exploration.ts';
 import type { ExploreOptions } from '../model/index.ts';
 
 export interface Planned {
@@ -11,6 +11,8 @@ export interface Planned {
   readonly isReduced?: boolean;
   /** Its neighbours may stand for it. `position` is its place among them. */
   readonly sample?: { readonly group: number; readonly position: number; readonly mayHoldAlike: boolean };
+  /** If they do, it is made all the same, in the time that a budget has left. */
+  readonly fillsBudget?: true;
   /** Of a schedule, as a sentence begins with it. */
   readonly race?: string;
   /** Why its failure may hit another request than the planned one. */
@@ -46,6 +48,7 @@ interface Kinds {
   /** One of the tries of a trial is over. `trials.ts` says whether another is due. */
   tried: Pick<AttemptOfTrial, 'trial' | 'retries'> & {
     readonly ms: number;
+    readonly spentMs?: SpentMs;
     /** See `Outcome` for these three. */
     readonly missed?: string;
     readonly mistake?: string;
@@ -108,6 +111,7 @@ interface Kinds {
     readonly again?: number;
     /** Another lane makes it. */
     readonly isElsewhere?: true;
+    readonly spentMs?: SpentMs;
   };
   /** `causes`: the trials that may have led to it, and that `--resume` must make again. */
   doubt: { readonly text: string; readonly causes?: readonly string[] | 'any trial' };

@@ -1,6 +1,6 @@
 /**
- * What is due in one lane. The whole course of an exploration is here: the trials, then the checks of what they may
- * have missed, then the confirmations. `run/explore/trials/explorer.ts` does what this says, and appends what it saw.
+ * What is due in one lane. The whole course of an exploration is here: the trials with their confirmations, then the
+ * checks of what they may have missed. `run/explore/trials/explorer.ts` does what this says, and appends what it saw.
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
@@ -20,7 +20,6 @@ import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
 export interface Policy {
   readonly failFast: boolean;
-  readonly canReset: boolean;
   readonly budgetMs?: number | undefined;
   /** Another lane has confirmed a finding. */
   readonly isInvalidElsewhere: boolean;
@@ -49,9 +48,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   if (end === undefined) {
     const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
     if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
-    // Without a reset, later trials may change what a confirmation would meet.
-    const early = policy.failFast || !policy.canReset ? toConfirm(lane, trials, endings) : undefined;
-    return early ?? amongTrials(lane, trials, policy.budgetMs);
+    // Whoever stops the run early has confirmed findings.
+    return toConfirm(lane, trials, endings) ?? amongTrials(lane, trials, policy.budgetMs);
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
@@ -88,9 +86,14 @@ function amongTrials(lane: Log, trials: readonly TrialState[], budgetMs = Number
   const optionalMs = trials.reduce((sum, { trial }) => sum + (trial.isOptional ? (trial.ms ?? 0) : 0), 0);
   const isInBudget = ({ trial, isReduced }: TrialState): boolean =>
     nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
+  const chosen = trials.filter(isInBudget);
+  const spare = trials.find(({ spareTry }) => spareTry !== undefined && nowMs <= budgetMs);
   const isLeft = trials.some(({ nextTry }) => nextTry !== undefined);
+  // A budget only adds to what is made without one, and that comes first.
   return (
-    firstTry(trials.filter(isInBudget)) ?? { is: 'end of trials', ...(isLeft && { why: 'the budget was used up' }) }
+    firstTry(chosen.filter(({ isReduced, trial }) => isReduced && trial.failures.length === 1)) ??
+    (spare && tryOf({ ...spare, nextTry: spare.spareTry }, [spare])) ??
+    firstTry(chosen) ?? { is: 'end of trials', ...(isLeft && { why: 'the budget was used up' }) }
   );
 }
 
@@ -107,7 +110,7 @@ function firstTry(trials: readonly TrialState[]): DueTry | undefined {
 
 function tryOf({ trial, sample, nextTry }: TrialState, trials: readonly TrialState[]): DueTry {
   const group = trials.filter((one) => sample && one.sample?.group === sample.group && one.nextTry !== undefined);
-  const claims = sample ? group.map((one) => one.trial.name) : [trial.name];
+  const claims = [...new Set([trial.name, ...group.map((one) => one.trial.name)])];
   return { is: 'try', trial: trial.name, claims, ...(nextTry as NextTry) };
 }
 

@@ -1,5 +1,5 @@
 /** How far each trial of one lane is: made, left out, or due. */
-import { type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { sumOfSpent, type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { sample } from '../plan/index.ts';
 import { standingIn } from './endings.ts';
@@ -14,6 +14,8 @@ export interface NextTry {
 export interface TrialState extends Planned {
   /** Absent: it is made, or left out. */
   readonly nextTry?: NextTry | undefined;
+  /** Its neighbours stand for it, but a budget may have time for it. */
+  readonly spareTry?: NextTry | undefined;
   /** A neighbour must be made first, and may then stand for it. */
   readonly waitsForSample?: boolean;
   readonly tries: readonly Entry<'tried'>[];
@@ -79,6 +81,7 @@ function progressOf(
     tries: tries.length,
     reached: tries.filter(({ missed }) => missed === undefined).length,
     ms: Math.round(tries.reduce((sum, { ms }) => sum + ms, 0)),
+    spentMs: sumOfSpent(tries),
     ...(tries.some(({ isAged }) => isAged) && { isAged: true as const }),
   };
   for (const retries of [false, true]) {
@@ -114,10 +117,11 @@ function withSamples(states: readonly TrialState[]): readonly TrialState[] {
   );
   return states.map((state): TrialState => {
     const sampled = samples.get(state.sample?.group);
-    if (sampled === undefined || state.nextTry === undefined) return state;
+    if (sampled === undefined || state.nextTry === undefined || state.tries.length > 0) return state;
     if (!sampled.alike.includes(state)) return { ...state, waitsForSample: sampled.due !== state };
     const why = 'like those before and after, which end alike; --budget makes all';
-    return { ...state, nextTry: undefined, trial: { ...state.trial, isRequired: false, leftOutBy: 'sample', why } };
+    const trial = { ...state.trial, isRequired: false, leftOutBy: 'sample', why } as const;
+    return { ...state, trial, nextTry: undefined, spareTry: state.fillsBudget && state.nextTry };
   });
 }
 

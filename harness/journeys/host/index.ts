@@ -93,6 +93,7 @@ export class JourneyHost implements Host {
       beganAt: now(),
       steps: [],
       said: new Map(),
+      repeatable: new Set(),
       open: new Map(),
       reads: manner.keepsReads ? [] : undefined,
       position,
@@ -259,6 +260,7 @@ export class JourneyHost implements Host {
       giveUp = trying.giveUp;
       return afterRetries ? trying.result.then(afterRetries) : trying.result;
     }).finally(() => journey.open.delete(step));
+    if (order.retryMs > 0) journey.repeatable.add(names.name);
     journey.retryMs = Math.max(journey.retryMs, retryMs);
     journey.open.set(step, { result, giveUp });
     if ((await result).outcome === 'no answer' && order.retryMs > 0) journey.mayRetry = true;

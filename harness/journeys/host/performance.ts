@@ -23,6 +23,8 @@ export interface Performance extends Browser {
   readonly steps: StepOutcome[];
   /** By position in `steps`: see `saidBy`. Only while it is alone. */
   readonly said: Map<number, string>;
+  /** The names of the steps that may be repeated. */
+  readonly repeatable: Set<string>;
   /** A step that may be repeated has ended without an answer. */
   mayRetry?: true;
   /** Two of its steps were open at once, outside a race. */

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults } from '../../config/index.ts';
-import { type ExploreSettings, explorationOf, type Log, readRulings, refuseImpossible } from '../../explore/index.ts';
+import { type Entry, type ExploreSettings, explorationOf, type Log, readRulings, refuseImpossible } from '../../explore/index.ts';
 import type { RunIo } from '../io.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
 import { partsWithoutEffect } from '../prepare/without-effect.ts';
@@ -23,6 +23,9 @@ import {
   openJournal,
   progressOf,
   publish,
+  publishSoFar,
+  confirmedBy,
+  reportsDue,
   readEarlier,
   resultAfter,
   seenFrom,
@@ -77,8 +80,16 @@ export async function runExploration(
     phaseAt = clock.now();
   };
   const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
+  const isReportDue = reportsDue();
+  async function onPause(): Promise<void> {
+    if (options.lane !== undefined || !isReportDue(recorder.log, others?.findings ?? 0)) return;
+    const ofOthers = ((await others?.soFar()) ?? []).flatMap((part) => seenFrom(recorder.log, part));
+    await publishSoFar(run, explorationOf([...recorder.log, ...ofOthers, ...(ofOthers.length > 0 ? [joined] : [])]), io);
+  }
+  const { only, skip, shard } = options;
+  const joined: Entry = { is: 'joined', atMs: 0, choice: { only, skip, shard }, gaps: [] };
   const { recorder, runner, explore }: WiredExploration = wireExploration({
-    options: { ...options, ages, failFast: config.failFast, clock, status, secrets, earlier, others, claim: isOwn },
+    options: { ...options, ages, failFast: config.failFast, clock, status, secrets, earlier, others, claim: isOwn, onPause },
     horizonMs: statedHorizonMs(prepared) ?? defaults.horizonMs,
     commit,
     rulings,
@@ -105,8 +116,8 @@ export async function runExploration(
     note: observer.note,
     onEntry(entry, log) {
       journal([entry]);
-      const result = config.verbose ? resultAfter(entry, log) : undefined;
-      if (result !== undefined) observer.note(result);
+      const news = confirmedBy(entry, log) ?? (config.verbose ? resultAfter(entry, log) : undefined);
+      if (news !== undefined) observer.note(news);
     },
   });
   const adviseToResume = (): void => {
@@ -155,13 +166,7 @@ export async function runExploration(
   for (const text of notices) recorder.notice(text);
   recorder.add({ is: 'ended', ...defined({ unused }), phasesMs });
   const isShared = claims !== undefined && options.lane === undefined;
-  const { only, skip, shard } = options;
-  const ofOthers: Log = isShared
-    ? [
-        ...parts.flatMap((part) => seenFrom(recorder.log, part)),
-        { is: 'joined', atMs: 0, choice: { only, skip, shard }, gaps: [] },
-      ]
-    : [];
+  const ofOthers: Log = isShared ? [...parts.flatMap((part) => seenFrom(recorder.log, part)), joined] : [];
   journal(ofOthers);
   const exploration = explorationOf([...recorder.log, ...ofOthers]);
   return publish(run, exploration, io, [...runner.leftovers, ...(others?.leftovers ?? [])]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { plainShop } from './test-support/blueprints.ts';
-import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
+import { type Entry, entriesOf } from '../../explore/verdict/log.ts';
+import { horizonMs, plainShop } from './test-support/blueprints.ts';
+import { type Explored, exploredIn, exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 
 describe('an exploration', () => {
   it('kills a service that has answered before its write', async () => {
@@ -40,7 +41,8 @@ describe('an exploration', () => {
     const earlier = await exploreSimulated(plainShop);
     const shop = { ...plainShop, noise: ['cache'] } as const;
     const [usual, since] = [await exploreSimulated(shop), await exploreSimulated(shop, { earlier })];
-    expect([madeIn(usual)[0], madeIn(since)[0]]).toEqual([lostCharge, 'order: lost-response api>db SET cache']);
+    const firstOf = (explored: Explored) => madeIn(explored).find((name) => !name.includes(': race'));
+    expect([firstOf(usual), firstOf(since)]).toEqual([lostCharge, 'order: lost-response api>db SET cache']);
     expect(madeIn(since).toSorted()).toEqual(madeIn(usual).toSorted());
   });
 
@@ -49,6 +51,48 @@ describe('an exploration', () => {
     const last = madeIn(await exploreSimulated(plainShop, { only })).at(-1) ?? '';
     const earlier = await exploreSimulated(plainShop, { only, skip: [last] });
     expect(madeIn(await exploreSimulated(plainShop, { only, earlier }))[0]).toBe(last);
+  });
+
+  const triedIn = ({ log }: Explored) => [...new Set(entriesOf(log, 'tried').map(({ trial }) => trial))];
+  const busyShop = { ...plainShop, noise: ['cart', 'attempt log', 'counter', 'first use'], lookups: ['prices'] } as const;
+
+  it('begins with the call and the last step, and ends with reads and bookkeeping', async () => {
+    const tried = triedIn(await exploreSimulated(busyShop));
+    const expected = [
+      lostCharge,
+      'order: lost-response api>db COMMIT',
+      'order: race POST /orders after api>pay.example POST /charges',
+      'order: lost-response api>db INSERT carts',
+      'order: kill-caller api>pay.example POST /charges',
+      'order: kill-caller api>db INSERT carts',
+      'order: lost-request api>db SELECT prices',
+      'order: lost-response api>db INSERT attempts',
+    ];
+    expect(tried.filter((name) => expected.includes(name))).toEqual(expected);
+  });
+
+  it('makes the same trials first, whatever its budget', async () => {
+    const only = ['lost-re', 'race'];
+    const usual = triedIn(await exploreSimulated(busyShop, { only }));
+    const longer = triedIn(await exploreSimulated(busyShop, { only, budgetMs: 3_600_000 }));
+    expect(longer.slice(0, usual.length)).toEqual(usual);
+    expect(longer[usual.length]).toBe('order: lost-request api>db UPDATE totals');
+  });
+
+  it('confirms a finding before the next trial', async () => {
+    const { log } = await exploreSimulated({ ...plainShop, mistake: 'fresh key' }, { only: ['pay.example'] });
+    const second = log.indexOf(entriesOf(log, 'tried')[1] as Entry);
+    expect((await exploredIn(log.slice(0, second))).verdict).toBe('invalid');
+  });
+
+  it('says where the time of each trial went', async () => {
+    const shop = { ...plainShop, mistake: 'no recovery', startMs: 2000 } as const;
+    const { trials } = await exploreSimulated(shop, { only: ['order: kill-caller api>pay.example POST /charges'] });
+    const { ms = 0, spentMs = {} } = trials.find(({ status }) => status === 'made') ?? {};
+    expect(Object.values(spentMs).reduce((sum, part) => sum + part, 0)).toBeCloseTo(ms, -1);
+    expect((spentMs.visit ?? 0) + (spentMs.boot ?? 0)).toBeGreaterThan(shop.startMs);
+    expect(spentMs.horizon).toBeGreaterThan(horizonMs / 2);
+    expect(spentMs.control).toBeGreaterThan(0);
   });
 
   it('leaves to another lane what that has claimed', async () => {

@@ -3,6 +3,7 @@ import type { PlacedFailure, Seam } from '../../../../core/evidence/exploration.
 import { isRepeatable } from '../../../../nemesis/aimed/failures.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { Ends, NodeCount } from '../failures.ts';
+import { type Order, rankOfRound } from '../order.ts';
 import type { PlannedTrial } from '../plan.ts';
 import { traitsOf } from '../seam-kinds.ts';
 import { type SeenSeam, seamName } from '../seams.ts';
@@ -15,8 +16,8 @@ export const raceKinds: readonly { readonly name: string; inWords(ends: Ends): s
   ...overlapKinds,
 ];
 
-/** Among the trials of failures. `first`: before them, since it may write to the stores, or need a reset. */
-const ranks = { first: -10, overlap: 9000, last: 10_000 };
+/** Before the trials of failures, since a race may write to the stores, or need a reset. */
+const firstRank = -10;
 
 const endsOf = ({ from, to, request }: Seam): Ends => ({ from, to, request: `${request} (${from} → ${to})` });
 const placed = (failure: string, { from, to, request }: Seam, inWords: string): PlacedFailure => ({
@@ -30,6 +31,7 @@ export function automaticRaces(
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
+  order: Order,
   comeFirst: boolean,
 ): readonly PlannedTrial[] {
   const overlaps = overlapKinds.flatMap((kind) =>
@@ -40,13 +42,14 @@ export function automaticRaces(
       planned: [],
       overlap,
       isReduced: true,
-      rank: ranks.overlap,
+      rank: rankOfRound('overlap'),
     })),
   );
-  const repeats = seams.flatMap((seam) => repeatOf(journey, seam, seams, nodesOf) ?? []);
-  return [...overlaps, ...repeats.flatMap((race) => schedulesOf(race, comeFirst ? ranks.first : ranks.last))].map(
-    (trial) => ({ ...trial, isOptional: true }),
-  );
+  const repeats = seams.flatMap((seam) => {
+    const race = repeatOf(journey, seam, seams, nodesOf);
+    return race === undefined ? [] : schedulesOf(race, comeFirst ? firstRank : order.rankOfDoubleClick(seam));
+  });
+  return [...overlaps, ...repeats].map((trial) => ({ ...trial, isOptional: true }));
 }
 
 /** A step of the customer's that writes, or a webhook. */
@@ -75,7 +78,7 @@ export function seamOfActor({ actors, repeated }: Race, side: Side, { seam, occu
 /** Pairs of preemptions grow with the square of this. */
 const pairedPointsMax = 12;
 
-export function schedulesOf(race: Race, rank = ranks.first - 2): readonly PlannedTrial[] {
+export function schedulesOf(race: Race, rank = firstRank - 2): readonly PlannedTrial[] {
   const { journey, actors, repeated, traces } = race;
   const nameOf = (side: Side, { seam, occurrence }: Traced): string =>
     repeated

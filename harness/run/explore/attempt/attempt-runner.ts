@@ -89,7 +89,10 @@ export class AttemptRunner {
 
   /** Starts an instance if there is none. */
   async open(): Promise<AttemptContext> {
-    if (this.#context !== undefined) return this.#context;
+    return this.#context ?? this.options.recorder.timesheet.during('boot', () => this.#start());
+  }
+
+  async #start(): Promise<AttemptContext> {
     const { start, canReset, rulings } = this.options;
     if (this.#starts > 0 && !canReset) throw new Halt('needs-reset', withoutReset);
     this.#starts += 1;
@@ -128,7 +131,13 @@ export class AttemptRunner {
     return this.#learning;
   }
 
-  async attempt(attempt: Attempt): Promise<Outcome> {
+  attempt(attempt: Attempt): Promise<Outcome> {
+    const make = (): Promise<Outcome> => this.#attempt(attempt);
+    return attempt.trial === undefined ? this.options.recorder.timesheet.during('control', make) : make();
+  }
+
+  async #attempt(attempt: Attempt): Promise<Outcome> {
+    const { timesheet } = this.options.recorder;
     const isAtTurn =
       attempt.trial?.planned.some(({ seam, kind }) => seam.view === undefined || kind.name === 'close-idle') === true;
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
@@ -139,7 +148,9 @@ export class AttemptRunner {
     const isRestored = race !== undefined && race.repeated === undefined;
     const ofStores = await (isRestored ? context.sameStart.around(make) : make());
     const isReadBack = attempt.trial !== undefined && race === undefined;
-    const read: WithReads = isReadBack ? await readBack(context, attempt, ofStores) : ofStores;
+    const read: WithReads = isReadBack
+      ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
+      : ofStores;
     const ends = context.instance.system.ends.slice(earlierEnds);
     if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
     recordLate(context, read.late);
@@ -149,7 +160,9 @@ export class AttemptRunner {
     if (await this.#learnsFromRestart(context, ofStores, ends)) return this.attempt(attempt);
     const needsControl = read.oddReadings !== undefined && !this.needsResetAfter(read);
     const outcome = needsControl
-      ? await this.#reads.run(context, attempt, read, ends, (one) => this.attempt(one))
+      ? await timesheet.during('control', () =>
+          this.#reads.run(context, attempt, read, ends, (one) => this.attempt(one)),
+        )
       : read;
     if (needsControl) await this.recordLateEnds(context.instance);
     const { recheck } = outcome.visit;
@@ -168,7 +181,9 @@ export class AttemptRunner {
     if (!isOpen(outcome.finding) || this.needsResetAfter(outcome)) return false;
     let hasLearned = false;
     for (const node of this.#restarts.suspects(context, ends, outcome.changes)) {
-      const control = await this.#restarts.run(context, node, outcome.changes);
+      const control = await context.recorder.timesheet.during('control', () =>
+        this.#restarts.run(context, node, outcome.changes),
+      );
       recordLate(context, context.changeLog.asLate(control.others));
       hasLearned ||= control.hasLearned;
     }

@@ -137,18 +137,23 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
   const from = clock.now();
   const earlierMistakes = standIns.mistakes.length;
   const ageing = ageingOf(context, attempt);
-  const injected = await visitFor(context, attempt, ageing);
+  const { timesheet } = context.recorder;
+  let settledEnds = ends.length;
+  const injected = await timesheet.during('visit', () => visitFor(context, attempt, ageing));
   const { visit } = injected;
   const wait = settler.beginWait();
   let ageings = 0;
   let seenEnds = ends.length;
   let restartsLeft = restartsMax;
   for (;;) {
-    const unsettled = await instance.settle({ whilePending: ageing.once });
+    const use = ends.length > settledEnds ? 'boot' : 'settling';
+    const unsettled = await timesheet.during(use, () => instance.settle({ whilePending: ageing.once }));
+    settledEnds = ends.length;
     // A service that has crashed since the first look may take longer to start than a system may stay at work.
     if (ends.length > seenEnds && restartsLeft-- > 0) wait.markProgress();
     seenEnds = ends.length;
-    const { seen: reading, isOverdue, ...waited } = await wait.look(() => read(context, attempt, visit));
+    const takeLook = (): Promise<Reading> => timesheet.during('looking', () => read(context, attempt, visit));
+    const { seen: reading, isOverdue, ...waited } = await wait.look(takeLook);
     const busy = unsettled ?? (isOverdue ? settler.activity.ongoing : undefined);
     const { changes, late, check } = reading;
     const seen = seenIn(context, attempt, injected, reading, busy);
@@ -175,7 +180,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
     if (next === 'wait') {
       if (finding !== undefined && trial !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
         context.recorder.sight(finding, trial);
-      await wait.pause();
+      await timesheet.during('horizon', () => wait.pause());
       signal.throwIfAborted();
     } else if (next !== 'look again') {
       if (next === 'lasted' && finding !== undefined) lasting.add(finding.id);

@@ -30,6 +30,8 @@ export interface Learned extends Baseline {
   /** Those that only some runs had. */
   readonly unsteady: readonly SeenSeam[];
   readonly hasCheck: boolean;
+  /** The names of the steps that the customer may repeat. */
+  readonly repeatable: readonly string[];
   /** Of a command that has failed in a plain run. */
   readonly failedExit?: Question | undefined;
   /** For so long its work may pause without any fault. */
@@ -192,6 +194,7 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }:
       .filter(isSteady)
       .map((seam) => withDoubt(afterAnswers.has(seamName(seam)) ? { ...seam, isAfterAnswer: true } : seam)),
     unsteady: seams.filter((seam) => !isSteady(seam)),
+    repeatable: plain[0].visit.repeatable ?? [],
     hasCheck: warmUp.visit.check !== undefined,
     failedExit: plain.find(({ visit }) => visit.failedExit)?.visit.failedExit,
     pauseMs: pauseMsOf(lateness),

@@ -16,9 +16,12 @@ export interface OtherLanes {
   begin(first: FirstLane): Promise<void>;
   /** Is called once the trials are planned, with how long they would take in one lane. */
   planned(expectedMs: number): Promise<void>;
-  /** One of them has confirmed a finding. */
+  /** How many findings they have confirmed. */
+  readonly findings: number;
+  /** One of them has ended as invalid. */
   readonly haveFound: boolean;
   readonly leftovers: readonly string[];
+  soFar(): Promise<readonly LanePart[]>;
   /** Resolves with what they have explored. `atOnce`: they are stopped. */
   join(atOnce: boolean): Promise<readonly LanePart[]>;
 }

@@ -7,6 +7,7 @@ import {
   entriesOf,
   explorationOf,
   type Log,
+  standingIn,
   waitingIn,
 } from '../../../explore/index.ts';
 
@@ -32,4 +33,28 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
   if (!isOwn || waitingIn(log).includes(entry.trial)) return undefined;
   const trial = explorationOf(log).trials.find(({ name }) => name === entry.trial);
   return trial && `${trial.name}: ${trial.why ?? (trial.endings.join(', ') || 'held')}`;
+}
+
+/** `undefined`: this entry has confirmed no finding. */
+export function confirmedBy(entry: Entry, log: Log): string | undefined {
+  if (entry.is !== 'checked' || entry.check.is !== 'confirmation') return undefined;
+  const { beganMs } = entry.check.of;
+  const id = standingIn(log).find((one) => one.beganMs === beganMs)?.ending.id;
+  const isInvalid = explorationOf(log).endings.some((one) => one.id === id && verdictOfEnding(one) === 'invalid');
+  return isInvalid ? `found, confirmed: ${entriesOf(log, 'sighted').find((one) => one.id === id)?.text}` : undefined;
+}
+
+/** To write a report takes a moment, so it is done for each confirmation, and otherwise once in this time. */
+const reportEveryMs = 30_000;
+
+/** `ofOthers`: how many findings the other lanes have confirmed. */
+export function reportsDue(): (log: Log, ofOthers: number) => boolean {
+  let written = { atMs: 0, findings: 0 };
+  return (log, ofOthers) => {
+    const atMs = log.at(-1)?.atMs ?? 0;
+    const findings = ofOthers + entriesOf(log, 'checked').filter(({ check }) => check.is === 'confirmation').length;
+    if (findings === written.findings && atMs - written.atMs < reportEveryMs) return false;
+    written = { atMs, findings };
+    return true;
+  };
 }

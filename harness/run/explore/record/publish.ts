@@ -1,6 +1,9 @@
 /** Judges an exploration and stores it as a run, so that all reporters, `harness report` and `serve` know it. */
 
 import { writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { type ReportInput, runReporters } from '../../../../reports/index.ts';
+import { maskedResults, secretsOf } from '../../secrets.ts';
 import path from 'node:path';
 import { endings } from '../../../../checkers/endings/index.ts';
 import { composeVerdict } from '../../../../checkers/index.ts';
@@ -19,7 +22,24 @@ export async function publish(
   io: RunIo,
   leftovers: readonly string[] = [],
 ): Promise<RunResult> {
-  const { config, directory } = run;
+  writeFileSync(path.join(run.directory, runFiles.history), '');
+  return writeReports(run, await resultsOf(run, exploration, leftovers), io, leftovers);
+}
+
+/** For people and `--since`. The run doesn't count as finished. */
+export async function publishSoFar(run: Identity, exploration: Exploration, io: RunIo): Promise<void> {
+  const { config, registry, directory: runDirectory, secrets = secretsOf(config) } = run;
+  const doubt = `it is under way, or was killed; then go on with: harness explore --resume ${runDirectory}`;
+  const soFar = { ...exploration, doubts: [doubt, ...exploration.doubts], needs: [] };
+  const input = maskedResults(await resultsOf(run, soFar, []), secrets);
+  await writeFile(path.join(runDirectory, runFiles.exploration), `${JSON.stringify(input.evidence.exploration)}\n`);
+  const pages = config.reporters.filter((name) => name === 'html' || name === 'markdown');
+  const { colour, stdout, stderr } = io;
+  await runReporters(registry.reporters, pages, input, { runDirectory, colour, stdout, stderr });
+}
+
+async function resultsOf(run: Identity, exploration: Exploration, leftovers: readonly string[]): Promise<ReportInput> {
+  const { config } = run;
   const evidence = { ...noEvidence, workload: config.workload, exploration };
   const verdict = await composeVerdict(evidence, [endings], checkLimits);
   const exitCode = worstExitCode([
@@ -33,6 +53,5 @@ export async function publish(
     remarks: exploration.notices,
     exitCode,
   };
-  writeFileSync(path.join(directory, runFiles.history), '');
-  return writeReports(run, { verdict, evidence, run: summary }, io, leftovers);
+  return { verdict, evidence, run: summary };
 }

@@ -13,6 +13,7 @@ import {
 import type { Remark } from '../../remarks.ts';
 import type { Crash } from '../system/index.ts';
 import { stackIn } from './stack.ts';
+import { Timesheet } from './timesheet.ts';
 
 export interface RecorderOptions {
   nowMs(): number;
@@ -21,12 +22,14 @@ export interface RecorderOptions {
 }
 
 export class Recorder {
+  readonly timesheet: Timesheet;
   readonly #options: RecorderOptions;
   readonly #log: Entry[] = [];
   readonly #announced = new Set<string>();
 
   constructor(options: RecorderOptions) {
     this.#options = options;
+    this.timesheet = new Timesheet(options.nowMs);
   }
 
   get log(): Log {

@@ -46,6 +46,7 @@ export function codeSource(
             reads,
             steps: toldIn(journey),
             mayRetry: journey.mayRetry === true,
+            repeatable: [...journey.repeatable],
             subject: { title: name, journey: key, words },
             ids: reads.ids,
             ...defined({

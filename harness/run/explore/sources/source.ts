@@ -33,6 +33,8 @@ export interface Visit {
   readonly hasOverlap?: true;
   /** The step that got no answer was one that may be repeated. */
   readonly mayRetry: boolean;
+  /** The names of all that may. */
+  readonly repeatable?: readonly string[];
   readonly subject: Omit<Subject, 'alone'>;
   /** Values that are new in each visit, by the names that endings show for them. */
   readonly ids: ReadonlyMap<string, string>;

@@ -195,6 +195,7 @@ async function visit(
     steps,
     ...(actors && { actors }),
     mayRetry: hasRetry && steps.at(-1)?.outcome === 'no answer',
+    repeatable: hasRetry ? steps.map(({ name }) => name) : [],
     subject: { title: 'order', words: [] },
     ids: new Map([['id', order]]),
   };

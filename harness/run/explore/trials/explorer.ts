@@ -10,7 +10,6 @@ import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
   type AttemptOfTrial,
-  automaticRaces,
   type Check,
   changedSince,
   type DueTry,
@@ -25,20 +24,17 @@ import {
   Pairs,
   type PlannedTrial,
   type Standing,
-  schedulesOf,
   standingIn,
-  trialsAt,
   waitingIn,
 } from '../../../explore/index.ts';
 import type { Clock } from '../../stage/settle.ts';
 import { type AttemptRunner, DataLost, type Outcome, type TrialAttempt } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import { claimOf, journeyOf, type OtherLanes, type Recorder } from '../record/index.ts';
 import { isPossibleAt, noticesOnForeignStores, precautionsFor } from '../system/index.ts';
 import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
 import { awaitHorizon } from './horizon.ts';
-import { Planner } from './planner.ts';
+import { Planner, trialsOf } from './planner.ts';
 import { Races } from './races.ts';
 import { checkRepair, lookAgain } from './repairs.ts';
 import { isDisturbed, type Repeat, TrialRunner } from './trial-runner.ts';
@@ -55,6 +51,8 @@ export interface ExplorerOptions extends ExploreOptions {
   claim?(what: string): boolean;
   /** Shows what it is doing. */
   status?(phase: string): void;
+  /** Is awaited between two attempts, when nothing waits for the proxies. */
+  onPause?(): Promise<void>;
 }
 
 /** With their waits and their restarts, trials take about so many times as long as a run without faults. */
@@ -105,13 +103,16 @@ export class Explorer {
       if (!this.#hasDropped) this.#planner.remarkOnChoice(false);
       for (;;) {
         const isInvalidElsewhere = others?.haveFound === true;
-        const due = next(recorder.log, { failFast, budgetMs, canReset: runner.options.canReset, isInvalidElsewhere });
+        const due = next(recorder.log, { failFast, budgetMs, isInvalidElsewhere });
         if (due === undefined) return;
         const { length } = recorder.log;
+        recorder.timesheet.take();
         if (due.is === 'try') await this.#try(due);
         else if (due.is === 'end of trials') this.#endTrials(due);
-        else recorder.add({ is: 'checked', check: due, ...(await this.#check(due)) });
+        else
+          recorder.add({ is: 'checked', check: due, ...(await this.#check(due)), spentMs: recorder.timesheet.take() });
         assert(recorder.log.length > length, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
+        await this.#options.onPause?.();
       }
     } finally {
       await runner.close().finally(() => {
@@ -157,19 +158,11 @@ export class Explorer {
       all.flatMap(({ seams }) => seams),
       this.#options,
     );
-    const { checksEverything } = this.#runner.options.source;
-    const trialsOf = ({ name, seams, race }: Learned): readonly PlannedTrial[] =>
-      race
-        ? schedulesOf(race)
-        : [
-            ...trialsAt(name, seams, instance.nodesOf),
-            ...automaticRaces(name, seams, instance.nodesOf, checksEverything),
-          ];
     const isPossible = isPossibleAt(instance.system.state, (text) => this.#recorder.notice(text));
     const { earlier, others } = this.#options;
     const isChanged =
       earlier && changedSince(earlier, (journey) => all.find(({ name }) => name === journey)?.seams ?? []);
-    const urgent = this.#planner.add(inOrder(all.flatMap(trialsOf).filter(isPossible)), isChanged);
+    const urgent = this.#planner.add(inOrder(all.flatMap((learned) => trialsOf(learned, context)).filter(isPossible)), isChanged);
     for (const learned of all) {
       const notice = noticeOnUnsteadySeams(learned);
       if (notice !== undefined) this.#recorder.notice(notice);
@@ -204,7 +197,8 @@ export class Explorer {
     const beganAt = clock.now();
     const attempt = this.#trials.attemptOf({ trial: name, retries });
     const { learned, trial } = attempt;
-    const refused = trial.schedule && (await this.#races.prepare(learned, trial.schedule.race));
+    const race = trial.schedule?.race;
+    const refused = race && (await recorder.timesheet.during('control', () => this.#races.prepare(learned, race)));
     if (refused !== undefined)
       return recorder.add({ is: 'untried', trial: name, as: { status: 'not reached', why: refused } });
     const outcome = await this.#trials.make(attempt, mayRepeat).catch((error: unknown) => this.#leaveOut(name, error));
@@ -217,6 +211,7 @@ export class Explorer {
       trial: name,
       retries,
       ms: msOf(clock.now() - beganAt),
+      spentMs: recorder.timesheet.take(),
       ...defined({ missed, mistake, apart }),
       isDisturbed: isDisturbed(outcome),
       mayRetry: outcome.visit.mayRetry && entriesOf(recorder.log, 'spoilt').length === 0,

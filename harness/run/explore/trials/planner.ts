@@ -2,6 +2,12 @@
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import {
+  automaticRaces,
+  isSuspectedTable,
+  Order,
+  schedulesOf,
+  type SeenSeam,
+  trialsAt,
   type ExploreOptions,
   isNamed,
   type Planned,
@@ -13,7 +19,24 @@ import {
   select,
   withPartsOfNames,
 } from '../../../explore/index.ts';
+import type { AttemptContext } from '../attempt/index.ts';
+import type { Learned } from '../learn/index.ts';
 import type { Recorder } from '../record/index.ts';
+
+/** All single failures and races that the seams of a journey allow. */
+export function trialsOf(
+  { name, seams, race, repeatable }: Learned,
+  { instance: { nodesOf }, rulings, source }: AttemptContext,
+): readonly PlannedTrial[] {
+  if (race !== undefined) return schedulesOf(race);
+  const isBookkeeping = (object: string, { to }: SeenSeam): boolean =>
+    [object, `${to}/${object}`].some(rulings.isIgnored) || (isSuspectedTable(object) && !rulings.isNamed(object));
+  const order = new Order(seams, { repeatable, isBookkeeping });
+  return [
+    ...trialsAt(name, seams, nodesOf, { order }),
+    ...automaticRaces(name, seams, nodesOf, order, source.checksEverything),
+  ];
+}
 
 export class Planner {
   /** All that are possible, by name. */
@@ -76,13 +99,14 @@ export class Planner {
     const { name, alias, journey, failures, isOptional, isReduced, group, schedule } = trial;
     const seam = trial.planned[0]?.seam;
     const isAskedFor = only.includes(name) || only.includes(alias ?? name);
-    const isSampled = group !== undefined && selection.why === undefined && budgetMs === undefined && !isAskedFor;
+    const isSampled = group !== undefined && selection.why === undefined && !isAskedFor;
     if (isSampled && !this.#groups.has(group)) this.#groups.set(group, this.#groups.size);
     const unmade = { status: 'skipped', endings: [], tries: 0, reached: 0 } as const;
     return {
       trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
       isReduced,
       ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
+      ...(isSampled && budgetMs !== undefined && { fillsBudget: true }),
       ...defined({ race: schedule && raceInWords(schedule.race), doubt: seam?.doubt }),
     };
   }

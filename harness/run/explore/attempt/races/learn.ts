@@ -98,6 +98,7 @@ export class RaceLearner {
       states: [],
       path: [],
       hasCheck: false,
+      repeatable: [],
       pauseMs: 0,
       runMs: 1000,
     };
