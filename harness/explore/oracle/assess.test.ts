@@ -151,6 +151,18 @@ describe('an ending', () => {
       { ...done, mail: undefined, line: 'lines count=0 number=1 sku=a' },
     ],
     [
+      'no mail, and a smaller code of a state',
+      'review',
+      success,
+      { ...done, mail: undefined, order: 'orders code=0 state=paid' },
+    ],
+    [
+      'no mail, and a line that takes the first one back',
+      'review',
+      success,
+      { ...done, mail: undefined, back: 'lines count=-3 number=1 sku=a' },
+    ],
+    [
       'no mail, and a row of a restart',
       'lost',
       success,
@@ -217,6 +229,15 @@ describe('an ending', () => {
       summary: expect.stringContaining(words),
     }),
   );
+
+  it.each<[string, string[], string]>([
+    ['row', ['lines sku=a', 'wallets cents=5'], 'something is missing in wallets, lines'],
+    ['write', ['stock changed left=-1', 'wallets changed cents=-5'], 'wallets.cents has not moved by -5'],
+  ])('names the lost %s with money first', (_, [first, second], words) => {
+    const lost = { steps: success, states: [[], effectsOf({ first, second })], path: [] };
+    const oracle = new Oracle(new Map([['order', lost]]), readRulings(''));
+    expect(oracle.assess({ journey: 'order', steps: success, effects: [] }).finding?.summary).toContain(words);
+  });
 
   it('suggests an entry with the columns that differ, which accepts it', () => {
     const state = { ...done, user: 'users balance=85 paid_until=+37d' };

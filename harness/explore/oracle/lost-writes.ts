@@ -3,6 +3,7 @@ import { areEqual, columnsBetween, type Effect, type Form, pairsOf } from '../mo
 import { compensationIn } from './compensation.ts';
 import { type FailureFacts, type Found, withCheck } from './facts.ts';
 import type { Path } from './path.ts';
+import { worstFirst } from './summary.ts';
 
 interface Behind {
   /** The row as it should be. */
@@ -34,7 +35,9 @@ export function lostWrites(facts: FailureFacts): Found {
   });
 }
 
-function rowsBehind({ missing, extra, path }: FailureFacts): readonly Behind[] {
+function rowsBehind(facts: FailureFacts): readonly Behind[] {
+  const { extra, path } = facts;
+  const missing = worstFirst(facts.missing);
   const pairs = pairsOf(missing, extra);
   return missing.flatMap((usual, at) => {
     const found = extra[pairs.get(at) ?? -1];
