@@ -59,6 +59,8 @@ describe('an ending', () => {
     ['another type of result, and nothing of that step', ofType('PaymentQueued'), placed, 'review'],
     ['an error type, and nothing of that step', ofType('PaymentError'), placed, undefined],
     ['an error type, and all of that step', ofType('PaymentError'), paid, undefined],
+    ['an error type that refuses, and nothing of that step', ofType('PaymentDeclinedError'), placed, undefined],
+    ['an error type that refuses, and all of that step', ofType('PaymentDeclinedError'), paid, 'review'],
     ['an error type, and half of that step', ofType('PaymentError'), { ...placed, payments: [capture] }, 'half done'],
     ['an error type, and a further step', [...ofType('PaymentError'), step('ship')], paid, 'review'],
     ['a row in an ignored table', success, { ...paid, audit: [{}] }, undefined],

@@ -104,10 +104,13 @@ export function halfDone(facts: FailureFacts): Found {
   return { summary: `${listed(tablesOf(standing))} took effect, and ${rest}`, effects: standing };
 }
 
-export const otherAnswer = (facts: FailureFacts): Found =>
-  facts.told === 'another answer' &&
-  !facts.endsInErrorType &&
-  withMoneyThatStands(facts, { summary: otherAnswerIn(facts) });
+/** An error type of GraphQL promises nothing, unless it refuses, as `PaymentDeclinedError` does. */
+export function otherAnswer(facts: FailureFacts): Found {
+  const { told, endsInErrorType, oddStep, sinceOddStep, missing, extra } = facts;
+  const isDone = sinceOddStep.length > 0 && missing.length + extra.length === 0;
+  const isOther = told === 'another answer' && (!endsInErrorType || (isDone && namesRefusal(oddStep?.result ?? '')));
+  return isOther && withMoneyThatStands(facts, { summary: otherAnswerIn(facts) });
+}
 
 /** The last step may have ended as it always does. */
 function otherAnswerIn({ oddStep, usualStep, steps }: FailureFacts): string {
