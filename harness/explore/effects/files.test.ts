@@ -23,6 +23,13 @@ test('masks what is new in each run, also where a later name has no digit or ano
   ]);
 });
 
+test('compares the removal of a file that counts, as by a late clean-up', () => {
+  const run = (number: number): string[] => [`added uploads/${number}.pdf 3`];
+  expect(effectsOf(run, 'removed uploads/4.pdf 3', 'removed uploads/4.part 3')).toEqual([
+    'api/data removed path=uploads/*.pdf size=3',
+  ]);
+});
+
 test('leaves out a size that varies', () => {
   expect(effectsOf((number) => [`added ${number}.pdf ${number}`], 'added 4.pdf 9')).toEqual(['api/data path=*.pdf']);
 });

@@ -52,7 +52,8 @@ export class SteadyFiles {
   }
 
   #asEffect(file: Change): Change | undefined {
-    if (file.is !== 'added') return undefined;
+    // No fault-free run removes a file that counts. A late clean-up that does has lost an upload.
+    if (file.is === 'changed') return undefined;
     for (const { usual, patterns } of this.#layouts) {
       const path = patternOf(file, usual);
       const hasSize = patterns.get(`${file.table} ${path}`);
