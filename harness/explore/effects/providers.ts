@@ -11,7 +11,7 @@ export function providerReader(
   roleOf: (node: string) => string,
   isOutside: (node: string) => boolean,
 ): StoreReader {
-  const tables = new Map<string, Map<string, Row>>();
+  let tables = new Map<string, Map<string, Row>>();
   plane.onTraffic(({ id, protocol = '', to, method, path, effect, forwardedAt, idempotencyKey, requestDigest }) => {
     const mayHaveWritten = effect === 'applied' || (effect === 'unknown' && forwardedAt !== undefined);
     if (!protocol.startsWith('http') || !mayHaveWritten || !isOutside(to)) return;
@@ -30,5 +30,13 @@ export function providerReader(
       unread: [],
     }),
     age: () => Promise.resolve(0),
+    // After a counter is set back, a key such as `order-7` comes again, for a new call.
+    save() {
+      const saved = structuredClone(tables);
+      const restore = async (): Promise<void> => {
+        tables = structuredClone(saved);
+      };
+      return Promise.resolve({ restore, discard: () => Promise.resolve() });
+    },
   };
 }
