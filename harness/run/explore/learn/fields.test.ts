@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Secrets } from '../../../../core/secrets/index.ts';
 import { readingOf } from './fields.ts';
 import { UsualRead } from './usual-read.ts';
 
@@ -22,6 +23,21 @@ describe('a response', () => {
         tags: number === 7 ? ['b', 'a'] : ['a', 'b'],
       });
     expect(differences(page)).toEqual([[], [{ field: '$user.*.status', seen: 'new', usual: 'paid' }]]);
+  });
+
+  it('shows no secret, since a difference has the name of its field apart from the values', () => {
+    const page = (_id: string, _number: number, status: string): string =>
+      JSON.stringify({ smtp: { password: `hunter2${status}` }, link: `/get?token=Zx81Lq0PwT55${status}aaaaaaaa` });
+    const [same, other] = differences(page);
+    expect([same?.length, other?.length]).toEqual([0, 2]);
+    expect(JSON.stringify(other)).not.toMatch(/hunter2|Zx81/);
+  });
+
+  it('leaves a known secret in a form in which it is found', () => {
+    const secrets = new Secrets();
+    secrets.learn({ API_KEY: 'k3+9/x=Zp0aa==' });
+    const shown = secrets.shown(differences((_id, _number, status) => `{"note":"${status} k3+9/x=Zp0aa=="}`));
+    expect(shown[1]).toMatchObject([{ seen: 'new_***API_KEY***' }]);
   });
 
   it('is compared by its visible text if it is HTML', () => {

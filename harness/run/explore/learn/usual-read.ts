@@ -1,4 +1,5 @@
 /** What one read shows to customers without faults, in each state of their journey. */
+import { Secrets } from '../../../../core/secrets/index.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { digestOf, type FieldDifference, type ReadBack, statusField } from '../../../explore/index.ts';
 import type { Reading } from './fields.ts';
@@ -10,11 +11,18 @@ const lengthMax = 60;
 
 /** As in a line of an ending, which has no spaces. */
 function wordOf(text: string): string {
-  const word = text.replace(/[\s=]/g, '_');
+  const word = text.replace(/\s/g, '_');
   return word.length > lengthMax ? `${word.slice(0, lengthMax - 8)}…${digestOf(word).slice(0, 6)}` : word;
 }
 
-const textOf = (values: readonly string[] | undefined): string | undefined => values && wordOf(values.join(','));
+/** A secret is known by the name of its field. A difference is stored and printed with the two apart. */
+const byName = new Secrets();
+
+function textOf(field: string, values: readonly string[] | undefined): string | null {
+  if (values === undefined) return null;
+  const name = field.replace(/(?:\.\*)+$/, '');
+  return wordOf(values.map((value) => byName.shown({ [name]: value })[name]).join(','));
+}
 
 export class UsualRead {
   readonly name: string;
@@ -83,7 +91,7 @@ export class UsualRead {
 
   #childOf(parent: string, key: string): string {
     const isId = this.#keyedByIds.has(parent) && !this.#sharedKeys.has(key);
-    return `${parent}${parent && '.'}${isId ? '*' : wordOf(key)}`;
+    return `${parent}${parent && '.'}${isId ? '*' : wordOf(key.replaceAll('=', '_'))}`;
   }
 
   #fieldsOf({ leaves }: Reading): Fields {
@@ -109,13 +117,10 @@ export class UsualRead {
 }
 
 function differencesOf(seen: Fields, usual: Fields): readonly FieldDifference[] {
-  const all = [...new Set([...seen.keys(), ...usual.keys()])].sort().map((field) => ({
-    field,
-    seen: textOf(seen.get(field)) ?? null,
-    usual: textOf(usual.get(field)) ?? null,
-  }));
-  return all
-    .filter((one) => one.seen !== one.usual)
+  return [...new Set([...seen.keys(), ...usual.keys()])]
+    .sort()
+    .filter((field) => seen.get(field)?.join() !== usual.get(field)?.join())
+    .map((field) => ({ field, seen: textOf(field, seen.get(field)), usual: textOf(field, usual.get(field)) }))
     .sort((a, b) => weightOf(b) - weightOf(a) || depthOf(b) - depthOf(a))
     .slice(0, differencesMax);
 }
