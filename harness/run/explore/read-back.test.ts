@@ -180,7 +180,8 @@ describe('a read that is sent again', () => {
     const withLateWork: Blueprint = { ...shop, handOver: 'outbox', noise: ['slow relay'] };
     const found = await exploreSimulated(withLateWork, { system, only: ['lost-response'] });
     expect(found.endings.map(({ summary }) => summary)).toEqual([]);
-    expect(found.notCompared).toContainEqual({ name: 'counts.value', why: 'a mere read changes it' });
+    // A timer may have moved it, so only the user can say that it is bookkeeping.
+    expect([found.verdict, found.questions?.map(({ name }) => name)]).toEqual(['unknown', ['counts.value']]);
   });
 
   it('asks if it is stale for later customers too', async () => {

@@ -21,6 +21,8 @@ export interface LearnedReads {
    */
   readonly bookkeeping: readonly string[];
   readonly suspected: readonly string[];
+  /** Columns that have changed within a horizon after a read. They are not compared, and each is a question. */
+  readonly late?: readonly string[];
 }
 
 interface Runs extends FaultFreeRuns {
@@ -69,8 +71,8 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
   // The others were read at one moment, and so have all seen the same of what customers share.
   const last = (await runWith())?.visit.reads;
   if (last !== undefined) await changesBy(context, async () => usual.learn(await usual.read(last)));
-  const flushed = runs.hasLateWork && last !== undefined ? await learnLateCounts(context) : [];
-  return { usual, suspected: effects.suspected, bookkeeping: [...effects.bookkeeping, ...flushed] };
+  const late = runs.hasLateWork && last !== undefined ? await learnLateCounts(context) : [];
+  return { usual, ...effects, late };
 }
 
 async function readInPause(

@@ -13,6 +13,7 @@ export interface FaultFreeRuns {
   readonly plain: readonly [CleanRun, ...CleanRun[]];
   /** Then the warm-up may have met the late work of another journey's. */
   readonly hasLateWork: boolean;
+  readonly reads?: { readonly late?: readonly string[] } | undefined;
 }
 
 const difference = /^[+-][\d.]+$/;
@@ -46,6 +47,10 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
     ...varying.map((what) => ({
       name: what,
       text: `${what} varies among the runs of ${name} without faults, so it is not compared`,
+    })),
+    ...(runs.reads?.late ?? []).map((what) => ({
+      name: what,
+      text: `${what} changes some time after the reads of ${name}, as a count does that is flushed from memory, so it is not compared`,
     })),
     ...madeOnce(runs, masks).map((what) => ({
       name: what,
