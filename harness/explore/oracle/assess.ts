@@ -7,6 +7,7 @@ import { type Effect, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '.
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
+import { compensationIn } from './compensation.ts';
 import { danglingIn } from './dangling.ts';
 import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
@@ -64,7 +65,9 @@ export class Oracle {
     };
     const oddReads = oddReadsIn(seen, judged, this.#baselineOf(seen.journey, names).states, this.#rulings);
     const hasRetryRow = mayRetry && whole.differences.extra.some(isNewRecord);
-    const finding = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow, judgeWith);
+    // After a refund, a read is right to show the state before the purchase.
+    const isTakenBack = oddReads.length > 0 && compensationIn(facts).some(({ kind }) => kind === 'call');
+    const finding = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow || isTakenBack, judgeWith);
     const others = (name: string): readonly string[] => names.filter((other) => other !== name);
     const isWider = distanceOf(whole) !== distanceOf(judged);
     const differing = names.filter(

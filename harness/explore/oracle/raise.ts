@@ -9,26 +9,28 @@ import type { Finding } from './finding.ts';
 import { none, type OddRead, oddReadsInWords, tableOfRead } from './read-back.ts';
 
 /**
- * `hasRetryRow`: a row shows that work is being tried again. `judgeWith` judges the ending again, with these reads. An
- * ending that breaks a promise already, or that the accept file rules on, keeps its kind and its lines.
+ * `mayBeBehind`: the stores show that work is being tried again, or was taken back. `judgeWith` judges the ending
+ * again, with these reads. An ending that breaks a promise already, or that the accept file rules on, keeps its kind
+ * and its lines.
  */
 export function raisedBy(
   odd: readonly OddRead[],
   comparison: Comparison,
   ofStores: Finding | undefined,
-  hasRetryRow: boolean,
+  mayBeBehind: boolean,
   judgeWith: (reads: readonly OddRead[], comparison: Comparison) => Finding | undefined,
 ): Finding | undefined {
   if (ofStores !== undefined && (ofStores.ruling !== undefined || breaksPromise(ofStores)))
     return withMentionOf(odd, ofStores);
-  const harmful = odd.filter((read) => isHarmful(read, comparison, hasRetryRow));
+  const harmful = odd.filter((read) => isHarmful(read, comparison, mayBeBehind));
   const others = ofStores === undefined ? odd.map((read): OddRead => ({ ...read, is: 'other' })) : [];
   const reads = harmful.length > 0 ? harmful : others;
   const raised = reads.length === 0 ? undefined : judgeWith(reads, withReads(comparison, reads));
   if (raised === undefined || (ofStores !== undefined && !breaksPromise(raised))) return ofStores;
-  // To accept a read accepts no difference of the stores.
-  if (ofStores !== undefined && raised.ruling?.is === 'accepted') return ofStores;
-  return { ...raised, harm: 'read' };
+  // To accept a read accepts no difference of the stores, and no other read.
+  const rest = odd.filter(({ name }) => !reads.some((read) => read.name === name));
+  const behind = raised.ruling?.is === 'accepted' && raisedBy(rest, comparison, ofStores, mayBeBehind, judgeWith);
+  return behind || { ...raised, harm: 'read' };
 }
 
 function withMentionOf(odd: readonly OddRead[], finding: Finding): Finding {
@@ -42,10 +44,10 @@ function withMentionOf(odd: readonly OddRead[], finding: Finding): Finding {
 }
 
 /** A read may also be right to show an earlier state: if the work has stopped halfway, or still goes on. */
-function isHarmful({ is, laterRows }: OddRead, { compared, differences }: Comparison, hasRetryRow: boolean): boolean {
+function isHarmful({ is, laterRows }: OddRead, { compared, differences }: Comparison, mayBeBehind: boolean): boolean {
   if (is !== 'stale') return is === 'failing';
   const { extra, saysOtherwise } = differences;
-  if (hasRetryRow || saysOtherwise || extra.some(isWaiting)) return false;
+  if (mayBeBehind || saysOtherwise || extra.some(isWaiting)) return false;
   return laterRows === 'all' || (laterRows === 'most' && compared.told === 'success' && !extra.some(isNewRecord));
 }
 

@@ -4,9 +4,10 @@
  */
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { type Effect, minus, withoutPolls } from '../model/index.ts';
+import { areSameState, type Effect, isBlob, isRecord, minus, withoutPolls } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import type { Comparison } from './compare.ts';
+import { isMasked } from './lost-writes.ts';
 
 export interface FieldDifference {
   readonly field: string;
@@ -51,7 +52,14 @@ type State = readonly Effect[];
 /** Its name in the lines of an ending and in the accept file, which have no spaces: `GET:/orders/:id`. */
 export const tableOfRead = (name: string): string => name.replace(' ', ':').replace(/\s/g, '');
 
-const rowsOf = (state: State = []): State => state.filter(({ kind, is }) => kind === 'rows' && is === 'added');
+const rowsOf = (state: State): State =>
+  state.filter((one) => (one.kind === 'rows' || isBlob(one)) && one.is === 'added');
+
+/** Tell two states apart that have the same new rows. A time that was touched shows no progress. */
+const writesOf = (state: State): State =>
+  state.filter(
+    (one) => isRecord(one) && (one.is !== 'changed' || [...one.cells.keys()].some((column) => !isMasked(one, column))),
+  );
 
 /** `states`: the fault-free ones, without what the comparison leaves out. */
 export function oddReadsIn(
@@ -61,61 +69,69 @@ export function oddReadsIn(
   rulings: Rulings,
 ): readonly OddRead[] {
   if (readBack === undefined || compared.told === 'another answer') return [];
-  const rows = rowsOf(differences.effects);
-  const reached = statesReached(compared.told, steps, rows, states);
+  const { effects } = differences;
+  const reached = statesReached(compared.told, steps, effects, states);
   const [first = 0] = reached;
+  const ignoredWords = ignoredWordsOf(readBack.reads, states, rulings);
   return readBack.reads.flatMap(({ name, status, unlike: all }): OddRead | [] => {
-    const unlike = all.map((fields) => fields?.filter(({ field }) => !isIgnored(name, field, rulings)));
+    const isCompared = ({ field }: FieldDifference): boolean =>
+      !rulings.isIgnored(`${tableOfRead(name)}.${field}`) && !ignoredWords.includes(lastWordOf(field));
+    const unlike = all.map((fields) => fields?.filter(isCompared));
     const fields = unlike[reached.at(-1) ?? 0] ?? [];
     if (status === 429 || reached.some((state) => (unlike[state] ?? []).length === 0)) return [];
     if (status >= 500) return { name, is: 'failing', fields };
     const earlier = unlike.findLastIndex((some, state) => state < first && some?.length === 0);
     if (earlier !== -1)
-      return { name, is: 'stale', fields, laterRows: laterRowsIn(rows, states[earlier], states[first]) };
-    const isCached = fields[0]?.field !== statusField && isSameInAllStates(unlike);
-    return readBack.hasAged || isCached ? [] : { name, is: 'other', fields };
+      return { name, is: 'stale', fields, laterRows: laterRowsIn(effects, states[earlier], states[first]) };
+    return readBack.hasAged && status !== 0 ? [] : { name, is: 'other', fields };
   });
 }
 
-/** Those that fit what the customer was told, and whose rows are nearest. Several, if a step adds no row. */
+/** Those that fit what the customer was told, and whose rows are nearest. Several, if the stores don't tell. */
 function statesReached(
   told: Ending['told'],
   given: readonly ToldStep[],
-  rows: State,
+  effects: State,
   states: readonly State[],
 ): readonly number[] {
+  const rows = rowsOf(effects);
   const steps = withoutPolls(given);
   const answered = told === 'success' ? steps.length : steps.findIndex(({ outcome }) => outcome === 'no answer');
   const allowed = [...states.keys()].slice(answered, steps.length + 1);
   const distances = allowed.map((at) => {
-    const usual = rowsOf(states[at]);
+    const usual = rowsOf(states[at] ?? []);
     return minus(usual, rows).length + minus(rows, usual).length;
   });
-  return allowed.filter((_, at) => distances[at] === Math.min(...distances));
+  const nearest = allowed.filter((_, at) => distances[at] === Math.min(...distances));
+  const equal = nearest.filter((at) => areSameState(writesOf(states[at] ?? []), writesOf(effects)));
+  return equal.length > 0 ? equal : nearest;
 }
 
-function laterRowsIn(rows: State, earlier: State | undefined, later: State | undefined): OddRead['laterRows'] {
-  const added = minus(rowsOf(later), rowsOf(earlier));
-  const gone = minus(rowsOf(earlier), rowsOf(later));
-  const surplus = minus(rows, rowsOf(later));
-  const lacking = minus(added, rows).length;
+function laterRowsIn(effects: State, earlier: State = [], later: State = []): OddRead['laterRows'] {
+  const telling = areSameState(rowsOf(earlier), rowsOf(later)) ? writesOf : rowsOf;
+  const added = minus(telling(later), telling(earlier));
+  const gone = minus(telling(earlier), telling(later));
+  const surplus = minus(telling(effects), telling(later));
+  const lacking = minus(added, telling(effects)).length;
   if (minus(gone, surplus).length < gone.length) return undefined;
   if (lacking === 0) return 'all';
   return 2 * lacking < added.length ? 'most' : undefined;
 }
 
-/** Then a cache that nothing drops answers it, and a fault that costs the cache makes it fresher than usual. */
-function isSameInAllStates(unlike: readonly (readonly FieldDifference[] | undefined)[]): boolean {
-  const known = unlike.flatMap((fields) => (fields === undefined ? [] : JSON.stringify(fields)));
-  return known.length > 1 && new Set(known).size === 1;
-}
-
 const lastWordOf = (name: string): string => name.replace(/^.*\./, '').replaceAll('_', '').toLowerCase();
 
-/** A column that the user has called bookkeeping is that in a response too. */
-const isIgnored = (read: string, field: string, rulings: Rulings): boolean =>
-  rulings.isIgnored(`${tableOfRead(read)}.${field}`) ||
-  rulings.ignored.some((key) => key.includes('.') && lastWordOf(key) === lastWordOf(field) && !key.endsWith('*'));
+/**
+ * A column that the user has called bookkeeping is that in a response too. But to ignore `jobs.status` says nothing of
+ * a field `status` that may show `orders.status`.
+ */
+function ignoredWordsOf(reads: readonly ReadBack[], states: readonly State[], { ignored }: Rulings): readonly string[] {
+  const compared = new Set(states.flat().flatMap(({ cells }) => [...cells.keys()].map(lastWordOf)));
+  const isOfRead = (key: string): boolean => reads.some(({ name }) => key.startsWith(`${tableOfRead(name)}.`));
+  return ignored
+    .filter((key) => key.includes('.') && !key.endsWith('*') && !isOfRead(key))
+    .map(lastWordOf)
+    .filter((word) => !compared.has(word));
+}
 
 const fieldsInSummary = 2;
 export const none = '(none)';
