@@ -59,6 +59,7 @@ export {
   pathOf,
   type ReadBack,
   readRulings,
+  type OddRead,
   statusField,
   storeBaseline,
   tableOfRead,

@@ -6,6 +6,6 @@ export type { Baseline } from './compare.ts';
 export { type Assessment, type Finding, isOpen, type Observation } from './finding.ts';
 export { readRulings } from './judge.ts';
 export { formsOn, pathOf } from './path.ts';
-export { type FieldDifference, type ReadBack, statusField, tableOfRead } from './read-back.ts';
+export { type FieldDifference, type OddRead, type ReadBack, statusField, tableOfRead } from './read-back.ts';
 export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.ts';
 export { judgementIn, loadBaseline, loadObservation, storeBaseline } from './stored.ts';

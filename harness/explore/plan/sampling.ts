@@ -10,8 +10,8 @@ import { isDurable, type SeenSeam, stepOf } from './seams.ts';
 
 export interface SampleGroup {
   /**
-   * They are one statement, nothing of their step is durable yet, or their transaction is rolled back. Otherwise a read whose error is
-   * swallowed would lose the rest of the work, so samples that hold say nothing of their neighbours.
+   * They are one statement, nothing of their step is durable yet, or their transaction is rolled back. Otherwise a read
+   * whose error is swallowed would lose the rest of the work, so samples that hold say nothing of their neighbours.
    */
   readonly mayHoldAlike: boolean;
 }

@@ -9,7 +9,7 @@ import type { HttpRequest } from '../../journeys/messages.ts';
 import type { Reads } from './sources/index.ts';
 import type { RunningSystem } from './system/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
-import { type Explored, exploredIn, exploreSimulated } from './test-support/index.ts';
+import { type Explored, exploredIn, exploreSimulated, teamRulings } from './test-support/index.ts';
 
 interface Moment {
   /** Of the customer's row. */
@@ -148,7 +148,6 @@ describe('a read that is sent again', () => {
       ({ state, customers }) => ({ state, all: Array(customers).fill('paid') }),
       'all.* of GET /order',
     ],
-    ['what other trials have left', ({ state, failures }) => ({ state, failures }), 'failures of GET /order'],
     ['a status', ({ state, customers }) => (customers % 2 === 0 ? 404 : { state }), 'the response to GET /order'],
     [
       'a session that a restart ends',
@@ -160,6 +159,14 @@ describe('a read that is sent again', () => {
     const found = await exploreSimulated(shop, { system: withPage(page), only: [only ?? lostAnswer], ages: false });
     expect(kindsIn(found), found.summary).toEqual(['valid']);
     expect(found.notCompared).toContainEqual(expect.objectContaining({ name }));
+  });
+
+  it('asks about what a trial has changed for all later customers, and blames no trial for it', async () => {
+    const simulation = { system: withPage(({ state, failures }) => ({ state, failures })), only: [lostAnswer], ages: false };
+    const found = await exploreSimulated(shop, simulation);
+    expect([kindsIn(found), found.questions?.map(({ name }) => name)]).toEqual([['unknown'], ['GET:/order.failures']]);
+    const rulings = { ...teamRulings, isIgnored: (name: string) => name === 'GET:/order.failures' };
+    expect(kindsIn(await exploreSimulated(shop, { ...simulation, rulings }))).toEqual(['valid']);
   });
 
   it('blames no trial for a count of cached reads, which only reading back moves, and which is flushed late', async () => {

@@ -2,7 +2,8 @@
  * A read may show what other trials have left, or what a restart changes, such as a session in memory. That is no
  * ending of this trial. A control finds it out: a customer without faults reads too, after the same restarts.
  */
-import { tableOfRead } from '../../../explore/index.ts';
+import type { Question } from '../../../../core/evidence/exploration.ts';
+import { type OddRead, statusField, tableOfRead } from '../../../explore/index.ts';
 import type { NodeEnd } from '../system/index.ts';
 import type { Attempt, AttemptContext, Outcome } from './attempt.ts';
 import { recordLate } from './late.ts';
@@ -30,13 +31,7 @@ export class ReadControl {
     recordLate(context, late);
     // A read that fails for everybody is harm.
     usual.learn(new Map([...oddReadings].filter(([, { status }]) => status > 0 && status < 500)));
-    for (const { name } of oddReads.filter(({ is }) => is === 'stale' && !hasRestarted))
-      context.recorder.ask([
-        {
-          name: tableOfRead(name),
-          text: `after a trial, ${name} shows an earlier state to customers without faults too; if it shows what others have left, ignore ${tableOfRead(name)}`,
-        },
-      ]);
+    if (!hasRestarted) context.recorder.ask(oddReads.flatMap(questionsOn));
     return withAssessment(outcome, assessWith(context, outcome, usual, outcome.oddReadings));
   }
 
@@ -56,4 +51,15 @@ export class ReadControl {
     changeLog.close();
     return true;
   }
+}
+
+/** The fault may also have spoilt the read for all later customers, and only a person can tell. */
+function questionsOn({ name, is, fields }: OddRead): readonly Question[] {
+  if (is === 'failing') return [];
+  const [first, second] = fields.map(({ field }) => field);
+  const isOneField = is === 'other' && first !== undefined && first !== statusField && second === undefined;
+  const key = isOneField ? `${tableOfRead(name)}.${first}` : tableOfRead(name);
+  const shown = is === 'stale' ? 'an earlier state' : `another ${first ?? 'response'}`;
+  const text = `after a trial, ${name} shows ${shown} to customers without faults too; if it shows what others have left, ignore ${key}`;
+  return [{ name: key, text }];
 }

@@ -5,7 +5,11 @@ import type { SeenSeam } from '../../../explore/index.ts';
 
 /** The proxies record no more of a statement. */
 const recordedLength = 200;
-const literal = /'(?:[^'\\]|\\.|'')*(?:'|\\?$)/g;
+/** The last one may be cut off. */
+const literals = {
+  postgres: /\bE'(?:[^'\\]|\\.|'')*(?:'|\\?$)|'(?:[^']|'')*(?:'|$)|(\$(?:[a-z_]\w*)?\$).*?(?:\1|$)/gi,
+  mysql: /(['"])(?:(?!\1)[^\\]|\\.|\1\1)*(?:\1|\\?$)/g,
+};
 
 export const contextOf = (seam: SeenSeam, all: readonly SeenSeam[]): Pick<Seam, 'statement' | 'during'> =>
   defined({ statement: statementOf(seam), during: workOf(seam, all) });
@@ -13,7 +17,7 @@ export const contextOf = (seam: SeenSeam, all: readonly SeenSeam[]): Pick<Seam, 
 /** Without its literals, which are those of a run without faults, and may be secret. */
 function statementOf({ record }: SeenSeam): string | undefined {
   if (record?.protocol !== 'postgres' && record?.protocol !== 'mysql') return undefined;
-  const text = record.path.replace(/\s+/g, ' ').trim().replace(literal, '?');
+  const text = record.path.replace(/\s+/g, ' ').trim().replace(literals[record.protocol], '?');
   // A COMMIT has its statements in its name.
   if (!text.includes(' ')) return undefined;
   if (record.path.length < recordedLength) return text;
