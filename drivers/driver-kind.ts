@@ -29,6 +29,8 @@ export interface DriverOptions {
   readonly breaks: ReadonlySet<MachinePart>;
   /** The nodes are the services of this project. */
   readonly project?: ComposeProject | undefined;
+  /** Its published ports belong to another copy of it. */
+  readonly leavesPortsOut?: boolean | undefined;
   /** The result of `survey`. */
   readonly found?: FoundSystem | undefined;
 }

@@ -50,6 +50,8 @@ export interface ListenOn extends Spoken {
   readonly host?: string;
   /** Default: any free port. */
   readonly port?: number;
+  /** Is called for each connection. */
+  readonly onCaller?: () => unknown;
 }
 
 export interface OpenEdge {
@@ -63,7 +65,7 @@ export interface OpenLink {
   /** Takes over a caller that has connected elsewhere. Its socket must be half-open. */
   admit(caller: Socket): void;
   /** Opens one more listener that leads into the link. */
-  listen(listenOn?: Pick<ListenOn, 'host' | 'port'>): Promise<OpenEdge>;
+  listen(listenOn?: Pick<ListenOn, 'host' | 'port' | 'onCaller'>): Promise<OpenEdge>;
 }
 
 export interface ProxyPlane extends FaultPlane {
@@ -190,9 +192,9 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     return route;
   };
 
-  const listen = async (route: Route, { host = '127.0.0.1', port }: ListenOn): Promise<OpenEdge> => {
+  const listen = async (route: Route, { host = '127.0.0.1', port, onCaller }: ListenOn): Promise<OpenEdge> => {
     if (closed) throw new Error(`Cannot open link ${route.name}: the proxies are closed.`);
-    const listener = route.addListener(host, port);
+    const listener = route.addListener(host, port, onCaller);
     const listening = await listener.open();
     if (closed) throw new Error(`Cannot open link ${route.name}: the proxies were closed in the meantime.`);
     const url = httpUrl({ host, port: listening });

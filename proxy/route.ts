@@ -54,7 +54,7 @@ export class Route {
   }
 
   /** The listener is still to be opened. */
-  addListener(host: string, port: number | undefined): LinkListener {
+  addListener(host: string, port: number | undefined, onCaller?: () => unknown): LinkListener {
     const listener = new LinkListener({
       host,
       port,
@@ -62,6 +62,7 @@ export class Route {
       callee: this.callee,
       accept: (caller) => {
         this.#wasUsed = true;
+        onCaller?.();
         this.recorder.accept(caller);
       },
     });

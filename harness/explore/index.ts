@@ -19,6 +19,7 @@ export {
   withNames,
 } from './effects/index.ts';
 export {
+  areSameState,
   type Change,
   digestOf,
   distinct,
@@ -54,12 +55,12 @@ export {
   judgementIn,
   loadObservation,
   type Observation,
+  type OddRead,
   Oracle,
   type Order,
   pathOf,
   type ReadBack,
   readRulings,
-  type OddRead,
   statusField,
   storeBaseline,
   tableOfRead,
@@ -74,6 +75,7 @@ export {
   inOrder,
   isDurable,
   isNamed,
+  isWholeName,
   keyOf,
   leaveSenderInDoubt,
   type NodeCount,
@@ -85,8 +87,8 @@ export {
   type PlannedTrial,
   type Point,
   type Precaution,
-  Order,
   type Race,
+  Ranking,
   raceInWords,
   refuseImpossible,
   type SampleGroup,
@@ -109,5 +111,12 @@ export {
   withPartsOfNames,
   writesAfterAnswers,
 } from './plan/index.ts';
-export { addRuling, isSuspectedTable, namesForeignKey, type Rulings, suspectsIn, usualAcceptFile } from './policy/index.ts';
+export {
+  addRuling,
+  isSuspectedTable,
+  namesForeignKey,
+  type Rulings,
+  suspectsIn,
+  usualAcceptFile,
+} from './policy/index.ts';
 export * from './verdict/index.ts';

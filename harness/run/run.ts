@@ -20,6 +20,7 @@ import {
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
 import type { ClientStats } from '../client/index.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
+import type { PublishedPorts } from './deploy/options.ts';
 import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
 import { guard } from './guard.ts';
 import type { RunObserver } from './io.ts';
@@ -61,6 +62,7 @@ export interface RunPlace {
   readonly signal: AbortSignal;
   readonly observer: RunObserver;
   readonly limits: RunLimits;
+  readonly ports?: PublishedPorts;
 }
 
 /**
@@ -145,6 +147,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     note: observer.note,
     breaks: prepared.breaks,
     project: target.project,
+    leavesPortsOut: place.ports?.areLeftOut,
     found: prepared.found,
   });
   driver.onLost((reason) => evidence.lose(reason));

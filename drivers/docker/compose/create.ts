@@ -24,6 +24,7 @@ export interface Creation {
   /** The nodes that the target expects. */
   readonly nodes: readonly string[];
   readonly outside: Outside | undefined;
+  readonly leavesPortsOut?: boolean | undefined;
   readonly base: string | undefined;
   readonly runsDirectory: string;
   readonly note: (text: string) => void;
@@ -54,7 +55,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
   // What can be refused is, before anything takes time.
   const { nodes } = hold(own, '');
   refuseOtherNodes([...nodes.keys()], creation.nodes);
-  await refuseTakenPorts(nodes);
+  if (creation.leavesPortsOut !== true) await refuseTakenPorts(nodes);
   const image = await ensureRelayImage(engine, { note, ...defined({ base: creation.base }) });
   const copying = withCopies(own, {
     docker: engine.docker,

@@ -32,6 +32,7 @@ export interface ComposeDriverOptions {
   readonly runsDirectory: string;
   readonly journal: Journal;
   readonly note: (text: string) => void;
+  readonly leavesPortsOut?: boolean | undefined;
   /** The image that the one of the relays is built from. */
   readonly base: string | undefined;
 }

@@ -35,16 +35,16 @@ export function lanesFor(
   wanted: number | undefined,
   context: RegistryContext,
 ): OtherLanes | undefined {
-  const isSingle = (options.command ?? config.attach ?? config.basePort) !== undefined;
+  const isSingle = (config.attach ?? config.basePort) !== undefined;
   if (isSingle && wanted !== undefined && wanted > 1)
     throw new UsageError({
       code: 'conflicting-settings',
-      happened: 'a command as the journey, --attach and --base-port allow only one lane',
+      happened: '--attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
   // Containers and hosts may have fixed ports and volumes, and their load doesn't show here. Processes without networks
-  // of their own may all reach one database of this machine.
-  const mayChoose = config.driver === 'local' && isInside(context.environment);
+  // of their own may all reach one database of this machine. A command may keep its cookies in one file.
+  const mayChoose = config.driver === 'local' && isInside(context.environment) && options.command === undefined;
   return isSingle || wanted === 1 || options.lane !== undefined || (wanted === undefined && !mayChoose)
     ? undefined
     : new Lanes(wanted, context);
@@ -53,6 +53,7 @@ export function lanesFor(
 class Lanes implements OtherLanes {
   haveFound = false;
   findings = 0;
+  count = 1;
   readonly leftovers: string[] = [];
   readonly #wanted: number | undefined;
   readonly #context: RegistryContext;
@@ -80,7 +81,13 @@ class Lanes implements OtherLanes {
     const { config, target } = first.prepared;
     for (let index = 2; index <= (this.#wanted ?? automaticLanesMax); index += 1)
       this.#lanes.push(await this.#prepare(index));
-    if (this.#wanted !== undefined) return this.#start(this.#wanted);
+    const wanted = this.#wanted;
+    if (wanted !== undefined) {
+      const sharesPorts = target.project !== undefined && !isInside(this.#context.environment);
+      if (sharesPorts) this.#choose = async () => (this.#needsPorts() ? 1 : wanted);
+      else this.#start(wanted);
+      return;
+    }
     const files = target.project?.filesOf?.(optionValuesOf(target, config.targetOptions));
     const shared =
       files === undefined ? [this.#context.workingDirectory] : files.arePrivate ? files.asIs : files.writable;
@@ -101,11 +108,21 @@ class Lanes implements OtherLanes {
   async planned(expectedMs: number): Promise<void> {
     const count = await this.#choose?.(expectedMs);
     if (count === undefined) return;
-    if (count > 1)
+    if (count > 1 && this.#wanted === undefined)
       this.#first.note(
         `the machine has room for ${count} lanes, so more copies of the system start; --lanes sets their number`,
       );
     this.#start(count);
+  }
+
+  /** A port of this machine leads to one copy only, so the customers of other lanes would come to the first. */
+  #needsPorts(): boolean {
+    const { usedPorts, recorder } = this.#first;
+    if (usedPorts.size > 0)
+      recorder.notice(
+        `there is only one lane, since the journey calls the published port ${[...usedPorts].join(', ')}; let a command call $SEAMPROOF_URL, and a journey the name of the service`,
+      );
+    return usedPorts.size > 0;
   }
 
   /** A shell that waits to become a lane. It must be made now, before the first lane changes its mounts. */
@@ -141,6 +158,7 @@ class Lanes implements OtherLanes {
       mkdirSync(this.#claims);
       shareAt(this.#claims);
     }
+    this.count = count;
     this.#startedAfterMs = performance.now() - this.#beganAt;
     const budget = options.budgetMs !== undefined && {
       budgetMs: options.budgetMs - this.#startedAfterMs,

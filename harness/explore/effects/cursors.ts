@@ -74,19 +74,13 @@ function sightingsIn({ cursors, cells }: Change): readonly Sighting[] {
 
 export class References {
   /** By the place of a cursor: the columns that it has followed in every fault-free run. */
-  #followed = new Map<string, readonly Followed[]>();
-
-  copy(): References {
-    const copy = new References();
-    copy.#followed = new Map(this.#followed);
-    return copy;
-  }
+  readonly followed = new Map<string, readonly Followed[]>();
 
   /** `runs`: what the same journey has changed in the end. */
   learn(runs: readonly (readonly Change[])[]): void {
     const sightings = runs.flat().flatMap(sightingsIn);
     for (const [place, same] of groupBy(sightings, (one) => one.place))
-      if (same.length >= runs.length && !this.#followed.has(place)) this.#followed.set(place, same[0]?.follows ?? []);
+      if (same.length >= runs.length && !this.followed.has(place)) this.followed.set(place, same[0]?.follows ?? []);
     this.#narrow(sightings);
   }
 
@@ -104,15 +98,15 @@ export class References {
    */
   learnExpected(changes: readonly Change[]): void {
     for (const { place, passed } of changes.flatMap(({ cursors }) => [...(cursors?.values() ?? [])])) {
-      const still = this.#followed.get(place)?.filter(({ name }) => passed.has(name));
-      if (still !== undefined) this.#followed.set(place, still);
+      const still = this.followed.get(place)?.filter(({ name }) => passed.has(name));
+      if (still !== undefined) this.followed.set(place, still);
     }
   }
 
   #narrow(sightings: readonly Sighting[]): void {
     for (const { place, follows } of sightings) {
-      const still = this.#followed.get(place)?.filter((one) => follows.some((other) => isDeepStrictEqual(one, other)));
-      if (still !== undefined) this.#followed.set(place, still);
+      const still = this.followed.get(place)?.filter((one) => follows.some((other) => isDeepStrictEqual(one, other)));
+      if (still !== undefined) this.followed.set(place, still);
     }
   }
 
@@ -120,7 +114,7 @@ export class References {
   withoutGaps({ table, cells, cursors }: Change, isNamed: (name: string) => boolean): Change['cells'] {
     const counted = [...(cursors ?? [])].flatMap(([column, { place, passed }]) => {
       if (!cells.has(column) || isNamed(`${table}.${column}`)) return [];
-      for (const { name, stride } of this.#followed.get(place) ?? []) {
+      for (const { name, stride } of this.followed.get(place) ?? []) {
         const count = passed.get(name)?.count;
         if (count !== undefined) return [[column, `+${count * stride}`] as const];
       }

@@ -21,11 +21,7 @@ const mayChange = /\d|^.{1,2}$/;
 const extension = /(?<=.)\.[a-z][a-z\d]{0,4}$/i;
 
 export class SteadyFiles {
-  readonly #layouts: Layout[] = [];
-
-  adopt(other: SteadyFiles): void {
-    this.#layouts.push(...other.#layouts);
-  }
+  readonly layouts = new Set<Layout>();
 
   /** `runs`: what the same journey has changed in the end. */
   learn(runs: readonly (readonly Change[])[]): void {
@@ -43,7 +39,7 @@ export class SteadyFiles {
       if (reworked.has(id) || sizes.some((ofRun) => ofRun.length !== length)) continue;
       patterns.set(id, new Set(sizes.map(String)).size === 1);
     }
-    this.#layouts.push({ usual, patterns });
+    this.layouts.add({ usual, patterns });
   }
 
   /** With patterns for the paths of files, and without the files that have none. */
@@ -54,7 +50,7 @@ export class SteadyFiles {
   #asEffect(file: Change): Change | undefined {
     // No fault-free run removes a file that counts. A late clean-up that does has lost an upload.
     if (file.is === 'changed') return undefined;
-    for (const { usual, patterns } of this.#layouts) {
+    for (const { usual, patterns } of this.layouts) {
       const path = patternOf(file, usual);
       const hasSize = patterns.get(`${file.table} ${path}`);
       if (hasSize === undefined) continue;

@@ -3,6 +3,7 @@
  * in *all* fault-free runs, and only its digits if that is enough.
  */
 
+import { addAll, type Collections } from '../../../core/util/add-all.ts';
 import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
 import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
 import { References } from './cursors.ts';
@@ -12,6 +13,10 @@ import { SteadyFiles } from './files.ts';
 const valueLengthMax = 40;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
+
+type MaskLessons = Collections<
+  'masks' | 'written' | 'touched' | 'suspected' | 'quantities' | 'followed' | 'layouts' | 'libraries'
+>;
 
 export class Masks {
   /** By `table.column`. */
@@ -23,7 +28,7 @@ export class Masks {
   readonly #suspected = new Set<string>();
   /** The columns whose numbers only look like times. */
   readonly #quantities = new Set<string>();
-  #references = new References();
+  readonly #references = new References();
   readonly #files = new SteadyFiles();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
@@ -41,14 +46,33 @@ export class Masks {
     return [...this.#masks.keys()].sort();
   }
 
+  /** As plain data. */
+  get lessons(): MaskLessons {
+    return structuredClone(this.#known);
+  }
+
+  /** Returns the function that undoes this, and all that was learned since. */
+  adopt(lessons: MaskLessons): () => void {
+    return addAll(this.#known, lessons);
+  }
+
+  get #known(): MaskLessons {
+    return {
+      masks: this.#masks,
+      written: this.#written,
+      touched: this.#touched,
+      suspected: this.#suspected,
+      quantities: this.#quantities,
+      followed: this.#references.followed,
+      layouts: this.#files.layouts,
+      libraries: this.libraries,
+    };
+  }
+
   /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
   fork(): Masks {
     const copy = new Masks(this.#isIgnored, this.#comparesLibraries, this.isNamed);
-    for (const [name, mask] of this.#masks) copy.#masks.set(name, mask);
-    for (const name of this.#written) copy.#written.add(name);
-    for (const name of this.#quantities) copy.#quantities.add(name);
-    copy.#references = this.#references.copy();
-    copy.#files.adopt(this.#files);
+    copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set() });
     return copy;
   }
 

@@ -4,7 +4,6 @@ export { occurrencesAt } from './aim.ts';
 export { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 export { writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
-export { Order } from './order.ts';
 export { Pairs } from './pairs.ts';
 export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 export type { Overlap } from './races/overlaps.ts';
@@ -21,11 +20,13 @@ export {
   type Trace,
   traceIn,
 } from './races/race.ts';
-export { type SampleGroup, sample } from './sampling.ts';
+export { Ranking } from './ranking.ts';
+export { gapMax, type SampleGroup, sample } from './sampling.ts';
 export { traitsOf } from './seam-kinds.ts';
 export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, turnName, turnsMax } from './seams.ts';
 export {
   isNamed,
+  isWholeName,
   leftOutByName,
   type Precaution,
   refuseImpossible,

@@ -2,9 +2,9 @@
 import type { Seam, Trial } from '../../../core/evidence/exploration.ts';
 import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 import { landmarksIn } from './landmarks.ts';
-import { noHints, Order } from './order.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
+import { noHints, Ranking } from './ranking.ts';
 import { type SampleGroup, sampleGroupsIn } from './sampling.ts';
 import { type SeamTrait, traitsOf } from './seam-kinds.ts';
 import { type SeenSeam, seamName } from './seams.ts';
@@ -33,7 +33,7 @@ export function trialsAt(
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
-  { first, order = new Order(seams, noHints) }: { readonly first?: PlannedTrial; readonly order?: Order } = {},
+  { first, ranking = new Ranking(seams, noHints) }: { readonly first?: PlannedTrial; readonly ranking?: Ranking } = {},
 ): readonly PlannedTrial[] {
   const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
   const groupOf = sampleGroupsIn(seams);
@@ -63,7 +63,7 @@ export function trialsAt(
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
         isReduced: isReduced(kind) || kind === substitute,
-        rank: order.rankOf(kind, seam, isAmong(kind.reducedLast)),
+        rank: ranking.rankOf(kind, seam, isAmong(kind.reducedLast)),
         ...(group && { group }),
         // A service that connects anew each time has none.
         ...(kind.name === 'close-idle' && { isOptional: true }),

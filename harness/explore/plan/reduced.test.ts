@@ -10,7 +10,16 @@ const seams = (
     ['worker', 'broker', 'deliver', { purpose: 'delivery' }],
     ['worker', 'db', 'INSERT', { effect: 'applied' }],
   ] as const
-).map(([from, to, request, record], atMs) => ({ from, to, request, name: request, record, atMs, view: {}, callees: new Set([to]) }));
+).map(([from, to, request, record], atMs) => ({
+  from,
+  to,
+  request,
+  name: request,
+  record,
+  atMs,
+  view: {},
+  callees: new Set([to]),
+}));
 
 const reducedAt = (request: string) =>
   trialsAt('order', seams as unknown as SeenSeam[], () => 1)

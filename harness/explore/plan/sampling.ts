@@ -49,7 +49,12 @@ function repetitionsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, string
   const statementOf = (seam: SeenSeam): string => {
     const own = seams.slice(0, seams.indexOf(seam)).filter(({ from }) => from === seam.from);
     const before = seam.name.startsWith('COMMIT') ? own.filter((one) => isOfTransaction(one, seam)) : own.slice(-1);
-    return JSON.stringify([stepOf(seam, seams)?.request, seam.from, seam.record?.effect, [...before, seam].map(textOf)]);
+    return JSON.stringify([
+      stepOf(seam, seams)?.request,
+      seam.from,
+      seam.record?.effect,
+      [...before, seam].map(textOf),
+    ]);
   };
   const statements = seams.filter(({ record }) => ofStores.includes(record?.protocol ?? ''));
   const repeated = [...groupBy(statements, statementOf)].filter(([, same]) => same.length >= membersLeast);
@@ -85,7 +90,7 @@ function neighboursIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, SampleG
 }
 
 /** Between two samples that end alike, at most so many are left out. */
-const gapMax = 12;
+export const gapMax = 12;
 
 export interface Sampled<Member> {
   /** The next to be made. Absent: the sampling is complete. */

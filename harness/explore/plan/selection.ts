@@ -25,6 +25,8 @@ export interface Precaution {
 const wholeName = /^[\w-]+: (?:[\w-]+|race .+ after) \S+>\S+ .*[^*]$/;
 const ofRace = /^[\w-]+: race\b/;
 
+export const isWholeName = (pattern: string): boolean => wholeName.test(pattern);
+
 /** A whole name means that trial alone, and not also its `#2`. Anything else may stand anywhere in a name. */
 export function isNamed({ name, alias = name }: Names, pattern: string): boolean {
   // It would also stand in `INSERT traces`.

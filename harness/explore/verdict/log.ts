@@ -9,6 +9,8 @@ export interface Planned {
   /** Without a `why`, it is to be made. */
   readonly trial: Trial;
   readonly isReduced?: boolean;
+  /** How long it may take if it holds. */
+  readonly expectedMs?: number;
   /** Its neighbours may stand for it. `position` is its place among them. */
   readonly sample?: { readonly group: number; readonly position: number; readonly mayHoldAlike: boolean };
   /** If they do, it is made all the same, in the time that a budget has left. */

@@ -72,13 +72,16 @@ export class Background {
     for (const [key, { count }] of this.#seen) if (count === 1 && !/ (?:none|empty)$/.test(key)) this.#seen.delete(key);
   }
 
-  /** Takes these for background from now on. They come too rarely to be waited for. */
-  adopt(requests: readonly SeenRequest[]): void {
-    for (const request of requests) {
-      this.#signatures.add(this.signatureOf(request));
-      if ('outcome' in request && !this.isUsual(request))
-        this.#seen.set(this.keyOf(request), { count: 1, lastAt: 0, longestGap: 0, isPoller: false });
-    }
+  /** Takes these for background, which come too rarely to be waited for. Returns the function that undoes this. */
+  adopt(requests: readonly SeenRequest[]): () => void {
+    const signatures = requests.map((one) => this.signatureOf(one)).filter((one) => !this.#signatures.has(one));
+    const keys = requests.flatMap((one) => ('outcome' in one && !this.isUsual(one) ? this.keyOf(one) : []));
+    for (const signature of signatures) this.#signatures.add(signature);
+    for (const key of keys) this.#seen.set(key, { count: 1, lastAt: 0, longestGap: 0, isPoller: false });
+    return () => {
+      for (const signature of signatures) this.#signatures.delete(signature);
+      for (const key of keys) this.#seen.delete(key);
+    };
   }
 
   /** The harness causes such a read itself, again and again. */

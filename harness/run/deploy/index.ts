@@ -43,6 +43,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     runsDirectory: run.config.runsDirectory,
     deployment: deploymentOptions,
     ends,
+    ports: run.ports,
     lives,
     now: clock.now,
     sleep: clock.sleep,

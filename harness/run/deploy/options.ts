@@ -26,6 +26,7 @@ export interface DeployOptions {
   /** See `PreparedRun`. */
   readonly awaitsSilent?: boolean | undefined;
   readonly ends: NodeEnds;
+  readonly ports?: PublishedPorts | undefined;
   /** By role. Empty unless the nodes are the services of a compose file. */
   readonly lives: ReadonlyMap<string, ServiceLife>;
   /** Nanoseconds since the run began. */
@@ -39,4 +40,12 @@ export interface DeployOptions {
   /** Ends the run if `write` throws. */
   readonly keepEvidence: (write: () => void) => void;
   readonly atEnd: (stop: () => void | Promise<void>) => void;
+}
+
+/** Those of a compose file, where several copies of the system share the machine. */
+export interface PublishedPorts {
+  /** Another copy has them. Networks of the run's own get them all the same. */
+  readonly areLeftOut: boolean;
+  /** Gets each port that is called. */
+  readonly used: Set<number>;
 }

@@ -16,7 +16,7 @@ export interface Peers {
   hostOf(node: string): string;
 }
 
-export interface PeersOptions extends Pick<DeployOptions, 'note' | 'remark'> {
+export interface PeersOptions extends Pick<DeployOptions, 'note' | 'remark' | 'ports'> {
   readonly target: Target;
   readonly driver: RunDriver;
   readonly plane: ProxyPlane;

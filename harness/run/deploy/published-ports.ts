@@ -14,7 +14,7 @@ const problems: Readonly<Record<string, string>> = {
 /** Each port is opened twice: for the target's own code, which is in the run's network, and on the machine. */
 export async function publishPorts(
   hosts: ReadonlyMap<string, ServiceHost>,
-  { target, driver, plane, protocols, nodes, places, identityOf, note }: PeersOptions,
+  { target, driver, plane, protocols, nodes, places, identityOf, note, ports }: PeersOptions,
 ): Promise<void> {
   const publish = driver.addresses?.publish;
   if (publish === undefined) return;
@@ -38,8 +38,8 @@ export async function publishPorts(
         clientLinkTo(spoken, protocols, identityOf),
       );
       try {
-        await link.listen({ host, port });
-        await publish({ host, port }, (caller) => link.admit(takeOver(caller)));
+        await link.listen({ host, port, onCaller: () => ports?.used.add(port) });
+        if (ports?.areLeftOut !== true) await publish({ host, port }, (caller) => link.admit(takeOver(caller)));
       } catch (error) {
         fail(problems[messageOf(error)] ?? messageOf(error));
       }

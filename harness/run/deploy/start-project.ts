@@ -53,7 +53,7 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
     const port = mainPort(name);
     addresses.set(name, (port === undefined ? undefined : await relayed.get(name)?.openDoor(port)) ?? nowhere);
   }
-  await publish(relayed, linkTo, options);
+  if (options.ports?.areLeftOut !== true) await publish(relayed, linkTo, options);
   return {
     addresses,
     identityOf,
@@ -67,11 +67,15 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
 }
 
 /** Only on the loopback interface: a system under test is not for the rest of the network. */
-async function publish(relayed: ReadonlyMap<string, RelayedNode>, linkTo: LinkTo, { note }: Options): Promise<void> {
+async function publish(
+  relayed: ReadonlyMap<string, RelayedNode>,
+  linkTo: LinkTo,
+  { note, ports }: Options,
+): Promise<void> {
   for (const [node, { published, calleeAt }] of relayed) {
     for (const [port, inside] of published) {
       try {
-        await linkTo(clientCaller, node, calleeAt(inside)).listen({ port });
+        await linkTo(clientCaller, node, calleeAt(inside)).listen({ port, onCaller: () => ports?.used.add(port) });
       } catch (cause) {
         const happened = `the port ${port} of ${node} can't be published: ${messageOf(cause)}`;
         if ((cause as NodeJS.ErrnoException).code === 'EACCES') note(happened);

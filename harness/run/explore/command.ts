@@ -4,7 +4,14 @@ import path from 'node:path';
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults } from '../../config/index.ts';
-import { type Entry, type ExploreSettings, explorationOf, type Log, readRulings, refuseImpossible } from '../../explore/index.ts';
+import {
+  type Entry,
+  type ExploreSettings,
+  explorationOf,
+  type Log,
+  readRulings,
+  refuseImpossible,
+} from '../../explore/index.ts';
 import type { RunIo } from '../io.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
 import { partsWithoutEffect } from '../prepare/without-effect.ts';
@@ -16,17 +23,18 @@ import { startRunClock } from '../time.ts';
 import {
   claim,
   commandFor,
+  confirmedBy,
   currentCommit,
   folderOfLane,
   type LanePart,
+  lessonStoreOf,
   type OtherLanes,
   openJournal,
   progressOf,
   publish,
   publishSoFar,
-  confirmedBy,
-  reportsDue,
   readEarlier,
+  reportsDue,
   resultAfter,
   seenFrom,
   testFor,
@@ -63,7 +71,7 @@ export async function runExploration(
   let { claims } = options;
   const phasesMs: Record<string, number> = {};
   const observer = io.observe(
-    { ...config, describe: () => progressOf(recorder.log, options, clock.now() / 1e6) },
+    { ...config, describe: () => progressOf(recorder.log, options, clock.now() / 1e6, others?.count ?? 1) },
     clock.now,
   );
   // Each trial would print its fault and its phases.
@@ -72,7 +80,8 @@ export async function runExploration(
     phase: () => undefined,
     note: (text: string) => void ((phase === 'deploy' || config.verbose) && observer.note(text)),
   };
-  const place = { directory, clock, signal: io.signal, observer: ofInstances, limits: runLimits };
+  const ports = { areLeftOut: options.lane !== undefined, used: new Set<number>() };
+  const place = { directory, clock, signal: io.signal, observer: ofInstances, limits: runLimits, ports };
   const status = (next: string): void => {
     if (next !== phase) observer.phase(next);
     phasesMs[phase] = Math.round((phasesMs[phase] ?? 0) + (clock.now() - phaseAt) / 1e6);
@@ -80,17 +89,34 @@ export async function runExploration(
     phaseAt = clock.now();
   };
   const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
+  const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   const isReportDue = reportsDue();
   async function onPause(): Promise<void> {
     if (options.lane !== undefined || !isReportDue(recorder.log, others?.findings ?? 0)) return;
     const ofOthers = ((await others?.soFar()) ?? []).flatMap((part) => seenFrom(recorder.log, part));
-    await publishSoFar(run, explorationOf([...recorder.log, ...ofOthers, ...(ofOthers.length > 0 ? [joined] : [])]), io);
+    await publishSoFar(
+      run,
+      explorationOf([...recorder.log, ...ofOthers, ...(ofOthers.length > 0 ? [joined] : [])]),
+      io,
+    );
   }
   const { only, skip, shard } = options;
   const joined: Entry = { is: 'joined', atMs: 0, choice: { only, skip, shard }, gaps: [] };
   const { recorder, runner, explore }: WiredExploration = wireExploration({
-    options: { ...options, ages, failFast: config.failFast, clock, status, secrets, earlier, others, claim: isOwn, onPause },
-    horizonMs: statedHorizonMs(prepared) ?? defaults.horizonMs,
+    options: {
+      ...options,
+      ages,
+      failFast: config.failFast,
+      clock,
+      status,
+      secrets,
+      earlier,
+      others,
+      claim: isOwn,
+      onPause,
+    },
+    horizonMs,
+    lessons: lessonStoreOf(settings, directory, [horizonMs, source.journeys], io.signal),
     commit,
     rulings,
     source,
@@ -138,6 +164,7 @@ export async function runExploration(
       prepared,
       directory,
       shareAt,
+      usedPorts: ports.used,
       note: observer.note,
     });
     if (await explore()) {

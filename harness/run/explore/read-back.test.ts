@@ -162,7 +162,11 @@ describe('a read that is sent again', () => {
   });
 
   it('asks about what a trial has changed for all later customers, and blames no trial for it', async () => {
-    const simulation = { system: withPage(({ state, failures }) => ({ state, failures })), only: [lostAnswer], ages: false };
+    const simulation = {
+      system: withPage(({ state, failures }) => ({ state, failures })),
+      only: [lostAnswer],
+      ages: false,
+    };
     const found = await exploreSimulated(shop, simulation);
     expect([kindsIn(found), found.questions?.map(({ name }) => name)]).toEqual([['unknown'], ['GET:/order.failures']]);
     const rulings = { ...teamRulings, isIgnored: (name: string) => name === 'GET:/order.failures' };

@@ -54,7 +54,11 @@ describe('an exploration', () => {
   });
 
   const triedIn = ({ log }: Explored) => [...new Set(entriesOf(log, 'tried').map(({ trial }) => trial))];
-  const busyShop = { ...plainShop, noise: ['cart', 'attempt log', 'counter', 'first use'], lookups: ['prices'] } as const;
+  const busyShop = {
+    ...plainShop,
+    noise: ['cart', 'attempt log', 'counter', 'first use'],
+    lookups: ['prices'],
+  } as const;
 
   it('begins with the call and the last step, and ends with reads and bookkeeping', async () => {
     const tried = triedIn(await exploreSimulated(busyShop));

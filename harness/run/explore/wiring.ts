@@ -9,7 +9,7 @@ import { Halt } from './system/index.ts';
 import { Explorer, type ExplorerOptions, type Repeat } from './trials/index.ts';
 
 export interface Wiring
-  extends Pick<AttemptRunnerOptions, 'rulings' | 'source' | 'canReset' | 'start'>,
+  extends Pick<AttemptRunnerOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons'>,
     Partial<Pick<RecorderOptions, 'note' | 'onEntry'>> {
   readonly options: ExplorerOptions;
   readonly horizonMs: number;
@@ -29,7 +29,7 @@ export interface WiredExploration {
 const nothing = (): void => undefined;
 
 export function wireExploration({ options, horizonMs, commit, done = [], ...wiring }: Wiring): WiredExploration {
-  const { rulings, source, canReset, start, repeat, note = nothing, onEntry = nothing } = wiring;
+  const { rulings, source, canReset, start, repeat, lessons, note = nothing, onEntry = nothing } = wiring;
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
   const { ignored, rejected } = rulings;
   const recorder = new Recorder({ note, onEntry, nowMs: () => msOf(clock.now()) });
@@ -48,6 +48,7 @@ export function wireExploration({ options, horizonMs, commit, done = [], ...wiri
     start,
     ages,
     recorder,
+    lessons,
     comparesLibraries: compareLibraries,
   });
   async function explore(): Promise<boolean> {

@@ -3,8 +3,8 @@ import type { PlacedFailure, Seam } from '../../../../core/evidence/exploration.
 import { isRepeatable } from '../../../../nemesis/aimed/failures.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { Ends, NodeCount } from '../failures.ts';
-import { type Order, rankOfRound } from '../order.ts';
 import type { PlannedTrial } from '../plan.ts';
+import { type Ranking, rankOfRound } from '../ranking.ts';
 import { traitsOf } from '../seam-kinds.ts';
 import { type SeenSeam, seamName } from '../seams.ts';
 import { overlapKinds, overlapsIn } from './overlaps.ts';
@@ -31,7 +31,7 @@ export function automaticRaces(
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
-  order: Order,
+  ranking: Ranking,
   comeFirst: boolean,
 ): readonly PlannedTrial[] {
   const overlaps = overlapKinds.flatMap((kind) =>
@@ -47,7 +47,7 @@ export function automaticRaces(
   );
   const repeats = seams.flatMap((seam) => {
     const race = repeatOf(journey, seam, seams, nodesOf);
-    return race === undefined ? [] : schedulesOf(race, comeFirst ? firstRank : order.rankOfDoubleClick(seam));
+    return race === undefined ? [] : schedulesOf(race, comeFirst ? firstRank : ranking.rankOfDoubleClick(seam));
   });
   return [...overlaps, ...repeats].map((trial) => ({ ...trial, isOptional: true }));
 }

@@ -4,7 +4,8 @@ import type { Ending, Exploration, Question } from '../../../../core/evidence/ex
 import { msOf, nsOf } from '../../../../core/util/nanoseconds.ts';
 import { isOpen, Masks, Oracle, type Race, type Rulings } from '../../../explore/index.ts';
 import type { Snapshot } from '../../../stores/state.ts';
-import { type Learned, type Learning, learn } from '../learn/index.ts';
+import { type Learned, type Learning, type LearningContext, learn, recall } from '../learn/index.ts';
+import type { LessonStore } from '../record/index.ts';
 import type { Visit } from '../sources/index.ts';
 import {
   ChangeLog,
@@ -29,6 +30,7 @@ export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | '
   start(number: number): Promise<Instance>;
   /** `false`: there can't be a second instance. */
   readonly canReset: boolean;
+  readonly lessons?: LessonStore | undefined;
   readonly comparesLibraries?: boolean | undefined;
 }
 
@@ -124,11 +126,26 @@ export class AttemptRunner {
     const onFirstVisit = ({ failedExit }: Visit): void => {
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name)) announce(failedExit);
     };
-    this.#learning = await learn({ ...context, onFirstVisit }, this.options.source.journeys)
+    this.#learning = await this.#recallOrLearn({ ...context, onFirstVisit })
       .then((learning) => new RaceLearner(context).addTo(learning, isWanted, this.orders))
       .finally(() => this.#doubtCrashes(context.instance));
     this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
     return this.#learning;
+  }
+
+  async #recallOrLearn(context: LearningContext): Promise<Learning> {
+    const { lessons: store, recorder, source } = this.options;
+    const found = await store?.find();
+    const recalled = found && (await recall(context, found.lessons));
+    if (found?.from !== undefined)
+      recorder.notice(
+        recalled
+          ? `what ${found.from} has learned was taken over, since a run without faults agrees with it`
+          : `runs without faults differ from those of ${found.from}, so all was learned again`,
+      );
+    const learning = recalled ?? (await learn(context, source.journeys));
+    store?.keep(learning.lessons);
+    return learning;
   }
 
   attempt(attempt: Attempt): Promise<Outcome> {

@@ -22,9 +22,15 @@ it('a table is polled if an idle request names it', () =>
   expect(about(change('1', 'db/jobs'), change('2', 'queue.mails')).polled).toEqual(['db/jobs', 'queue.mails']));
 
 it('and not if a longer name begins or ends with it', () =>
-  expect(aboutTables([order], { states: [], path: [] }, ['UPDATE orders_outbox', 'DELETE old_orders']).polled).toBe(undefined));
+  expect(aboutTables([order], { states: [], path: [] }, ['UPDATE orders_outbox', 'DELETE old_orders']).polled).toBe(
+    undefined,
+  ));
 
 it('a row to which the order refers is tied too', () => {
-  const changes = [change('17', 'db/orders user_id=3'), change('3', 'wallets changed cents=+5'), change('4', 'workers changed load=+1')];
+  const changes = [
+    change('17', 'db/orders user_id=3'),
+    change('3', 'wallets changed cents=+5'),
+    change('4', 'workers changed load=+1'),
+  ];
   expect(aboutTables(changes, { states: [[order]], path: [] }, []).untied).toEqual(['workers']);
 });

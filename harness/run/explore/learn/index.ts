@@ -1,7 +1,8 @@
 /** Learns the baseline of each journey from runs without faults. */
 
-export { awaitCalm, awaitCheck, forgetLastRun, problemOf } from './clean-run.ts';
+export { awaitCalm, awaitCheck, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
-export { type Learned, type Learning, learn, pauseMsOf } from './learn.ts';
+export { type Learned, type Learning, type Lessons, learn, pauseMsOf } from './learn.ts';
 export { namesOf } from './read-effects.ts';
+export { recall } from './recall.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';

@@ -25,6 +25,13 @@ interface Pause {
   readonly after: readonly Change[];
 }
 
+/** As plain data. */
+export interface LatenessLesson {
+  readonly expected: readonly string[] | undefined;
+  readonly final: readonly Change[] | undefined;
+  readonly varying: readonly string[];
+}
+
 export class Lateness {
   /** Absent: a run must outlast the horizon first. */
   #final: readonly Change[] | undefined;
@@ -42,6 +49,17 @@ export class Lateness {
     this.#expected = expected;
     this.#final = expected?.map((table) => ({ table, kind: 'call', key: '', is: 'added', cells: new Map() }));
     this.#compared = (changes) => masks?.compared(changes) ?? changes;
+  }
+
+  static of({ expected, final, varying }: LatenessLesson, masks: Masks): Lateness {
+    const lateness = new Lateness(expected, masks);
+    lateness.#final = final;
+    for (const part of varying) lateness.#varying.add(part);
+    return lateness;
+  }
+
+  get lesson(): LatenessLesson {
+    return { expected: this.#expected, final: this.#final, varying: [...this.#varying] };
   }
 
   /** The longest time without a change after which work went on. */

@@ -15,12 +15,13 @@ import {
   withoutPolls,
   writesAfterAnswers,
 } from '../../../explore/index.ts';
-import { Halt, isUnrepeatable } from '../system/index.ts';
+import { Halt, type IdleChanges, isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { watchFlushes } from './flushes.ts';
-import { Lateness } from './lateness.ts';
+import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
 import { doubtTurns } from './turns.ts';
+import type { ReadsLesson } from './usual-reads.ts';
 import { type FaultFreeRuns, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
 import { type Watched, watchHorizon } from './watch.ts';
 
@@ -50,8 +51,24 @@ export interface Learning {
   /** Why journeys were dropped. */
   readonly doubts: readonly string[];
   readonly questions: readonly Question[];
+  readonly lessons: Lessons;
   /** Brings a later instance as far as the first was after learning. */
   warmUp(context: LearningContext): Promise<void>;
+}
+
+/** All that was learned, as plain data. */
+export interface Lessons extends Pick<Learning, 'racing' | 'doubts' | 'questions'> {
+  readonly journeys: readonly Lesson[];
+  readonly masks: Masks['lessons'];
+  readonly idle: IdleChanges['lessons'];
+  readonly background: Watched['background'];
+}
+
+export interface Lesson {
+  readonly learned: Omit<Learned, 'reads'>;
+  readonly reads: (Omit<LearnedReads, 'usual'> & { readonly usual: ReadsLesson }) | undefined;
+  readonly told: string;
+  readonly lateness: LatenessLesson;
 }
 
 interface JourneyRuns extends FaultFreeRuns {
@@ -96,14 +113,31 @@ export async function learn(context: LearningContext, names: readonly string[]):
     reads: await learnReads(context, runs),
   }));
   if (steady.length + racing.size === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
+  const journeys = steady.map((runs) => learnedFrom(runs, masks));
+  const ofJourneys = steady.map(({ plain, lateness }, at): Lesson => {
+    const { reads, ...learned } = journeys[at] as Learned;
+    const ofReads = reads && { ...reads, usual: reads.usual.lesson };
+    return { learned, reads: ofReads, told: toldIn(plain[0]), lateness: lateness.lesson };
+  });
+  const shared = { masks: masks.lessons, idle: context.changeLog.idle.lessons, background: watched.background };
+  return learningOf({ doubts, racing, questions, journeys: ofJourneys, ...shared }, journeys);
+}
+
+export function learningOf(lessons: Lessons, journeys: readonly Learned[]): Learning {
+  const { doubts, racing, questions } = lessons;
   return {
     doubts,
     racing,
-    questions: [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))],
-    journeys: steady.map((runs) => learnedFrom(runs, masks)),
+    questions,
+    journeys,
+    lessons,
     async warmUp(later) {
-      later.instance.system.settler.activity.background.adopt(watched.background);
-      for (const { name, lateness } of steady) await runClean(later, name, 'cold', lateness);
+      later.instance.system.settler.activity.background.adopt(lessons.background);
+      for (const [at, { learned, lateness }] of lessons.journeys.entries()) {
+        const { visit } = await runClean(later, learned.name, 'cold', Lateness.of(lateness, later.masks));
+        if (visit.reads !== undefined) journeys[at]?.reads?.usual.renewTemplates(visit.reads);
+      }
     },
   };
 }

@@ -27,7 +27,7 @@ function textOf(field: string, values: readonly string[] | undefined): string | 
 export class UsualRead {
   readonly name: string;
   /** By the number of steps that led to the state. */
-  readonly #samples = new Map<number, Reading[]>();
+  readonly samples = new Map<number, Reading[]>();
   /** The keys that several customers have seen. */
   #sharedKeys: ReadonlySet<string> = new Set();
   /** The objects that have other keys too, which are ids. */
@@ -42,7 +42,7 @@ export class UsualRead {
 
   /** The status is not the same for all customers in one state. */
   get hasVaryingStatus(): boolean {
-    return [...this.#samples.values()].some((same) => new Set(same.map(({ status }) => status)).size > 1);
+    return [...this.samples.values()].some((same) => new Set(same.map(({ status }) => status)).size > 1);
   }
 
   /** The fields that are masked, although they are no ids, which differ for each customer. */
@@ -52,18 +52,18 @@ export class UsualRead {
 
   /** What differs between the customers in one state is masked in all states. */
   add(state: number, reading: Reading): void {
-    this.#samples.set(state, [...(this.#samples.get(state) ?? []), reading]);
+    this.samples.set(state, [...(this.samples.get(state) ?? []), reading]);
     this.#learnKeys();
     this.#masks.clear();
     this.#unsteady.clear();
-    for (const same of this.#samples.values()) this.#learnMasks(same.map((one) => this.#fieldsOf(one)));
+    for (const same of this.samples.values()) this.#learnMasks(same.map((one) => this.#fieldsOf(one)));
   }
 
   /** `states`: how many the journey has. */
   compare(reading: Reading, states: number): ReadBack {
     const seen = this.#masked(reading);
     const unlike = Array.from({ length: states }, (_, state): readonly FieldDifference[] | null => {
-      const [usual, second] = this.#samples.get(state) ?? [];
+      const [usual, second] = this.samples.get(state) ?? [];
       if (usual === undefined || second === undefined) return null;
       if (usual.status !== reading.status)
         return [{ field: statusField, seen: String(reading.status || 'no_response'), usual: String(usual.status) }];
@@ -74,7 +74,7 @@ export class UsualRead {
 
   #learnKeys(): void {
     // One reading may stand for several states.
-    const all = [...new Set([...this.#samples.values()].flat())];
+    const all = [...new Set([...this.samples.values()].flat())];
     const keys = all.flatMap(({ leaves }) => [...new Set(leaves.flatMap(({ path }) => path))]);
     this.#sharedKeys = new Set(
       [...groupBy(keys, (key) => key)].flatMap(([key, { length }]) => (length > 1 ? key : [])),

@@ -8,6 +8,16 @@ import { UsualRead } from './usual-read.ts';
 /** By the name of the read. */
 export type Readings = ReadonlyMap<string, Reading>;
 
+/** As plain data. */
+export interface ReadsLesson {
+  readonly states: number;
+  readonly samples: ReadonlyMap<string, UsualRead['samples']>;
+  /** The names of the reads that have one. */
+  readonly templates: readonly string[];
+  readonly leftOut: ReadonlyMap<string, string>;
+  readonly changed: ReadonlySet<string>;
+}
+
 const namesMax = 3;
 
 export class UsualReads {
@@ -31,6 +41,40 @@ export class UsualReads {
       if (templates.has(undefined)) this.leaveOut(name, 'only some runs without faults send it');
       else this.#reads.set(name, new UsualRead(name));
       if (templates.size === 1 && template !== undefined) this.#templates.set(name, template);
+    }
+  }
+
+  /** For another instance, which has served this customer. */
+  static of({ states, samples, templates, leftOut, changed }: ReadsLesson, customer: Reads): UsualReads {
+    const usual = new UsualReads([], states, () => false);
+    for (const [name, byState] of samples) {
+      const read = new UsualRead(name);
+      for (const [state, readings] of byState) for (const reading of readings) read.add(state, reading);
+      usual.#reads.set(name, read);
+    }
+    for (const name of templates) usual.#templates.set(name, '');
+    usual.renewTemplates(customer);
+    for (const [name, why] of leftOut) usual.#leftOut.set(name, why);
+    for (const name of changed) usual.changed.add(name);
+    return usual;
+  }
+
+  get lesson(): ReadsLesson {
+    return structuredClone({
+      states: this.#states,
+      samples: new Map([...this.#reads].map(([name, { samples }]) => [name, samples])),
+      templates: [...this.#templates.keys()],
+      leftOut: this.#leftOut,
+      changed: this.changed,
+    });
+  }
+
+  /** A token from `setup` is the same for all customers, but only on one instance. */
+  renewTemplates(customer: Reads): void {
+    for (const name of [...this.#templates.keys()]) {
+      const template = templateOf(customer, name);
+      if (template === undefined) this.#templates.delete(name);
+      else this.#templates.set(name, template);
     }
   }
 

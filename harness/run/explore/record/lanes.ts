@@ -1,6 +1,6 @@
 /**
- * Lanes are whole copies of the system, each explored by a process of its own. All plan the same trials, and a trial
- * belongs to the lane that claims it first. So none waits while work is left, and the order of the trials is kept.
+ * Lanes are whole copies of the system, each explored by a process of its own. They take over what the first has
+ * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is left, and the order of the trials is kept.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -16,6 +16,8 @@ export interface OtherLanes {
   begin(first: FirstLane): Promise<void>;
   /** Is called once the trials are planned, with how long they would take in one lane. */
   planned(expectedMs: number): Promise<void>;
+  /** With the first. */
+  readonly count: number;
   /** How many findings they have confirmed. */
   readonly findings: number;
   /** One of them has ended as invalid. */
@@ -37,6 +39,8 @@ export interface FirstLane {
   readonly recorder: Recorder;
   readonly prepared: PreparedRun;
   readonly directory: string;
+  /** The published ports that were called so far. */
+  readonly usedPorts: ReadonlySet<number>;
   /** The folder of the claims, which is made with the second lane. */
   shareAt(claims: string): void;
   note(text: string): void;

@@ -5,26 +5,33 @@ import {
   type Entry,
   type ExploreOptions,
   entriesOf,
+  estimateIn,
   explorationOf,
   type Log,
   standingIn,
   waitingIn,
 } from '../../../explore/index.ts';
 
-export function progressOf(log: Log, { budgetMs }: ExploreOptions, elapsedMs: number): readonly string[] {
-  const { trials, endings, trialsMs } = explorationOf(log);
-  if (trials.length === 0) return [];
-  const left = entriesOf(log, 'end of trials').length > 0 ? 0 : waitingIn(log).length;
-  const made =
-    trials.filter(({ tries, leftOutBy }) => tries > 0 || leftOutBy === 'sample').length +
-    entriesOf(log, 'untried').length;
-  const madeEarlier = entriesOf(log, 'began')[0]?.held.length ?? 0;
-  const leftMs = Math.min((trialsMs / (made - madeEarlier)) * left, (budgetMs ?? Number.POSITIVE_INFINITY) - elapsedMs);
+export function progressOf(
+  log: Log,
+  { budgetMs }: ExploreOptions,
+  elapsedMs: number,
+  lanes: number,
+): readonly string[] {
+  if (entriesOf(log, 'planned').length === 0) return [];
+  const { total, done, more, leftMs } = estimateIn(log);
+  const isOver = entriesOf(log, 'end of trials').length > 0;
+  const ownMs = budgetMs === undefined ? leftMs / lanes : budgetMs - elapsedMs;
   return [
-    `${made} of ${made + left} trials`,
-    `${endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length} found`,
-    ...(leftMs > 0 && Number.isFinite(leftMs) ? [`about ${formatDuration(Math.ceil(leftMs / 1000) * 1000)} left`] : []),
+    `${done} of ${total} trials${more > 0 ? `, and ${more} more` : ''}`,
+    `${explorationOf(log).endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length} found`,
+    ...(isOver || ownMs <= 0 ? [] : [`about ${roughly(ownMs)} left`]),
   ];
+}
+
+export function roughly(ms: number): string {
+  const stepMs = ms < 90_000 ? 5000 : 60_000;
+  return formatDuration(Math.ceil(ms / stepMs) * stepMs);
 }
 
 /** For `--verbose`. `undefined`: this entry has concluded no trial. */

@@ -2,18 +2,18 @@
 
 import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { type ReportInput, runReporters } from '../../../../reports/index.ts';
-import { maskedResults, secretsOf } from '../../secrets.ts';
 import path from 'node:path';
 import { endings } from '../../../../checkers/endings/index.ts';
 import { composeVerdict } from '../../../../checkers/index.ts';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
+import { type ReportInput, runReporters } from '../../../../reports/index.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../../config/index.ts';
 import type { RunIo } from '../../io.ts';
 import { checkLimits } from '../../judge/index.ts';
 import { type RunResult, writeReports } from '../../judge/report.ts';
 import { countOperations, type Identity, identify } from '../../judge/summary.ts';
+import { maskedResults, secretsOf } from '../../secrets.ts';
 import { runFiles } from '../../stored/files.ts';
 
 export async function publish(

@@ -43,7 +43,12 @@ it('names no request if its caller was serving two', () => {
 });
 
 it.each([
-  ['postgres', String.raw`UPDATE "users" SET a = 'C:\', b = 'pin', c = E'p\'in', d = $$pin$$, e = $x$pin`, 'UPDATE "users" SET a = ?, b = ?, c = ?, d = ?, e = ?'],
+  [
+    'postgres',
+    String.raw`UPDATE "users" SET a = 'C:\', b = 'pin', c = E'p\'in', d = $$pin$$, e = $x$pin`,
+    'UPDATE "users" SET a = ?, b = ?, c = ?, d = ?, e = ?',
+  ],
   ['mysql', String.raw`UPDATE users SET a = "pin", b = 'p\'in', c = "pi`, 'UPDATE users SET a = ?, b = ?, c = ?'],
 ])('a statement of %s has no literals', (protocol, path, statement) =>
-  expect(contextOf(seam('api>db', 'UPDATE users', [1, 2], { protocol, path }), [])).toEqual({ statement }));
+  expect(contextOf(seam('api>db', 'UPDATE users', [1, 2], { protocol, path }), [])).toEqual({ statement }),
+);

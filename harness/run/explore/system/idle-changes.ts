@@ -1,5 +1,6 @@
 /** What a system changes with no customer: heartbeats, statistics, the registration of a worker that has started. */
 import { idLengths } from '../../../../core/evidence/journeys.ts';
+import { addAll, type Collections } from '../../../../core/util/add-all.ts';
 import type { Change } from '../../../explore/index.ts';
 
 export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
@@ -16,6 +17,8 @@ export const columnOf = (path: string): string => path.replace(/(?<=\.)\d+(?=\.|
 /** Without the words that have digits, such as a pid or a port. */
 const formOf = ({ table, cells }: Change): string => `${table} ${[...cells].join(' ').replace(/[^\s,]*\d\S*/g, '*')}`;
 
+type IdleLessons = Collections<'reasons' | 'cells' | 'columns' | 'tables' | 'rows' | 'forms'>;
+
 export class IdleChanges {
   /** By `table` or `table.column`: why it is not compared. */
   readonly reasons = new Map<string, string>();
@@ -28,6 +31,28 @@ export class IdleChanges {
   readonly #rows = new Set<string>();
   /** The same for rows of one form only, as a start adds them. */
   readonly #forms = new Set<string>();
+
+  /** As plain data. */
+  get lessons(): IdleLessons {
+    return structuredClone(this.#known);
+  }
+
+  /** Returns the function that undoes this. */
+  adopt(lessons: IdleLessons): () => void {
+    return addAll(this.#known, lessons);
+  }
+
+  get #known(): IdleLessons {
+    const { reasons } = this;
+    return {
+      reasons,
+      cells: this.#cells,
+      columns: this.#columns,
+      tables: this.#tables,
+      rows: this.#rows,
+      forms: this.#forms,
+    };
+  }
 
   /** `at a start`: each start has another row, but of the same form. Returns the names of what is now left out. */
   learn(change: Change, why: string, when: 'over time' | 'at a start' = 'over time'): readonly string[] {

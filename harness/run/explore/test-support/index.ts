@@ -16,6 +16,7 @@ import type { Rulings } from '../../../explore/policy/accept-file.ts';
 import { explorationOf, type Log } from '../../../explore/verdict/index.ts';
 import { checkLimits } from '../../judge/index.ts';
 import type { Clock } from '../../stage/settle.ts';
+import type { LessonStore } from '../record/lessons.ts';
 import { Instance } from '../system/instance.ts';
 import type { RunningSystem } from '../system/running-system.ts';
 import type { ExplorerOptions } from '../trials/explorer.ts';
@@ -26,6 +27,7 @@ import { simulateSystem } from './system.ts';
 export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim'> {
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
+  readonly lessons?: LessonStore;
   readonly done?: readonly Trial[];
   /** Changes what the explorer sees of each instance. */
   readonly system?: (simulated: RunningSystem) => RunningSystem;
@@ -63,6 +65,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     system = (simulated) => simulated,
     failFast = false,
     done = [],
+    lessons,
     ...given
   } = simulation;
   const usual = { hasNoTargetFile: false, only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
@@ -77,6 +80,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     horizonMs,
     done,
     rulings,
+    lessons,
     canReset: true,
     source: { journeys: ['order'], checksEverything: false },
     start: async () => new Instance(system(await simulateSystem(shop, time, clock))),

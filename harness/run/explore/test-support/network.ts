@@ -123,7 +123,8 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       const [method = '', path = ''] = request.name.split(' ');
       const edge = { from: request.from, to: request.to };
       const head = { purpose: request.purpose ?? 'work', edge, method, path, headers: {}, receivedAt: now() };
-      const view: RequestView = Object.assign(head, request);
+      const { serve: _, ...told } = request;
+      const view: RequestView = Object.assign(head, told);
       let action: FaultAction | undefined;
       for (const rule of rules) action ??= rule.decide(view);
       inFlight.add(view);

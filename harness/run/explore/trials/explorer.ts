@@ -16,6 +16,7 @@ import {
   type Earlier,
   type ExploreOptions,
   entriesOf,
+  estimateIn,
   type Fact,
   inOrder,
   isNamed,
@@ -29,10 +30,12 @@ import {
 } from '../../../explore/index.ts';
 import type { Clock } from '../../stage/settle.ts';
 import { type AttemptRunner, DataLost, type Outcome, type TrialAttempt } from '../attempt/index.ts';
+import type { Learned } from '../learn/index.ts';
 import { claimOf, journeyOf, type OtherLanes, type Recorder } from '../record/index.ts';
 import { isPossibleAt, noticesOnForeignStores, precautionsFor } from '../system/index.ts';
 import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
+import { expectedMsOf, planInWords } from './expected-time.ts';
 import { awaitHorizon } from './horizon.ts';
 import { Planner, trialsOf } from './planner.ts';
 import { Races } from './races.ts';
@@ -54,9 +57,6 @@ export interface ExplorerOptions extends ExploreOptions {
   /** Is awaited between two attempts, when nothing waits for the proxies. */
   onPause?(): Promise<void>;
 }
-
-/** With their waits and their restarts, trials take about so many times as long as a run without faults. */
-const trialFactor = 2;
 
 /** As the progress line and `phasesMs` call them. */
 const phaseOf: Readonly<Record<Check['is'], string>> = {
@@ -131,6 +131,8 @@ export class Explorer {
     const context = await this.#runner.open();
     const { instance } = context;
     this.#nodesOf = instance.nodesOf;
+    const { clock, startedAt, settler } = instance.system;
+    const pace = { startMs: msOf(clock.now() - startedAt), horizonMs: settler.horizonMs };
     for (const text of noticesOnForeignStores(instance.system.state, this.#options.allowWrites))
       this.#recorder.notice(text);
     this.#options.status?.('learn');
@@ -158,11 +160,16 @@ export class Explorer {
       all.flatMap(({ seams }) => seams),
       this.#options,
     );
+    this.#planner.expectedMsOf = (trial) =>
+      expectedMsOf(trial, all.find(({ name }) => name === trial.journey) as Learned, pace);
     const isPossible = isPossibleAt(instance.system.state, (text) => this.#recorder.notice(text));
     const { earlier, others } = this.#options;
     const isChanged =
       earlier && changedSince(earlier, (journey) => all.find(({ name }) => name === journey)?.seams ?? []);
-    const urgent = this.#planner.add(inOrder(all.flatMap((learned) => trialsOf(learned, context)).filter(isPossible)), isChanged);
+    const urgent = this.#planner.add(
+      inOrder(all.flatMap((learned) => trialsOf(learned, context)).filter(isPossible)),
+      isChanged,
+    );
     for (const learned of all) {
       const notice = noticeOnUnsteadySeams(learned);
       if (notice !== undefined) this.#recorder.notice(notice);
@@ -174,11 +181,9 @@ export class Explorer {
       this.#recorder.notice(
         `since the earlier exploration, ${changed} of ${waiting.length} trials are untried, changed or had an ending; they came first`,
       );
-    const runMs = all.reduce((sum, learned) => sum + learned.runMs, 0) / all.length;
-    if (waiting.length > 0)
-      await others?.planned(
-        Math.min(trialFactor * runMs * waiting.length, this.#options.budgetMs ?? Number.POSITIVE_INFINITY),
-      );
+    const estimate = estimateIn(this.#recorder.log);
+    for (const text of planInWords(estimate, this.#options)) this.#recorder.announce({ name: text, text });
+    if (waiting.length > 0) await others?.planned(Math.min(estimate.leftMs, this.#options.budgetMs ?? estimate.leftMs));
   }
 
   async #try({ trial: name, retries, mayRepeat, claims }: DueTry): Promise<void> {

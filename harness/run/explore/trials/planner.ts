@@ -3,20 +3,20 @@ import type { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import {
   automaticRaces,
-  isSuspectedTable,
-  Order,
-  schedulesOf,
-  type SeenSeam,
-  trialsAt,
   type ExploreOptions,
   isNamed,
+  isSuspectedTable,
   type Planned,
   type PlannedTrial,
   type Precaution,
+  Ranking,
   raceInWords,
   type SampleGroup,
+  type SeenSeam,
   type Selection,
+  schedulesOf,
   select,
+  trialsAt,
   withPartsOfNames,
 } from '../../../explore/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
@@ -31,10 +31,10 @@ export function trialsOf(
   if (race !== undefined) return schedulesOf(race);
   const isBookkeeping = (object: string, { to }: SeenSeam): boolean =>
     [object, `${to}/${object}`].some(rulings.isIgnored) || (isSuspectedTable(object) && !rulings.isNamed(object));
-  const order = new Order(seams, { repeatable, isBookkeeping });
+  const ranking = new Ranking(seams, { repeatable, isBookkeeping });
   return [
-    ...trialsAt(name, seams, nodesOf, { order }),
-    ...automaticRaces(name, seams, nodesOf, order, source.checksEverything),
+    ...trialsAt(name, seams, nodesOf, { ranking }),
+    ...automaticRaces(name, seams, nodesOf, ranking, source.checksEverything),
   ];
 }
 
@@ -42,6 +42,7 @@ export class Planner {
   /** All that are possible, by name. */
   readonly planned = new Map<string, PlannedTrial>();
   precautions: readonly Precaution[] = [];
+  expectedMsOf: (trial: PlannedTrial) => number = () => 0;
   readonly #groups = new Map<SampleGroup, number>();
   readonly #recorder: Recorder;
   readonly #options: ExploreOptions & { readonly secrets?: Secrets };
@@ -105,6 +106,7 @@ export class Planner {
     return {
       trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
       isReduced,
+      ...(selection.why === undefined && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
       ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
       ...(isSampled && budgetMs !== undefined && { fillsBudget: true }),
       ...defined({ race: schedule && raceInWords(schedule.race), doubt: seam?.doubt }),

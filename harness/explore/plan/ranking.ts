@@ -38,7 +38,7 @@ const roundSize = 1000;
 
 export const rankOfRound = (round: (typeof rounds)[number]): number => rounds.indexOf(round) * roundSize;
 
-export class Order {
+export class Ranking {
   readonly #seams: readonly SeenSeam[];
   readonly #hints: Hints;
   /** The stores from which workers take their jobs. */
@@ -48,7 +48,9 @@ export class Order {
   constructor(seams: readonly SeenSeam[], hints: Hints) {
     this.#seams = seams;
     this.#hints = hints;
-    this.#queues = new Set(seams.flatMap(({ to, isPoll, record }) => (isPoll && record?.protocol === 'redis' ? to : [])));
+    this.#queues = new Set(
+      seams.flatMap(({ to, isPoll, record }) => (isPoll && record?.protocol === 'redis' ? to : [])),
+    );
     const steps = seams.filter((seam) => seam.from === clients && traitsOf(seam, seams)[0] !== 'read');
     this.#lastWriting = steps.at(-1);
   }
