@@ -41,6 +41,8 @@ export interface FailureKind {
   inWords(ends: Ends): string;
 }
 
+export const endsNode = ({ failure }: FailureKind): boolean => failure.name === 'crash-point';
+
 type Row = Pick<FailureKind, 'failure' | 'isPossible'>;
 
 /** `wholeRole`: replicas would hide the death of one node. */

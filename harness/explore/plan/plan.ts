@@ -1,6 +1,6 @@
 /** Makes trials of seams. */
 import type { Seam, Trial } from '../../../core/evidence/exploration.ts';
-import { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+import { endsNode, type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 import { landmarksIn } from './landmarks.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
@@ -79,11 +79,15 @@ function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
   return alike[0] === seam ? view.alias : `${view.alias} #${alike.indexOf(seam) + 1}`;
 }
 
-/** What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. */
+/**
+ * What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. Only kills
+ * stay together.
+ */
 export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[] {
   const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
+  const isKill = ({ planned }: PlannedTrial): boolean => planned.some(({ kind }) => endsNode(kind));
   const roundOf = (trial: PlannedTrial): number =>
-    (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 ? 0 : 1);
+    (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 || isKill(trial) ? 0 : 1);
   return trials.toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
 }
 

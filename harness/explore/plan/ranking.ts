@@ -3,7 +3,7 @@
  * depth. These are guesses, but they decide only when a trial is made.
  */
 import { clients } from '../../../nemesis/index.ts';
-import { type FailureKind, failureKinds } from './failures.ts';
+import { endsNode, type FailureKind, failureKinds } from './failures.ts';
 import { type SeamKind, seamKinds, traitsOf } from './seam-kinds.ts';
 import { isDurable, type SeenSeam, stepOf } from './seams.ts';
 
@@ -23,6 +23,7 @@ export const noHints: Hints = { repeatable: [], isBookkeeping: () => false };
  */
 type Stake = 'high' | 'write' | 'read' | 'bookkeeping';
 
+/** Kills stand together. They are slow, and the trials just before one are made again, since it ends their timers. */
 const rounds = [
   'high, quick',
   'high, double click',
@@ -31,8 +32,12 @@ const rounds = [
   'high',
   'overlap',
   'write',
+  'high, kill',
+  'write, kill',
   'read',
+  'read, kill',
   'bookkeeping',
+  'bookkeeping, kill',
 ] as const;
 const roundSize = 1000;
 
@@ -60,7 +65,8 @@ export class Ranking {
     const position = isSlow ? failureKinds.length : failureKinds.indexOf(kind);
     // Its seam only gives it a place in the table.
     const stake = kind.isBetween ? 'write' : this.#stakeOf(seam);
-    const round = kind.isQuick && (stake === 'high' || stake === 'write') ? (`${stake}, quick` as const) : stake;
+    const isFirst = kind.isQuick && (stake === 'high' || stake === 'write');
+    const round = isFirst ? (`${stake}, quick` as const) : endsNode(kind) ? (`${stake}, kill` as const) : stake;
     return rankOfRound(round) + position * seamKinds.length + seamKinds.indexOf(this.#kindOf(seam));
   }
 

@@ -3,7 +3,17 @@
 export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
-export { type AttemptOfTrial, type Check, type Entry, entriesOf, type Fact, type Log, type Planned } from './log.ts';
+export {
+  type AttemptOfTrial,
+  type Check,
+  type Entry,
+  entriesOf,
+  type Fact,
+  type Log,
+  type Planned,
+  withoutSentBack,
+} from './log.ts';
 export { type DueTry, next } from './next.ts';
+export { parkedIn, toSendBack } from './parked.ts';
 export { canRejudge, rejudge, whyOutdated } from './rejudge.ts';
 export { heldIn } from './resume.ts';

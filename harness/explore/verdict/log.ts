@@ -9,6 +9,8 @@ export interface Planned {
   /** Without a `why`, it is to be made. */
   readonly trial: Trial;
   readonly isReduced?: boolean;
+  /** Its failure hits one request and ends no node, so it leaves the work of parked attempts alone. */
+  readonly mayOverlap?: true;
   /** How long it may take if it holds. */
   readonly expectedMs?: number;
   /** Its neighbours may stand for it. `position` is its place among them. */
@@ -30,7 +32,7 @@ export interface AttemptOfTrial {
 
 /** Work after the trials, which `next.ts` explains. */
 export type Check =
-  | { readonly is: 'horizon' | 'crash control' | 'last look' }
+  | { readonly is: 'parked' | 'horizon' | 'crash control' | 'last look' }
   | { readonly is: 'cut timers' | 'late change' | 'race control' | 'confirmation'; readonly of: AttemptOfTrial }
   | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
 
@@ -68,6 +70,12 @@ interface Kinds {
   };
   /** An attempt has reached its seam, and nothing has disturbed it. */
   observed: AttemptOfTrial & {
+    /** Of its last look at the stores. */
+    readonly endedMs?: number;
+    /** Since then, its horizon has run beside later attempts. */
+    readonly parkedAtMs?: number;
+    /** What parking has done for it, or would have. Absent: nothing. */
+    readonly parking?: 'saves' | 'stirs';
     readonly suspects: readonly string[];
     /** Absent: it was expected. It has what the oracle was given, so `rejudge.ts` can judge it again. */
     readonly ending?: Ending;
@@ -80,6 +88,10 @@ interface Kinds {
   sighted: { readonly id: string; readonly text: string };
   /** A check has shown that the endings of these attempts, given by `beganMs`, did not last or were not their own. */
   withdrawn: { readonly attempts: readonly number[] };
+  /** Something has changed that may be the work of a parked attempt. */
+  stirred: unknown;
+  /** The attempts from then until now count as never made. See `parked.ts`. */
+  'sent back': { readonly fromMs: number; readonly trials: readonly string[] };
   /** Something has changed after the attempt that it belongs to. */
   late: {
     readonly seenMs: number;
@@ -155,7 +167,20 @@ export const attemptIn = ({ trial, retries, beganMs }: AttemptOfTrial): AttemptO
 /** The logs of its lanes and shards. Each has learned for itself, and has a clock of its own. */
 export function lanesIn(log: Log): readonly Log[] {
   const starts = log.flatMap(({ is }, at) => (is === 'began' ? at : []));
-  return starts.map((start, at) => log.slice(start, starts[at + 1]));
+  return starts.map((start, at) => withoutSentBack(log.slice(start, starts[at + 1])));
+}
+
+const ofAttempts: readonly Entry['is'][] = ['tried', 'observed', 'checked', 'stirred'];
+
+export function withoutSentBack(lane: Log): Log {
+  const spans = entriesOf(lane, 'sent back');
+  const isVoid = (entry: Entry): boolean =>
+    spans.some(({ fromMs, atMs }) => {
+      const ownerMs = entry.is === 'late' ? (entry.owner?.beganMs ?? -1) : -1;
+      if (ownerMs >= fromMs && ownerMs < atMs) return true;
+      return ofAttempts.includes(entry.is) && entry.atMs > fromMs && entry.atMs <= atMs;
+    });
+  return lane.filter((entry) => !isVoid(entry));
 }
 
 export const horizonMsIn = (lane: Log): number => entriesOf(lane, 'began')[0]?.settings.horizonMs ?? 0;

@@ -16,6 +16,7 @@ import {
   horizonMsIn,
   type Log,
 } from './log.ts';
+import { parkedIn, paysToPark, toSendBack, wasSentBack } from './parked.ts';
 import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
 export interface Policy {
@@ -30,16 +31,29 @@ export interface DueTry extends NextTry {
   readonly trial: string;
   /** It, and the unmade neighbours that it may stand for. A lane claims them together. */
   readonly claims: readonly string[];
+  readonly mayPark?: boolean;
 }
 
-export type Due = DueTry | Fact<'end of trials'> | Check;
+export type Due = DueTry | Fact<'end of trials' | 'sent back'> | Check;
 
 /** What took longer is most likely the work of a later trial, and the repetition would take as long. */
 const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
 
 /** `undefined`: the exploration is over. */
 export function next(lane: Log, policy: Policy): Due | undefined {
+  const sentBack = toSendBack(lane);
+  if (sentBack !== undefined) return sentBack;
   const trials = trialsIn(lane);
+  const due = nextAlone(lane, trials, policy);
+  const name = due?.is === 'try' ? due.trial : due?.is === 'confirmation' ? due.of.trial : '';
+  const mayOverlap = trials.some((one) => one.trial.name === name && one.mayOverlap) && !wasSentBack(lane, name);
+  const isStopped = due === undefined || (due.is === 'end of trials' && due.isLast === true);
+  if (!mayOverlap) return parkedIn(lane).length > 0 && !isStopped ? { is: 'parked' } : due;
+  const isAmongTrials = entriesOf(lane, 'end of trials').length === 0;
+  return due?.is === 'try' ? { ...due, mayPark: isAmongTrials && paysToPark(lane) } : due;
+}
+
+function nextAlone(lane: Log, trials: readonly TrialState[], policy: Policy): Due | undefined {
   const begun = trials.find(({ tries, nextTry }) => tries.length > 0 && nextTry !== undefined);
   if (begun !== undefined) return tryOf(begun, trials);
   const endings = endingsIn(lane, lateChangesIn(lane).distrusted);

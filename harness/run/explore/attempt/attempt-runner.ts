@@ -2,7 +2,7 @@
 
 import type { Ending, Exploration, Question } from '../../../../core/evidence/exploration.ts';
 import { msOf, nsOf } from '../../../../core/util/nanoseconds.ts';
-import { isOpen, Masks, Oracle, type Race, type Rulings } from '../../../explore/index.ts';
+import { isOpen, Masks, Oracle, parkedIn, type Race, type Rulings } from '../../../explore/index.ts';
 import type { Snapshot } from '../../../stores/state.ts';
 import { type Learned, type Learning, type LearningContext, learn, recall } from '../learn/index.ts';
 import type { LessonStore } from '../record/index.ts';
@@ -58,6 +58,8 @@ export class AttemptRunner {
   readonly #held = new Map<Attempt, NonNullable<Visit['recheck']>>();
   #context: AttemptContext | undefined;
   #starts = 0;
+  /** The log has such an attempt only after its probe. */
+  #isLastParked = false;
   #learning: Learning | undefined;
 
   constructor(options: AttemptRunnerOptions) {
@@ -171,6 +173,9 @@ export class AttemptRunner {
     const ends = context.instance.system.ends.slice(earlierEnds);
     if (!isRestored) await context.sameStart.forget(attempt.trial !== undefined);
     recordLate(context, read.late);
+    const hasParked = this.#isLastParked || parkedIn(context.recorder.log).length > 0;
+    if (read.mayHaveStirred && hasParked) context.recorder.add({ is: 'stirred' });
+    if (attempt.trial !== undefined) this.#isLastParked = read.isParked;
     if (read.finding === undefined) this.masks.learnExpected(read.changes);
     if (attempt.trial === undefined && !race?.repeated) await this.recordLateEnds(context.instance);
     else await this.recordEnds(context.instance, attempt.trial?.name);
@@ -298,10 +303,17 @@ export class AttemptRunner {
   }
 
   /** What has changed since the last attempt, with no customer. */
-  async readLateChanges(): Promise<void> {
+  async readLateChanges(when?: 'beside parked attempts'): Promise<void> {
     const context = await this.open();
-    recordLate(context, context.changeLog.asLate(await context.changeLog.read()));
+    const all = context.changeLog.asLate(await context.changeLog.read());
     context.changeLog.close();
+    // Those attempts are made again, and then show whose it is.
+    const strays = all.filter(({ owner }) => when !== undefined && owner === undefined);
+    if (this.masks.effectsOf(strays.map(({ change }) => change)).length > 0) context.recorder.add({ is: 'stirred' });
+    recordLate(
+      context,
+      all.filter((one) => !strays.includes(one)),
+    );
   }
 
   /** Of the nodes that have ended since the last call. Resolves with those that did so by themselves. */

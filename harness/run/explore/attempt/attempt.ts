@@ -6,6 +6,7 @@ import {
   type Assessment,
   answerOf,
   type Change,
+  type Entry,
   type Finding,
   hasFailed,
   isAmong,
@@ -21,7 +22,7 @@ import {
   tableOfCall,
 } from '../../../explore/index.ts';
 import type { Busy } from '../../../journeys/quiet/index.ts';
-import { noteAfterMs } from '../../stage/patience.ts';
+import { noteAfterMs, parkAfterMs } from '../../stage/patience.ts';
 import type { Learned } from '../learn/index.ts';
 import type { Recorder } from '../record/index.ts';
 import type { JourneySource, Visit } from '../sources/index.ts';
@@ -33,6 +34,7 @@ import { visitWithOverlap } from './races/overlap.ts';
 import type { SameStart } from './races/same-start.ts';
 import type { Orders } from './races/serial-orders.ts';
 import { type Raced, visitInRace } from './races/visit.ts';
+import { parkingOf, straysIn } from './strays.ts';
 import { aboutTables } from './tables.ts';
 
 export interface Attempt {
@@ -48,6 +50,8 @@ export interface Attempt {
    */
   readonly mode?: 'watched' | 'left alone';
   readonly watchMs?: number;
+  /** Absent: its trial never may. */
+  readonly mayPark?: boolean | undefined;
   /** Once it is over, and owns what it has made. */
   readonly beganMs?: number;
 }
@@ -65,6 +69,12 @@ export interface Outcome extends Injected, Assessment {
   readonly hasAged: boolean;
   /** The ending has stayed for a whole horizon, without ageing. */
   readonly wasWatched: boolean;
+  /** It has not stayed for a horizon yet. */
+  readonly isParked: boolean;
+  /** See `observed` of the log. */
+  readonly parking: Entry<'observed'>['parking'];
+  /** It has seen a change that may be the work of a parked attempt, and that is not among `late`. */
+  readonly mayHaveStirred: boolean;
   readonly seams: readonly SeenSeam[];
   readonly late: readonly LateChange<Attempt>[];
   readonly subject: Subject;
@@ -143,6 +153,8 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
   const { visit } = injected;
   const wait = settler.beginWait();
   let ageings = 0;
+  /** The id of the ending with which it could have been parked. */
+  let parkable: string | undefined;
   let seenEnds = ends.length;
   let restartsLeft = restartsMax;
   for (;;) {
@@ -160,6 +172,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
     const { finding, compared, suspects } = oracle.assess(seen);
     const mistake =
       standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
+    const strays = straysIn(oracle, learned, finding);
     const look: Look = {
       finding,
       isBusy: busy !== undefined,
@@ -169,6 +182,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       // Until its usual pause is over, the state may be a passing one.
       mayAge: ageings < ageingsMax && waited.calmMs >= learned.pauseMs,
       isKnownToLast: finding !== undefined && lasting.has(finding.id) && waited.calmMs >= learned.pauseMs,
+      mayPark: strays.mayPark && waited.calmMs >= Math.max(parkAfterMs, learned.pauseMs),
       ...waited,
       ...(mode === 'left alone' && { isKnownToLast: false, isHorizonOver: msOf(clock.now() - from) > watchMs }),
     };
@@ -176,6 +190,10 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
     if (next === 'age') {
       ageings += 1;
       next = (await ageing.of(changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
+    }
+    if (next === 'park') {
+      parkable ??= finding?.id;
+      if (attempt.mayPark !== true) next = nextStep({ ...look, mayAge: false, mayPark: false });
     }
     if (next === 'wait') {
       if (finding !== undefined && trial !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
@@ -200,6 +218,9 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
         changes,
         hasAged,
         wasWatched: next === 'lasted' && look.isHorizonOver && !hasAged,
+        isParked: next === 'park',
+        parking: parkingOf(strays, parkable, finding),
+        mayHaveStirred: strays.mayHaveOthers || reading.lateSuspects.length > 0,
         late,
         subject,
         seams: instance.seams.seen,

@@ -9,6 +9,7 @@ import {
   explorationOf,
   type Log,
   standingIn,
+  toSendBack,
   waitingIn,
 } from '../../../explore/index.ts';
 
@@ -44,7 +45,7 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
 
 /** `undefined`: this entry has confirmed no finding. */
 export function confirmedBy(entry: Entry, log: Log): string | undefined {
-  if (entry.is !== 'checked' || entry.check.is !== 'confirmation') return undefined;
+  if (entry.is !== 'checked' || entry.check.is !== 'confirmation' || toSendBack(log) !== undefined) return undefined;
   const { beganMs } = entry.check.of;
   const id = standingIn(log).find((one) => one.beganMs === beganMs)?.ending.id;
   const isInvalid = explorationOf(log).endings.some((one) => one.id === id && verdictOfEnding(one) === 'invalid');

@@ -9,6 +9,7 @@ import {
   type Finding,
   type Log,
   type PlannedTrial,
+  withoutSentBack,
 } from '../../../explore/index.ts';
 import type { Remark } from '../../remarks.ts';
 import type { Crash } from '../system/index.ts';
@@ -24,7 +25,7 @@ export interface RecorderOptions {
 export class Recorder {
   readonly timesheet: Timesheet;
   readonly #options: RecorderOptions;
-  readonly #log: Entry[] = [];
+  #log: Entry[] = [];
   readonly #announced = new Set<string>();
 
   constructor(options: RecorderOptions) {
@@ -32,6 +33,7 @@ export class Recorder {
     this.timesheet = new Timesheet(options.nowMs);
   }
 
+  /** Without what was sent back. */
   get log(): Log {
     return this.#log;
   }
@@ -43,6 +45,7 @@ export class Recorder {
   add(fact: Fact): void {
     const entry = { ...fact, atMs: this.nowMs };
     this.#log.push(entry);
+    if (fact.is === 'sent back' || fact.is === 'late') this.#log = [...withoutSentBack(this.#log)];
     this.#options.onEntry(entry, this.#log);
   }
 

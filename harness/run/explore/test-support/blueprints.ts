@@ -107,6 +107,8 @@ export interface Blueprint {
   readonly takesTurns?: true;
   /** Between two writes of a `flushed count`. Default: 3.1 s. */
   readonly flushMs?: number;
+  /** Each order moves a shared counter. If that fails, a timer in memory tries again after this time. */
+  readonly recountsAfterMs?: number | undefined;
   /** So long after a cart is made, a row is added that names no customer. */
   readonly suggestsAfterMs?: number;
   /** At the provider. Default: `/charges`. */

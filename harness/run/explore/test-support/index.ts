@@ -24,7 +24,7 @@ import { wireExploration } from '../wiring.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { simulateSystem } from './system.ts';
 
-export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim'> {
+export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim' | 'isSerial'> {
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
   readonly lessons?: LessonStore;

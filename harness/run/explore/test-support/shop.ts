@@ -11,6 +11,8 @@ import type { Process } from './nodes.ts';
 const credits = Math.floor(Date.now() / 1000) - 1_000_003;
 /** The last number of each sequence. No snapshot has it. */
 const sequences = new WeakMap<Rows, number>();
+/** The orders that a counter has had. No snapshot has them either. */
+const counted = new WeakMap<Rows, Set<string>>();
 
 /** One process of the role `api` or `worker`. */
 export class Service {
@@ -107,6 +109,7 @@ export class Service {
       throw error;
     });
     for (const table of this.#shop.lookups ?? []) await this.#clients.select(table, () => undefined, order);
+    if (this.#shop.recountsAfterMs !== undefined) await this.#countOnce(order, this.#shop.recountsAfterMs);
     if (this.#has('swallowed debit'))
       await this.#clients.write(order, count('wallets', 'balance', -5)).catch(() => undefined);
     if (this.#has('blind retry')) await this.#retrying(() => this.#clients.write(order, count('stock', 'left', -1)));
@@ -140,6 +143,19 @@ export class Service {
 
   #has(mistake: Mistake): boolean {
     return this.#shop.mistake === mistake;
+  }
+
+  async #countOnce(order: string, againMs: number): Promise<void> {
+    const [name, add] = count('bonus', 'points', 1);
+    const once = (rows: Rows): boolean => {
+      const orders = counted.get(rows) ?? new Set();
+      const isNew = !orders.has(order);
+      counted.set(rows, orders.add(order));
+      return isNew && add(rows);
+    };
+    const write = (): Promise<unknown> => this.#clients.write(order, [name, once]);
+    const later = (): Promise<unknown> => this.#process.sleep(againMs).then(write);
+    await write().catch(() => void later().catch(() => undefined));
   }
 
   async #flush(): Promise<void> {

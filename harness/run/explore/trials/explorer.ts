@@ -36,7 +36,7 @@ import { isPossibleAt, noticesOnForeignStores, precautionsFor } from '../system/
 import { describeBlindSpots, describeUnread } from './blind-spots.ts';
 import { controlCrashes } from './crashes.ts';
 import { expectedMsOf, planInWords } from './expected-time.ts';
-import { awaitHorizon } from './horizon.ts';
+import { awaitHorizon, awaitParked, sendBack } from './horizon.ts';
 import { Planner, trialsOf } from './planner.ts';
 import { Races } from './races.ts';
 import { checkRepair, lookAgain } from './repairs.ts';
@@ -47,6 +47,8 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
   readonly clock: Clock;
   readonly secrets?: Secrets;
+  /** No attempt is parked. */
+  readonly isSerial?: boolean;
   /** What `since` names. */
   readonly earlier?: Earlier | undefined;
   readonly others?: Pick<OtherLanes, 'planned' | 'haveFound'> | undefined;
@@ -60,6 +62,7 @@ export interface ExplorerOptions extends ExploreOptions {
 
 /** As the progress line and `phasesMs` call them. */
 const phaseOf: Readonly<Record<Check['is'], string>> = {
+  parked: 'trials',
   'cut timers': 'late effects',
   horizon: 'late effects',
   'crash control': 'control',
@@ -105,13 +108,14 @@ export class Explorer {
         const isInvalidElsewhere = others?.haveFound === true;
         const due = next(recorder.log, { failFast, budgetMs, isInvalidElsewhere });
         if (due === undefined) return;
-        const { length } = recorder.log;
+        const last = recorder.log.at(-1);
         recorder.timesheet.take();
         if (due.is === 'try') await this.#try(due);
         else if (due.is === 'end of trials') this.#endTrials(due);
+        else if (due.is === 'sent back') await sendBack(this.#trials, due);
         else
           recorder.add({ is: 'checked', check: due, ...(await this.#check(due)), spentMs: recorder.timesheet.take() });
-        assert(recorder.log.length > length, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
+        assert(recorder.log.at(-1) !== last, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
         await this.#options.onPause?.();
       }
     } finally {
@@ -186,7 +190,7 @@ export class Explorer {
     if (waiting.length > 0) await others?.planned(Math.min(estimate.leftMs, this.#options.budgetMs ?? estimate.leftMs));
   }
 
-  async #try({ trial: name, retries, mayRepeat, claims }: DueTry): Promise<void> {
+  async #try({ trial: name, retries, mayRepeat, claims, mayPark }: DueTry): Promise<void> {
     const { clock, status } = this.#options;
     const recorder = this.#recorder;
     const lost = claims.filter((one) => !this.#claims(claimOf(this.#planner.planned.get(one) as PlannedTrial)));
@@ -200,7 +204,10 @@ export class Explorer {
     if (lost.length > 0) return;
     status?.('trials');
     const beganAt = clock.now();
-    const attempt = this.#trials.attemptOf({ trial: name, retries });
+    const attempt = {
+      ...this.#trials.attemptOf({ trial: name, retries }),
+      mayPark: mayPark && !this.#options.isSerial,
+    };
     const { learned, trial } = attempt;
     const race = trial.schedule?.race;
     const refused = race && (await recorder.timesheet.during('control', () => this.#races.prepare(learned, race)));
@@ -264,6 +271,8 @@ export class Explorer {
       }
       case 'cut timers':
         return void (await trials.make(trials.attemptOf(check.of), false));
+      case 'parked':
+        return void (await awaitParked(trials));
       case 'horizon':
         return void (await awaitHorizon(trials));
       case 'crash control':

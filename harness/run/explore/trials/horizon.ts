@@ -1,7 +1,29 @@
-/** A trial ends once its state looks right. After the last one, this waits for what changes later. */
+/** A trial ends once its state looks right. These wait for what changes later. */
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { type Fact, parkedIn } from '../../../explore/index.ts';
 import type { TrialRunner } from './trial-runner.ts';
 
-/** Each journey runs once more without faults, to show that its fault-free state is final too. */
+/** Before work that must be alone. */
+export function awaitParked(trials: TrialRunner): Promise<void> {
+  return watchParked(trials, parkedIn(trials.recorder.log).at(-1)?.parkedAtMs ?? 0);
+}
+
+/** What these attempts still do must not be taken for the work of those that come next. */
+export async function sendBack(trials: TrialRunner, sentBack: Fact<'sent back'>): Promise<void> {
+  if (trials.runner.isOpen) await watchParked(trials, trials.recorder.nowMs);
+  trials.recorder.add(sentBack);
+}
+
+async function watchParked({ runner, recorder }: TrialRunner, sinceMs: number): Promise<void> {
+  const { instance } = await runner.open();
+  const { settler, signal } = instance.system;
+  await recorder.timesheet.during('horizon', () => settler.outlastTimers(nsOf(sinceMs), signal));
+  await instance.settle();
+  await runner.readLateChanges('beside parked attempts');
+  await runner.recordLateEnds(instance);
+}
+
+/** After the last trial. Each journey runs once more without faults, to show that its fault-free state is final too. */
 export async function awaitHorizon(trials: TrialRunner): Promise<void> {
   const { runner, recorder } = trials;
   const journeys = trials.journeys.filter(({ race }) => race === undefined);

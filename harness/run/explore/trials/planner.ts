@@ -106,6 +106,7 @@ export class Planner {
     return {
       trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
       isReduced,
+      ...(mayOverlap(trial) && { mayOverlap: true }),
       ...(selection.why === undefined && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
       ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
       ...(isSampled && budgetMs !== undefined && { fillsBudget: true }),
@@ -125,4 +126,12 @@ export class Planner {
     for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
       this.#recorder.notice(`--skip "${pattern}" matches no trial`);
   }
+}
+
+/** A fault that lasts, or that holds a request, would reach other work too. */
+function mayOverlap({ planned: [first, second] }: PlannedTrial): boolean {
+  if (first === undefined || second !== undefined || first.seam.view === undefined) return false;
+  const { failure, lasts, isBetween } = first.kind;
+  const isSilent = 'how' in failure && failure.how === 'silence';
+  return !['crash-point', 'hold'].includes(failure.name) && !isSilent && lasts === undefined && !isBetween;
 }

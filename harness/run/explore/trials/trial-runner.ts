@@ -82,7 +82,7 @@ export class TrialRunner {
   }
 
   async makeAndProbe(attempt: TrialAttempt): Promise<Outcome> {
-    const first = await this.runner.attempt(attempt);
+    const first = await this.runner.attempt({ ...attempt, mayPark: undefined });
     const outcome =
       (this.runner.needsResetAfter(first) ? undefined : await this.runner.probe(attempt.learned, first)) ?? first;
     if (outcome.laterDifference !== undefined)
@@ -124,6 +124,9 @@ export class TrialRunner {
       trial: trial.name,
       retries,
       beganMs,
+      endedMs,
+      ...(attempt.mayPark !== undefined && outcome.parking && { parking: outcome.parking }),
+      ...(outcome.isParked && { parkedAtMs: endedMs }),
       suspects,
       ...(finding && { ending: await this.#endingOf(finding, attempt, outcome) }),
       ...(finding?.isFinal && { isFinal: true }),
