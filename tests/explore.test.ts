@@ -47,6 +47,25 @@ describe('explore', () => {
     ]);
   });
 
+  it('repeats a trial without learning all again', async () => {
+    const options = { command: buying('fresh-key'), only: 'node: lost-response api>pay.example POST /charges' };
+    const { verdict, notices } = await explored(options);
+    expect([verdict, notices]).toEqual(['invalid', [expect.stringContaining('has learned was taken over')]]);
+  });
+
+  it('has a confirmed finding on disk while it runs, and keeps it when it is stopped', async () => {
+    const run = startHarness(
+      directory.path,
+      `explore --target ${target} --use ${use} --horizon 300ms --name stopped --verbose`,
+    );
+    await run.seen(/found, confirmed: .*charges.*: held/s);
+    const latest = path.join(runsDirectory, 'latest');
+    expect(stored(latest).endings[0]).toMatchObject({ kind: 'check', isConfirmed: true });
+    expect(readFileSync(path.join(latest, 'report.html'), 'utf8')).toContain('it is under way');
+    run.child.kill('SIGINT');
+    expect((await run.finished).stdout).toContain('INVALID');
+  });
+
   it('is valid once a person has accepted the open ending', async () => {
     const options = { command: buying('refuses'), only: 'error api>' };
     const first = await explored(options);

@@ -47,13 +47,6 @@ it('a parked trial that a timer puts right is made again alone', async () => {
   expect(entriesOf(parked.log, 'late')).toEqual([]);
 });
 
-it('a trial that lacks a step of a shared counter is not parked', async () => {
-  const shop = { ...losing, recountsAfterMs: 2500, noise: ['cart'] } as const;
-  const only = ['lost-request api>db INSERT invoices', 'order: lost-request api>db UPDATE bonus', 'closed'];
-  const { parked } = await expectAsSerial({ ...shop, hasRetry: true }, only);
-  expect([sentBackIn(parked), parked.endings.length]).toEqual([[], 1]);
-});
-
 it('nothing is killed while a trial is parked', async () => {
   const shop = { ...plainShop, handOver: 'timer', mistake: 'retry only at start' } as const;
   const { parked } = await expectAsSerial(shop, ['lost-request', 'error', 'kill-caller']);

@@ -1,6 +1,7 @@
 /**
  * Lanes are whole copies of the system, each explored by a process of its own. They take over what the first has
- * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is left, and the order of the trials is kept.
+ * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is
+ * left, and the order of the trials is kept.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

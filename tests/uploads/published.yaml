@@ -1,0 +1,3 @@
+services:
+  api:
+    ports: ['18473:8080']
