@@ -56,11 +56,11 @@ describe('explore', () => {
   it('has a confirmed finding on disk while it runs, and keeps it when it is stopped', async () => {
     const run = startHarness(
       directory.path,
-      `explore --target ${target} --use ${use} --horizon 300ms --name stopped --verbose`,
+      `explore --target ${target} --use ${use} --horizon 300ms --only fresh-key:*kill- --verbose`,
     );
-    await run.seen(/found, confirmed: .*charges.*: held/s);
+    await run.seen(/found, confirmed: .*charges.*api-1 killed/s);
     const latest = path.join(runsDirectory, 'latest');
-    expect(stored(latest).endings[0]).toMatchObject({ kind: 'check', isConfirmed: true });
+    expect(stored(latest).endings[0]).toMatchObject({ kind: 'doubled', isConfirmed: true });
     expect(readFileSync(path.join(latest, 'report.html'), 'utf8')).toContain('it is under way');
     run.child.kill('SIGINT');
     expect((await run.finished).stdout).toContain('INVALID');

@@ -1,3 +1,3 @@
 services:
   api:
-    ports: ['18473:8080']
+    ports: ["18473:8080"]

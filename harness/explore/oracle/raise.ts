@@ -36,11 +36,10 @@ export function raisedBy(
 function withMentionOf(odd: readonly OddRead[], finding: Finding): Finding {
   const words = oddReadsInWords(odd, 'failing') ?? oddReadsInWords(odd, 'stale');
   if (words === undefined || finding.hasFailedCheck) return finding;
-  return {
-    ...finding,
-    summary: `${finding.summary}; and ${words}`,
-    ...(finding.harm === 'record' && { harm: 'read' }),
-  };
+  // What the customer reads is worse than a record, and the worst comes first.
+  return finding.harm === 'record'
+    ? { ...finding, summary: `${words}; and ${finding.summary}`, harm: 'read' }
+    : { ...finding, summary: `${finding.summary}; and ${words}` };
 }
 
 /** A read may also be right to show an earlier state: if the work has stopped halfway, or still goes on. */

@@ -89,6 +89,22 @@ describe('an exploration', () => {
     expect((await exploredIn(log.slice(0, second))).verdict).toBe('invalid');
   });
 
+  it('sends no customer without faults after an ending to review', async () => {
+    const shop = { ...plainShop, mistake: 'no recovery' } as const;
+    const { trials } = await exploreSimulated(shop, { only: ['lost-re'] });
+    const withEndings = trials.filter(({ endings }) => endings.length > 0);
+    expect(withEndings.length).toBeGreaterThan(0);
+    expect(withEndings.flatMap(({ spentMs }) => spentMs?.control ?? [])).toEqual([]);
+  });
+
+  it('blames the trial that has broken the system, though no customer came after it', async () => {
+    const shop = { ...plainShop, mistake: 'broken for good' } as const;
+    const only = ['lost-responses', 'link-down'].map((failure) => `order: ${failure} api>pay.example POST /charges`);
+    const { endings, trials } = await exploreSimulated(shop, { only, ages: false });
+    const ofFirst = trials.find(({ name }) => name === only[0])?.endings;
+    expect(endings.filter(({ id }) => ofFirst?.includes(id)).map(({ kind }) => kind)).toEqual(['stuck']);
+  });
+
   it('says where the time of each trial went', async () => {
     const shop = { ...plainShop, mistake: 'no recovery', startMs: 2000 } as const;
     const { trials } = await exploreSimulated(shop, { only: ['order: kill-caller api>pay.example POST /charges'] });
@@ -96,7 +112,6 @@ describe('an exploration', () => {
     expect(Object.values(spentMs).reduce((sum, part) => sum + part, 0)).toBeCloseTo(ms, -1);
     expect((spentMs.visit ?? 0) + (spentMs.boot ?? 0)).toBeGreaterThan(shop.startMs);
     expect(spentMs.horizon).toBeGreaterThan(horizonMs / 2);
-    expect(spentMs.control).toBeGreaterThan(0);
   });
 
   it('leaves to another lane what that has claimed', async () => {

@@ -30,10 +30,8 @@ export function progressOf(
   ];
 }
 
-export function roughly(ms: number): string {
-  const stepMs = ms < 90_000 ? 5000 : 60_000;
-  return formatDuration(Math.ceil(ms / stepMs) * stepMs);
-}
+export const roughly = (ms: number): string =>
+  ms < 90_000 ? `${5 * Math.ceil(ms / 5000)} s` : formatDuration(60_000 * Math.ceil(ms / 60_000));
 
 /** For `--verbose`. `undefined`: this entry has concluded no trial. */
 export function resultAfter(entry: Entry, log: Log): string | undefined {
@@ -48,8 +46,10 @@ export function confirmedBy(entry: Entry, log: Log): string | undefined {
   if (entry.is !== 'checked' || entry.check.is !== 'confirmation' || toSendBack(log) !== undefined) return undefined;
   const { beganMs } = entry.check.of;
   const id = standingIn(log).find((one) => one.beganMs === beganMs)?.ending.id;
-  const isInvalid = explorationOf(log).endings.some((one) => one.id === id && verdictOfEnding(one) === 'invalid');
-  return isInvalid ? `found, confirmed: ${entriesOf(log, 'sighted').find((one) => one.id === id)?.text}` : undefined;
+  const { endings, trials } = explorationOf(log);
+  const ending = endings.find((one) => one.id === id && verdictOfEnding(one) === 'invalid');
+  const failures = trials.find(({ name }) => name === ending?.trial)?.failures.map(({ inWords }) => inWords) ?? [];
+  return ending && `found, confirmed: when ${failures.join(', and ')}, ${ending.summary}`;
 }
 
 /** To write a report takes a moment, so it is done for each confirmation, and otherwise once in this time. */

@@ -29,11 +29,9 @@ export async function awaitHorizon(trials: TrialRunner): Promise<void> {
   const journeys = trials.journeys.filter(({ race }) => race === undefined);
   for (const learned of journeys) {
     const outcome = await runner.attempt({ learned, retries: false });
-    const previous = trials.previous;
     const isServed = outcome.compared.told === 'success' && outcome.finding === undefined;
     if (isServed || (await runner.probe(learned, outcome)) === undefined) continue;
-    await trials.reset();
-    if (previous === undefined || (await trials.makeAndProbe(previous)).finding === undefined)
+    if (!(await trials.findCulprit()))
       recorder.doubt(`after the last trial, ${learned.name} no longer worked without faults`, 'any trial');
   }
   const { instance } = await runner.open();

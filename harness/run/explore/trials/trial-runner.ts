@@ -1,7 +1,7 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 
 import assert from 'node:assert';
-import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { breaksPromise, type Ending } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
   type AttemptOfTrial,
@@ -19,14 +19,17 @@ import { withoutReset } from '../system/index.ts';
 
 export type Repeat = (trial: PlannedTrial) => Pick<Ending, 'command' | 'test'>;
 
+/** So many endings in a row may wait for a trial that holds. If the system is broken, all are made again. */
+const unprobedMax = 4;
+
 export class TrialRunner {
   readonly runner: AttemptRunner;
   readonly recorder: Recorder;
   journeys: readonly Learned[] = [];
   readonly #planned: ReadonlyMap<string, PlannedTrial>;
   readonly #repeat: Repeat;
-  #previous: TrialAttempt | undefined;
-  #isUnprobed = false;
+  /** The attempts since a customer was last served as ever. `unprobedMs`: when one with an ending began. */
+  #suspects: { readonly attempt: TrialAttempt; readonly unprobedMs?: number }[] = [];
 
   constructor(runner: AttemptRunner, planned: ReadonlyMap<string, PlannedTrial>, repeat: Repeat) {
     this.runner = runner;
@@ -43,28 +46,17 @@ export class TrialRunner {
     return { learned, trial, retries };
   }
 
-  /** The last one on this instance. */
-  get previous(): TrialAttempt | undefined {
-    return this.#previous;
-  }
-
-  /** A system that an earlier trial has broken would make every later ending wrong, so a surprise leads to a probe. */
+  /**
+   * A system that an earlier trial has broken would make every later ending wrong. The next trial that holds shows that
+   * it works, and a customer without faults comes only if none does.
+   */
   async make(attempt: TrialAttempt, mayRepeat: boolean): Promise<Outcome> {
-    const previous = this.#previous;
-    this.#previous = attempt;
-    const outcome = await this.runner.attempt(attempt);
-    const { missed, finding, compared } = outcome;
-    // An ending that others had is no surprise, but two in a row may both be the work of a broken system.
-    const isKnown = !this.#isUnprobed && standingIn(this.recorder.log).some(({ ending }) => ending.id === finding?.id);
-    const mayNotRecover = compared.told !== 'success' && attempt.trial.planned.some(({ kind }) => kind.isBetween);
-    const isSurprise = missed !== undefined || mayNotRecover || (isOpen(finding) && !isKnown);
-    this.#isUnprobed = isOpen(finding) && !isSurprise;
-    const stuck =
-      isSurprise && !this.runner.needsResetAfter(outcome)
-        ? await this.runner.probe(attempt.learned, outcome)
-        : undefined;
-    if (stuck !== undefined && !this.runner.options.canReset) {
-      const suspects = [...new Set([previous?.trial.name ?? [], attempt.trial.name].flat())];
+    const { runner } = this;
+    const outcome = await runner.attempt(attempt);
+    const isProbed = this.#needsProbe(attempt, outcome) && !runner.needsResetAfter(outcome);
+    const stuck = isProbed ? await runner.probe(attempt.learned, outcome) : undefined;
+    if (stuck !== undefined && !runner.options.canReset) {
+      const suspects = [...new Set([this.#suspects.at(-1)?.attempt.trial.name ?? [], attempt.trial.name].flat())];
       this.recorder.doubt(
         `after ${suspects.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`,
         suspects,
@@ -73,12 +65,46 @@ export class TrialRunner {
       return stuck;
     }
     if (stuck !== undefined) {
-      await this.reset();
-      if (previous !== undefined && previous.trial !== attempt.trial) await this.makeAndProbe(previous);
+      await this.findCulprit(attempt);
       return this.makeAndProbe(attempt);
     }
+    const isServed = isProbed || (outcome.compared.told === 'success' && !isOpen(outcome.finding));
+    const isUnprobed = !isProbed && isOpen(outcome.finding);
+    this.#suspects = [
+      ...(isServed ? [] : this.#suspects),
+      { attempt, ...(isUnprobed && { unprobedMs: outcome.beganMs }) },
+    ];
     await this.#keep(attempt, outcome, !(mayRepeat && isDisturbed(outcome)));
     return outcome;
+  }
+
+  #needsProbe({ trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
+    if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isBetween)))
+      return true;
+    if (!isOpen(finding)) return false;
+    const isNew = !standingIn(this.recorder.log).some(({ ending }) => ending.id === finding.id);
+    const { canReset } = this.runner.options;
+    const unprobed = this.#suspects.filter(({ unprobedMs }) => unprobedMs !== undefined).length;
+    // A finding is confirmed next. And without a reset, nothing can be made again.
+    return (isNew && (breaksPromise(finding) || !canReset)) || unprobed >= (canReset ? unprobedMax : 1);
+  }
+
+  /** The system no longer serves customers. Resolves with whether one of the last trials has an ending alone. */
+  async findCulprit(except?: TrialAttempt): Promise<boolean> {
+    // An ending may be the work of the attempt before it.
+    const others = this.#suspects.filter(({ attempt, unprobedMs }, at, all) => {
+      const next = all[at + 1];
+      return unprobedMs !== undefined || (next ? next.unprobedMs !== undefined : attempt.trial !== except?.trial);
+    });
+    await this.reset();
+    let isFound = false;
+    for (const { attempt, unprobedMs } of others) {
+      const again = await this.makeAndProbe(attempt);
+      if (unprobedMs !== undefined && (again.missed ?? again.mistake) === undefined)
+        this.recorder.add({ is: 'withdrawn', attempts: [unprobedMs] });
+      isFound ||= again.finding !== undefined;
+    }
+    return isFound;
   }
 
   async makeAndProbe(attempt: TrialAttempt): Promise<Outcome> {
@@ -145,7 +171,7 @@ export class TrialRunner {
   }
 
   async reset(): Promise<void> {
-    this.#previous = undefined;
+    this.#suspects = [];
     this.recorder.add({ is: 'timers ended', endedMs: this.recorder.nowMs });
     await this.runner.close();
   }
