@@ -285,5 +285,5 @@ export function questionsOf({ questions = [], trials }: Exploration): readonly Q
 }
 
 /** Whether the ending makes the verdict invalid once it is confirmed. */
-export const wouldBeInvalid = (ending: Ending): boolean =>
+export const wouldBeInvalid = (ending: Pick<Ending, 'kind' | 'ruling'>): boolean =>
   ending.ruling === undefined ? breaksPromise(ending) : ending.ruling.is === 'rejected';

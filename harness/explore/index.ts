@@ -19,7 +19,6 @@ export {
   withNames,
 } from './effects/index.ts';
 export {
-  areSameState,
   type Change,
   digestOf,
   distinct,
@@ -69,6 +68,7 @@ export {
   automaticRaces,
   changedSince,
   type Earlier,
+  endsNode,
   type FailureKind,
   failureKinds,
   fanOutNs,

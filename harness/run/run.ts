@@ -20,7 +20,7 @@ import {
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
 import type { ClientStats } from '../client/index.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
-import type { PublishedPorts } from './deploy/options.ts';
+import type { PublishedPorts } from './deploy/shared-ports.ts';
 import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
 import { guard } from './guard.ts';
 import type { RunObserver } from './io.ts';

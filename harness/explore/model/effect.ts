@@ -95,3 +95,6 @@ export function leavingOut<One extends Form>(forms: readonly One[], isLeftOut: I
     return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
   });
 }
+
+/** A time, or a value that differs in every run. */
+export const isMasked = ({ cells }: Form, column: string): boolean => cells.get(column)?.includes('*') === true;

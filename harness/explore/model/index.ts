@@ -17,6 +17,7 @@ export {
   type IsLeftOut,
   isAmong,
   isBlob,
+  isMasked,
   isNewRecord,
   isOutside,
   isRecord,

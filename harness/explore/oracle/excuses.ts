@@ -5,10 +5,9 @@
  * `npm run docs` writes docs/reference/endings.md from this table.
  */
 
-import { isBlob, isWaiting } from '../model/index.ts';
+import { isBlob, isMasked, isWaiting } from '../model/index.ts';
 import { namesQuery, namesState } from '../policy/index.ts';
 import type { Facts, Violation } from './facts.ts';
-import { isMasked } from './lost-writes.ts';
 import { mayBeCode } from './overshoot.ts';
 import { rules } from './rules.ts';
 import { hasSeveralWrites, hasUnknownAnswer, isAlone } from './serial-orders.ts';

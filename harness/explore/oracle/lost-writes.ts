@@ -1,5 +1,5 @@
 /** After success, the work must finish. A row that stays in an earlier state of its path has lost a write. */
-import { areEqual, columnsBetween, type Effect, type Form, pairsOf } from '../model/index.ts';
+import { areEqual, columnsBetween, type Effect, type Form, isMasked, pairsOf } from '../model/index.ts';
 import { compensationIn } from './compensation.ts';
 import { type FailureFacts, type Found, withCheck } from './facts.ts';
 import type { Path } from './path.ts';
@@ -12,9 +12,6 @@ interface Behind {
   readonly found: Effect | undefined;
   readonly columns: readonly string[];
 }
-
-/** A time, or a value that differs in every run. */
-export const isMasked = ({ cells }: Form, column: string): boolean => cells.get(column)?.includes('*') === true;
 
 /** The rows with a value that people can read come first, since the others have an excuse. */
 export function lostWrites(facts: FailureFacts): Found {

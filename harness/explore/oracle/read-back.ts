@@ -4,10 +4,9 @@
  */
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { areSameState, type Effect, isBlob, isRecord, minus, withoutPolls } from '../model/index.ts';
+import { areSameState, type Effect, isBlob, isMasked, isRecord, minus, withoutPolls } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import type { Comparison } from './compare.ts';
-import { isMasked } from './lost-writes.ts';
 
 export interface FieldDifference {
   readonly field: string;

@@ -1,7 +1,7 @@
 /** Finds the seams of a journey, and says which failures and races are tried there, in which order. */
 
 export { occurrencesAt } from './aim.ts';
-export { type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+export { endsNode, type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 export { writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { Pairs } from './pairs.ts';

@@ -175,7 +175,10 @@ const ofAttempts: readonly Entry['is'][] = ['tried', 'observed', 'checked', 'sti
 export function withoutSentBack(lane: Log): Log {
   const spans = entriesOf(lane, 'sent back');
   const isVoid = (entry: Entry): boolean =>
-    spans.some(({ fromMs, atMs }) => {
+    spans.some(({ fromMs, atMs, trials }) => {
+      // The span may have a repetition, which has taken the place of an earlier attempt.
+      if ((entry.is === 'tried' || entry.is === 'observed') && entry.atMs <= atMs && trials.includes(entry.trial))
+        return true;
       const ownerMs = entry.is === 'late' ? (entry.owner?.beganMs ?? -1) : -1;
       if (ownerMs >= fromMs && ownerMs < atMs) return true;
       return ofAttempts.includes(entry.is) && entry.atMs > fromMs && entry.atMs <= atMs;

@@ -99,9 +99,11 @@ function amongTrials(lane: Log, trials: readonly TrialState[], budgetMs = Number
   // What the verdict doesn't need must not use up the budget of what it does.
   const optionalMs = trials.reduce((sum, { trial }) => sum + (trial.isOptional ? (trial.ms ?? 0) : 0), 0);
   const isInBudget = ({ trial, isReduced }: TrialState): boolean =>
-    nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
+    wasSentBack(lane, trial.name) || nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
   const chosen = trials.filter(isInBudget);
-  const spare = trials.find(({ spareTry }) => spareTry !== undefined && nowMs <= budgetMs);
+  const spare = trials.find(
+    ({ spareTry, trial }) => spareTry !== undefined && (nowMs <= budgetMs || wasSentBack(lane, trial.name)),
+  );
   const isLeft = trials.some(({ nextTry }) => nextTry !== undefined);
   // A budget only adds to what is made without one, and that comes first.
   return (

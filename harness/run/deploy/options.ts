@@ -7,6 +7,7 @@ import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
 import type { Remark } from '../remarks.ts';
 import type { NodeEnds } from './node-ends.ts';
+import type { PublishedPorts } from './shared-ports.ts';
 
 export interface DeployOptions {
   readonly target: Target;
@@ -40,12 +41,4 @@ export interface DeployOptions {
   /** Ends the run if `write` throws. */
   readonly keepEvidence: (write: () => void) => void;
   readonly atEnd: (stop: () => void | Promise<void>) => void;
-}
-
-/** Those of a compose file, where several copies of the system share the machine. */
-export interface PublishedPorts {
-  /** Another copy has them. Networks of the run's own get them all the same. */
-  readonly areLeftOut: boolean;
-  /** Gets each port that is called. */
-  readonly used: Set<number>;
 }

@@ -1,10 +1,11 @@
 /** Parked and serial explorations give the same endings. */
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
+import type { Rulings } from '../../explore/policy/accept-file.ts';
 import { entriesOf } from '../../explore/verdict/log.ts';
 import { type Blueprint, type Mistake, mistakes, plainShop, shopsWith } from './test-support/blueprints.ts';
-import { type Explored, exploreSimulated } from './test-support/index.ts';
+import { type Explored, exploreSimulated, lostCharge, teamRulings } from './test-support/index.ts';
 
 const endingsOf = ({ verdict, trials, endings }: Explored) => ({
   verdict,
@@ -51,6 +52,26 @@ it('nothing is killed while a trial is parked', async () => {
   const shop = { ...plainShop, handOver: 'timer', mistake: 'retry only at start' } as const;
   const { parked } = await expectAsSerial(shop, ['lost-request', 'error', 'kill-caller']);
   expect([parkedIn(parked).length > 0, sentBackIn(parked)]).toEqual([true, []]);
+});
+
+describe('a trial that breaks the system, and has no probe of its own, is stuck', () => {
+  const shop = { ...plainShop, mistake: 'no recovery', losesItsClient: true } as const;
+  const rejecting: Rulings = {
+    ...teamRulings,
+    rulingOn: ({ kind }) => (kind === 'half done' ? { is: 'rejected', because: 'it must finish' } : undefined),
+  };
+  it.each([
+    ['before parked ones', ['lost-response api>db COMMIT', 'lost-response api>db UPDATE orders'], teamRulings],
+    ['before a kill', ['kill-caller api>db COMMIT'], teamRulings],
+    ['if its ending is rejected', ['lost-response api>db COMMIT'], rejecting],
+  ])('%s', async (_, later, rulings) => {
+    const only = [lostCharge, ...later.map((name) => `order: ${name}`)];
+    const { verdict, endings } = await exploreSimulated(shop, { only, rulings });
+    expect([verdict, endings.filter(({ trial }) => trial === lostCharge).map(({ kind }) => kind)]).toEqual([
+      'invalid',
+      ['stuck'],
+    ]);
+  });
 });
 
 it('any shop has the same endings', async () => {

@@ -138,14 +138,12 @@ export class AttemptRunner {
   async #recallOrLearn(context: LearningContext): Promise<Learning> {
     const { lessons: store, recorder, source } = this.options;
     const found = await store?.find();
-    const recalled = found && (await recall(context, found.lessons));
-    if (found?.from !== undefined)
-      recorder.notice(
-        recalled
-          ? `what ${found.from} has learned was taken over, since a run without faults agrees with it`
-          : `runs without faults differ from those of ${found.from}, so all was learned again`,
-      );
-    const learning = recalled ?? (await learn(context, source.journeys));
+    const recalled = found && (await recall(context, found));
+    const from = found?.from ?? 'the first lane';
+    if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
+    else if (found?.from !== undefined)
+      recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);
+    const learning = typeof recalled === 'object' ? recalled : await learn(context, source.journeys);
     store?.keep(learning.lessons);
     return learning;
   }

@@ -4,5 +4,5 @@ export { awaitCalm, awaitCheck, forgetLastRun, type LearningContext, problemOf }
 export { Lateness } from './lateness.ts';
 export { type Learned, type Learning, type Lessons, learn, pauseMsOf } from './learn.ts';
 export { namesOf } from './read-effects.ts';
-export { recall } from './recall.ts';
+export { type Recalled, recall } from './recall.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';

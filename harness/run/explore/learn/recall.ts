@@ -3,7 +3,7 @@
  * each journey without faults must have the same responses, requests, effects and reads. No result of a trial is kept,
  * since a changed `catch` block leaves all of that as it was.
  */
-import { areSameState, type SeenSeam, seamName } from '../../../explore/index.ts';
+import { minus, type SeenSeam, seamName } from '../../../explore/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
@@ -12,40 +12,47 @@ import { changesBy } from './read-effects.ts';
 import { UsualReads } from './usual-reads.ts';
 import { toldIn } from './variation.ts';
 
+export interface Recalled {
+  readonly lessons: Lessons;
+  /** The directory of an earlier exploration. Absent: they are those of the first lane. */
+  readonly from?: string;
+  /** The names of the trials that are repeated. Absent: any may be made. */
+  readonly only?: readonly string[] | undefined;
+}
+
 /** The second customer of an instance may still fill a cache, or open a connection. */
 const runsMax = 3;
 
-/** `undefined`: the system is another one now. Then nothing of the lessons is left in the context. */
-export async function recall(context: LearningContext, lessons: Lessons): Promise<Learning | undefined> {
+/** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
+export async function recall(context: LearningContext, { lessons, only }: Recalled): Promise<Learning | string> {
   const { instance, changeLog, masks } = context;
   const undo = [
     masks.adopt(lessons.masks),
     changeLog.idle.adopt(lessons.idle),
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
-  const journeys = await agreeing(context, lessons).catch(async (error: unknown) => {
-    // Learning meets it again, and says what is wrong.
-    if (isUnrepeatable(error) && (await forgetLastRun(context))) return undefined;
+  const journeys = await agreeing(context, { lessons, only }).catch(async (error: unknown) => {
+    if (isUnrepeatable(error) && (await forgetLastRun(context))) return error.message;
     throw error;
   });
-  if (journeys !== undefined) return learningOf(lessons, journeys);
+  if (typeof journeys !== 'string') return learningOf(lessons, journeys);
   for (const one of undo) one();
-  return undefined;
+  return journeys;
 }
 
-async function agreeing(context: LearningContext, lessons: Lessons): Promise<readonly Learned[] | undefined> {
+async function agreeing(context: LearningContext, { lessons, only }: Recalled): Promise<readonly Learned[] | string> {
   for (const name of lessons.racing.keys()) await runClean(context, name, 'cold');
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {
     const { name } = lesson.learned;
     const lateness = Lateness.of(lesson.lateness, context.masks);
     await runClean(context, name, 'cold', lateness);
-    let learned: Learned | undefined;
-    for (let left = runsMax; left > 0 && learned === undefined; left -= 1) {
+    let learned: Learned | string = '';
+    for (let left = runsMax; left > 0 && typeof learned === 'string'; left -= 1) {
       const run = await runClean(context, name, 'plain', lateness);
-      if (agrees(context, lesson, run)) learned = await withReads(context, lesson, run);
+      learned = differenceOf(context, lesson, run, only) ?? (await withReads(context, lesson, run));
     }
-    if (learned === undefined) return undefined;
+    if (typeof learned === 'string') return `${name} ${learned}`;
     journeys.push(learned);
   }
   return journeys;
@@ -53,32 +60,45 @@ async function agreeing(context: LearningContext, lessons: Lessons): Promise<rea
 
 const textOf = (seam: SeenSeam): string => `${seamName(seam)} ${seam.view?.shape ?? ''}`;
 
-function agrees({ masks }: LearningContext, { learned, told }: Lesson, run: CleanRun): boolean {
+/** Completes a sentence about the journey. */
+function differenceOf(
+  { masks }: LearningContext,
+  { learned, told }: Lesson,
+  run: CleanRun,
+  only: Recalled['only'],
+): string | undefined {
+  const { check, failedExit } = run.visit;
+  if (toldIn(run) !== told) return `now goes ${toldIn(run)}`;
+  if ((check !== undefined) !== learned.hasCheck) return 'has gained or lost its check';
+  if (failedExit?.name !== learned.failedExit?.name) return 'ends with another code';
+  // Whether the idle system sends such a request too may differ between two starts. That matters only to its trials.
+  const polls = new Set([...learned.seams, ...run.seams].flatMap(({ isPoll, name }) => (isPoll ? name : [])));
+  const counts = (seam: SeenSeam): boolean =>
+    !polls.has(seam.name) || (only?.some((one) => one.includes(seam.name)) ?? true);
   const seen = new Set(run.seams.map(textOf));
+  const gone = learned.seams.find((seam) => counts(seam) && !seen.has(textOf(seam)));
+  if (gone !== undefined) return `no longer sends ${seamName(gone)} as it did`;
   const known = new Set([...learned.seams, ...learned.unsteady].map(seamName));
-  return (
-    toldIn(run) === told &&
-    (run.visit.check !== undefined) === learned.hasCheck &&
-    (run.visit.failedExit !== undefined) === (learned.failedExit !== undefined) &&
-    learned.seams.every((seam) => seen.has(textOf(seam))) &&
-    run.seams.every((seam) => known.has(seamName(seam))) &&
-    areSameState(masks.effectsOf(run.changes), learned.states.at(-1) ?? [])
-  );
+  const added = run.seams.find((seam) => counts(seam) && !known.has(seamName(seam)));
+  if (added !== undefined) return `now sends ${seamName(added)}`;
+  const [effects, usual] = [masks.effectsOf(run.changes), learned.states.at(-1) ?? []];
+  const [other] = [...minus(effects, usual), ...minus(usual, effects)];
+  return other && `has other effects in ${other.table}`;
 }
 
-/** `undefined`: they show something else now. */
-async function withReads(context: LearningContext, lesson: Lesson, { visit }: CleanRun): Promise<Learned | undefined> {
+/** Resolves with what differs if they show something else now. */
+async function withReads(context: LearningContext, lesson: Lesson, { visit }: CleanRun): Promise<Learned | string> {
   const { learned, reads } = lesson;
-  if (reads === undefined) return learned;
-  const usual = visit.reads && UsualReads.of(reads.usual, visit.reads);
-  if (usual === undefined || visit.reads === undefined) return undefined;
   const customer = visit.reads;
-  let isAsUsual = false;
+  if (reads === undefined) return learned;
+  if (customer === undefined) return 'has no reads';
+  const usual = UsualReads.of(reads.usual, customer);
+  let odd: string | undefined;
   // What follows a read is learned anew on each instance.
   await changesBy(context, async () => {
     const all = usual.compare(await usual.read(customer));
-    isAsUsual = all.length === usual.names.length && all.every(({ unlike }) => unlike.at(-1)?.length === 0);
+    odd = usual.names.find((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
     await visit.check?.();
   });
-  return isAsUsual ? { ...learned, reads: { ...reads, usual } } : undefined;
+  return odd === undefined ? { ...learned, reads: { ...reads, usual } } : `gets another response to ${odd}`;
 }

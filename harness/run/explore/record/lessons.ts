@@ -9,14 +9,8 @@ import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
 import { digestOf, type ExploreSettings, isWholeName } from '../../../explore/index.ts';
 import { runFiles } from '../../stored/files.ts';
-import type { Lessons } from '../learn/index.ts';
+import type { Lessons, Recalled } from '../learn/index.ts';
 import { commandFor } from './repeat.ts';
-
-export interface Recalled {
-  readonly lessons: Lessons;
-  /** The directory of an earlier exploration. Absent: they are those of the first lane. */
-  readonly from?: string;
-}
 
 export interface LessonStore {
   find(): Promise<Recalled | undefined>;
@@ -45,13 +39,15 @@ export function lessonStoreOf(
   function ofEarlierRun(): Recalled | undefined {
     const repeatsTrials = options.only.length > 0 && options.only.every(isWholeName);
     if (!repeatsTrials && done.length === 0) return undefined;
+    const only = repeatsTrials ? options.only : undefined;
     const runs = path.dirname(directory);
     const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
     for (const name of names.sort().slice(-earlierRunsMax).reverse()) {
       const from = path.join(runs, name);
       const kept = keptIn(from);
       // A journey that was dropped may work now.
-      if (kept?.key === key) return kept.lessons.doubts.length === 0 ? { lessons: kept.lessons, from } : undefined;
+      if (kept?.key === key)
+        return kept.lessons.doubts.length === 0 ? { lessons: kept.lessons, from, only } : undefined;
     }
     return undefined;
   }

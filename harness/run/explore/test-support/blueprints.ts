@@ -109,6 +109,8 @@ export interface Blueprint {
   readonly flushMs?: number;
   /** Each order moves a shared counter. If that fails, a timer in memory tries again after this time. */
   readonly recountsAfterMs?: number | undefined;
+  /** Once an effect has failed, all later ones do, until a restart. Orders are still stored. */
+  readonly losesItsClient?: true;
   /** So long after a cart is made, a row is added that names no customer. */
   readonly suggestsAfterMs?: number;
   /** At the provider. Default: `/charges`. */

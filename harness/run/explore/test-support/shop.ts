@@ -94,7 +94,7 @@ export class Service {
 
   /** `POST /orders`. */
   async order(order: string): Promise<number> {
-    if (this.#isBroken) return 503;
+    if (this.#isBroken && !this.#shop.losesItsClient) return 503;
     this.#orders += 1;
     this.#unflushed += 1;
     if (this.#has('ends every few orders') && this.#orders === 8) void this.#process.sleep(20).then(this.#process.exit);
@@ -216,6 +216,7 @@ export class Service {
   }
 
   async #causeEffect(order: string): Promise<void> {
+    if (this.#isBroken && this.#shop.losesItsClient) throw new Error('the client is closed');
     if (this.#shop.noise.includes('attempt log'))
       await this.#clients.write(order, ['INSERT attempts', (rows) => put(rows, String(this.#fresh()), { order })]);
     if (this.#shop.noise.includes('attempt counter'))
@@ -233,7 +234,7 @@ export class Service {
   async #effectFailed(order: string, error: unknown): Promise<void> {
     if (this.#has('swallowed error')) return;
     if (this.#has('no restart policy')) await this.#process.exit();
-    this.#isBroken ||= this.#has('broken for good');
+    this.#isBroken ||= this.#has('broken for good') || this.#shop.losesItsClient === true;
     // It comes when the state has looked right for a while.
     if (this.#has('late retry'))
       void this.#process

@@ -1,10 +1,11 @@
 /** Makes attempts one after another on a shared instance, and records each ending under the trial that caused it. */
 
 import assert from 'node:assert';
-import { breaksPromise, type Ending } from '../../../../core/evidence/exploration.ts';
+import { type Ending, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
   type AttemptOfTrial,
+  endsNode,
   entriesOf,
   type Finding,
   isOpen,
@@ -28,8 +29,8 @@ export class TrialRunner {
   journeys: readonly Learned[] = [];
   readonly #planned: ReadonlyMap<string, PlannedTrial>;
   readonly #repeat: Repeat;
-  /** The attempts since a customer was last served as ever. `unprobedMs`: when one with an ending began. */
-  #suspects: { readonly attempt: TrialAttempt; readonly unprobedMs?: number }[] = [];
+  /** The attempts since a customer was last served as ever. `unprobed`: it has an ending. */
+  #suspects: { readonly attempt: TrialAttempt; readonly unprobed?: Outcome }[] = [];
 
   constructor(runner: AttemptRunner, planned: ReadonlyMap<string, PlannedTrial>, repeat: Repeat) {
     this.runner = runner;
@@ -52,6 +53,7 @@ export class TrialRunner {
    */
   async make(attempt: TrialAttempt, mayRepeat: boolean): Promise<Outcome> {
     const { runner } = this;
+    await this.#probeBefore(attempt);
     const outcome = await runner.attempt(attempt);
     const isProbed = this.#needsProbe(attempt, outcome) && !runner.needsResetAfter(outcome);
     const stuck = isProbed ? await runner.probe(attempt.learned, outcome) : undefined;
@@ -64,18 +66,25 @@ export class TrialRunner {
       await this.#keep(attempt, stuck, true);
       return stuck;
     }
-    if (stuck !== undefined) {
+    const losesSuspects = runner.needsResetAfter(outcome) && this.#suspects.some(({ unprobed }) => unprobed);
+    if (stuck !== undefined || (losesSuspects && runner.options.canReset)) {
       await this.findCulprit(attempt);
       return this.makeAndProbe(attempt);
     }
     const isServed = isProbed || (outcome.compared.told === 'success' && !isOpen(outcome.finding));
     const isUnprobed = !isProbed && isOpen(outcome.finding);
-    this.#suspects = [
-      ...(isServed ? [] : this.#suspects),
-      { attempt, ...(isUnprobed && { unprobedMs: outcome.beganMs }) },
-    ];
+    this.#suspects = [...(isServed ? [] : this.#suspects), { attempt, ...(isUnprobed && { unprobed: outcome }) }];
     await this.#keep(attempt, outcome, !(mayRepeat && isDisturbed(outcome)));
     return outcome;
+  }
+
+  /** A restart would repair what the last trials have broken, and another journey may not need it. */
+  async #probeBefore({ learned, trial }: TrialAttempt): Promise<void> {
+    const { attempt, unprobed } = this.#suspects.findLast((one) => one.unprobed) ?? {};
+    if (attempt === undefined || unprobed === undefined || !this.runner.options.canReset) return;
+    if (attempt.learned === learned && !trial.planned.some(({ kind }) => endsNode(kind) || kind.isBetween)) return;
+    if ((await this.runner.probe(attempt.learned, unprobed)) === undefined) this.#suspects = [];
+    else await this.findCulprit();
   }
 
   #needsProbe({ trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
@@ -84,24 +93,24 @@ export class TrialRunner {
     if (!isOpen(finding)) return false;
     const isNew = !standingIn(this.recorder.log).some(({ ending }) => ending.id === finding.id);
     const { canReset } = this.runner.options;
-    const unprobed = this.#suspects.filter(({ unprobedMs }) => unprobedMs !== undefined).length;
+    const waiting = this.#suspects.filter(({ unprobed }) => unprobed !== undefined).length;
     // A finding is confirmed next. And without a reset, nothing can be made again.
-    return (isNew && (breaksPromise(finding) || !canReset)) || unprobed >= (canReset ? unprobedMax : 1);
+    return (isNew && (wouldBeInvalid(finding) || !canReset)) || waiting >= (canReset ? unprobedMax : 1);
   }
 
   /** The system no longer serves customers. Resolves with whether one of the last trials has an ending alone. */
   async findCulprit(except?: TrialAttempt): Promise<boolean> {
     // An ending may be the work of the attempt before it.
-    const others = this.#suspects.filter(({ attempt, unprobedMs }, at, all) => {
+    const others = this.#suspects.filter(({ attempt, unprobed }, at, all) => {
       const next = all[at + 1];
-      return unprobedMs !== undefined || (next ? next.unprobedMs !== undefined : attempt.trial !== except?.trial);
+      return unprobed !== undefined || (next ? next.unprobed !== undefined : attempt.trial !== except?.trial);
     });
     await this.reset();
     let isFound = false;
-    for (const { attempt, unprobedMs } of others) {
+    for (const { attempt, unprobed } of others) {
       const again = await this.makeAndProbe(attempt);
-      if (unprobedMs !== undefined && (again.missed ?? again.mistake) === undefined)
-        this.recorder.add({ is: 'withdrawn', attempts: [unprobedMs] });
+      if (unprobed !== undefined && (again.missed ?? again.mistake) === undefined)
+        this.recorder.add({ is: 'withdrawn', attempts: [unprobed.beganMs] });
       isFound ||= again.finding !== undefined;
     }
     return isFound;
