@@ -33,7 +33,7 @@ const buying = (mistake: string, user = 'process.env.SEAMPROOF_ID') => [
 ];
 
 describe('explore', () => {
-  it('finds the second charge of a command, with no fault named and no check', async () => {
+  it('finds the second charge of a command, with no fault named and no check, and repeats it without learning', async () => {
     const { exitCode, summary, endings } = await explored({ command: buying('fresh-key'), failFast: true });
     expect(exitCode, summary).toBe(1);
     expect(endings).toMatchObject([
@@ -45,12 +45,11 @@ describe('explore', () => {
         isConfirmed: true,
       },
     ]);
-  });
-
-  it('repeats a trial without learning all again', async () => {
-    const options = { command: buying('fresh-key'), only: 'node: lost-response api>pay.example POST /charges' };
-    const { verdict, notices } = await explored(options);
-    expect([verdict, notices]).toEqual(['invalid', [expect.stringContaining('has learned was taken over')]]);
+    const again = await explored({ command: buying('fresh-key'), only: endings[0]?.trial ?? '' });
+    expect([again.verdict, again.notices]).toEqual([
+      'invalid',
+      [expect.stringContaining('has learned was taken over')],
+    ]);
   });
 
   it('has a confirmed finding on disk while it runs, and keeps it when it is stopped', async () => {
