@@ -5,7 +5,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { deserialize, serialize } from 'node:v8';
 import { digestOf, type ExploreSettings, isWholeName } from '../../../explore/index.ts';
 import { runFiles } from '../../stored/files.ts';
@@ -65,7 +64,8 @@ export function lessonStoreOf(
 
 /** Their form is private to one build of the harness. */
 function keyOf({ config, options }: ExploreSettings, shaping: unknown): string {
-  const { ctimeMs } = statSync(fileURLToPath(import.meta.url));
+  // The package is bundled, and has no file of this module.
+  const ctimeMs = statSync(new URL('../../../cli/main.js', import.meta.url), { throwIfNoEntry: false })?.ctimeMs;
   const accepted = existsSync(options.acceptFile) ? readFileSync(options.acceptFile, 'utf8') : '';
   return digestOf(JSON.stringify([ctimeMs, commandFor(config, options, ''), accepted, shaping]));
 }
