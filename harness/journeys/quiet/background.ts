@@ -7,6 +7,7 @@ import type { RequestView } from '../../../core/contracts/links.ts';
 import type { RequestFacts, TrafficRecord } from '../../../core/evidence/index.ts';
 import { beginsLike, clients } from '../../../nemesis/index.ts';
 import { masked } from '../../../proxy/index.ts';
+import { Pollers } from './pollers.ts';
 
 export type SeenRequest = TrafficRecord | RequestView;
 
@@ -15,14 +16,14 @@ interface Recurring {
   /** Nanoseconds. */
   lastAt: number;
   longestGap: number;
-  readonly isPoller: boolean;
+  /** Absent: it changes something, or blocks. */
+  readonly poll?: TrafficRecord | undefined;
 }
 
 /** Requests that follow each other more closely are one round, such as a write to each replica. */
 const roundNs = 20e6;
 /** A long poll is answered as soon as there is work, so the harness need not wait for the next. */
 export const longPollNs = 200e6;
-const slowNs = 1e9;
 
 export const edgeOf = (request: SeenRequest): RequestView['edge'] => ('from' in request ? request : request.edge);
 
@@ -40,6 +41,7 @@ export const isChange = ({ effect = 'none', purpose }: TrafficRecord): boolean =
   effect !== 'none' || purpose === 'delivery';
 
 export class Background {
+  readonly pollers: Pollers;
   readonly #roleOf: (node: string) => string;
   readonly #declared: readonly string[];
   /** By signature and effect. */
@@ -52,6 +54,7 @@ export class Background {
   constructor(roleOf: (node: string) => string, declared: readonly string[]) {
     this.#roleOf = roleOf;
     this.#declared = declared;
+    this.pollers = new Pollers(roleOf);
   }
 
   /** Something has come only once so far, so its period is unknown. */
@@ -70,6 +73,8 @@ export class Background {
     for (const request of waiting) this.#signatures.add(this.signatureOf(request));
     // A change that came once was the tail of the start.
     for (const [key, { count }] of this.#seen) if (count === 1 && !/ (?:none|empty)$/.test(key)) this.#seen.delete(key);
+    for (const [key, { poll, count, lastAt, longestGap }] of this.#seen)
+      if (poll !== undefined && count > 1) this.pollers.add(key, { ...poll, receivedAt: lastAt }, longestGap);
   }
 
   /** Takes these for background, which come too rarely to be waited for. Returns the function that undoes this. */
@@ -77,7 +82,7 @@ export class Background {
     const signatures = requests.map((one) => this.signatureOf(one)).filter((one) => !this.#signatures.has(one));
     const keys = requests.flatMap((one) => ('outcome' in one && !this.isUsual(one) ? this.keyOf(one) : []));
     for (const signature of signatures) this.#signatures.add(signature);
-    for (const key of keys) this.#seen.set(key, { count: 1, lastAt: 0, longestGap: 0, isPoller: false });
+    for (const key of keys) this.#seen.set(key, { count: 1, lastAt: 0, longestGap: 0 });
     return () => {
       for (const signature of signatures) this.#signatures.delete(signature);
       for (const key of keys) this.#seen.delete(key);
@@ -89,20 +94,17 @@ export class Background {
     if (!isChange(record)) this.#signatures.add(this.signatureOf(record));
   }
 
-  /** They stay background, but the harness no longer waits for them. */
-  forgetSlowPollers(): void {
-    for (const [key, { isPoller, longestGap }] of this.#seen)
-      if (isPoller && longestGap > slowNs) this.#seen.delete(key);
-  }
-
   add(record: TrafficRecord): void {
     const { purpose, receivedAt, endedAt, name = '' } = record;
     // Of idle requests, those that name a table or a queue are polls. The others are heartbeats.
     const isPoll = purpose !== 'idle' || /^(?!GET |HEAD |POST |Heartbeat )\S+ \S/.test(name);
-    if (purpose === 'setup' || !isPoll || record.outcome !== 'completed') return;
+    if (purpose === 'setup' || !isPoll) return;
     const key = this.keyOf(record);
     const known = this.#seen.get(key);
+    if (known === undefined || record.outcome !== 'completed') this.pollers.markFed(record);
+    if (record.outcome !== 'completed') return;
     if (known !== undefined) {
+      this.pollers.markRound(key, record);
       if (this.#isLearning && receivedAt - known.lastAt > roundNs) {
         known.count += 1;
         known.longestGap = Math.max(known.longestGap, receivedAt - known.lastAt);
@@ -111,7 +113,7 @@ export class Background {
     } else if (this.#isLearning) {
       const isPoller = (!isChange(record) || record.isEmpty === true) && endedAt - receivedAt < longPollNs;
       if (!isChange(record) || record.isEmpty === true) this.#polls.add(requestName(record));
-      this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, isPoller });
+      this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, poll: isPoller ? record : undefined });
       this.#signatures.add(this.signatureOf(record));
     }
   }
@@ -143,13 +145,6 @@ export class Background {
   periodOfFruitful(record: TrafficRecord): number | undefined {
     const idle = this.#seen.get(`${this.signatureOf(record)} empty`);
     return idle === undefined || this.isUsual(record) ? undefined : idle.longestGap;
-  }
-
-  /** Has a poller not come round empty since then? One that is long overdue has stopped. */
-  awaitsPoller(since: number, now: number): boolean {
-    for (const { isPoller, count, lastAt, longestGap } of this.#seen.values())
-      if (isPoller && count > 1 && lastAt < since && now - since < 3 * longestGap + 1e9) return true;
-    return false;
   }
 
   #isDeclared(request: SeenRequest): boolean {

@@ -8,6 +8,7 @@ import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { clients } from '../../../nemesis/index.ts';
 import type { ProxyPlane } from '../../../proxy/index.ts';
 import { Background, edgeOf, isChange, longPollNs, requestName, type SeenRequest } from './background.ts';
+import type { WhichPollers } from './pollers.ts';
 import { Unfinished } from './unfinished.ts';
 
 export interface ActivityOptions {
@@ -25,6 +26,8 @@ export interface ActivityOptions {
 
 export interface Waiting {
   readonly clientsMayWait?: boolean;
+  /** Default: `all`. */
+  readonly pollers?: WhichPollers;
   /** Is called while the traffic is quiet, and work is pending all the same. */
   readonly whilePending?: (() => Promise<unknown>) | undefined;
 }
@@ -70,8 +73,8 @@ export class Activity {
   readonly #echoes = new Map<string, number>();
   #learnsEchoes = false;
   #learnsOwnReads = false;
-  /** When all pollers were first found to have come round after the last work. */
-  #polledAt = -1;
+  /** When the pollers were first found to have come round after the last work. */
+  readonly #polledAt: Record<WhichPollers, number> = { all: -1, fed: -1 };
 
   constructor(options: ActivityOptions) {
     this.#options = options;
@@ -154,26 +157,26 @@ export class Activity {
   async untilQuiet(
     limitMs: number,
     signal: AbortSignal,
-    { clientsMayWait = false, whilePending }: Waiting = {},
+    { clientsMayWait = false, pollers = 'all', whilePending }: Waiting = {},
   ): Promise<Busy | undefined> {
     const { now, sleep, pendingWork } = this.#options;
     const until = now() + limitMs * 1e6;
     for (;;) {
-      const seen = this.#busyWith(clientsMayWait);
-      const busy = seen ?? work(await pendingWork()) ?? this.#busyWith(clientsMayWait);
+      const seen = this.#busyWith(clientsMayWait, pollers);
+      const busy = seen ?? work(await pendingWork()) ?? this.#busyWith(clientsMayWait, pollers);
       if (busy === undefined || signal.aborted || now() >= until) return busy;
       if (seen === undefined) await whilePending?.();
       await sleep(seen === undefined ? pendingPollMs : pollMs);
     }
   }
 
-  #busyWith(clientsMayWait: boolean): Busy | undefined {
+  #busyWith(clientsMayWait: boolean, pollers: WhichPollers): Busy | undefined {
     const { plane, horizonMs } = this.#options;
     const [now, patienceNs] = [this.#options.now(), horizonMs * 1e6];
-    const awaitsPoller = this.background.awaitsPoller(this.#workAt, now);
+    const awaitsPoller = this.background.pollers.awaitsOne(pollers, this.#workAt, now);
     // Even a poll without rows may be only the first of its round. What follows it tells whether there was work.
-    if (!awaitsPoller && this.#polledAt < this.#workAt) this.#polledAt = now;
-    if (awaitsPoller || now - this.#polledAt < calmNs) return this.ongoing;
+    if (!awaitsPoller && this.#polledAt[pollers] < this.#workAt) this.#polledAt[pollers] = now;
+    if (awaitsPoller || now - this.#polledAt[pollers] < calmNs) return this.ongoing;
     const open = plane
       .inFlight()
       .filter(({ edge }) => !clientsMayWait || edge.from !== clients)

@@ -1,16 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
-import { Activity } from './index.ts';
+import { Activity, type Waiting } from './index.ts';
 
 type Sent = Partial<TrafficRecord> & { name: string };
 
 /** On virtual time. `idle` is sent every so many milliseconds; `script` counts from 10 s, when the wait begins. */
 async function quietAfter(script: Record<number, Sent>, idle: Record<number, Sent> = {}, declared: string[] = []) {
+  return (await watching(script, idle, declared))();
+}
+
+/** Resolves with the function that waits. */
+async function watching(script: Record<number, Sent>, idle: Record<number, Sent>, declared: string[] = []) {
   let ms = 0;
   let listener = (_record: TrafficRecord): void => undefined;
   const send = (sent: Sent) => {
     const times = { receivedAt: ms * 1e6, forwardedAt: ms * 1e6, endedAt: ms * 1e6 };
-    const usual = { from: 'api', to: 'db', edge: 'api->db', outcome: 'completed', purpose: 'work', effect: 'none' };
+    const usual = {
+      from: 'api',
+      to: 'db',
+      edge: 'api->db',
+      protocol: 'postgres',
+      outcome: 'completed',
+      purpose: 'work',
+      effect: 'none',
+    };
     listener({ ...usual, ...times, method: sent.name.split(' ')[0], connection: 1, ...sent } as TrafficRecord);
   };
   const sleep = async (forMs: number) => {
@@ -37,7 +50,10 @@ async function quietAfter(script: Record<number, Sent>, idle: Record<number, Sen
   });
   await activity.watchIdle();
   await sleep(10_010 - ms);
-  return (await activity.untilQuiet(8000, new AbortController().signal))?.text ?? ms - 10_000;
+  return async (waiting: Waiting = {}, fromMs = 0) => {
+    await sleep(10_000 + fromMs - ms);
+    return (await activity.untilQuiet(8000, new AbortController().signal, waiting))?.text ?? ms - 10_000;
+  };
 }
 
 const write: Sent = { name: 'INSERT orders', effect: 'applied' };
@@ -56,6 +72,23 @@ describe('a system is quiet', () => {
   it('only after each poller has come round empty', async () => {
     expect(await quietAfter({ 10: write }, { 1000: poll })).toBe(1150);
     expect(await quietAfter({ 10: write, 1010: { ...poll, effect: 'applied' } }, { 1000: poll })).toBe(2150);
+  });
+
+  it.each<[string, Sent, Sent, number]>([
+    ['has written to another table', write, poll, 160],
+    ['has written to its table', { ...write, name: 'COMMIT(INSERT orders, INSERT outbox)' }, poll, 1150],
+    ['may have written anything', { name: 'SELECT enqueue', effect: 'unknown' }, poll, 1150],
+    ['has met a script as the poll', write, { name: 'EVALSHA jobs', protocol: 'redis' }, 1150],
+    ['has met a poll of a service', write, { name: 'GET /jobs', protocol: 'http1' }, 1150],
+  ])('at a glance, if the work %s', async (_, sent, idle, ms) =>
+    expect(await (await watching({ 10: sent }, { 1000: idle }))({ pollers: 'fed' })).toBe(ms),
+  );
+
+  it('without a poller that has stopped, until that comes again', async () => {
+    const idle: Record<number, Sent> = { 1000: poll };
+    const wait = await watching({ 10: write, 6000: write, 7000: poll, 8000: write }, idle);
+    delete idle[1000];
+    expect([await wait(), await wait({}, 6000), await wait({}, 8000)]).toEqual([4160, 6150, 12_150]);
   });
 
   it('not in the middle of a round of polls', async () =>

@@ -140,6 +140,9 @@ function hasRunOut({ sameStart }: AttemptContext, attempt: Attempt, { played }: 
   return !isRestored && played?.told.every(hasFailed) === true;
 }
 
+const isAsWithoutFaults = ({ finding, compared, suspects }: Assessment): boolean =>
+  finding === undefined && compared.with.length + compared.without.length + suspects.length === 0;
+
 export async function makeAttempt(context: AttemptContext, attempt: Attempt): Promise<Outcome> {
   const { instance, changeLog, lasting, oracle } = context;
   const { clock, signal, settler, standIns, ends } = instance.system;
@@ -157,9 +160,12 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
   let parkable: string | undefined;
   let seenEnds = ends.length;
   let restartsLeft = restartsMax;
+  let isGlance = mode === undefined && !settler.activity.background.pollers.isEmpty;
   for (;;) {
     const use = ends.length > settledEnds ? 'boot' : 'settling';
-    const unsettled = await timesheet.during(use, () => instance.settle({ whilePending: ageing.once }));
+    isGlance &&= use === 'settling';
+    const waiting = { whilePending: ageing.once, pollers: isGlance ? 'fed' : 'all' } as const;
+    const unsettled = await timesheet.during(use, () => instance.settle(waiting));
     settledEnds = ends.length;
     // A service that has crashed since the first look may take longer to start than a system may stay at work.
     if (ends.length > seenEnds && restartsLeft-- > 0) wait.markProgress();
@@ -174,6 +180,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       standIns.mistakes[earlierMistakes] ?? visit.mistake ?? (check?.is === 'error' ? check.message : undefined);
     const strays = straysIn(oracle, learned, finding);
     const look: Look = {
+      mayFeedPollers: isGlance && (ageing.hasAged || !isAsWithoutFaults({ finding, compared, suspects })),
       finding,
       isBusy: busy !== undefined,
       hasMistake: mistake !== undefined,
@@ -186,6 +193,7 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       ...waited,
       ...(mode === 'left alone' && { isKnownToLast: false, isHorizonOver: msOf(clock.now() - from) > watchMs }),
     };
+    isGlance &&= !look.mayFeedPollers;
     let next = nextStep(look);
     if (next === 'age') {
       ageings += 1;

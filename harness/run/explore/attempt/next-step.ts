@@ -12,6 +12,11 @@ export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'
   readonly finding: Pick<Finding, 'isFinal' | 'ruling' | 'hasFailedCheck' | 'with' | 'without'> | undefined;
   /** The system never became quiet. */
   readonly isBusy: boolean;
+  /**
+   * The look has not waited for the pollers whose tables no request has touched. A state that a run without faults
+   * ends in has no work for them, but this one may, as through a trigger or a join.
+   */
+  readonly mayFeedPollers: boolean;
   /** The user's own code went wrong. */
   readonly hasMistake: boolean;
   /** The attempt is watched for the whole horizon, whatever the state is. */
@@ -30,7 +35,7 @@ export type NextStep = 'done' | 'lasted' | 'park' | 'look again' | 'age' | 'wait
 
 export function nextStep(look: Look): NextStep {
   if (look.isBusy) return 'done';
-  if (look.isTorn) return 'look again';
+  if (look.isTorn || look.mayFeedPollers) return 'look again';
   if (look.hasMistake) return 'done';
   if (look.isWatched) return look.isHorizonOver ? 'lasted' : 'wait';
   // A customer who has stopped early may have left work on a timer, for which the next trial would get the blame.

@@ -69,7 +69,8 @@ export async function connect(
   // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
   ends = ends.filter((end) => nodes.some(({ name }) => name === end.node));
   // Only the final reads judge such a system, and they tell of pending work themselves.
-  if (state.stores.length === 0 && run.workload.scripts !== undefined) stage.activity.background.forgetSlowPollers();
+  if (state.stores.length === 0 && run.workload.scripts !== undefined)
+    stage.activity.background.pollers.forgetSlowOnes();
   signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
   return {
     clock,
