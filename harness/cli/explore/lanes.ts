@@ -17,9 +17,10 @@ import {
   openJournal,
   readJournal,
 } from '../../run/explore/index.ts';
+import { runLimits } from '../../run/run.ts';
 import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
-import { automaticLanesMax, measureMachine } from './room.ts';
+import { automaticLanesMax, Room } from './room.ts';
 
 interface Lane {
   readonly index: number;
@@ -61,7 +62,10 @@ class Lanes implements OtherLanes {
   readonly #beganAt = performance.now();
   #startedAfterMs = 0;
   #first!: FirstLane;
+  #room: Room | undefined;
   #choose: ((expectedMs: number) => Promise<number>) | undefined;
+  #choosing: Promise<void> | undefined;
+  readonly #joining = new AbortController();
 
   constructor(wanted: number | undefined, context: RegistryContext) {
     this.#wanted = wanted;
@@ -91,28 +95,41 @@ class Lanes implements OtherLanes {
     const files = target.project?.filesOf?.(optionValuesOf(target, config.targetOptions));
     const shared =
       files === undefined ? [this.#context.workingDirectory] : files.arePrivate ? files.asIs : files.writable;
-    const [changes, room] = [
-      await watchFiles(
-        shared.map((one) => path.resolve(one)),
-        [path.resolve(config.runsDirectory)],
-      ),
-      measureMachine(),
-    ];
+    const changes = await watchFiles(
+      shared.map((one) => path.resolve(one)),
+      [path.resolve(config.runsDirectory)],
+    );
+    const room = new Room(target.readyWithinMs ?? runLimits.healthyMs);
+    this.#room = room;
     this.#choose = async (expectedMs) => {
-      const count = room(expectedMs);
+      const count = await room.lanesFor(expectedMs, this.#joining.signal);
       // Services that write to the project would meet there.
       return count > 1 && (await changes()) === undefined ? count : 1;
     };
   }
 
-  async planned(expectedMs: number): Promise<void> {
-    const count = await this.#choose?.(expectedMs);
-    if (count === undefined) return;
-    if (count > 1 && this.#wanted === undefined)
-      this.#first.note(
-        `the machine has room for ${count} lanes, so more copies of the system start; --lanes sets their number`,
-      );
-    this.#start(count);
+  started(): void {
+    this.#room?.markStarted();
+  }
+
+  planned(expectedMs: number): void {
+    if (this.#choose === undefined) return;
+    // What the first lane makes until the others start is its own.
+    this.#share();
+    this.#choosing = this.#choose(expectedMs).then((count) => {
+      if (count > 1 && this.#wanted === undefined)
+        this.#first.note(
+          `the machine has room for ${count} lanes, so more copies of the system start; --lanes sets their number`,
+        );
+      this.#start(count);
+    });
+    // `join` reports it.
+    this.#choosing.catch(() => undefined);
+  }
+
+  #share(): void {
+    mkdirSync(this.#claims, { recursive: true });
+    this.#first.shareAt(this.#claims);
   }
 
   /** A port of this machine leads to one copy only, so the customers of other lanes would come to the first. */
@@ -152,12 +169,10 @@ class Lanes implements OtherLanes {
   }
 
   #start(count: number): void {
-    const { directory, settings, shareAt, prepared, recorder } = this.#first;
+    const { directory, settings, prepared, recorder } = this.#first;
     const { config, options } = settings;
-    if (count > 1) {
-      mkdirSync(this.#claims);
-      shareAt(this.#claims);
-    }
+    if (count > 1) this.#share();
+    else this.#first.shareAt(undefined);
     this.count = count;
     this.#startedAfterMs = performance.now() - this.#beganAt;
     const budget = options.budgetMs !== undefined && {
@@ -183,6 +198,8 @@ class Lanes implements OtherLanes {
   }
 
   async join(atOnce: boolean): Promise<readonly LanePart[]> {
+    this.#joining.abort();
+    await this.#choosing;
     const started = this.#lanes.filter(({ folder }) => folder !== undefined);
     const working = (): ReadonlySet<number> =>
       new Set(
@@ -210,7 +227,7 @@ class Lanes implements OtherLanes {
     const parts = await Promise.all(
       started.filter(({ index }) => working().has(index)).map((lane) => this.#partOf(lane)),
     );
-    if (started.length > 0) rmSync(this.#claims, { recursive: true });
+    rmSync(this.#claims, { recursive: true, force: true });
     return parts.flat();
   }
 

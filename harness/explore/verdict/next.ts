@@ -62,7 +62,7 @@ function nextAlone(lane: Log, trials: readonly TrialState[], policy: Policy): Du
   if (end === undefined) {
     const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
     if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
-    // Whoever stops the run early has confirmed findings.
+    // So a user who stops the run early has confirmed findings.
     return toConfirm(lane, trials, endings) ?? amongTrials(lane, trials, policy.budgetMs);
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;

@@ -155,7 +155,7 @@ export async function runExploration(
   let isOver = true;
   try {
     observer.phase(phase);
-    const shareAt = (folder: string): void => {
+    const shareAt = (folder: string | undefined): void => {
       claims = folder;
     };
     await others?.begin({

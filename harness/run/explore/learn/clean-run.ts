@@ -39,6 +39,12 @@ export interface CleanRun {
 /** Is awaited before the step with this position, once the system is quiet. `changes`: of the run so far. */
 export type Pause = (at: number, reads: Reads, changes: readonly Change[]) => Promise<void>;
 
+interface Extras {
+  readonly onPause?: Pause | undefined;
+  /** While this holds of the seams so far, the run goes on, for a horizon at most. */
+  readonly awaits?: (seams: readonly SeenSeam[]) => boolean;
+}
+
 const coldTriesMax = 4;
 
 export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
@@ -53,7 +59,7 @@ export async function runClean(
   name: string,
   mode: RunMode,
   lateness?: Lateness,
-  onPause?: Pause,
+  { onPause, awaits = () => false }: Extras = {},
 ): Promise<CleanRun> {
   const { instance, changeLog, masks } = context;
   const { settler, signal, clock } = instance.system;
@@ -95,6 +101,7 @@ export async function runClean(
     if (problem !== undefined)
       throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
+    await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
     await awaitCalm(instance, mode === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
   } finally {
     instance.names.isWarmingUp = false;

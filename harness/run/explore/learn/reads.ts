@@ -52,7 +52,7 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
     for (const reads of all) usual.learn(await usual.read(reads));
   });
   const runWith = (onPause?: Pause): Promise<CleanRun | undefined> =>
-    runClean(context, name, onPause ? 'paced' : 'plain', lateness, onPause).catch(async (error: unknown) => {
+    runClean(context, name, onPause ? 'paced' : 'plain', lateness, { onPause }).catch(async (error: unknown) => {
       if (isUnrepeatable(error) && (await forgetLastRun(context))) return undefined;
       throw error;
     });

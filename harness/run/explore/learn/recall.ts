@@ -47,9 +47,11 @@ async function agreeing(context: LearningContext, { lessons, only }: Recalled): 
     const { name } = lesson.learned;
     const lateness = Lateness.of(lesson.lateness, context.masks);
     await runClean(context, name, 'cold', lateness);
+    // A count that is flushed on a timer is not compared, so nothing else waits for its write.
+    const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson, only) !== undefined;
     let learned: Learned | string = '';
     for (let left = runsMax; left > 0 && typeof learned === 'string'; left -= 1) {
-      const run = await runClean(context, name, 'plain', lateness);
+      const run = await runClean(context, name, 'plain', lateness, { awaits });
       learned = differenceOf(context, lesson, run, only) ?? (await withReads(context, lesson, run));
     }
     if (typeof learned === 'string') return `${name} ${learned}`;
@@ -60,26 +62,37 @@ async function agreeing(context: LearningContext, { lessons, only }: Recalled): 
 
 const textOf = (seam: SeenSeam): string => `${seamName(seam)} ${seam.view?.shape ?? ''}`;
 
+/** Whether the idle system sends such a request too may differ between two starts. That matters only to its trials. */
+function mattersAmong(
+  seams: readonly SeenSeam[],
+  { learned }: Lesson,
+  only: Recalled['only'],
+): (seam: SeenSeam) => boolean {
+  const polls = new Set([...learned.seams, ...seams].flatMap(({ isPoll, name }) => (isPoll ? name : [])));
+  return ({ name }) => !polls.has(name) || (only?.some((one) => one.includes(name)) ?? true);
+}
+
+function goneFrom(seams: readonly SeenSeam[], lesson: Lesson, only: Recalled['only']): SeenSeam | undefined {
+  const seen = new Set(seams.map(textOf));
+  return lesson.learned.seams.filter(mattersAmong(seams, lesson, only)).find((seam) => !seen.has(textOf(seam)));
+}
+
 /** Completes a sentence about the journey. */
 function differenceOf(
   { masks }: LearningContext,
-  { learned, told }: Lesson,
+  lesson: Lesson,
   run: CleanRun,
   only: Recalled['only'],
 ): string | undefined {
+  const { learned, told } = lesson;
   const { check, failedExit } = run.visit;
   if (toldIn(run) !== told) return `now goes ${toldIn(run)}`;
   if ((check !== undefined) !== learned.hasCheck) return 'has gained or lost its check';
   if (failedExit?.name !== learned.failedExit?.name) return 'ends with another code';
-  // Whether the idle system sends such a request too may differ between two starts. That matters only to its trials.
-  const polls = new Set([...learned.seams, ...run.seams].flatMap(({ isPoll, name }) => (isPoll ? name : [])));
-  const counts = (seam: SeenSeam): boolean =>
-    !polls.has(seam.name) || (only?.some((one) => one.includes(seam.name)) ?? true);
-  const seen = new Set(run.seams.map(textOf));
-  const gone = learned.seams.find((seam) => counts(seam) && !seen.has(textOf(seam)));
+  const gone = goneFrom(run.seams, lesson, only);
   if (gone !== undefined) return `no longer sends ${seamName(gone)} as it did`;
   const known = new Set([...learned.seams, ...learned.unsteady].map(seamName));
-  const added = run.seams.find((seam) => counts(seam) && !known.has(seamName(seam)));
+  const added = run.seams.filter(mattersAmong(run.seams, lesson, only)).find((seam) => !known.has(seamName(seam)));
   if (added !== undefined) return `now sends ${seamName(added)}`;
   const [effects, usual] = [masks.effectsOf(run.changes), learned.states.at(-1) ?? []];
   const [other] = [...minus(effects, usual), ...minus(usual, effects)];

@@ -15,8 +15,10 @@ export interface OtherLanes {
   readonly areAskedFor: boolean;
   /** Is called before its system starts. */
   begin(first: FirstLane): Promise<void>;
+  /** Is called before it learns. */
+  started(): void;
   /** Is called once the trials are planned, with how long they would take in one lane. */
-  planned(expectedMs: number): Promise<void>;
+  planned(expectedMs: number): void;
   /** With the first. */
   readonly count: number;
   /** How many findings they have confirmed. */
@@ -42,8 +44,8 @@ export interface FirstLane {
   readonly directory: string;
   /** The published ports that were called so far. */
   readonly usedPorts: ReadonlySet<number>;
-  /** The folder of the claims, which is made with the second lane. */
-  shareAt(claims: string): void;
+  /** The folder of the claims, or `undefined` once it is clear that no other lane starts. */
+  shareAt(claims: string | undefined): void;
   note(text: string): void;
 }
 

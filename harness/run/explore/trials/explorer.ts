@@ -51,7 +51,7 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly isSerial?: boolean;
   /** What `since` names. */
   readonly earlier?: Earlier | undefined;
-  readonly others?: Pick<OtherLanes, 'planned' | 'haveFound'> | undefined;
+  readonly others?: Pick<OtherLanes, 'started' | 'planned' | 'haveFound'> | undefined;
   /** Returns whether no other lane has this trial, race or confirmation. */
   claim?(what: string): boolean;
   /** Shows what it is doing. */
@@ -139,6 +139,7 @@ export class Explorer {
     const pace = { startMs: msOf(clock.now() - startedAt), horizonMs: settler.horizonMs };
     for (const text of noticesOnForeignStores(instance.system.state, this.#options.allowWrites))
       this.#recorder.notice(text);
+    this.#options.others?.started();
     this.#options.status?.('learn');
     const isWanted = (journey: string): boolean =>
       !this.#options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
@@ -187,7 +188,7 @@ export class Explorer {
       );
     const estimate = estimateIn(this.#recorder.log);
     for (const text of planInWords(estimate, this.#options)) this.#recorder.announce({ name: text, text });
-    if (waiting.length > 0) await others?.planned(Math.min(estimate.leftMs, this.#options.budgetMs ?? estimate.leftMs));
+    if (waiting.length > 0) others?.planned(Math.min(estimate.leftMs, this.#options.budgetMs ?? estimate.leftMs));
   }
 
   async #try({ trial: name, retries, mayRepeat, claims, mayPark }: DueTry): Promise<void> {
