@@ -102,6 +102,7 @@ export {
   seamOfActor,
   select,
   serialSchedulesOf,
+  stepOf,
   type Trace,
   traceIn,
   traitsOf,

@@ -71,7 +71,7 @@ export interface StoreReader {
   /** The tables that were not aged, because the application would have noticed. */
   unaged?(): readonly string[];
   /** The tables of which `read` has so far left out something on purpose. */
-  notCompared?(): readonly { readonly name: string; readonly why: string }[];
+  notCompared?(): readonly { readonly name: string; readonly why: string; readonly isCache?: true }[];
   /**
    * Keeps a copy of all that it reads. Rejects with the reason, as a clause, if it could not put that back. Absent: it
    * has nothing to put back.

@@ -69,14 +69,18 @@ export function columnsBetween(one: Form, other: Form): readonly string[] {
  */
 export function pairsOf(forms: readonly Form[], others: readonly Form[]): ReadonlyMap<number, number> {
   const candidates = forms.flatMap((form, at) =>
-    others.flatMap((other, to) =>
-      areAlike(form, other) ? { at, to, distance: columnsBetween(form, other).length } : [],
-    ),
+    others.flatMap((other, to) => (areAlike(form, other) ? { at, to, distance: distanceBetween(form, other) } : [])),
   );
   const pairs = new Map<number, number>();
   for (const { at, to } of candidates.sort((a, b) => a.distance - b.distance))
     if (!pairs.has(at) && ![...pairs.values()].includes(to)) pairs.set(at, to);
   return pairs;
+}
+
+/** An id of the journey says which row it is. So two customers have swapped balances, and not names. */
+function distanceBetween(form: Form, other: Form): number {
+  const columns = columnsBetween(form, other);
+  return columns.length + (columns.some((column) => form.cells.get(column)?.includes('$')) ? 0.5 : 0);
 }
 
 export function withColumns<One extends Form>(form: One, isKept: (column: string, value: string) => boolean): One {

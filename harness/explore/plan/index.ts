@@ -23,7 +23,7 @@ export {
 export { Ranking } from './ranking.ts';
 export { gapMax, type SampleGroup, sample } from './sampling.ts';
 export { traitsOf } from './seam-kinds.ts';
-export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, turnName, turnsMax } from './seams.ts';
+export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, stepOf, turnName, turnsMax } from './seams.ts';
 export {
   isNamed,
   isWholeName,

@@ -100,6 +100,18 @@ function rulingsIn(text: string) {
 const judgedAgain = ({ log }: Explored, acceptFile: string): Promise<Explored> =>
   exploredIn(rejudge(JSON.parse(JSON.stringify(log)), rulingsIn(acceptFile), ''));
 
+it('says what is cached if nothing reads it', async () => {
+  const notCompared = () => [{ name: 'cache/order:*', why: 'it expires soon', isCache: true as const }];
+  const withCache = (one: RunningSystem): RunningSystem => ({ ...one, state: { ...one.state, notCompared } });
+  const unseenWith = async (system: typeof withCache) =>
+    (await exploreSimulated(shop, { system, only: [lostAnswer] })).notices.filter((text) =>
+      text.includes('nothing reads'),
+    );
+  expect(await unseenWith(withCache)).toEqual([expect.stringContaining('what is cached in cache/order:*')]);
+  expect(await unseenWith((one) => withPage(right)(withCache(one)))).toEqual([]);
+  expect(await unseenWith((one) => one)).toEqual([]);
+});
+
 describe('a read that is sent again', () => {
   it('is invalid if it shows an earlier state than the rows, and names the field and both values', async () => {
     const found = await explore(stale);

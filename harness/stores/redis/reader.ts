@@ -151,6 +151,7 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
     },
     save: () => saveRedis(keyspace),
     age: () => Promise.resolve(0),
-    notCompared: () => [...shortLived].map((name) => ({ name, why: 'keys that expire within the horizon' })),
+    notCompared: () =>
+      [...shortLived].map((name) => ({ name, why: 'keys that expire within the horizon', isCache: true })),
   };
 }

@@ -8,6 +8,7 @@ import type { Snapshot } from '../../../stores/state.ts';
 import type { Remark } from '../../remarks.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 import type { Learned } from '../learn/index.ts';
+import { noticeOnUnseenState } from './unseen-state.ts';
 
 export interface BlindSpots {
   readonly remarks: Remark[];
@@ -66,6 +67,7 @@ export async function describeBlindSpots(
       `${which} requests of ${link} can't be read, so they are explored by turns, and only their responses are lost`,
     );
   }
+  for (const text of journeys.flatMap((one) => noticeOnUnseenState(one, instance.system.state) ?? [])) notice(text);
   for (const { name, states, hasCheck, steps, failedExit } of journeys) {
     if (failedExit !== undefined && !rulings.isIgnored(failedExit.name)) questions.push(failedExit);
     for (const step of steps.filter(({ result }) => result === errorsResult))
