@@ -12,6 +12,8 @@ import type { User } from '../ordinary-user.ts';
 const tmp = '/tmp';
 /** Where a node has the machine's `/tmp`, inside its own. */
 const machine = '.machine';
+/** It is in there too. The path of a run is too long for a Unix socket in it. */
+const homeName = '.home';
 
 /** Where tools keep what the user has installed, by the variable that tells them so when the home is another. */
 const installedAt = {
@@ -68,7 +70,8 @@ export interface OwnFolders {
 }
 
 export function ownFolders({ directory, user, hostsFile, kept, mayReach }: OwnFoldersOptions): OwnFolders {
-  const [home, ownTmp] = [path.join(directory, 'home'), path.join(directory, 'tmp')];
+  const ownTmp = path.join(directory, 'tmp');
+  const home = path.join(ownTmp, homeName);
   const mounted = readdirSync(tmp, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && kept.some((one) => `${one}/`.startsWith(`${tmp}/${entry.name}/`)))
     .map(({ name }) => name);
@@ -76,10 +79,10 @@ export function ownFolders({ directory, user, hostsFile, kept, mayReach }: OwnFo
     mkdirSync(folder, { recursive: true });
   if (user !== undefined) for (const folder of [home, ownTmp]) chownSync(folder, user.uid, user.gid);
   writeFileSync(path.join(directory, 'hosts'), hostsFile);
-  const seen = new Set([machine, ...mounted]);
+  const seen = new Set([machine, homeName, ...mounted]);
   return {
     commandToMount: ['sh', '-euc', mountAll, 'sh', directory, ...mounted],
-    variables: variablesFor(home),
+    variables: variablesFor(path.join(tmp, homeName)),
     refresh() {
       for (const entry of readdirSync(tmp, { withFileTypes: true })) {
         // A link to a socket of the machine would keep the node's own server from starting.

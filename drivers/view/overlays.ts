@@ -15,9 +15,11 @@ import {
 } from 'node:fs';
 import path from 'node:path';
 import { isWithin } from '../../core/util/paths.ts';
+import { ordinaryUser } from '../ordinary-user.ts';
 import { quoted } from '../ssh/command.ts';
 import type { MountNamespace } from './mount-namespace.ts';
 import { mountsOf } from './socket-table.ts';
+import { makeWritable } from './writable.ts';
 
 export interface Place {
   /** A real path. A place inside another one wins. */
@@ -71,6 +73,7 @@ export async function mountOverlays(
   mkdirSync(inMemory, { recursive: true });
   await namespace.run('mount --no-mtab -t tmpfs tmpfs "$1"', [inMemory]);
   const [disk, memory] = [namespace.pin(layers), namespace.pin(inMemory)];
+  const user = ordinaryUser();
   let count = 0;
   const newIn = (store: string): string => `${store}/${count++}`;
 
@@ -81,6 +84,7 @@ export async function mountOverlays(
     for (const layer of candidates) {
       mkdirSync(`${layer}/work`, { recursive: true });
       makeLike(`${layer}/upper`, stats);
+      if (kind === 'private' && user !== undefined) makeWritable(target, `${layer}/upper`, user);
     }
     const both = `${quoted(source)} ${quoted(target)}`;
     return `overlay ${both} ${candidates.join(' ')}${kind === 'private' ? '' : ` || mnt --rbind ${both} || true`}`;

@@ -14,7 +14,15 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 describe('the target of a command without a target file', () => {
   it('leaves out a dashboard, as harness init does', () => {
-    expect(readFileSync(writeTarget(directory, 'runs'), 'utf8')).toMatch(/"without":\["adminer"\].*"clientRole":"api"/);
+    expect(readFileSync(writeTarget(directory, 'runs'), 'utf8')).toMatch(/without: \['adminer'\].*clientRole: 'api'/s);
+  });
+
+  it('has the stand-ins that harness init writes', () => {
+    const api = 'api: { command: node, ports: [80], environment: { PAY_URL: "https://pay.example" } }';
+    writeFileSync(path.join(directory, 'compose.yaml'), `services: { mailpit: { image: axllent/mailpit }, ${api} }`);
+    expect(readFileSync(writeTarget(directory, 'runs'), 'utf8')).toMatch(
+      /without: \['mailpit'\].*mailpit: mailStandIn\(\).*'pay.example': standIn\(/s,
+    );
   });
 
   it('keeps the folder that it makes out of git', () => {

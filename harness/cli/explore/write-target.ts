@@ -2,10 +2,12 @@
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { UsageError } from '../../config/index.ts';
 import { type ProjectSurvey, surveyProject } from '../../targets/index.ts';
 import { composeFiles } from '../compose-files.ts';
+import { targetText } from '../init/target-text.ts';
 
 /** Writes the target of the working directory's compose file beside the runs, and returns its path. */
 export function writeTarget(directory: string, runsDirectory: string): string {
@@ -17,21 +19,17 @@ export function writeTarget(directory: string, runsDirectory: string): string {
       happened: `there is no compose file in ${directory}`,
       advice,
     });
-  const { callable, viewers } = surveyOf(compose);
-  const clientRole = callable[0]?.name;
+  const { callable, replaced, viewers, outside } = surveyOf(compose);
+  const clientRole = callable[0]?.name ?? '';
   const name = path.basename(directory).replace(/[^\w-]/g, '-');
   const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);
-  const parts = JSON.stringify({ name, clientRole });
-  const options = JSON.stringify({ privateFiles: true, ...(viewers.length > 0 && { without: viewers }) });
   const runs = path.resolve(directory, runsDirectory);
   const isNew = !existsSync(runs);
   mkdirSync(path.dirname(file), { recursive: true });
   // Runs have secrets in clear, and without `harness init` nothing else keeps them out of the user's repository.
   if (isNew) writeFileSync(path.join(runs, '.gitignore'), '*\n');
-  writeFileSync(
-    file,
-    `import { compose } from 'seamproof';\n\nexport default { ...compose(${JSON.stringify(compose)}, ${options}), ...${parts} };\n`,
-  );
+  const [url, without] = [pathToFileURL(compose).href, [...replaced, ...viewers]];
+  writeFileSync(file, targetText({ name, url, clientRole, without, outside, obstacles: [], isForCommand: true }));
   return file;
 }
 

@@ -9,6 +9,8 @@ interface Parts extends Pick<ProjectSurvey, 'outside'> {
   readonly clientRole: string;
   readonly without: readonly string[];
   readonly obstacles: readonly Obstacle[];
+  /** A command is its journey. */
+  readonly isForCommand?: boolean;
 }
 
 /** In pieces, because the build rewrites this expression wherever it stands in the source. */
@@ -20,7 +22,7 @@ const indented = (lines: readonly string[]): readonly string[] => lines.map((lin
 const block = (head: string, lines: readonly string[], end = '},'): readonly string[] =>
   lines.length === 0 ? [] : [head, ...indented(lines), end];
 
-export function targetText({ name, url, clientRole, without, outside, obstacles }: Parts): string {
+export function targetText({ name, url, clientRole, without, outside, obstacles, isForCommand }: Parts): string {
   const imports = [
     'compose, defineJourney, defineTarget',
     ...(outside.some(({ isMail }) => isMail) ? ['mailStandIn'] : []),
@@ -45,7 +47,7 @@ export function targetText({ name, url, clientRole, without, outside, obstacles 
   return [
     `import { ${imports.join(', ')} } from 'seamproof';\n`,
     ...block('export default defineTarget({', target, '});\n'),
-    journey,
+    isForCommand ? '' : journey,
   ].join('\n');
 }
 

@@ -6,6 +6,7 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { TargetNode } from '../../targets/index.ts';
+import { watchCrashLoops } from './crash-loops.ts';
 import { wrongPlaceOf } from './listeners.ts';
 import { collectLog, lastLogLines } from './logs.ts';
 import type { DeployOptions } from './options.ts';
@@ -54,6 +55,7 @@ export async function awaitHealth(
     if (ends.isJob(node.name) || (exit !== undefined && stage === 'started')) return undefined;
     return exit === undefined ? 'it is down' : `it ended with ${exit}, and is started again`;
   };
+  const inLoop = watchCrashLoops(options, nodes);
   const ask = (deadline: AbortSignal): Promise<unknown> =>
     Promise.all(
       nodes.map(async (node) => {
@@ -61,6 +63,8 @@ export async function awaitHealth(
           const reason = await obstacleTo(node, deadline);
           if (reason === undefined) return void waiting.delete(node.name);
           waiting.set(node.name, reason);
+          for (const name of inLoop([...waiting.keys()]))
+            dead.set(name, `${ends.restartedAfter(name)}, ${ends.countOf(name)} times in a row`);
           await sleep(readyPollMs, deadline).catch(() => undefined);
         }
       }),

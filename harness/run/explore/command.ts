@@ -39,7 +39,7 @@ import {
   seenFrom,
   testFor,
 } from './record/index.ts';
-import { prepareSource } from './sources/index.ts';
+import { noticesOnGuessedTarget, prepareSource } from './sources/index.ts';
 import { deploySystem, handlingOf, Instance, mendPools, refuseWithoutReaders } from './system/index.ts';
 import { type WiredExploration, wireExploration } from './wiring.ts';
 
@@ -151,9 +151,11 @@ export async function runExploration(
     recorder.doubt(`it was stopped; go on with: harness explore --resume ${whole}`);
   };
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
+  const ofGuesses = options.hasNoTargetFile ? noticesOnGuessedTarget(prepared.target) : [];
   let parts: readonly LanePart[] = [];
   let isOver = true;
   try {
+    for (const text of ofGuesses) observer.note(text);
     observer.phase(phase);
     const shareAt = (folder: string | undefined): void => {
       claims = folder;
@@ -183,6 +185,7 @@ export async function runExploration(
     observer.stop();
   }
   const notices = [
+    ...ofGuesses,
     ...ofAttaching,
     ...partsWithoutEffect(prepared),
     ...prepared.registry.checkers.flatMap((one) =>

@@ -99,7 +99,7 @@ describe('services as processes', () => {
   it('have each key named that has none', () => {
     const { services } = composed(
       `api: { command: a, volumes: ['./logs:/logs'], secrets: [key], deploy: { resources: {} } },
-       db: { image: postgres, mem_limit: 1g, volumes: ['./old:/var/lib/postgresql/data'], environment: [POSTGRES_INITDB_ARGS=-k] },
+       db: { image: postgres, mem_limit: 1g, volumes: ['./old:/var/lib/postgresql/data'], environment: [POSTGRES_INITDB_ARGS=--locale=de_DE.UTF-8] },
        off: { command: a, user: root }`,
       { without: ['off'] },
     );
@@ -110,6 +110,28 @@ describe('services as processes', () => {
       'mem_limit of db',
       'POSTGRES_INITDB_ARGS of db',
     ]);
+  });
+
+  it('give initdb its options, each as one word', () => {
+    const given = "POSTGRES_INITDB_ARGS: \"--lc-collate='C' --text-search-config='a; b'\"";
+    const { prepare, services } = composed(`app: { image: postgres, environment: { ${given} } }`);
+    expect(services({}).checkAsProcesses()).toEqual([]);
+    expect(prepare(app, placement, { targetOptions: {} } as never)?.argv.join(' ')).toMatch(
+      /initdb -E UTF8 '?--lc-collate=C'? '--text-search-config=a; b' -D/,
+    );
+  });
+
+  it('take postgis/postgis for PostgreSQL, without its extension', () => {
+    const { ports, services } = composed('db: { image: postgis/postgis:17-3.5 }');
+    expect([ports, services({}).checkAsProcesses()]).toEqual([
+      { db: { port: 5432, protocol: 'postgres' } },
+      ['the extensions of the image of db'],
+    ]);
+  });
+
+  it('know the port of an image that has no program here', () => {
+    const { ports } = composed('db: { image: mongo:8 }, seed: { image: mongo:8, command: mongosh seed.js }');
+    expect(ports).toEqual({ db: { 'port-27017': { port: 27_017 } } });
   });
 
   it('give Redis its mounted configuration, without the folders of the container', () => {

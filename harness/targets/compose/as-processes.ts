@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
-import { imageOf, isOfficial, serverOf } from './images/index.ts';
+import { imageOf, isOfficial, isVariant, serverOf } from './images/index.ts';
 import { obstacleToScript } from './images/script.ts';
 import { healthCheckOf, millisecondsIn, stopSignalOf } from './life.ts';
 import { type Service, sourceOf } from './services.ts';
@@ -58,7 +58,7 @@ export function obstacleTo(service: Service): string | undefined {
     return ports.length > portsMax ? `${name} has ${ports.length} ports, more than ${portsMax}` : undefined;
   if (hasOwnCommand) return undefined;
   if (given.build) return `${name} builds its own ${given.image}, which may do more than the official image`;
-  if (!isOfficial(service))
+  if (!isOfficial(service) && !isVariant(service))
     return `${name} has the image ${given.image}, which is set up differently from the official one`;
   return obstacleToScript(server, service) ?? server.obstacleTo?.(service);
 }
@@ -107,8 +107,11 @@ function keysWithoutEffect(service: Service, all: readonly Service[]): readonly 
     const isAsGood = server === undefined ? source === directory : server.applies(target, source);
     return isRead || isAsGood ? [] : [key];
   });
-  const variables = Object.keys(service.environment).filter((name) => server?.unreadVariables?.test(name));
-  return [...mounts, ...keys, ...variables];
+  const variables = Object.entries(service.environment).flatMap(([name, value]) =>
+    server?.unreadVariables?.test(`${name}=${value}`) ? name : [],
+  );
+  const extensions = server !== undefined && isVariant(service) ? ['the extensions of the image'] : [];
+  return [...mounts, ...keys, ...variables, ...extensions];
 }
 
 /** The run asks a server itself whether it is ready, so the usual health check would tell nothing more. */

@@ -16,7 +16,7 @@ import { filesOf } from './files.ts';
 import { startInComposeFile, startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
 import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
-import { imageOf, serverOf } from './images/index.ts';
+import { imageOf, serverOf, usualPortOf } from './images/index.ts';
 import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
 import { type Location, openProject } from './project.ts';
@@ -164,7 +164,7 @@ function portsOf(service: Service): readonly Ports[] {
   // The program of this machine has no plug-ins, so it serves no other port of the image.
   if (main !== undefined) return [{ ...main, port: serverOf(service)?.portOf?.(service) ?? main.port }];
   // Only containers can have more, and their ports need not be declared.
-  const ports = service.ports.slice(0, portsMax);
+  const ports = service.ports.length > 0 ? service.ports.slice(0, portsMax) : [usualPortOf(service) ?? []].flat();
   return ports.length === 0 ? [] : [Object.fromEntries(ports.map((port) => [`port-${port}`, { port }]))];
 }
 

@@ -53,7 +53,7 @@ interface Context {
 export function servicesIn(merged: unknown, context: Context): ReadServices {
   const { directory, profiles } = context;
   const file = validated(merged);
-  const all = new Map(Object.entries(file.services));
+  const all = new Map(Object.entries(file.services).map(([name, given]) => [name, withBuild(given, file)]));
   const isOn = (given: GivenService | undefined): boolean =>
     given !== undefined &&
     (given.profiles.length === 0 || profiles.some((profile) => profile === '*' || given.profiles.includes(profile)));
@@ -87,6 +87,13 @@ export function servicesIn(merged: unknown, context: Context): ReadServices {
   };
   for (const [name, given] of all) if (isOn(given)) add(name, []);
   return { started: [...inOrder.values()], names: [...all.keys()] };
+}
+
+/** A service may run the image that another builds, and so has its Dockerfile. */
+function withBuild(given: GivenService, { services }: GivenFile): GivenService {
+  const tagOf = ({ image }: GivenService): string | undefined => image?.replace(/:latest$/, '');
+  const builder = Object.values(services).find((one) => one.build && one.image && tagOf(one) === tagOf(given));
+  return given.build || builder === undefined ? given : { ...given, build: builder.build };
 }
 
 function replicasOf(name: string, { deploy, scale }: GivenService): number {

@@ -31,7 +31,7 @@ export interface Image {
   applies(target: string, source: string | undefined): boolean;
   /** The image's STOPSIGNAL. Default: SIGTERM. */
   readonly stopSignal?: NodeJS.Signals;
-  /** Variables that the image reads and the stand-in doesn't. */
+  /** Variables that the image reads and the stand-in doesn't, as `NAME=value`. */
   readonly unreadVariables?: RegExp;
   /** Why the stand-in would be another system than the image, for this service. */
   obstacleTo?(service: Service): string | undefined;

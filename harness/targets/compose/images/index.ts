@@ -10,11 +10,35 @@ import { redis } from './redis.ts';
 
 const images: ReadonlyMap<string, Image> = new Map(Object.entries({ mariadb, postgres, rabbitmq, redis }));
 
+/** The official image of PostgreSQL with an extension. */
+const variants = /^(?:postgis\/postgis|(?:pgvector|ankane)\/pgvector|timescale\/timescaledb)$/;
+
+/** Of servers for which no program stands in. A compose file need not name the port that the image exposes. */
+const usualPorts: ReadonlyMap<string, number> = new Map(
+  Object.entries({ mongo: 27_017, mysql: 3306, nats: 4222, postgresql: 5432, valkey: 6379 }),
+);
+
 const pathOf = ({ given }: Service): readonly string[] => given.image?.split('@')[0]?.split('/') ?? [];
+
+const nameOf = (service: Service, parts = 1): string =>
+  pathOf(service)
+    .slice(-parts)
+    .join('/')
+    .replace(/:[^/]*$/, '');
+
+export const isVariant = (service: Service): boolean => variants.test(nameOf(service, 2));
+
+/** `undefined` also if the service runs another program of the image. */
+export function usualPortOf(service: Service): number | undefined {
+  const isServer = /^(?:$|-|mongod$|mysqld$|\w+-server$)/.test(service.command[0] ?? '');
+  return isServer && !/(?:^| )(?:--port|-p)\b/.test(service.command.join(' '))
+    ? usualPorts.get(nameOf(service))
+    : undefined;
+}
 
 /** By the last part of its name, so also for an image of another publisher. */
 export function imageOf(service: Service): Image | undefined {
-  return images.get(pathOf(service).at(-1)?.split(':')[0] ?? '');
+  return isVariant(service) ? postgres : images.get(nameOf(service));
 }
 
 /** `redis`, `library/redis`, and these behind the host of a mirror. Not `bitnami/redis`. */

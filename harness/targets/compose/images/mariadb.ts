@@ -82,7 +82,7 @@ export const mariadb: Image = {
   optionsIn,
   applies: isAppliedMount,
   unreadVariables:
-    /^(?:MARIADB|MYSQL)_(?:\w+_(?:FILE|HASH)|ROOT_HOST|RANDOM_ROOT_PASSWORD|MASTER_\w+|REPLICATION_\w+)$/,
+    /^(?:MARIADB|MYSQL)_(?:\w+_(?:FILE|HASH)|ROOT_HOST|RANDOM_ROOT_PASSWORD|MASTER_\w+|REPLICATION_\w+)=/,
   obstacleTo,
   prepare: (service, { dataDirectory }) => ({
     argv: scriptWith(program, prepare, dataDirectory, ...optionsOf(service)),

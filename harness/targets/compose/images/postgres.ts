@@ -1,7 +1,8 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { hostAndPortOf } from '../../../client/places.ts';
-import type { Service } from '../services.ts';
+import { type Service, wordsIn } from '../services.ts';
+import { quoted } from '../shell.ts';
 import { isAppliedMount, scriptsOf, skippedScriptOf } from './first-start.ts';
 import { chosenPort, type Image, optionsAfter, scriptWith, withMountedFiles } from './image.ts';
 
@@ -10,15 +11,22 @@ const program = { program: 'initdb', folders: '/usr/lib/postgresql/*/bin', debia
 const server = 'postgres -D "$data" -k \'\' -c dynamic_shared_memory_type=mmap';
 
 /** Every login is trusted: the server can be reached only from the run, and at a published port on loopback. */
-const prepare = `
+const prepare = (options: string): string => `
   data=$1/pg; export PGHOST=127.0.0.1 PGUSER="$2" PGDATABASE="$3" PGPORT=5432; shift 3
-  initdb -D "$data" -U "$PGUSER" -A trust -E UTF8 --no-sync
+  initdb -E UTF8 ${options} -D "$data" -U "$PGUSER" -A trust --no-sync
   echo 'host all,replication all all trust' >> "$data/pg_hba.conf"
   ${server} -h 127.0.0.1 & server=$!
   trap 'kill -INT $server; wait $server' EXIT
   until pg_isready -q -d postgres; do kill -0 $server; sleep 0.1; done
   [ "$PGDATABASE" = postgres ] || createdb
   while [ $# -gt 0 ]; do case $1 in *.sh) bash "$2" ;; *) psql -q -v ON_ERROR_STOP=1 -f "$2" ;; esac; shift 2; done`;
+
+/** This machine may lack a locale, the collations of ICU, and a folder. */
+const onlyInImage = /--(?:locale|lc-\w+)[= ]['"]?(?!['"]|(?:C|POSIX)\b)|icu|--waldir|--pwfile|-X /;
+
+function initdbOptionsOf({ environment: { POSTGRES_INITDB_ARGS: given = '' } }: Service): string {
+  return onlyInImage.test(given) ? '' : wordsIn(given).map(quoted).join(' ');
+}
 
 const optionsIn: Image['optionsIn'] = (command) => optionsAfter('postgres', command);
 
@@ -44,12 +52,13 @@ export const postgres: Image = {
   applies: isAppliedMount,
   // At SIGTERM the server would wait until all its clients have left.
   stopSignal: 'SIGINT',
-  unreadVariables: /^POSTGRES_(?:INITDB_ARGS|USER_FILE|DB_FILE)$/,
+  unreadVariables: new RegExp(`^POSTGRES_(?:(?:USER|DB)_FILE=|INITDB_ARGS=.*(?:${onlyInImage.source}))`, 's'),
   obstacleTo: skippedScriptOf,
   prepare: (service, { dataDirectory }) => {
     const { POSTGRES_USER: user = 'postgres', POSTGRES_DB: database = user } = service.environment;
     const env = { ...service.environment, POSTGRES_USER: user, POSTGRES_DB: database };
-    return { argv: scriptWith(program, prepare, dataDirectory, user, database, ...scriptsOf(service).flat()), env };
+    const script = prepare(initdbOptionsOf(service));
+    return { argv: scriptWith(program, script, dataDirectory, user, database, ...scriptsOf(service).flat()), env };
   },
   start: (service, { host, dataDirectory }) => ({
     argv: scriptWith(

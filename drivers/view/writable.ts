@@ -1,0 +1,33 @@
+/**
+ * Root starts nodes as an ordinary user, who could not write to root's project even in a private view. So the folders
+ * are made in the upper layer beforehand, as that user's. Nothing of the project itself is touched.
+ */
+import { chownSync, type Dirent, mkdirSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import type { User } from '../ordinary-user.ts';
+
+/** The outermost come first. */
+const foldersMax = 3000;
+/** These are large, and a service has no reason to write there. */
+const skipped = ['.git', 'node_modules', 'site-packages'];
+
+export function makeWritable(folder: string, upper: string, { uid, gid }: User): void {
+  const found = ['.'];
+  // The loop also visits what it adds.
+  for (const relative of found) {
+    mkdirSync(path.join(upper, relative), { recursive: true });
+    chownSync(path.join(upper, relative), uid, gid);
+    for (const entry of entriesOf(path.join(folder, relative)))
+      if (entry.isDirectory() && !skipped.includes(entry.name) && found.length < foldersMax)
+        found.push(path.join(relative, entry.name));
+  }
+}
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    // It is gone, as the folders of another run may be.
+    return [];
+  }
+}
