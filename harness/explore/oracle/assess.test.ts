@@ -378,3 +378,10 @@ describe('suspected bookkeeping', () => {
     ['logs.example/audit', []],
   ])('of %s is %j', (text, names) => expect(suspectsIn(effectsOf({ text }))).toEqual(names));
 });
+
+it('takes a row of the steps that only prepare for no sign of a retry', () => {
+  const late = looks.slice(3);
+  const oracle = new Oracle(new Map([['order', { ...baseline, path: pathOf([late, late]) }]]), readRulings(''));
+  const { finding } = oracle.assess({ ...(assess(success, user).finding?.seen as Observation), journey: 'order' });
+  expect([finding?.kind, finding?.excuses]).toEqual(['lost', undefined]);
+});

@@ -3,7 +3,7 @@
  * stored run once the accept file has changed.
  */
 import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
-import { type Effect, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '../model/index.ts';
+import { type Effect, type Form, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '../model/index.ts';
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
@@ -11,7 +11,7 @@ import { compensationIn } from './compensation.ts';
 import { danglingIn } from './dangling.ts';
 import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
-import { formsOn, type Path, pathWithout } from './path.ts';
+import { formsOn, pathWithout } from './path.ts';
 import { raisedBy } from './raise.ts';
 import { type OddRead, oddReadsIn } from './read-back.ts';
 
@@ -57,7 +57,9 @@ export class Oracle {
     const names = suspected.filter((name) => !pointing.includes(name));
     const judged = names.length === 0 ? whole : this.#compare(seen, names);
     const { compared, differences } = judged;
-    const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, path, names);
+    // The path lacks the rows of the steps that only prepare.
+    const forms = [...formsOn(path), ...states.flat()];
+    const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, forms, names);
     const facts = { ...seen, ...compared, ...differences, isRetrying: mayRetry, race: undefined };
     const judgeWith = (oddReads: readonly OddRead[], shown: Comparison): Finding | undefined => {
       const judgement = judge({ ...facts, oddReads }, this.#rulings.isOverruled);
@@ -83,7 +85,7 @@ export class Oracle {
     effects: readonly Effect[],
     whole: Differences,
     judged: Differences,
-    path: Path,
+    forms: readonly Form[],
     suspects: readonly string[],
   ): boolean {
     if (whole.extra.some(({ table, is }) => is === 'added' && holdsRetries(table))) return true;
@@ -95,7 +97,7 @@ export class Oracle {
         ),
       ) && judged.path.some(({ forms }) => forms.length > 1 && isAmong(effect, forms.slice(0, 1)));
     return (
-      judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, path, suspects))
+      judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, forms, suspects))
     );
   }
 
@@ -131,15 +133,15 @@ function hasUnusualValue(name: string, { unfamiliar, missing, path }: Difference
   });
 }
 
-/** A row that is still on its way has counted a try, or noted an error, in a way that its path doesn't have. */
+/** A row that is still on its way has counted a try, or noted an error, in a way that no fault-free form has. */
 function hasCountedTry(
   effects: readonly Effect[],
   { extra, unfamiliar }: Differences,
-  path: Path,
+  forms: readonly Form[],
   suspects: readonly string[],
 ): boolean {
   const isNoise = (name: string): boolean => suspects.includes(name) && !countsTries(name.slice(name.indexOf('.')));
-  const usual = formsOn(pathWithout(path, isNoise));
+  const usual = leavingOut(forms, isNoise);
   const familiar = extra.filter((one) => !unfamiliar.includes(one));
   const unusual = leavingOut(effects, isNoise).filter((effect) => !isAmong(effect, usual));
   return leavingOut(unusual, (name) => suspects.includes(name)).some((rest) => isAmong(rest, familiar));
