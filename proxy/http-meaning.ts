@@ -1,6 +1,7 @@
 /** The name and the effect of a request in HTTP, of whichever version. */
-import type { RequestMeaning } from '../core/contracts/links.ts';
+import type { RequestMeaning, RequestView } from '../core/contracts/links.ts';
 import type { Effect, GraphqlAnswer } from '../core/evidence/index.ts';
+import { loadedAs } from './browser.ts';
 import type { GraphqlRequest } from './graphql/index.ts';
 import { masked } from './masked.ts';
 
@@ -9,15 +10,24 @@ const safeMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRA
 const probe = /\/(?:health\w*|(?:live|ready)(?:z|ness)?|readiness|ping|metrics)$/;
 
 export function meaningOfHttp(
-  { method, path }: { readonly method: string; readonly path: string },
+  { method, path, headers }: Pick<RequestView, 'method' | 'path' | 'headers'>,
   graphql?: GraphqlRequest,
 ): RequestMeaning {
   const query = path.indexOf('?');
   const { text, ids } = masked(query === -1 ? path : path.slice(0, query), '/');
+  const loaded = loadedAs(method, headers);
+  if (loaded === 'asset') return { name: `${method} ${text}`, purpose: 'setup', ids };
+  const ofBrowser = loaded && { loadedAs: loaded };
   if (graphql?.name !== undefined)
-    return { name: graphql.name, alias: `${method} ${text}`, mayWrite: graphql.mayWrite, ids };
+    return { name: graphql.name, alias: `${method} ${text}`, mayWrite: graphql.mayWrite, ids, ...ofBrowser };
   const mayWrite = !safeMethods.has(method);
-  return { name: `${method} ${text}`, purpose: !mayWrite && probe.test(text) ? 'idle' : 'work', mayWrite, ids };
+  return {
+    name: `${method} ${text}`,
+    purpose: !mayWrite && probe.test(text) ? 'idle' : 'work',
+    mayWrite,
+    ids,
+    ...ofBrowser,
+  };
 }
 
 /**

@@ -84,6 +84,7 @@ function copyDetails(to: Draft<RequestFacts>, asked: RequestFacts, told: Request
   const ids = told?.ids === undefined ? asked.ids : [...new Set([...(asked.ids ?? []), ...told.ids])];
   const messages = told?.messages ?? asked.messages;
   if (asked.alias !== undefined) to.alias = asked.alias;
+  if (asked.loadedAs !== undefined) to.loadedAs = asked.loadedAs;
   if (shape !== undefined) to.shape = shape;
   if (durability !== undefined) to.durability = durability;
   if (transaction !== undefined) to.transaction = transaction;

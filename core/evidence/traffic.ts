@@ -1,6 +1,6 @@
 /**
  * `work`: what the caller is there for. `delivery`: a broker hands over messages. `ack`: a consumer has done with some.
- * `setup`: logins, declarations, preparations. `idle`: heartbeats, and polls that found nothing.
+ * `setup`: logins, declarations, preparations, the assets of a page. `idle`: heartbeats, and polls that found nothing.
  */
 export type Purpose = 'work' | 'delivery' | 'ack' | 'setup' | 'idle';
 
@@ -19,6 +19,8 @@ export interface RequestFacts {
   /** A digest of the request without its values. It tells different statements with one name apart. */
   readonly shape?: string;
   readonly purpose?: Purpose;
+  /** Only of a browser: it loads a page or sends a form, or a script of the page has sent it. */
+  readonly loadedAs?: 'page' | 'data';
   readonly effect?: Effect;
   /** A query or a script has returned nothing: no rows, only nulls, or 0. A function may have written all the same. */
   readonly isEmpty?: true;
@@ -32,11 +34,11 @@ export interface RequestFacts {
   readonly messages?: readonly string[];
 }
 
-/** What the body of a 2xx response says of an operation of GraphQL. */
+/** What the body of a 2xx response says of an operation of GraphQL, or where a browser's form leads. */
 export interface GraphqlAnswer {
   /** `no answer`: errors without data. */
   readonly outcome: 'ok' | 'refused' | 'no answer';
-  /** The types of the root fields, such as `Order`. */
+  /** The types of the root fields, such as `Order`. Of a form: `redirect to /basket`, or `page "Thank you"`. */
   readonly result?: string;
   /** Of `no answer`: its first error, without the words that may be values. */
   readonly error?: string;

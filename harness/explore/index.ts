@@ -19,6 +19,7 @@ export {
   withNames,
 } from './effects/index.ts';
 export {
+  areSameState,
   type Change,
   digestOf,
   distinct,
@@ -37,6 +38,7 @@ export {
   RequestNames,
   repeatsRead,
   stepInWords,
+  testFailed,
   withoutCodes,
   withoutPolls,
 } from './model/index.ts';

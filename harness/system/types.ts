@@ -67,6 +67,7 @@ export const ofExplore = [
   'killStores',
   'compareLibraries',
   'readBack',
+  'test',
   'crashPoints',
   'acceptFile',
 ] as const satisfies readonly (keyof ExploreOptions)[];
@@ -75,6 +76,8 @@ export const ofExplore = [
 export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
   /** A program and its arguments, as the journey. */
   readonly command?: readonly string[];
+  /** Makes one journey of the command for each of these names, which it gets as `{test}` or `$SEAMPROOF_TEST`. */
+  readonly test?: string | readonly string[];
   /** How long trials begin. Default: until the reduced failures have been tried. */
   readonly budget?: Duration;
   /** Only trials with this in their name; `*` stands for any text. */

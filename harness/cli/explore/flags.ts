@@ -56,7 +56,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
     kind: 'value',
     placeholder: 'duration',
     description: 'How long a customer waits for one answer, or a command may take',
-    defaultText: '5; 15 for a command',
+    defaultText: '5; for a command, by its runs without faults',
   },
   {
     name: 'horizon',
@@ -70,6 +70,13 @@ const own: readonly Omit<Flag, 'group'>[] = [
     kind: 'switch',
     description: 'Set timestamps back, so that recovery jobs come sooner; --no-ageing waits instead',
     defaultText: 'on',
+  },
+  {
+    name: 'test',
+    kind: 'list',
+    placeholder: 'name',
+    description: 'One journey of the command, which gets the name as {test}. Can be given several times',
+    defaultText: 'those of Playwright or pytest',
   },
   {
     name: 'read-back',
@@ -134,7 +141,7 @@ const reworded: Readonly<Record<string, Partial<Flag>>> = {
 
 /** A setting that is not named here stays under the heading that it has in `harness test`. */
 const headings: Readonly<Record<string, readonly string[]>> = {
-  'Your system': ['target', 'driver', 'horizon', 'op-deadline', 'target-option'],
+  'Your system': ['target', 'test', 'driver', 'horizon', 'op-deadline', 'target-option'],
   Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
   Endings: ['review', 'rejudge', 'accept-file', 'read-back', 'compare-libraries'],
   Results: [],

@@ -83,6 +83,13 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       happened: '--read-back is for a command as the journey',
       advice: "in a journey, write: await t.readBack('/orders')",
     });
+  const test = args['test'] === undefined ? undefined : listOf(args['test']);
+  if (test !== undefined && command === undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--test is for a command as the journey',
+      advice: "to choose among the journeys of a target: --only 'checkout:'",
+    });
   // `runs/latest` is about to lead elsewhere.
   const earlier =
     args['since'] === undefined ? undefined : path.resolve(context.workingDirectory, String(args['since']));
@@ -91,7 +98,15 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
     throw wrong('accept-file', acceptFile, 'a file that exists');
   const options: ExploreOptions = {
-    ...defined({ command, readBack, budgetMs, shard: shardOf(args['shard']), reset: args['reset']?.toString(), since }),
+    ...defined({
+      command,
+      test,
+      readBack,
+      budgetMs,
+      shard: shardOf(args['shard']),
+      reset: args['reset']?.toString(),
+      since,
+    }),
     hasNoTargetFile,
     acceptFile,
     only: listOf(args['only']),

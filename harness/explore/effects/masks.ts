@@ -9,13 +9,14 @@ import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } fr
 import { References } from './cursors.ts';
 import { quantitiesIn, withQuantities } from './epochs.ts';
 import { SteadyFiles } from './files.ts';
+import { IdKeys } from './id-keys.ts';
 
 const valueLengthMax = 40;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
 
 type MaskLessons = Collections<
-  'masks' | 'written' | 'touched' | 'suspected' | 'quantities' | 'followed' | 'layouts' | 'libraries'
+  'masks' | 'written' | 'touched' | 'suspected' | 'quantities' | 'followed' | 'layouts' | 'objects' | 'libraries'
 >;
 
 export class Masks {
@@ -30,6 +31,7 @@ export class Masks {
   readonly #quantities = new Set<string>();
   readonly #references = new References();
   readonly #files = new SteadyFiles();
+  readonly #keys = new IdKeys();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
   readonly #isIgnored: (name: string) => boolean;
@@ -65,6 +67,7 @@ export class Masks {
       quantities: this.#quantities,
       followed: this.#references.followed,
       layouts: this.#files.layouts,
+      objects: this.#keys.objects,
       libraries: this.libraries,
     };
   }
@@ -97,6 +100,7 @@ export class Masks {
     for (const name of quantitiesIn(runs)) this.#quantities.add(name);
     this.#references.learn(runs);
     this.#files.learn(runs);
+    this.#keys.learn(runs);
     this.#learn(runs, (values) => values);
   }
 
@@ -184,10 +188,10 @@ export class Masks {
 
   /** Has nothing but `cells` then, so that a column which is taken out of those stays out. */
   #withNumbersRead(change: Change): Change {
-    if (change.cursors === undefined && change.epochs === undefined) return change;
+    if (change.cursors === undefined && change.epochs === undefined) return this.#keys.masked(change);
     const { table, kind, key, is } = change;
     const cells = this.#references.withoutGaps(withQuantities(change, this.#quantities), this.isNamed);
-    return { table, kind, key, is, cells };
+    return this.#keys.masked({ table, kind, key, is, cells });
   }
 
   /** Without keys, which may be secrets such as the token of a session. */

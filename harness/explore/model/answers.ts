@@ -2,6 +2,9 @@
 import type { ToldStep } from '../../journeys/host/performance.ts';
 import { isRead } from '../../journeys/is-read.ts';
 
+/** What a step has `said` if a browser test, which passes without faults, has not taken it for success. */
+export const testFailed = '(the test failed)';
+
 export const repeatsRead = (name: string, before: string | undefined): boolean => name === before && isRead(name);
 
 /** A customer who polls makes one step, which ends as its last read does. */

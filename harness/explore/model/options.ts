@@ -8,6 +8,8 @@ const part = z.strictObject({ index: z.int().min(1), of: z.int().min(1) });
 export const exploreOptionsSchema = z.strictObject({
   /** The journey, if it is a program. */
   command: z.array(z.string()).optional(),
+  /** The command is run once for each of these names, and each run is a journey. */
+  test: z.array(z.string()).optional(),
   /** Paths that are read after each trial of the command, with spaces between them. */
   readBack: z.string().optional(),
   /** The target was made from the compose file of the working directory. */

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
+import { testFailed } from '../model/answers.ts';
 import { parseLine } from '../model/lines.ts';
 import { acceptanceOf } from '../policy/accept-file.ts';
 import { namesQuery, suspectsIn } from '../policy/names.ts';
@@ -384,4 +385,44 @@ it('takes a row of the steps that only prepare for no sign of a retry', () => {
   const oracle = new Oracle(new Map([['order', { ...baseline, path: pathOf([late, late]) }]]), readRulings(''));
   const { finding } = oracle.assess({ ...(assess(success, user).finding?.seen as Observation), journey: 'order' });
   expect([finding?.kind, finding?.excuses]).toEqual(['lost', undefined]);
+});
+
+describe('a form that gets another page', () => {
+  const page = (said?: string): ToldStep[] =>
+    success.map((step) => ({ ...step, result: 'page "Sorry"', ...(said && { said }) }));
+
+  it('is right if nothing has happened, but only if the test has seen that it is no success', () =>
+    expect([page(testFailed), page()].map((steps) => assess(steps, user).finding?.kind)).toEqual([
+      undefined,
+      'review',
+    ]));
+
+  it('is right too if the test has failed before it', () => {
+    const steps: ToldStep[] = [{ name: 'GET /basket', outcome: 'ok', attempts: 1 }, ...success];
+    const states = [user, user, done].map(effectsOf);
+    const oracle = new Oracle(new Map([['order', { ...baseline, steps, states }]]), readRulings(''));
+    const stopped = steps.slice(0, 1).map((step) => ({ ...step, said: testFailed }));
+    const kindWith = (state: State) =>
+      oracle.assess({ journey: 'order', steps: stopped, effects: effectsOf(state) }).finding?.kind;
+    expect([kindWith(user), kindWith(placed)]).toEqual([undefined, 'review']);
+  });
+
+  it('names what stays', () =>
+    expect(assess(page(testFailed), done).finding?.summary).toMatch(
+      /another answer.*"Sorry".*; but it has left mail.example\/send, users/,
+    ));
+});
+
+it('lets a later test of a suite have its effects without those of one that got no answer', () => {
+  const [cart, charge] = [{ cart: 'carts' }, { charge: 'pay.example/charges' }];
+  const steps = ['POST /carts', 'POST /pay'].map((name): ToldStep => ({ name, outcome: 'ok', attempts: 1 }));
+  const states = [{}, cart, { ...cart, ...charge }].map(effectsOf);
+  const oracle = new Oracle(new Map([['suite', { steps, states, path: [] }]]), readRulings(''));
+  const kindAfter = (outcome: ToldStep['outcome']) =>
+    oracle.assess({
+      journey: 'suite',
+      steps: steps.with(0, { name: 'POST /carts', outcome, attempts: 1 }),
+      effects: effectsOf(charge),
+    }).finding?.kind;
+  expect([kindAfter('no answer'), kindAfter('ok')]).toEqual([undefined, 'lost']);
 });

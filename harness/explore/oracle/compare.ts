@@ -176,6 +176,27 @@ function whatWasTold(
     endsInErrorType,
     oddStep: steps[alike],
     usualStep: usual[alike],
-    allowed: states.slice(alike, Math.max(alike + 1, steps.length) + 1),
+    allowed: [
+      ...states.slice(alike, Math.max(alike + 1, steps.length) + 1),
+      ...withoutUnanswered(steps, { steps: usual, states }),
+    ],
   };
+}
+
+/** The next test of a suite goes on as ever, and so has its effects without those of a step that got no answer. */
+function withoutUnanswered(
+  steps: readonly ToldStep[],
+  { steps: usual, states }: Omit<Baseline, 'path'>,
+): Baseline['states'] {
+  const isAsEver = ({ name, outcome }: ToldStep, at: number): boolean =>
+    name === usual[at]?.name && [usual[at]?.outcome, 'no answer'].includes(outcome);
+  const last = states[steps.length];
+  if (last === undefined || !steps.every(isAsEver)) return [];
+  return steps.slice(0, -1).flatMap(({ outcome }, at) => {
+    const [before = [], after = []] = [states[at], states[at + 1]];
+    const own = minus(after, before);
+    // A row that the step or a later one changes further ties them together.
+    const isApart = minus(before, after).length + minus(own, last).length === 0;
+    return outcome === 'no answer' && isApart ? [minus(last, own)] : [];
+  });
 }

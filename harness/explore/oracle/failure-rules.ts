@@ -5,7 +5,19 @@
 
 import { harms } from '../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../journeys/host/performance.ts';
-import { asShown, countOf, type Effect, isOutside, isWaiting, minus, stepInWords, tablesOf } from '../model/index.ts';
+import {
+  asShown,
+  countOf,
+  type Effect,
+  isNewRecord,
+  isOutside,
+  isWaiting,
+  lineOf,
+  minus,
+  stepInWords,
+  tablesOf,
+  testFailed,
+} from '../model/index.ts';
 import { namesRefusal } from '../policy/index.ts';
 import { briefLineOf, briefly } from './brief.ts';
 import { compensationIn, hostOf } from './compensation.ts';
@@ -109,7 +121,14 @@ export function otherAnswer(facts: FailureFacts): Found {
   const { told, endsInErrorType, oddStep, sinceOddStep, missing, extra } = facts;
   const isDone = sinceOddStep.length > 0 && missing.length + extra.length === 0;
   const isOther = told === 'another answer' && (!endsInErrorType || (isDone && namesRefusal(oddStep?.result ?? '')));
-  return isOther && withMoneyThatStands(facts, { summary: otherAnswerIn(facts) });
+  // The test vouches that the customer saw no success, and nothing has happened since.
+  const hasFailed = oddStep === undefined ? facts.steps.at(-1)?.endsWith(testFailed) : oddStep.said === testFailed;
+  if (hasFailed && sinceOddStep.length + missing.length + extra.length === 0) return undefined;
+  const left = sinceOddStep.filter((one) => isNewRecord(one) && !movesMoney(one));
+  // A row with an id of the customer, such as its order, says more than the lines of that.
+  const staying = listed(tablesOf(worstFirst([...left.filter((one) => lineOf(one).includes('$')), ...left])));
+  const summary = `${otherAnswerIn(facts)}${staying && `; but it has left ${staying}`}`;
+  return isOther && withMoneyThatStands(facts, { summary });
 }
 
 /** The last step may have ended as it always does. */
@@ -127,11 +146,11 @@ export function otherState(facts: FailureFacts): Found {
   return effects.length > 0 && withMoneyThatStands(facts, { summary: differenceIn(facts), effects });
 }
 
+const movesMoney = (effect: Effect): boolean => effect.kind === 'call' && harms[harmOf(effect)] === 'money';
+
 /** A charge is no difference, but it is what matters about a payment that is stored as failed. */
 function withMoneyThatStands(facts: FailureFacts, { summary, effects = [] }: Violation): Violation {
-  const moved = minus(facts.effects, facts.extra).filter(
-    (one) => one.kind === 'call' && harms[harmOf(one)] === 'money',
-  );
+  const moved = minus(facts.effects, facts.extra).filter(movesMoney);
   if (moved.length === 0) return { summary, effects };
   return { summary: `${listed(tablesOf(moved))} took effect, and ${summary}`, effects: [...moved, ...effects] };
 }

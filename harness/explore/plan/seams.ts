@@ -53,7 +53,7 @@ export interface SeamWatchOptions {
   readonly roleOf: (node: string) => string;
   readonly isSparing: () => boolean;
   /** The name of a request, as it is in every run. */
-  readonly steady: (name: string) => string;
+  readonly steady: (name: string, ids?: readonly string[]) => string;
 }
 
 /** Equal requests to different nodes of a role within this time are one, sent to a quorum. */
@@ -86,7 +86,10 @@ export class SeamWatch {
         if (isSparing()) return undefined;
         this.#open.set(request.receivedAt, request);
         if (!background.mayInclude(request))
-          this.#ofRequest.set(request, this.#count(request.edge, options.steady(requestName(request)), request));
+          this.#ofRequest.set(
+            request,
+            this.#count(request.edge, options.steady(requestName(request), request.ids), request),
+          );
         return undefined;
       },
       // A long poll that began during a check may still deliver the journey's message.

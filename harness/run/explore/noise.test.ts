@@ -57,7 +57,8 @@ describe('a count that is flushed from memory', () => {
     const { trials } = await explore({ noise }, ['lost-request api>db COMMIT']);
     const { trials: usual } = await explore({}, ['lost-request api>db COMMIT']);
     const msOf = (all: Explored['trials']): number => all.reduce((sum, { ms = 0 }) => sum + ms, 0);
-    expect(msOf(trials)).toBeLessThan(1.5 * msOf(usual));
+    // It comes every 3.1 s, and one that falls into a trial is only more work.
+    expect(msOf(trials)).toBeLessThan(msOf(usual) + 1000);
   });
 
   it('is compared if the accept file speaks of it', async () => {

@@ -171,7 +171,8 @@ function requestHead(fields: readonly Field[]): RequestHead {
   if (method === undefined) throw new Malformed('a request has no method');
   // CONNECT has no path. HTTP/1 has the authority in its place.
   const path = pseudo.get(':path') ?? pseudo.get(':authority') ?? '';
-  if (!isGrpc(headers['content-type'])) return { method, path, headers, offers, ...meaningOfHttp({ method, path }) };
+  if (!isGrpc(headers['content-type']))
+    return { method, path, headers, offers, ...meaningOfHttp({ method, path, headers }) };
   // Every call of gRPC is a POST, so nothing tells a write from a read.
   const purpose = path.startsWith('/grpc.health.') ? 'idle' : 'work';
   return { method, path, headers, command: methodIn(path), name: path.slice(1), purpose, offers };

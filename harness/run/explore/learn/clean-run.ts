@@ -27,6 +27,8 @@ export type RunMode = 'cold' | 'plain' | 'paced' | 'traced';
 export interface CleanRun {
   readonly visit: Visit;
   readonly ms: number;
+  /** Something changed after the system had become quiet. */
+  readonly wentOn: boolean;
   readonly seams: readonly SeenSeam[];
   readonly changes: readonly Change[];
   /** Before each step, if it was paced. */
@@ -87,8 +89,9 @@ export async function runClean(
     void path.push({ changes: await changeLog.read(), isOfOneTransaction });
   const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
   instance.seams.begin();
-  instance.names.isWarmingUp = mode === 'cold';
+  instance.names.run = mode === 'cold' ? 'warm-up' : 'without faults';
   let visit: Visit;
+  let wentOn: boolean;
   try {
     visit = await instance.visit(name, { retries: true, isFaultFree: true, ...(isPaced && { beforeStep }) });
     // A server may listen long before it has loaded the application.
@@ -102,9 +105,13 @@ export async function runClean(
       throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
     await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
-    await awaitCalm(instance, mode === 'cold' ? learningCalmMs.cold : learningCalmMs.warm);
+    const { changedAt } = settler.activity;
+    const mayPause = mode === 'cold' || (lateness !== undefined && lateness.goesOnAfterQuiet !== false);
+    await awaitCalm(instance, mayPause ? learningCalmMs.cold : learningCalmMs.warm);
+    wentOn = settler.activity.changedAt !== changedAt;
+    if (lateness !== undefined && mode !== 'cold') lateness.goesOnAfterQuiet ||= wentOn;
   } finally {
-    instance.names.isWarmingUp = false;
+    instance.names.run = undefined;
     await stopLooking?.();
   }
   const changes = await changeLog.read(visit.ids);
@@ -112,6 +119,7 @@ export async function runClean(
   const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
   return {
     visit,
+    wentOn,
     ms: msOf(clock.now() - beganAt),
     seams: instance.seams.seen,
     changes,
@@ -128,12 +136,14 @@ export async function problemOf(instance: Instance, visit: Visit, mode: RunMode)
   const hasFailed = visit.mistake !== undefined || visit.steps.some(isBrokenStep);
   // What follows a step that was not ok often fails only for that reason.
   const odd = hasFailed ? visit.steps.find(({ outcome }) => outcome !== 'ok') : undefined;
+  const broken = visit.steps.find(isBrokenStep);
+  const later = broken === undefined || broken === odd ? '' : `, and later ${stepInWords(broken)}`;
   const advice = odd && isTimedOut(odd) ? '; if it is only slow, raise --op-deadline' : '';
   const why = [visit.firstError, visit.mistake && `then ${visit.mistake}`].filter(Boolean).join('; ');
   const dead = instance.crashes.filter(({ how }) => how === 'died').map(({ node }) => node);
   return (
     instance.system.standIns.mistakes[0] ??
-    (odd && `${stepInWords(odd)}${why && `: ${why}`}${advice}`) ??
+    (odd && `${stepInWords(odd)}${later}${why && `: ${why}`}${advice}`) ??
     visit.mistake ??
     (busy && `the system never became quiet: ${busy.text}`) ??
     (dead.length > 0 ? `${dead.join(', ')} ended` : undefined) ??

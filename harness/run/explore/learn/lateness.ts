@@ -30,9 +30,12 @@ export interface LatenessLesson {
   readonly expected: readonly string[] | undefined;
   readonly final: readonly Change[] | undefined;
   readonly varying: readonly string[];
+  readonly goesOnAfterQuiet: boolean | undefined;
 }
 
 export class Lateness {
+  /** As a job does that is due a moment later. Absent: no run has waited long enough to tell. */
+  goesOnAfterQuiet: boolean | undefined;
   /** Absent: a run must outlast the horizon first. */
   #final: readonly Change[] | undefined;
   /** What one run had after a whole horizon, and another had not. */
@@ -51,15 +54,17 @@ export class Lateness {
     this.#compared = (changes) => masks?.compared(changes) ?? changes;
   }
 
-  static of({ expected, final, varying }: LatenessLesson, masks: Masks): Lateness {
+  static of({ expected, final, varying, goesOnAfterQuiet }: LatenessLesson, masks: Masks): Lateness {
     const lateness = new Lateness(expected, masks);
     lateness.#final = final;
+    lateness.goesOnAfterQuiet = goesOnAfterQuiet;
     for (const part of varying) lateness.#varying.add(part);
     return lateness;
   }
 
   get lesson(): LatenessLesson {
-    return { expected: this.#expected, final: this.#final, varying: [...this.#varying] };
+    const { goesOnAfterQuiet } = this;
+    return { expected: this.#expected, final: this.#final, varying: [...this.#varying], goesOnAfterQuiet };
   }
 
   /** The longest time without a change after which work went on. */

@@ -6,15 +6,20 @@
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import {
   type Baseline,
+  isOutside,
+  isRecord,
   type Masks,
   pathOf,
   type Race,
+  type RequestNames,
   type SeenSeam,
   seamName,
+  suspectsIn,
   tablesOfCalls,
   withoutPolls,
   writesAfterAnswers,
 } from '../../../explore/index.ts';
+import { isRead } from '../../../journeys/is-read.ts';
 import { Halt, type IdleChanges, isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { watchFlushes } from './flushes.ts';
@@ -22,7 +27,7 @@ import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
 import { doubtTurns } from './turns.ts';
 import type { ReadsLesson } from './usual-reads.ts';
-import { type FaultFreeRuns, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
+import { type FaultFreeRuns, questionsAbout, toldIn, whyOdd, whyUnrepeatable } from './variation.ts';
 import { type Watched, watchHorizon } from './watch.ts';
 
 export interface Learned extends Baseline {
@@ -62,6 +67,9 @@ export interface Lessons extends Pick<Learning, 'racing' | 'doubts' | 'questions
   readonly masks: Masks['lessons'];
   readonly idle: IdleChanges['lessons'];
   readonly background: Watched['background'];
+  readonly names: RequestNames['lessons'];
+  /** The tests of a suite that were left out, since they write nothing. */
+  readonly reading: readonly string[];
 }
 
 export interface Lesson {
@@ -99,7 +107,12 @@ export async function learn(context: LearningContext, names: readonly string[]):
     warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
   );
   const others = warm.filter(({ name }) => !racing.has(name));
-  const all = await withEach(context, others, doubts, (one) => runWithoutFaults(context, one, watched));
+  const made = await withEach(context, others, doubts, async (one) => ({
+    name: one.name,
+    runs: onlyReads(one.warmUp, masks) ? undefined : await runWithoutFaults(context, one, watched),
+  }));
+  const all = made.flatMap(({ runs }) => runs ?? []);
+  const reading = made.flatMap(({ name, runs }) => (runs === undefined ? name : []));
   const flushes = leaveOutFlushes(all.flatMap(({ plain, paced }) => [...plain, ...paced]));
   // Masks are shared, so effects can be made only once all journeys have run.
   const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
@@ -112,7 +125,8 @@ export async function learn(context: LearningContext, names: readonly string[]):
     ...runs,
     reads: await learnReads(context, runs),
   }));
-  if (steady.length + racing.size === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  if (steady.length + racing.size === 0)
+    throw new Halt('not-repeatable', doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const journeys = steady.map((runs) => learnedFrom(runs, masks));
   const ofJourneys = steady.map(({ plain, lateness }, at): Lesson => {
@@ -120,8 +134,13 @@ export async function learn(context: LearningContext, names: readonly string[]):
     const ofReads = reads && { ...reads, usual: reads.usual.lesson };
     return { learned, reads: ofReads, told: toldIn(plain[0]), lateness: lateness.lesson };
   });
-  const shared = { masks: masks.lessons, idle: context.changeLog.idle.lessons, background: watched.background };
-  return learningOf({ doubts, racing, questions, journeys: ofJourneys, ...shared }, journeys);
+  const shared = {
+    masks: masks.lessons,
+    idle: context.changeLog.idle.lessons,
+    background: watched.background,
+    names: new Map(instance.names.lessons),
+  };
+  return learningOf({ doubts, reading, racing, questions, journeys: ofJourneys, ...shared }, journeys);
 }
 
 export function learningOf(lessons: Lessons, journeys: readonly Learned[]): Learning {
@@ -134,6 +153,7 @@ export function learningOf(lessons: Lessons, journeys: readonly Learned[]): Lear
     lessons,
     async warmUp(later) {
       later.instance.system.settler.activity.background.adopt(lessons.background);
+      later.instance.names.adopt(lessons.names);
       for (const [at, { learned, lateness }] of lessons.journeys.entries()) {
         const { visit } = await runClean(later, learned.name, 'cold', Lateness.of(lateness, later.masks));
         if (visit.reads !== undefined) journeys[at]?.reads?.usual.renewTemplates(visit.reads);
@@ -166,14 +186,22 @@ async function runWithoutFaults(
   context: LearningContext,
   { name, warmUp }: Pick<FaultFreeRuns, 'name' | 'warmUp'>,
   { hasLateWork }: Watched,
-): Promise<JourneyRuns> {
+): Promise<JourneyRuns | undefined> {
   const { instance, masks } = context;
   const called = tablesOfCalls(instance.system.standIns.calls).map((table) => table.name);
   // A timer in memory shows in no traffic, and may have come early by chance. So outside effects are always awaited.
   const outside = masks.compared(warmUp.changes).flatMap(({ table }) => (called.includes(table) ? table : []));
   const lateness = new Lateness(hasLateWork ? undefined : outside, masks);
-  const runPlain = (): Promise<CleanRun> => runClean(context, name, 'plain', lateness);
-  const plain = [await runPlain(), await runPlain(), await runPlain()] as const;
+  if (warmUp.wentOn) lateness.goesOnAfterQuiet = true;
+  const runPlain = async (first?: CleanRun): Promise<CleanRun> => {
+    const run = await runClean(context, name, 'plain', lateness);
+    const problem = whyOdd(name, run, warmUp, first ?? run);
+    if (problem !== undefined) throw new Halt('not-repeatable', problem);
+    return run;
+  };
+  const first = await runPlain();
+  if (onlyReads(first, masks)) return undefined;
+  const plain = [first, await runPlain(first), await runPlain(first)] as const;
   const runPaced = (): Promise<CleanRun> => runTraced(context, name, plain[0], lateness);
   const paced = plain[0].changes.length > 0 ? [await runPaced(), await runPaced()] : [];
   const withDoubt = await doubtTurns(
@@ -183,6 +211,14 @@ async function runWithoutFaults(
   masks.learn(plain.map(({ changes }) => changes));
   masks.learnPassing(paced.map(({ earlier, path }) => [...earlier, ...path.map(({ changes }) => changes)].flat()));
   return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork };
+}
+
+/** A link may place an order, and a test that fails may never have come to its write. */
+function onlyReads({ visit, changes }: CleanRun, masks: Masks): boolean {
+  const effects = masks.effectsOf(changes);
+  const suspects = suspectsIn(effects);
+  const hasWritten = effects.some((one) => isOutside(one) || (isRecord(one) && !suspects.includes(one.table)));
+  return visit.isOfSuite === true && !visit.failedExit && !hasWritten && visit.steps.every(({ name }) => isRead(name));
 }
 
 /** Slow looks can make a caller give up. Such a run is repeated without them, so its passing states stay unknown. */

@@ -26,6 +26,7 @@ const runsMax = 3;
 /** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
 export async function recall(context: LearningContext, { lessons, only }: Recalled): Promise<Learning | string> {
   const { instance, changeLog, masks } = context;
+  instance.names.adopt(lessons.names);
   const undo = [
     masks.adopt(lessons.masks),
     changeLog.idle.adopt(lessons.idle),
@@ -60,7 +61,11 @@ async function agreeing(context: LearningContext, { lessons, only }: Recalled): 
   return journeys;
 }
 
-const textOf = (seam: SeenSeam): string => `${seamName(seam)} ${seam.view?.shape ?? ''}`;
+/** Apart, since two workers may send their statements of one name in either order. */
+const textsOf = (seam: SeenSeam): readonly string[] => [
+  seamName(seam),
+  `${seamName({ ...seam, request: seam.name })}\n${seam.view?.shape ?? ''}`,
+];
 
 /** Whether the idle system sends such a request too may differ between two starts. That matters only to its trials. */
 function mattersAmong(
@@ -73,8 +78,10 @@ function mattersAmong(
 }
 
 function goneFrom(seams: readonly SeenSeam[], lesson: Lesson, only: Recalled['only']): SeenSeam | undefined {
-  const seen = new Set(seams.map(textOf));
-  return lesson.learned.seams.filter(mattersAmong(seams, lesson, only)).find((seam) => !seen.has(textOf(seam)));
+  const seen = new Set(seams.flatMap(textsOf));
+  return lesson.learned.seams
+    .filter(mattersAmong(seams, lesson, only))
+    .find((seam) => !textsOf(seam).every((text) => seen.has(text)));
 }
 
 /** Completes a sentence about the journey. */

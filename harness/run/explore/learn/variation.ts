@@ -3,7 +3,16 @@
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { isRecord, type Masks, withoutCodes, withoutPolls } from '../../../explore/index.ts';
+import {
+  areSameState,
+  briefly,
+  type Effect,
+  isRecord,
+  type Masks,
+  minus,
+  withoutCodes,
+  withoutPolls,
+} from '../../../explore/index.ts';
 import { errorsResult } from '../../../journeys/host/expected-errors.ts';
 import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
 
@@ -19,24 +28,36 @@ export interface FaultFreeRuns {
 const difference = /^[+-][\d.]+$/;
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
 
+/**
+ * Why this run can't be used, if it has other steps than the first plain one. The warm-up may have further steps, as a
+ * fixture that prepares something, but it must not be the only one that is served.
+ */
+export function whyOdd(name: string, run: CleanRun, warmUp: CleanRun, first: CleanRun): string | undefined {
+  const lacksId = refusalsIn(run) > refusalsIn(warmUp);
+  const [earlier, later] = [stepsIn(lacksId ? warmUp : first), stepsIn(run)];
+  const at = [...earlier, ...later].findIndex((_, index) => earlier[index] !== later[index]);
+  if (at === -1) return undefined;
+  const advice = adviceOnOverlap(run.visit) || (lacksId ? `; ${freshId}` : '');
+  const error = run.visit.firstError === undefined ? '' : ` (${run.visit.firstError})`;
+  return `${name} differs without faults at step ${at + 1}: first ${earlier[at] ?? 'it had ended'}, then ${later[at] ?? 'it ended'}${error}${advice}`;
+}
+
 /** Why no trial of the journey could be judged. `outside`: the tables of the stand-ins. */
 export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: readonly string[]): string | undefined {
-  const { name, warmUp, plain } = runs;
-  const odd = plain.find((run) => toldIn(run) !== toldIn(warmUp));
-  if (odd !== undefined) {
-    const advice = refusalsIn(odd) > refusalsIn(warmUp) ? `; ${freshId}` : '';
-    return `${name} differs without faults: first ${toldIn(warmUp)}, then ${toldIn(odd)}${adviceOnOverlap(odd.visit) || advice}`;
-  }
+  const { name, plain } = runs;
   const once = madeOnce(runs, masks);
   if (once.length > 0 && !masks.effectsOf(plain[0].changes).some(isRecord))
     return `the second run of ${name} has other effects than its first: it changes nothing in ${once.join(', ')}; ${freshId}`;
   const called = outside.find((table) =>
     masks.differ(plain.map(({ changes }) => changes.filter((change) => change.table === table))),
   );
-  return (
-    called &&
-    `${name} differs without faults in its calls of ${called}; if they can come later than the horizon, raise \`horizon\``
-  );
+  if (called === undefined) return undefined;
+  const calls = plain.map(({ changes }) => masks.effectsOf(changes.filter(({ table }) => table === called)));
+  const [first = [], other = []] = [calls[0], calls.find((one) => !areSameState(one, calls[0] ?? []))];
+  const [gone, added] = [minus(first, other), minus(other, first)];
+  const shown = (some: readonly Effect[], others: readonly Effect[]): string => briefly(some, others)[0] ?? 'none';
+  const advice = first.length === other.length ? '' : '; if they can come later than the horizon, raise `horizon`';
+  return `${name} differs without faults in its calls of ${called}: first ${shown(gone, added)}, then ${shown(added, gone)}${advice}`;
 }
 
 /** Also tells the masks to leave out what varies. */
@@ -77,9 +98,11 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
   return [...new Set(names)];
 }
 
-export const toldIn = ({ visit }: CleanRun): string =>
-  withoutPolls(visit.steps)
-    .map(({ name, outcome, result }) => `${withoutCodes(name)} → ${result === errorsResult ? result : outcome}`)
-    .join(', ');
+const stepsIn = ({ visit }: CleanRun): readonly string[] =>
+  withoutPolls(visit.steps).map(
+    ({ name, outcome, result }) => `${withoutCodes(name)} → ${result === errorsResult ? result : outcome}`,
+  );
+
+export const toldIn = (run: CleanRun): string => stepsIn(run).join(', ');
 
 const refusalsIn = ({ visit }: CleanRun): number => visit.steps.filter(({ outcome }) => outcome === 'refused').length;

@@ -27,6 +27,7 @@ const full: Required<ExploreOptions> = {
   killStores: true,
   compareLibraries: true,
   readBack: '/orders',
+  test: ['pays', 'gets a refund'],
 };
 
 /** Runs the printed test, and returns the options that it explores with. */
@@ -47,7 +48,7 @@ describe('a trial is repeated with all options that shape it', () => {
     const command = commandFor(config, full, trial);
     expect(command).toBe(
       "npx harness explore --horizon 2s --accept-file ours.yaml --no-ageing --allow-writes --reset './reset.sh '\\''all'\\''' " +
-        `--crash-points --kill-stores --compare-libraries --read-back /orders --only '${trial}' -- ./order.sh`,
+        `--crash-points --kill-stores --compare-libraries --read-back /orders --test pays --test 'gets a refund' --only '${trial}' -- ./order.sh`,
     );
     const flags = [...command.matchAll(/ --(?:no-)?(\w\S*)/g)].map(([, name]) => name);
     expect(exploreCommand.flags.map(({ name }) => name)).toEqual(expect.arrayContaining(flags));
@@ -70,6 +71,7 @@ describe('a trial is repeated with all options that shape it', () => {
       killStores: true,
       compareLibraries: true,
       readBack: '/orders',
+      test: full.test,
     });
     expect(ofExplore).toEqual(expect.arrayContaining(Object.keys(own)));
   });

@@ -15,7 +15,7 @@ function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions)
  * The options that shape each trial, under their names in `explore()`, unless they have their defaults. That is all
  * which don't choose trials, so a new option is repeated without a change here.
  */
-function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, string | boolean>> {
+function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, string | boolean | readonly string[]>> {
   const { command, hasNoTargetFile, budgetMs, only, skip, shard, lane, claims, since, ages, acceptFile, ...others } =
     options;
   return {
@@ -36,7 +36,9 @@ export function commandFor(config: ResolvedConfig, options: ExploreOptions, tria
   ];
   const words = [
     ...Object.entries(shapingOptionsOf(options)).flatMap(([key, value]) =>
-      typeof value === 'string' ? [`--${flagOf(key)}`, value] : `--${value ? '' : 'no-'}${flagOf(key)}`,
+      typeof value === 'boolean'
+        ? `--${value ? '' : 'no-'}${flagOf(key)}`
+        : [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),
     ),
     ...(trial === undefined ? chosen : ['--only', trial]),
     ...(command === undefined ? [] : ['--', ...command]),

@@ -7,7 +7,7 @@ import { withDefinitions } from '../../own-definitions.ts';
 import { type PreparedRun, prepare, scriptedWorkloadOf } from '../../prepare/index.ts';
 import type { Registry } from '../../registry.ts';
 import { codeSource } from './code.ts';
-import { commandSource } from './command.ts';
+import { commandSource, commandsIn } from './command/index.ts';
 import { scriptSource } from './script.ts';
 import type { JourneySource } from './source.ts';
 
@@ -37,7 +37,8 @@ async function sourceOf(
   { config, options }: Omit<ExploreSettings, 'done'>,
   packaged: Registry,
 ): Promise<JourneySource> {
-  if (options.command !== undefined) return commandSource(options.command, options.readBack?.split(' ') ?? []);
+  if (options.command !== undefined)
+    return commandSource(await commandsIn(options.command, options), options.readBack?.split(' ') ?? []);
   const registry = await withDefinitions(packaged, config);
   const workload = registry.workloads.find(({ name }) => name === allJourneys);
   if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
@@ -60,7 +61,7 @@ function chosenFrom(journeys: readonly string[], { only }: ExploreOptions): read
     throw new UsageError({
       code: 'unknown-name',
       happened: `there is no journey ${unknown}`,
-      expected: `one that the target's file exports or brings: ${journeys.join(', ')}`,
+      expected: `one of these: ${journeys.join(', ')}`,
     });
   return named.length === 0 || named.includes(undefined) ? journeys : journeys.filter((name) => named.includes(name));
 }

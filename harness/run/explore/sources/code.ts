@@ -1,5 +1,5 @@
 /** Explores the journeys that `defineJourney` has made. */
-import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
+import { type CheckOutcome, idLengths } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { type Performance, toldIn } from '../../../journeys/host/performance.ts';
 import type { JourneyOutline } from '../../../journeys/messages.ts';
@@ -48,7 +48,8 @@ export function codeSource(
             mayRetry: journey.mayRetry === true,
             repeatable: [...journey.repeatable],
             subject: { title: name, journey: key, words },
-            ids: reads.ids,
+            // A service may store the headers of a request.
+            ids: new Map([...reads.ids, ['journey-header', key.padEnd(idLengths.id, '0')]]),
             ...defined({
               actors: journey.actors && ([...journey.actors.keys()] as [string, string]),
               hasOverlap: journey.hasOverlap,

@@ -8,6 +8,10 @@ export interface Execution {
   readonly log: string;
   readonly signal: AbortSignal;
   readonly deadlineMs: number;
+  /** What counts towards the deadline. Default: all time. */
+  readonly elapsedMs?: () => number;
+  /** It has nothing more to do, and is asked to end. */
+  readonly mayBeEnded?: () => boolean;
   readonly variables?: Readonly<Record<string, string>>;
 }
 
@@ -22,39 +26,55 @@ export interface Executed {
 }
 
 const tailBytes = 2000;
+const pollMs = 100;
+/** For a browser to remove its profile. */
+const graceMs = 1500;
 
 /** Nothing of its process group is left when this resolves. */
 export function execute(
   [program = '', ...args]: readonly string[],
-  { log: file, signal, deadlineMs, variables }: Execution,
+  { log: file, signal, deadlineMs, elapsedMs, mayBeEnded, variables }: Execution,
 ): Promise<Executed> {
   const log = openSync(file, 'a+');
   const earlierBytes = fstatSync(log).size;
   const env = { ...process.env, ...variables };
   const child = spawn(program, args, { stdio: ['ignore', log, log], detached: true, env });
-  const kill = (): void => {
+  const send = (name: NodeJS.Signals): void => {
     try {
-      if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
+      if (child.pid !== undefined) process.kill(-child.pid, name);
     } catch {
       // The group is empty already.
     }
   };
+  const kill = (): void => send('SIGKILL');
+  const beganAt = performance.now();
+  let askedAt: number | undefined;
   let isOverdue = false;
-  const timer = setTimeout(() => {
-    isOverdue = true;
-    kill();
-  }, deadlineMs);
+  const timer = setInterval(() => {
+    const now = performance.now();
+    isOverdue = (elapsedMs?.() ?? now - beganAt) >= deadlineMs;
+    if (isOverdue || now - (askedAt ?? now) > graceMs) kill();
+    else if (askedAt === undefined && mayBeEnded?.() === true) {
+      askedAt = now;
+      send('SIGTERM');
+    }
+  }, pollMs);
   signal.addEventListener('abort', kill);
   return new Promise<Executed>((resolve) => {
     const end = (exit: string, how: string): void =>
-      resolve({ isSuccess: exit === '0', exit, how, lastLines: linesBehind(log, earlierBytes) });
+      resolve({
+        isSuccess: exit === '0' && askedAt === undefined,
+        exit,
+        how,
+        lastLines: linesBehind(log, earlierBytes),
+      });
     child.on('error', ({ message }) => end('error', `could not start (${message}), and so ended`));
     child.on('exit', (code, killedBy) => {
       if (code === null && isOverdue) end('deadline', `was ended after ${deadlineMs / 1000} s`);
       else end(String(code ?? killedBy), `ended with ${code ?? killedBy}`);
     });
   }).finally(() => {
-    clearTimeout(timer);
+    clearInterval(timer);
     signal.removeEventListener('abort', kill);
     kill();
     closeSync(log);

@@ -2,8 +2,7 @@
 
 export { prepareSource } from './choose.ts';
 export { codeSource } from './code.ts';
-export { toldBy } from './command.ts';
+export { noticesOnGuessedTarget, toldBy } from './command/index.ts';
 export { execute } from './execute.ts';
-export { noticesOnGuessedTarget } from './guesses.ts';
 export type { Reads } from './reads.ts';
 export type { Customer, JourneySource, OpenSource, Visit } from './source.ts';

@@ -42,6 +42,8 @@ export interface Visit {
   readonly reads?: Reads;
   /** The journey's own code went wrong, so nothing can be concluded. */
   readonly mistake?: string;
+  /** It is one of several tests, of which some may only read. */
+  readonly isOfSuite?: true;
   /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
   readonly failedExit?: Question;
   /** What its first step that was not ok got. */

@@ -5,6 +5,7 @@ import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { s3RequestIn } from '../../../../proxy/index.ts';
 import { RequestNames, SeamWatch, tablesOfCalls } from '../../../explore/index.ts';
+import type { ToldStep } from '../../../journeys/host/performance.ts';
 import type { Busy, Waiting } from '../../../journeys/quiet/index.ts';
 import type { Snapshot } from '../../../stores/state.ts';
 import type { Customer, Visit } from '../sources/index.ts';
@@ -80,7 +81,12 @@ export class Instance {
     const visit = await this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
     made.to = clock.now();
     made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
-    return { ...visit, steps: visit.steps.map((step) => ({ ...step, name: this.names.steady(step.name) })) };
+    return { ...visit, steps: visit.steps.map((step) => this.#withSteadyNames(step)) };
+  }
+
+  #withSteadyNames(step: ToldStep): ToldStep {
+    const { steady } = this.names;
+    return { ...step, name: steady(step.name), ...(step.result !== undefined && { result: steady(step.result) }) };
   }
 
   /** With the effects at stand-ins. Those of S3 are there already, as objects. */

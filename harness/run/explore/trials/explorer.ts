@@ -148,9 +148,11 @@ export class Explorer {
       doubts,
       questions,
       racing,
+      lessons: { reading },
     } = await this.#runner.learn(isWanted, (question) => this.#recorder.announce(question));
     for (const name of racing.keys())
       if (!isWanted(name)) this.#recorder.notice(`the race of ${name} is left out by --skip`);
+    if (reading.length > 0) this.#recorder.notice(`these tests write nothing, and are left out: ${reading.join(', ')}`);
     this.#hasDropped = doubts.length > 0;
     this.#trials.journeys = all;
     const blind = await describeBlindSpots(all, context, this.#runner.unread);

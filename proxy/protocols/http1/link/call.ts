@@ -6,12 +6,12 @@
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { ObjectEvent } from '../../../../core/contracts/objects.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
-import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
 import type { JourneySearch } from '../../../journey-search.ts';
 import type { UnnumberedRecord } from '../../../protocol.ts';
 import { effectOf, trafficRecord } from '../../../request-view.ts';
 import { withholdsResponse } from './actions/index.ts';
+import type { Asked } from './answer.ts';
 import { type Arrival, awaitArrival } from './arrival.ts';
 import { Backlog } from './backlog.ts';
 import { BodyDigest } from './digest.ts';
@@ -59,9 +59,10 @@ export function startCall(
   framing: BodyFraming,
   action: FaultAction | undefined,
   journeys: JourneySearch | undefined,
-  graphql?: GraphqlRequest,
+  asked?: Asked,
 ): ProxiedCall {
   const s3 = S3Reader.of(request);
+  const isForm = request.loadedAs === 'page' && request.mayWrite === true;
   return {
     request,
     journeys,
@@ -69,7 +70,11 @@ export function startCall(
     action,
     requestBody: createBodyReader(framing),
     requestDigest: new BodyDigest(),
-    response: new ResponseReader(request.method, graphql, s3 && ((part) => s3.addToResponse(part))),
+    response: new ResponseReader(
+      request.method,
+      asked ?? (isForm ? 'form' : undefined),
+      s3 && ((part) => s3.addToResponse(part)),
+    ),
     requestArrival: awaitArrival(),
     outbound: new Backlog(),
     inbound: new Backlog(),

@@ -18,7 +18,7 @@ export function copyOf(kept: RequestCopy, original: ProxiedCall, receivedAt: num
     { kind: 'none' },
     action,
     original.journeys,
-    original.response.graphql,
+    original.response.asked,
   );
   let beginning = '';
   call.requestDigest.add(body);

@@ -3,9 +3,8 @@
  * reads along. The proxy passes on the bytes even if this reader does not understand them.
  */
 import type { GraphqlAnswer } from '../../../../../core/evidence/index.ts';
-import type { GraphqlRequest } from '../../../../graphql/index.ts';
+import { AnswerReader, type Asked } from '../answer.ts';
 import { BodyDigest } from '../digest.ts';
-import { AnswerReader } from '../graphql.ts';
 import { ProblemReader } from '../problem.ts';
 import { createBodyReader } from './body.ts';
 import type { BodyReader } from './body-reader.ts';
@@ -17,7 +16,7 @@ export class ResponseReader {
   readonly #method: string;
   readonly #digest = new BodyDigest();
   #problem: ProblemReader | undefined;
-  readonly graphql: GraphqlRequest | undefined;
+  readonly asked: Asked | undefined;
   #answer: AnswerReader | undefined;
   readonly #onBody: ((part: Buffer) => void) | undefined;
   #partialHead: Buffer | undefined;
@@ -26,9 +25,9 @@ export class ResponseReader {
   #status: number | undefined;
 
   /** `method` is the method of the request. */
-  constructor(method: string, graphql?: GraphqlRequest, onBody?: (part: Buffer) => void) {
+  constructor(method: string, asked?: Asked, onBody?: (part: Buffer) => void) {
     this.#onBody = onBody;
-    this.graphql = graphql;
+    this.asked = asked;
     this.#method = method;
   }
 
@@ -98,8 +97,7 @@ export class ResponseReader {
         this.#partialHead = undefined;
         this.#status = status;
         if (isProblem(headers['content-type'])) this.#problem = new ProblemReader();
-        if (this.graphql !== undefined && status < 300)
-          this.#answer = new AnswerReader(this.graphql, headers['content-encoding']);
+        this.#answer = AnswerReader.of(this.asked, status, headers);
         this.#body = createBodyReader(body);
         this.#state = 'body';
         return known.length - rest.length - offset;

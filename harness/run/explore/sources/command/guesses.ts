@@ -1,6 +1,6 @@
 /** What the user must know of a target that the harness has written for a command. */
 import { existsSync } from 'node:fs';
-import type { Target } from '../../../targets/index.ts';
+import type { Target } from '../../../../targets/index.ts';
 
 const usualFile = 'target.ts';
 

@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { type Change, lineOf, parseLine } from '../model/index.ts';
+import { Masks } from './masks.ts';
+
+const user = (cells: string): Change[] => [{ ...parseLine(`users ${cells}`), kind: 'rows', key: '' }];
+
+function shownAfter(runs: string[], cells: string) {
+  const masks = new Masks(() => false);
+  masks.learn(runs.map(user));
+  return masks.effectsOf(user(cells)).map(lineOf).join();
+}
+
+const withIds = ['abc', 'def', 'ghi'].map((id) => `acl.${id}.read=true acl.staff.read=true`);
+
+it('masks a key that each customer has of its own, and no other', () =>
+  expect(shownAfter(withIds, 'acl.xyz.read=true acl.staff.read=false')).toBe(
+    'users acl.*.read=true acl.staff.read=false',
+  ));
+
+it('shows a second such key', () =>
+  expect(shownAfter(withIds, 'acl.x.read=true acl.y.read=true')).toBe('users acl.*.read=true,true'));
+
+it('keeps a key that only one run has had', () =>
+  expect(shownAfter(['a.b=1', 'a.b=1', 'a.b=1 a.error=x'], 'a.error=x')).toBe('users a.error=x'));

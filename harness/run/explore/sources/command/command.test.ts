@@ -1,0 +1,99 @@
+import { describe, expect, it } from 'vitest';
+import { Pace } from './pace.ts';
+import { failedPageData, type Sent, stepsOf } from './steps.ts';
+import { commandsIn, named } from './suites/index.ts';
+import { testsIn } from './suites/playwright.ts';
+
+const inOrder = (...all: Partial<Sent>[]): Sent[] =>
+  all.map((one, receivedAt) => ({ outcome: 'completed', status: 200, ...one, receivedAt }));
+const page = { name: 'GET /basket', loadedAs: 'page' } as const;
+const data = (name: string, status = 200) => ({ name: `GET /api/${name}`, loadedAs: 'data', status }) as const;
+const form = (result: string) => ({ name: 'POST /pay', loadedAs: 'page', answer: { outcome: 'ok', result } }) as const;
+
+describe('the steps of a browser', () => {
+  it('are its pages and writes, in whatever order it reads data', () => {
+    const sent = inOrder(page, data('news'), { name: 'POST /api/like', loadedAs: 'data' }, data('offers', 404));
+    expect(stepsOf(sent).map(({ name }) => name)).toEqual(['GET /basket', 'POST /api/like']);
+  });
+
+  it('end with the read at which its test has got stuck', () => {
+    const failedIn = (sent: Sent[]) => failedPageData(sent, stepsOf(sent)).map(({ name }) => name);
+    expect(failedIn(inOrder(page, data('news', 503), data('offers')))).toEqual(['GET /api/news']);
+    expect(failedIn(inOrder(page, data('news', 503), form('page')))).toEqual([]);
+  });
+});
+
+describe('a command', () => {
+  const usual = {
+    ownMs: 20_000,
+    silenceMs: 100,
+    longestSilenceMs: 1000,
+    sent: inOrder(page, form('redirect to /thanks')),
+  };
+  const paceAfter = (run = usual, statedMs?: number) => {
+    const pace = new Pace(statedMs);
+    pace.learn(run, true);
+    return pace;
+  };
+
+  it('gets a deadline by its runs without faults, unless one is stated', () => {
+    const paces = [new Pace(undefined), paceAfter(), paceAfter({ ...usual, ownMs: 50 }), paceAfter(usual, 4000)];
+    expect(paces.map(({ deadlineMs }) => deadlineMs)).toEqual([120_000, 50_000, 15_000, 4000]);
+  });
+
+  it.each([
+    ['a browser that got an error page', inOrder(page, form('page')), 5000, true],
+    ['the same, before twice its usual pause and a retry are over', inOrder(page, form('page')), 4900, false],
+    ['a browser that is only slow', inOrder(page), 9000, false],
+    ['a script, which may retry', inOrder({ name: 'POST /pay', status: 503 }), 9000, false],
+  ])('is ended early or not: %s', (_, sent, silenceMs, isEnded) =>
+    expect(paceAfter().onlyWaits({ ...usual, sent, silenceMs })).toBe(isEnded),
+  );
+});
+
+describe('the tests of a suite', () => {
+  it('get names that differ', () => {
+    const tests = [
+      ['pays für 2', 'a'],
+      ['buys', 'a'],
+      ['buys', 'b.spec.ts'],
+      ['支払う', ''],
+      ['返金', ''],
+    ];
+    expect(
+      named(tests.map(([title = '', place = '']) => ({ title, place, argv: [] }))).map(({ name }) => name),
+    ).toEqual(['pays-fur-2', 'a-buys', 'b-spec-ts-buys', 'test', 'test-2']);
+  });
+
+  it('are those that --test names', async () => {
+    expect(await commandsIn(['jest', '-t', '^{test}$'], { test: ['pays $&'], only: [] })).toMatchObject([
+      { name: 'pays', argv: ['jest', '-t', '^pays $&$'], variables: { SEAMPROOF_TEST: 'pays $&' } },
+    ]);
+    await expect(commandsIn(['jest'], { test: ['pays'], only: [] })).rejects.toThrow("doesn't use the name");
+  });
+
+  it('stay one journey for the command that repeats a trial of the whole suite', async () =>
+    expect(await commandsIn(['pytest'], { only: ['pytest: lost-response'] })).toEqual([
+      { name: 'pytest', argv: ['pytest'] },
+    ]));
+
+  it('of Playwright are each chosen alone, in one project', () => {
+    const spec = (title: string, projectName: string, expectedStatus = 'passed') => ({
+      title,
+      tests: [{ projectName, expectedStatus }],
+    });
+    const specs = [
+      spec('pays (card)', 'chromium'),
+      spec('pays (card)', 'firefox'),
+      spec('later', 'chromium', 'skipped'),
+    ];
+    const [test, ...others] = testsIn([{ title: 'shop.spec.ts', suites: [{ title: 'a guest', specs }] }], []);
+    const pattern = new RegExp(test?.argv[1]?.slice(1, -1) ?? '');
+    const titles = [
+      'chromium shop.spec.ts a guest pays (card) @money',
+      'firefox shop.spec.ts a guest pays (card)',
+      'chromium shop.spec.ts a guest pays (card) twice',
+    ];
+    expect([others, titles.map((title) => pattern.test(` ${title}`))]).toEqual([[], [true, false, false]]);
+  });
+});

@@ -1,0 +1,37 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { runToList, type TestRunner } from './runner.ts';
+
+/** No argument chooses exactly one test: a further path adds to the user's, and `-k` matches parts of names. */
+const plugin = `import json, os, pytest
+
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(items):
+    if "SEAMPROOF_TEST_LIST" in os.environ:
+        with open(os.environ["SEAMPROOF_TEST_LIST"], "w") as file:
+            json.dump([item.nodeid for item in items if not item.get_closest_marker("skip")], file)
+    else:
+        items[:] = [item for item in items if item.nodeid == os.environ["SEAMPROOF_TEST"]]
+`;
+const pluginName = 'seamproof_one_test';
+
+export const pytest: TestRunner = {
+  runs: (argv) => argv.some((word) => /^(?:\S*\/)?(?:pytest|py\.test)$/.test(word)),
+  async list(argv, folder) {
+    const file = path.join(folder, 'tests.json');
+    writeFileSync(path.join(folder, `${pluginName}.py`), plugin);
+    const { PYTHONPATH: paths, PYTEST_PLUGINS: plugins } = process.env;
+    const variables = {
+      PYTHONPATH: [paths, folder].filter(Boolean).join(path.delimiter),
+      PYTEST_PLUGINS: [plugins, pluginName].filter(Boolean).join(),
+    };
+    await runToList({
+      argv: [...argv, '--collect-only', '-q'],
+      variables: { ...variables, SEAMPROOF_TEST_LIST: file },
+    });
+    return (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]).map((id) => {
+      const [, place = '', title = id] = /^([^[]*)::(.*)$/s.exec(id) ?? [];
+      return { title, place, argv, variables: { ...variables, SEAMPROOF_TEST: id } };
+    });
+  },
+};
