@@ -70,9 +70,9 @@ export async function openView(options: ViewOptions): Promise<View> {
     await rm(layers, { recursive: true, force: true }).catch(() => undefined);
   };
   try {
-    await mountOverlays(namespace, places, layers);
-    await namespace.run('mount --make-rshared /');
     const runs = [real(services?.runsDirectory ?? runDirectory)].filter((folder) => !writable.includes(folder));
+    await mountOverlays(namespace, places, layers, runs);
+    await namespace.run('mount --make-rshared /');
     const changes = await watchFiles(isPrivate ? [] : writable, [...runs, runDirectory, ...asIs]);
     const insiders = (): readonly number[] => [process.pid, ...options.insiders()];
     const covers = await coverSockets({ namespace, insiders, mayReach, remark });

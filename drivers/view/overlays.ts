@@ -62,11 +62,12 @@ export function effective(places: readonly Place[]): readonly Place[] {
   });
 }
 
-/** `layers`: a real path in an `original` place. It is made, and gets what nodes write. */
+/** `layers`: a real path in an `original` place. It is made, and gets what nodes write. `runs`: no node's folders. */
 export async function mountOverlays(
   namespace: MountNamespace,
   places: readonly Place[],
   layers: string,
+  runs: readonly string[],
 ): Promise<void> {
   const points = (await mountsOf(process.pid)).map(({ point }) => point);
   const inMemory = path.join(layers, 'memory');
@@ -84,7 +85,7 @@ export async function mountOverlays(
     for (const layer of candidates) {
       mkdirSync(`${layer}/work`, { recursive: true });
       makeLike(`${layer}/upper`, stats);
-      if (kind === 'private' && user !== undefined) makeWritable(target, `${layer}/upper`, user);
+      if (kind === 'private' && user !== undefined) makeWritable(target, `${layer}/upper`, user, [layers, ...runs]);
     }
     const both = `${quoted(source)} ${quoted(target)}`;
     return `overlay ${both} ${candidates.join(' ')}${kind === 'private' ? '' : ` || mnt --rbind ${both} || true`}`;

@@ -11,12 +11,14 @@ const foldersMax = 3000;
 /** These are large, and a service has no reason to write there. */
 const skipped = ['.git', 'node_modules', 'site-packages'];
 
-export function makeWritable(folder: string, upper: string, { uid, gid }: User): void {
+/** `leftOut`: real paths. `upper` must be in one of them, or outside of `folder`. */
+export function makeWritable(folder: string, upper: string, { uid, gid }: User, leftOut: readonly string[]): void {
   const found = ['.'];
   // The loop also visits what it adds.
   for (const relative of found) {
     mkdirSync(path.join(upper, relative), { recursive: true });
     chownSync(path.join(upper, relative), uid, gid);
+    if (leftOut.includes(path.join(folder, relative))) continue;
     for (const entry of entriesOf(path.join(folder, relative)))
       if (entry.isDirectory() && !skipped.includes(entry.name) && found.length < foldersMax)
         found.push(path.join(relative, entry.name));

@@ -17,11 +17,11 @@ describe('the target of a command without a target file', () => {
     expect(readFileSync(writeTarget(directory, 'runs'), 'utf8')).toMatch(/without: \['adminer'\].*clientRole: 'api'/s);
   });
 
-  it('has the stand-ins that harness init writes', () => {
+  it('has the stand-ins for mail that harness init writes, and guesses no provider', () => {
     const api = 'api: { command: node, ports: [80], environment: { PAY_URL: "https://pay.example" } }';
     writeFileSync(path.join(directory, 'compose.yaml'), `services: { mailpit: { image: axllent/mailpit }, ${api} }`);
     expect(readFileSync(writeTarget(directory, 'runs'), 'utf8')).toMatch(
-      /without: \['mailpit'\].*mailpit: mailStandIn\(\).*'pay.example': standIn\(/s,
+      /without: \['mailpit'\].*mailpit: mailStandIn\(\),\s*\},/s,
     );
   });
 

@@ -19,7 +19,9 @@ export function writeTarget(directory: string, runsDirectory: string): string {
       happened: `there is no compose file in ${directory}`,
       advice,
     });
-  const { callable, replaced, viewers, outside } = surveyOf(compose);
+  const { callable, replaced, viewers, outside: hosts } = surveyOf(compose);
+  // Whether a provider honours keys decides verdicts, so only a person can write its stand-in.
+  const outside = hosts.filter(({ isMail }) => isMail);
   const clientRole = callable[0]?.name ?? '';
   const name = path.basename(directory).replace(/[^\w-]/g, '-');
   const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);

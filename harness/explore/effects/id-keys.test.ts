@@ -17,8 +17,10 @@ it('masks a key that each customer has of its own, and no other', () =>
     'users acl.*.read=true acl.staff.read=false',
   ));
 
-it('shows a second such key', () =>
-  expect(shownAfter(withIds, 'acl.x.read=true acl.y.read=true')).toBe('users acl.*.read=true,true'));
+it('shows a second such key, also if its value is masked', () =>
+  expect(shownAfter(['used.a=one', 'used.b=two', 'used.c=three'], 'used.x=four used.y=five')).toBe(
+    'users used.*=* used.*.times=2',
+  ));
 
 it('keeps a key that only one run has had', () =>
   expect(shownAfter(['a.b=1', 'a.b=1', 'a.b=1 a.error=x'], 'a.error=x')).toBe('users a.error=x'));

@@ -39,6 +39,9 @@ export class IdKeys {
         .join('.');
       values.set(name, [...(values.get(name) ?? []), value]);
     }
-    return { ...change, cells: new Map([...values].map(([column, all]) => [column, all.sort().join()])) };
+    const cells = new Map([...values].map(([column, all]) => [column, all.sort().join()]));
+    // The values may be masked too.
+    for (const [column, { length }] of values) if (length > 1) cells.set(`${column}.times`, String(length));
+    return { ...change, cells };
   }
 }

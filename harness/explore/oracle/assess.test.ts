@@ -418,11 +418,12 @@ it('lets a later test of a suite have its effects without those of one that got 
   const steps = ['POST /carts', 'POST /pay'].map((name): ToldStep => ({ name, outcome: 'ok', attempts: 1 }));
   const states = [{}, cart, { ...cart, ...charge }].map(effectsOf);
   const oracle = new Oracle(new Map([['suite', { steps, states, path: [] }]]), readRulings(''));
-  const kindAfter = (outcome: ToldStep['outcome']) =>
+  const kindAfter = (first: Pick<ToldStep, 'outcome' | 'mayEndTest'>) =>
     oracle.assess({
       journey: 'suite',
-      steps: steps.with(0, { name: 'POST /carts', outcome, attempts: 1 }),
+      steps: steps.with(0, { name: 'POST /carts', attempts: 1, ...first }),
       effects: effectsOf(charge),
     }).finding?.kind;
-  expect([kindAfter('no answer'), kindAfter('ok')]).toEqual([undefined, 'lost']);
+  expect(kindAfter({ outcome: 'no answer', mayEndTest: true })).toBeUndefined();
+  expect([kindAfter({ outcome: 'no answer' }), kindAfter({ outcome: 'ok' })]).toEqual(['half done', 'lost']);
 });

@@ -192,11 +192,11 @@ function withoutUnanswered(
     name === usual[at]?.name && [usual[at]?.outcome, 'no answer'].includes(outcome);
   const last = states[steps.length];
   if (last === undefined || !steps.every(isAsEver)) return [];
-  return steps.slice(0, -1).flatMap(({ outcome }, at) => {
+  return steps.slice(0, -1).flatMap(({ mayEndTest }, at) => {
     const [before = [], after = []] = [states[at], states[at + 1]];
     const own = minus(after, before);
     // A row that the step or a later one changes further ties them together.
     const isApart = minus(before, after).length + minus(own, last).length === 0;
-    return outcome === 'no answer' && isApart ? [minus(last, own)] : [];
+    return mayEndTest && isApart ? [minus(last, own)] : [];
   });
 }

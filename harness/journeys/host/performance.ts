@@ -42,7 +42,11 @@ export interface Performance extends Browser {
 }
 
 /** `said`: what the response says of the outcome beside its status, such as `state=paid`. */
-export type ToldStep = StepOutcome & { readonly said?: string };
+export type ToldStep = StepOutcome & {
+  readonly said?: string;
+  /** It is of a command that may be a whole suite, so what follows may be the next test. */
+  readonly mayEndTest?: true;
+};
 
 export const toldIn = ({ steps, said }: Performance): readonly ToldStep[] =>
   steps.map((step, at) => ({ ...step, ...defined({ said: said.get(at) }) }));

@@ -5,11 +5,14 @@
  */
 import type { RequestView } from '../../../core/contracts/links.ts';
 import type { RequestFacts, TrafficRecord } from '../../../core/evidence/index.ts';
+import { addAll, type Collections } from '../../../core/util/add-all.ts';
 import { beginsLike, clients } from '../../../nemesis/index.ts';
 import { masked } from '../../../proxy/index.ts';
 import { Pollers } from './pollers.ts';
 
 export type SeenRequest = TrafficRecord | RequestView;
+
+export type BackgroundLessons = Collections<'seen' | 'signatures' | 'polls' | 'pollers'>;
 
 interface Recurring {
   count: number;
@@ -77,16 +80,37 @@ export class Background {
       if (poll !== undefined && count > 1) this.pollers.add(key, { ...poll, receivedAt: lastAt }, longestGap);
   }
 
-  /** Takes these for background, which come too rarely to be waited for. Returns the function that undoes this. */
-  adopt(requests: readonly SeenRequest[]): () => void {
-    const signatures = requests.map((one) => this.signatureOf(one)).filter((one) => !this.#signatures.has(one));
-    const keys = requests.flatMap((one) => ('outcome' in one && !this.isUsual(one) ? this.keyOf(one) : []));
-    for (const signature of signatures) this.#signatures.add(signature);
-    for (const key of keys) this.#seen.set(key, { count: 1, lastAt: 0, longestGap: 0 });
-    return () => {
-      for (const signature of signatures) this.#signatures.delete(signature);
-      for (const key of keys) this.#seen.delete(key);
+  /** Takes these for background, which come too rarely to be waited for. */
+  addRare(requests: readonly SeenRequest[]): void {
+    for (const request of requests) {
+      this.#signatures.add(this.signatureOf(request));
+      if ('outcome' in request && !this.isUsual(request))
+        this.#seen.set(this.keyOf(request), { count: 1, lastAt: 0, longestGap: 0 });
+    }
+  }
+
+  /** As plain data. */
+  get lessons(): BackgroundLessons {
+    return structuredClone(this.#known);
+  }
+
+  /**
+   * In place of its own, since what falls into the idle seconds differs from start to start, and decides what a seam
+   * is. Returns the function that undoes this.
+   */
+  adopt(lessons: BackgroundLessons): () => void {
+    const own = this.lessons;
+    const put = (given: BackgroundLessons): void => {
+      for (const collection of Object.values(this.#known)) collection.clear();
+      addAll(this.#known, structuredClone(given));
+      this.pollers.beginAnew();
     };
+    put(lessons);
+    return () => put(own);
+  }
+
+  get #known(): BackgroundLessons {
+    return { seen: this.#seen, signatures: this.#signatures, polls: this.#polls, pollers: this.pollers.all };
   }
 
   /** The harness causes such a read itself, again and again. */

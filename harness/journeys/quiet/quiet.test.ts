@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { Background } from './background.ts';
 import { Activity, type Waiting } from './index.ts';
 
 type Sent = Partial<TrafficRecord> & { name: string };
@@ -62,6 +63,17 @@ const lease: Sent = { name: 'UPDATE leases', effect: 'applied' };
 const delivery: Sent = { name: 'deliver paid', purpose: 'delivery', messages: ['m1'] };
 const ack: Sent = { name: 'ack paid', purpose: 'ack', messages: ['m1'], effect: 'unknown' };
 const endless = (sent: Sent) => Object.fromEntries(Array.from({ length: 100 }, (_, at) => [100 * (at + 1), sent]));
+
+it('takes over the background of another start in place of its own, until that is undone', () => {
+  const record = { ...poll, from: 'api', to: 'db', outcome: 'completed', purpose: 'work' } as TrafficRecord;
+  const [first, second] = [new Background(String, []), new Background(String, [])];
+  second.addRare([record]);
+  const undo = second.adopt(first.lessons);
+  expect(second.mayInclude(record)).toBe(false);
+  undo();
+  first.adopt(second.lessons);
+  expect([first.mayInclude(record), second.mayInclude(record)]).toEqual([true, true]);
+});
 
 describe('a system is quiet', () => {
   it('150 ms after its last work', async () => expect(await quietAfter({ 10: write, 100: write })).toBe(250));

@@ -2,7 +2,10 @@ import { expect, it } from 'vitest';
 import { watchCrashLoops } from './crash-loops.ts';
 
 /** `api` ends 20 times. Returns at which of them it is given up. */
-function givenUpAt(unreadyAt: (count: number) => string[], { others = ['db'], jobs = [''], isBeforeLoad = true } = {}) {
+function givenUpAt(
+  unreadyAt: (count: number) => string[],
+  { others = ['db'], jobs = [''], isBeforeLoad = true, timeoutMs = 30_000 } = {},
+) {
   const nodes = ['api', ...others].map((name) => ({ name, role: name }));
   let count = 0;
   const ends = {
@@ -12,7 +15,7 @@ function givenUpAt(unreadyAt: (count: number) => string[], { others = ['db'], jo
     countOf: () => count,
   };
   const target = { nodes: () => nodes, ports: { api: {}, db: {} } };
-  const looping = watchCrashLoops({ target, ends } as never, nodes);
+  const looping = watchCrashLoops({ target, ends, now: () => count * 2e9 } as never, nodes, timeoutMs);
   for (count = 1; count <= 20; count += 1) if (looping(unreadyAt(count)).length > 0) return count;
   return undefined;
 }
@@ -26,5 +29,8 @@ it('waits while a node without a port may be at work', () => {
   expect(givenUpAt(() => ['api'], { others: ['db', 'migrate'] })).toBeUndefined();
   expect(givenUpAt(() => ['api'], { others: ['db', 'migrate'], jobs: ['migrate'] })).toBe(9);
 });
+
+it('waits for a third of the time for the start', () =>
+  expect(givenUpAt(() => ['api'], { timeoutMs: 90_000 })).toBe(16));
 
 it('waits after a fault', () => expect(givenUpAt(() => ['api'], { isBeforeLoad: false })).toBeUndefined());

@@ -1,19 +1,23 @@
 /**
  * Tells when waiting for the first start is in vain, since the same nodes keep ending although all others are ready.
  */
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 
-/** With the delays of a restart policy, these take some 10 s. */
-const endsMax = 8;
+const endsLeast = 8;
+/** Of the time for the start. A node may open its port some time before it serves. */
+const patienceShare = 1 / 3;
 
 /** Returns a function that takes the names of the nodes that are not ready, and returns those that are in a loop. */
 export function watchCrashLoops(
-  { target, deployment, ends }: Pick<DeployOptions, 'target' | 'deployment' | 'ends'>,
+  { target, deployment, ends, now }: Pick<DeployOptions, 'target' | 'deployment' | 'ends' | 'now'>,
   awaited: readonly TargetNode[],
+  timeoutMs: number,
 ): (unready: readonly string[]) => readonly string[] {
   const all = target.nodes(deployment);
   const before = new Map<string, number>();
+  let since = 0;
   // One without a port counts as ready while it may still be migrating the database.
   const isAtRest = ({ name, role }: TargetNode): boolean =>
     ends.isJob(name) || (target.ports?.[role] !== undefined && awaited.some((one) => one.name === name));
@@ -25,7 +29,9 @@ export function watchCrashLoops(
     // A node that has become ready may be what the others were missing.
     if (!areOthersReady || before.size !== unready.length) before.clear();
     if (!areOthersReady) return [];
+    if (before.size === 0) since = now();
     for (const name of unready) before.set(name, before.get(name) ?? ends.countOf(name));
-    return unready.every((name) => ends.countOf(name) - (before.get(name) ?? 0) >= endsMax) ? unready : [];
+    const haveEnded = unready.every((name) => ends.countOf(name) - (before.get(name) ?? 0) >= endsLeast);
+    return haveEnded && msOf(now() - since) >= patienceShare * timeoutMs ? unready : [];
   };
 }

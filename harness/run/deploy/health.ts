@@ -55,7 +55,7 @@ export async function awaitHealth(
     if (ends.isJob(node.name) || (exit !== undefined && stage === 'started')) return undefined;
     return exit === undefined ? 'it is down' : `it ended with ${exit}, and is started again`;
   };
-  const inLoop = watchCrashLoops(options, nodes);
+  const inLoop = watchCrashLoops(options, nodes, timeoutMs);
   const ask = (deadline: AbortSignal): Promise<unknown> =>
     Promise.all(
       nodes.map(async (node) => {
@@ -64,7 +64,10 @@ export async function awaitHealth(
           if (reason === undefined) return void waiting.delete(node.name);
           waiting.set(node.name, reason);
           for (const name of inLoop([...waiting.keys()]))
-            dead.set(name, `${ends.restartedAfter(name)}, ${ends.countOf(name)} times in a row`);
+            dead.set(
+              name,
+              `${ends.restartedAfter(name)}, ${ends.countOf(name)} times in a row (if it only waits for another service, raise \`readyWithinMs\`)`,
+            );
           await sleep(readyPollMs, deadline).catch(() => undefined);
         }
       }),

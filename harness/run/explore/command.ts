@@ -1,5 +1,6 @@
 /** `harness explore`, from its settings to its reports.  */
 
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -39,9 +40,11 @@ import {
   seenFrom,
   testFor,
 } from './record/index.ts';
-import { noticesOnGuessedTarget, prepareSource } from './sources/index.ts';
+import { prepareSource } from './sources/index.ts';
 import { deploySystem, handlingOf, Instance, mendPools, refuseWithoutReaders } from './system/index.ts';
 import { type WiredExploration, wireExploration } from './wiring.ts';
+
+const unusedTarget = 'target.ts is not used; add --target target.ts if it describes this system';
 
 export async function runExploration(
   settings: ExploreSettings,
@@ -151,7 +154,10 @@ export async function runExploration(
     recorder.doubt(`it was stopped; go on with: harness explore --resume ${whole}`);
   };
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
-  const ofGuesses = options.hasNoTargetFile ? noticesOnGuessedTarget(prepared.target) : [];
+  const ofGuesses = [
+    ...(source.notices ?? []),
+    ...(options.hasNoTargetFile && existsSync('target.ts') ? [unusedTarget] : []),
+  ];
   let parts: readonly LanePart[] = [];
   let isOver = true;
   try {

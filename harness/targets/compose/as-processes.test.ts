@@ -129,6 +129,13 @@ describe('services as processes', () => {
     ]);
   });
 
+  it('run in the folder of the service that builds their image, unless the target has their command', () => {
+    const text = 'api: { build: ./backend, image: own, command: a }, app: { image: own, command: b }';
+    const folderWith = (options = {}) =>
+      path.basename(composed(text, options).start(app, placement, given).argv.at(-1) ?? '');
+    expect([folderWith(), folderWith({ commands: { app: 'exec b' } }) === 'backend']).toEqual(['backend', false]);
+  });
+
   it('know the port of an image that has no program here', () => {
     const { ports } = composed('db: { image: mongo:8 }, seed: { image: mongo:8, command: mongosh seed.js }');
     expect(ports).toEqual({ db: { 'port-27017': { port: 27_017 } } });

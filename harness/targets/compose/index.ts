@@ -88,7 +88,11 @@ export function compose(location: Location | readonly Location[], options: Compo
   const servicesWith = (values: OptionValues = {}): readonly Service[] =>
     read(values)
       .started.filter(({ name, replicas }) => !without.includes(name) && replicas > 0)
-      .map((service) => ({ ...service, hasOwnCommand: Object.hasOwn(commands, service.name) }));
+      .map((service) =>
+        Object.hasOwn(commands, service.name)
+          ? { ...service, ...service.withoutBuild, hasOwnCommand: true }
+          : { ...service, hasOwnCommand: false },
+      );
   const usual = servicesWith();
   const serviceOf = (name: string, values: OptionValues): Service => {
     const [before, chosen] = [usual, servicesWith(values)].map((among) => among.find((one) => one.name === name));

@@ -32,6 +32,8 @@ export interface Service {
   readonly mounts: ReadonlyMap<string, Mount>;
   /** Only services that are started. */
   readonly dependsOn: ReadonlyMap<string, Condition>;
+  /** Of one that runs the image of another: how it is for a command that the target gives. */
+  readonly withoutBuild?: Pick<Service, 'directory' | 'given'>;
   /** All its keys, as the merged files have them. */
   readonly given: GivenService;
 }
@@ -83,6 +85,7 @@ export function servicesIn(merged: unknown, context: Context): ReadServices {
       mounts: mountsOf(given, file, directory),
       dependsOn,
       given,
+      ...(given !== file.services[name] && { withoutBuild: { directory, given: { ...given, build: undefined } } }),
     });
   };
   for (const [name, given] of all) if (isOn(given)) add(name, []);

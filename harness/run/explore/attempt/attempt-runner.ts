@@ -138,7 +138,7 @@ export class AttemptRunner {
   async #recallOrLearn(context: LearningContext): Promise<Learning> {
     const { lessons: store, recorder, source } = this.options;
     const found = await store?.find();
-    const recalled = found && (await recall(context, found));
+    const recalled = found && (await recall(context, found.lessons));
     const from = found?.from ?? 'the first lane';
     if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
     else if (found?.from !== undefined)

@@ -20,6 +20,7 @@ import {
   writesAfterAnswers,
 } from '../../../explore/index.ts';
 import { isRead } from '../../../journeys/is-read.ts';
+import type { BackgroundLessons } from '../../../journeys/quiet/background.ts';
 import { Halt, type IdleChanges, isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { watchFlushes } from './flushes.ts';
@@ -66,7 +67,7 @@ export interface Lessons extends Pick<Learning, 'racing' | 'doubts' | 'questions
   readonly journeys: readonly Lesson[];
   readonly masks: Masks['lessons'];
   readonly idle: IdleChanges['lessons'];
-  readonly background: Watched['background'];
+  readonly background: BackgroundLessons;
   readonly names: RequestNames['lessons'];
   /** The tests of a suite that were left out, since they write nothing. */
   readonly reading: readonly string[];
@@ -99,10 +100,13 @@ export async function learn(context: LearningContext, names: readonly string[]):
     warmUp: await runClean(context, name, 'cold'),
   }));
   if (warm.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  // Late work belongs to the warm-up.
+  instance.names.run = 'warm-up';
   const watched = await watchHorizon(
     context,
     warm.map(({ warmUp }) => warmUp),
   );
+  instance.names.run = undefined;
   const racing = new Map(
     warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
   );
@@ -137,7 +141,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const shared = {
     masks: masks.lessons,
     idle: context.changeLog.idle.lessons,
-    background: watched.background,
+    background: instance.system.settler.activity.background.lessons,
     names: new Map(instance.names.lessons),
   };
   return learningOf({ doubts, reading, racing, questions, journeys: ofJourneys, ...shared }, journeys);

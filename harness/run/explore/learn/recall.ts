@@ -16,15 +16,13 @@ export interface Recalled {
   readonly lessons: Lessons;
   /** The directory of an earlier exploration. Absent: they are those of the first lane. */
   readonly from?: string;
-  /** The names of the trials that are repeated. Absent: any may be made. */
-  readonly only?: readonly string[] | undefined;
 }
 
 /** The second customer of an instance may still fill a cache, or open a connection. */
 const runsMax = 3;
 
 /** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
-export async function recall(context: LearningContext, { lessons, only }: Recalled): Promise<Learning | string> {
+export async function recall(context: LearningContext, lessons: Lessons): Promise<Learning | string> {
   const { instance, changeLog, masks } = context;
   instance.names.adopt(lessons.names);
   const undo = [
@@ -32,7 +30,7 @@ export async function recall(context: LearningContext, { lessons, only }: Recall
     changeLog.idle.adopt(lessons.idle),
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
-  const journeys = await agreeing(context, { lessons, only }).catch(async (error: unknown) => {
+  const journeys = await agreeing(context, lessons).catch(async (error: unknown) => {
     if (isUnrepeatable(error) && (await forgetLastRun(context))) return error.message;
     throw error;
   });
@@ -41,7 +39,7 @@ export async function recall(context: LearningContext, { lessons, only }: Recall
   return journeys;
 }
 
-async function agreeing(context: LearningContext, { lessons, only }: Recalled): Promise<readonly Learned[] | string> {
+async function agreeing(context: LearningContext, lessons: Lessons): Promise<readonly Learned[] | string> {
   for (const name of lessons.racing.keys()) await runClean(context, name, 'cold');
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {
@@ -49,11 +47,11 @@ async function agreeing(context: LearningContext, { lessons, only }: Recalled): 
     const lateness = Lateness.of(lesson.lateness, context.masks);
     await runClean(context, name, 'cold', lateness);
     // A count that is flushed on a timer is not compared, so nothing else waits for its write.
-    const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson, only) !== undefined;
+    const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson) !== undefined;
     let learned: Learned | string = '';
     for (let left = runsMax; left > 0 && typeof learned === 'string'; left -= 1) {
       const run = await runClean(context, name, 'plain', lateness, { awaits });
-      learned = differenceOf(context, lesson, run, only) ?? (await withReads(context, lesson, run));
+      learned = differenceOf(context, lesson, run) ?? (await withReads(context, lesson, run));
     }
     if (typeof learned === 'string') return `${name} ${learned}`;
     journeys.push(learned);
@@ -67,39 +65,22 @@ const textsOf = (seam: SeenSeam): readonly string[] => [
   `${seamName({ ...seam, request: seam.name })}\n${seam.view?.shape ?? ''}`,
 ];
 
-/** Whether the idle system sends such a request too may differ between two starts. That matters only to its trials. */
-function mattersAmong(
-  seams: readonly SeenSeam[],
-  { learned }: Lesson,
-  only: Recalled['only'],
-): (seam: SeenSeam) => boolean {
-  const polls = new Set([...learned.seams, ...seams].flatMap(({ isPoll, name }) => (isPoll ? name : [])));
-  return ({ name }) => !polls.has(name) || (only?.some((one) => one.includes(name)) ?? true);
-}
-
-function goneFrom(seams: readonly SeenSeam[], lesson: Lesson, only: Recalled['only']): SeenSeam | undefined {
+function goneFrom(seams: readonly SeenSeam[], lesson: Lesson): SeenSeam | undefined {
   const seen = new Set(seams.flatMap(textsOf));
-  return lesson.learned.seams
-    .filter(mattersAmong(seams, lesson, only))
-    .find((seam) => !textsOf(seam).every((text) => seen.has(text)));
+  return lesson.learned.seams.find((seam) => !textsOf(seam).every((text) => seen.has(text)));
 }
 
 /** Completes a sentence about the journey. */
-function differenceOf(
-  { masks }: LearningContext,
-  lesson: Lesson,
-  run: CleanRun,
-  only: Recalled['only'],
-): string | undefined {
+function differenceOf({ masks }: LearningContext, lesson: Lesson, run: CleanRun): string | undefined {
   const { learned, told } = lesson;
   const { check, failedExit } = run.visit;
   if (toldIn(run) !== told) return `now goes ${toldIn(run)}`;
   if ((check !== undefined) !== learned.hasCheck) return 'has gained or lost its check';
   if (failedExit?.name !== learned.failedExit?.name) return 'ends with another code';
-  const gone = goneFrom(run.seams, lesson, only);
+  const gone = goneFrom(run.seams, lesson);
   if (gone !== undefined) return `no longer sends ${seamName(gone)} as it did`;
   const known = new Set([...learned.seams, ...learned.unsteady].map(seamName));
-  const added = run.seams.filter(mattersAmong(run.seams, lesson, only)).find((seam) => !known.has(seamName(seam)));
+  const added = run.seams.find((seam) => !known.has(seamName(seam)));
   if (added !== undefined) return `now sends ${seamName(added)}`;
   const [effects, usual] = [masks.effectsOf(run.changes), learned.states.at(-1) ?? []];
   const [other] = [...minus(effects, usual), ...minus(usual, effects)];

@@ -14,6 +14,7 @@ import {
   withoutPolls,
 } from '../../../explore/index.ts';
 import { errorsResult } from '../../../journeys/host/expected-errors.ts';
+import { kindOfForm } from '../sources/index.ts';
 import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
 
 export interface FaultFreeRuns {
@@ -100,7 +101,8 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
 
 const stepsIn = ({ visit }: CleanRun): readonly string[] =>
   withoutPolls(visit.steps).map(
-    ({ name, outcome, result }) => `${withoutCodes(name)} → ${result === errorsResult ? result : outcome}`,
+    ({ name, outcome, result }) =>
+      `${withoutCodes(name)} → ${result === errorsResult || kindOfForm(result) ? result : outcome}`,
   );
 
 export const toldIn = (run: CleanRun): string => stepsIn(run).join(', ');

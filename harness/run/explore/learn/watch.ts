@@ -7,7 +7,7 @@ import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type Change, isRecord } from '../../../explore/index.ts';
-import { isChange, longPollNs, type SeenRequest } from '../../../journeys/quiet/background.ts';
+import { isChange, longPollNs } from '../../../journeys/quiet/background.ts';
 import { sortRare } from '../../../journeys/quiet/rare.ts';
 import { patienceMsOf } from '../../stage/patience.ts';
 import { carriesId, columnOf, rowOf } from '../system/index.ts';
@@ -15,8 +15,6 @@ import { burstOf, joined } from './bursts.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
 
 export interface Watched {
-  /** The background that was found, for later instances. */
-  readonly background: readonly SeenRequest[];
   /** Some work of a journey waits for a timer or a slow poller. */
   readonly hasLateWork: boolean;
   readonly questions: readonly Question[];
@@ -79,8 +77,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   }
   stop();
   const blocking = plane.inFlight().filter(({ receivedAt }) => clock.now() - receivedAt > longPollNs);
-  const found = [...sort().background, ...blocking];
-  background.adopt(found);
+  background.addRare([...sort().background, ...blocking]);
   const idle = leftMs() > 0 ? [] : looks.filter((look) => look.from > workAt);
   const questions = learnIdleChanges(context, idle, new Set(warmUps.flatMap(({ changes }) => changes.map(rowOf))));
   const late = changeLog.idle.without(looks.flatMap(({ changes }) => changes));
@@ -96,7 +93,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
     warmUps.some((run) => hasMetTimer(context, run)) ||
     masks.effectsOf(late).length > 0 ||
     records.some((one) => one.journeys && isChange(one));
-  return { background: found, hasLateWork, questions };
+  return { hasLateWork, questions };
 }
 
 /** A timer may have come early by chance too. Then a write has followed the customer's work, with nothing between. */

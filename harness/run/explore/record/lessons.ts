@@ -38,15 +38,13 @@ export function lessonStoreOf(
   function ofEarlierRun(): Recalled | undefined {
     const repeatsTrials = options.only.length > 0 && options.only.every(isWholeName);
     if (!repeatsTrials && done.length === 0) return undefined;
-    const only = repeatsTrials ? options.only : undefined;
     const runs = path.dirname(directory);
     const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
     for (const name of names.sort().slice(-earlierRunsMax).reverse()) {
       const from = path.join(runs, name);
       const kept = keptIn(from);
       // A journey that was dropped may work now.
-      if (kept?.key === key)
-        return kept.lessons.doubts.length === 0 ? { lessons: kept.lessons, from, only } : undefined;
+      if (kept?.key === key) return kept.lessons.doubts.length === 0 ? { lessons: kept.lessons, from } : undefined;
     }
     return undefined;
   }

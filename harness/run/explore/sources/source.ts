@@ -67,6 +67,8 @@ export interface JourneySource {
   readonly workload: Workload;
   /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */
   readonly checksEverything: boolean;
+  /** What the user must know of how the journeys were found. */
+  readonly notices?: readonly string[];
   /** Is called for each instance of the system, once that is ready. */
   open(run: Run, deployment: Deployment): Promise<OpenSource>;
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { Forms } from './forms.ts';
 import { Pace } from './pace.ts';
 import { failedPageData, type Sent, stepsOf } from './steps.ts';
 import { commandsIn, named } from './suites/index.ts';
@@ -14,6 +15,17 @@ describe('the steps of a browser', () => {
   it('are its pages and writes, in whatever order it reads data', () => {
     const sent = inOrder(page, data('news'), { name: 'POST /api/like', loadedAs: 'data' }, data('offers', 404));
     expect(stepsOf(sent).map(({ name }) => name)).toEqual(['GET /basket', 'POST /api/like']);
+  });
+
+  it('have only the kind of an answer that varies without faults', () => {
+    const forms = new Forms();
+    const resultOf = (result: string, isFaultFree: boolean) =>
+      forms.steady(stepsOf(inOrder(form(result))), isFaultFree)[0]?.result;
+    expect([resultOf('page "Hello Ann"', true), resultOf('page "Sorry"', false)]).toEqual([
+      'page "Hello Ann"',
+      'page "Sorry"',
+    ]);
+    expect([resultOf('page "Hello Bob"', true), resultOf('page "Hello Eve"', false)]).toEqual(['page', 'page']);
   });
 
   it('end with the read at which its test has got stuck', () => {
@@ -45,6 +57,7 @@ describe('a command', () => {
     ['a browser that got an error page', inOrder(page, form('page')), 5000, true],
     ['the same, before twice its usual pause and a retry are over', inOrder(page, form('page')), 4900, false],
     ['a browser that is only slow', inOrder(page), 9000, false],
+    ['a page, which may retry', inOrder(page, { name: 'POST /api/pay', loadedAs: 'data', status: 503 }), 9000, false],
     ['a script, which may retry', inOrder({ name: 'POST /pay', status: 503 }), 9000, false],
   ])('is ended early or not: %s', (_, sent, silenceMs, isEnded) =>
     expect(paceAfter().onlyWaits({ ...usual, sent, silenceMs })).toBe(isEnded),
@@ -72,10 +85,31 @@ describe('the tests of a suite', () => {
     await expect(commandsIn(['jest'], { test: ['pays'], only: [] })).rejects.toThrow("doesn't use the name");
   });
 
-  it('stay one journey for the command that repeats a trial of the whole suite', async () =>
-    expect(await commandsIn(['pytest'], { only: ['pytest: lost-response'] })).toEqual([
-      { name: 'pytest', argv: ['pytest'] },
-    ]));
+  describe('of a runner', () => {
+    const listing = (...titles: string[]) => [
+      { runs: () => true, list: async () => titles.map((title) => ({ title, place: '', argv: ['only', title] })) },
+    ];
+    const argv = ['pytest', 'test_pay.py'];
+    const only = ['test_pay: lost-response'];
+
+    it('stay one journey for the command that repeats a trial of the whole suite, unless a test has that name', async () => {
+      expect(await commandsIn(argv, { only }, listing('a', 'b'))).toEqual([{ name: 'test_pay', argv }]);
+      expect(await commandsIn(argv, { only }, listing('a', 'test_pay'))).toMatchObject([
+        { name: 'a' },
+        { argv: ['only', 'test_pay'] },
+      ]);
+    });
+
+    it('run alone also if there is only one', async () =>
+      expect(await commandsIn(argv, { only }, listing('a'))).toEqual([
+        { name: 'test_pay', argv: ['only', 'a'], isOneTest: true },
+      ]));
+
+    it('are one journey if it lists none, which the user is told', async () =>
+      expect(await commandsIn(['true', 'pytest'], { only: [] })).toEqual([
+        { name: 'true', argv: ['true', 'pytest'], notice: expect.stringMatching(/^all tests are one journey/) },
+      ]));
+  });
 
   it('of Playwright are each chosen alone, in one project', () => {
     const spec = (title: string, projectName: string, expectedStatus = 'passed') => ({

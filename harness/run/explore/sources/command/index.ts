@@ -18,30 +18,35 @@ import { runFiles } from '../../../stored/files.ts';
 import { type Executed, execute } from '../execute.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
+import { Forms } from './forms.ts';
 import { Pace } from './pace.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { failedPageData, type SeenStep, stepsOf, withExpectedErrors } from './steps.ts';
 import type { Command } from './suites/index.ts';
 import { Watch } from './watch.ts';
 
-export { noticesOnGuessedTarget } from './guesses.ts';
+export { kindOfForm } from './forms.ts';
 export { toldBy } from './steps.ts';
 export { commandsIn } from './suites/index.ts';
 
 /** What is known of a command, across the instances of the system. */
 interface Known extends Command {
   readonly expectedErrors: Set<string>;
+  readonly forms: Forms;
   pace?: Pace;
 }
 
 /** `readBack`: the paths of further reads. */
 export function commandSource(commands: readonly Command[], readBack: readonly string[]): JourneySource {
-  const known = new Map(commands.map((one): [string, Known] => [one.name, { ...one, expectedErrors: new Set() }]));
+  const known = new Map(
+    commands.map((one): [string, Known] => [one.name, { ...one, expectedErrors: new Set(), forms: new Forms() }]),
+  );
   const name = commands.length > 1 ? 'suite' : (commands[0]?.name ?? '');
   return {
     workload: workloadOf(name, 'A command as the journey.', []),
     journeys: [...known.keys()],
     checksEverything: false,
+    notices: commands.flatMap(({ notice }) => notice ?? []),
     async open(run, deployment) {
       await setUp(run, deployment);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));
@@ -68,7 +73,7 @@ interface Place {
 async function visit({ run, stage, readBack, key }: Place, command: Known, customer: Customer): Promise<Visit> {
   const { name, argv, isOfSuite } = command;
   const { beforeStep, isFaultFree } = customer;
-  command.pace ??= new Pace(run.config.opDeadlineMs);
+  command.pace ??= new Pace(run.config.opDeadlineMs, (sent) => command.forms.steady(stepsOf(sent), false));
   const { pace } = command;
   const id = key.padEnd(idLengths.id, '0');
   const ids = new Map([['id', id]]);
@@ -88,13 +93,14 @@ async function visit({ run, stage, readBack, key }: Place, command: Known, custo
   }).finally(watch.stop);
   stage.activity.markChanged();
   const { sent, views } = watch;
-  const seen = stepsOf(sent);
+  const seen = command.forms.steady(stepsOf(sent), isFaultFree === true);
   if (isFaultFree && beforeStep === undefined) pace.learn(watch, executed.isSuccess);
-  const hasSeenFailure = !isFaultFree && !executed.isSuccess && pace.passes && sent.some(({ loadedAs }) => loadedAs);
-  const steps = withExpectedErrors(
-    [...seen, ...(hasSeenFailure ? failedPageData(sent, seen) : [])],
-    command.expectedErrors,
-    customer,
+  const isBrowser = sent.some(({ loadedAs }) => loadedAs !== undefined);
+  const hasSeenFailure = isBrowser && !isFaultFree && !executed.isSuccess && pace.passes;
+  const all = [...seen, ...(hasSeenFailure ? failedPageData(sent, seen) : [])];
+  const steps = withExpectedErrors(all, command.expectedErrors, customer).map(
+    (step): ToldStep =>
+      step.outcome === 'no answer' && !isBrowser && !command.isOneTest ? { ...step, mayEndTest: true } : step,
   );
   const failedExit = questionOn(command, executed, run);
   const isIdle = sent.length === 0 && !(isOfSuite && executed.isSuccess && isFaultFree);

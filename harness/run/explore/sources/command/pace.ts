@@ -1,6 +1,6 @@
 /** When a program is ended, judged by its runs without faults. */
 import type { StepOutcome } from '../../../../journeys/definition.ts';
-import { stepsOf } from './steps.ts';
+import { isPageData, type Sent, stepsOf, toldBy } from './steps.ts';
 import type { Watch } from './watch.ts';
 
 /** The first run may compile something, or start a browser from a cold disk. */
@@ -15,14 +15,20 @@ type Watched = Pick<Watch, 'ownMs' | 'silenceMs' | 'longestSilenceMs' | 'sent'>;
 
 const textOf = ({ name, outcome, result }: StepOutcome): string => `${name} ${outcome} ${result}`;
 
+/** A script of the page may send its write again, after any time. */
+const mayBeRetried = (one: Sent): boolean =>
+  one.loadedAs === 'data' && !isPageData(one) && toldBy(one).outcome !== 'ok';
+
 export class Pace {
   readonly #statedMs: number | undefined;
+  readonly #stepsOf: (sent: readonly Sent[]) => readonly StepOutcome[];
   #runs = 0;
   /** Of the last run that has passed. The first is slower than all others. */
   #usual: { readonly ms: number; readonly silenceMs: number; readonly steps: readonly string[] } | undefined;
 
   /** `statedMs`: the user's deadline. */
-  constructor(statedMs: number | undefined) {
+  constructor(statedMs: number | undefined, stepsIn: (sent: readonly Sent[]) => readonly StepOutcome[] = stepsOf) {
+    this.#stepsOf = stepsIn;
     this.#statedMs = statedMs;
   }
 
@@ -44,7 +50,7 @@ export class Pace {
   /** Takes a run without faults, when it has ended. */
   learn({ ownMs, silenceMs, longestSilenceMs, sent }: Watched, hasPassed: boolean): void {
     this.#runs += 1;
-    const steps = stepsOf(sent).map(textOf);
+    const steps = this.#stepsOf(sent).map(textOf);
     if (hasPassed) this.#usual = { ms: ownMs, silenceMs: Math.max(silenceMs, longestSilenceMs), steps };
   }
 
@@ -55,7 +61,8 @@ export class Pace {
   onlyWaits({ silenceMs, sent }: Watched): boolean {
     const usual = this.#usual;
     if (usual === undefined || silenceMs < silenceLeastMs + 2 * usual.silenceMs) return false;
-    const steps = stepsOf(sent);
+    if (sent.some(mayBeRetried)) return false;
+    const steps = this.#stepsOf(sent);
     const hasFailedRead = sent.some(({ outcome, status = 0 }) => outcome !== 'completed' || status >= 500);
     const isOdd = hasFailedRead || this.firstOddOf(steps) !== -1;
     return sent.some(({ loadedAs }) => loadedAs === 'page') && (isOdd || steps.length === usual.steps.length);

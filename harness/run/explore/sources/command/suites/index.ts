@@ -2,6 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { defined } from '../../../../../../core/util/defined.ts';
+import { messageOf } from '../../../../../../core/util/message-of.ts';
 import { UsageError } from '../../../../../config/index.ts';
 import type { ExploreOptions } from '../../../../../explore/index.ts';
 import { playwright } from './playwright.ts';
@@ -15,6 +17,9 @@ export interface Command extends Program {
   readonly name: string;
   /** It is left out if it writes nothing. */
   readonly isOfSuite?: true;
+  /** Absent: it may run several tests. */
+  readonly isOneTest?: true;
+  readonly notice?: string;
 }
 
 const placeholder = '{test}';
@@ -25,23 +30,37 @@ const nameLengthMax = 60;
 export async function commandsIn(
   argv: readonly string[],
   { test = [], only }: Pick<ExploreOptions, 'test' | 'only'>,
+  known = runners,
 ): Promise<readonly Command[]> {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
-  const whole = { name: path.parse(script).name.replace(/[^\w-]/g, '-') || 'command', argv };
+  const whole: Command = { name: path.parse(script).name.replace(/[^\w-]/g, '-') || 'command', argv };
   if (test.length > 0) return named([...new Set(test)].map((title) => testNamed(title, argv)));
-  const runner = runners.find((one) => one.runs(argv));
-  // The command that repeats a trial of the whole suite goes on working.
-  if (runner === undefined || only.some((pattern) => pattern.startsWith(`${whole.name}: `))) return [whole];
+  const runner = known.find((one) => one.runs(argv));
+  if (runner === undefined) return [whole];
   const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-suite-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  const tests = await runner.list(argv, folder);
+  const tests = await runner.list(argv, folder).catch(messageOf);
+  if (typeof tests === 'string')
+    return [
+      {
+        ...whole,
+        notice: `all tests are one journey, since the command has not listed them (${tests}); --test can name them`,
+      },
+    ];
+  const commands = named(tests);
+  const [first = whole, second] = commands;
+  if (second === undefined)
+    return [{ ...whole, argv: first.argv, ...defined({ variables: first.variables, isOneTest: first.isOneTest }) }];
+  // The command that repeats a trial of the whole suite goes on working.
+  const isWhole = only.some((pattern) => pattern.startsWith(`${whole.name}: `));
+  if (isWhole && !commands.some(({ name }) => name === whole.name)) return [whole];
   if (tests.length > testsMax)
     throw new UsageError({
       code: 'invalid-arguments',
       happened: `the suite has ${tests.length} tests, and explore takes at most ${testsMax}`,
       advice: 'let the command choose those that matter, by their files or their tags',
     });
-  return tests.length > 1 ? named(tests) : [whole];
+  return commands;
 }
 
 function testNamed(title: string, argv: readonly string[]): ListedTest {
@@ -76,6 +95,6 @@ export function named(tests: readonly ListedTest[]): readonly Command[] {
     let name = names[at] ?? '';
     for (let number = 2; taken.has(name); number += 1) name = `${names[at]}-${number}`;
     taken.add(name);
-    return { ...program, name, isOfSuite: true };
+    return { ...program, name, isOfSuite: true, isOneTest: true };
   });
 }

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type ListedTest, runToList, type TestRunner } from './runner.ts';
 
@@ -42,7 +41,7 @@ export const playwright: TestRunner = {
   runs: (argv) => argv.some((word, at) => /(?:^|\/)playwright$/.test(word) && argv[at + 1] === 'test'),
   async list(argv, folder) {
     const file = path.join(folder, 'tests.json');
-    await runToList({ argv: [...argv, '--list', '--reporter=json'], variables: { PLAYWRIGHT_JSON_OUTPUT_NAME: file } });
-    return testsIn((JSON.parse(readFileSync(file, 'utf8')) as Suite).suites ?? [], argv);
+    const lists = { argv: [...argv, '--list', '--reporter=json'], variables: { PLAYWRIGHT_JSON_OUTPUT_NAME: file } };
+    return testsIn(((await runToList(lists, file)) as Suite).suites ?? [], argv);
   },
 };

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { runToList, type TestRunner } from './runner.ts';
 
@@ -25,11 +25,8 @@ export const pytest: TestRunner = {
       PYTHONPATH: [paths, folder].filter(Boolean).join(path.delimiter),
       PYTEST_PLUGINS: [plugins, pluginName].filter(Boolean).join(),
     };
-    await runToList({
-      argv: [...argv, '--collect-only', '-q'],
-      variables: { ...variables, SEAMPROOF_TEST_LIST: file },
-    });
-    return (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]).map((id) => {
+    const lists = { argv: [...argv, '--collect-only', '-q'], variables: { ...variables, SEAMPROOF_TEST_LIST: file } };
+    return ((await runToList(lists, file)) as readonly string[]).map((id) => {
       const [, place = '', title = id] = /^([^[]*)::(.*)$/s.exec(id) ?? [];
       return { title, place, argv, variables: { ...variables, SEAMPROOF_TEST: id } };
     });

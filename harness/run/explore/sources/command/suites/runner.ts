@@ -1,5 +1,6 @@
 /** A test runner that can list its tests, and run one of them. */
-import { UsageError } from '../../../../../config/index.ts';
+import { existsSync, readFileSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
 
 export interface Program {
   readonly argv: readonly string[];
@@ -19,10 +20,11 @@ export interface TestRunner {
 }
 
 const listWithinMs = 120_000;
-const shownLines = 5;
 
-/** The runner may load the tests, which may read the variables of a journey. Nothing listens yet. */
-export async function runToList({ argv: [program = '', ...args], variables }: Program): Promise<void> {
+/**
+ * Resolves with the JSON in `file`. The tests may read the variables of a journey when they load. Nothing listens yet.
+ */
+export async function runToList({ argv: [program = '', ...args], variables }: Program, file: string): Promise<unknown> {
   const { execa } = await import('execa');
   const env = { SEAMPROOF_URL: 'http://127.0.0.1:9', SEAMPROOF_ID: 'listing', ...variables };
   const { failed, all, shortMessage } = await execa(program, args, {
@@ -32,11 +34,14 @@ export async function runToList({ argv: [program = '', ...args], variables }: Pr
     stdin: 'ignore',
     timeout: listWithinMs,
   });
-  if (!failed) return;
-  const lines = (all || shortMessage || '').trim().split('\n').slice(-shownLines);
-  throw new UsageError({
-    code: 'invalid-arguments',
-    happened: `${program} could not list its tests: ${lines.join(' ⏎ ')}`,
-    advice: "mend that; or name the tests with --test; or explore the whole suite as one journey, in sh -c '…'",
-  });
+  if (failed)
+    throw new Error(
+      stripVTControlCharacters(all || shortMessage || '')
+        .trim()
+        .split('\n')
+        .at(-1),
+    );
+  // As with a runner in a container.
+  if (!existsSync(file)) throw new Error('its variables or files may not reach the runner');
+  return JSON.parse(readFileSync(file, 'utf8'));
 }
