@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { estimateIn } from '../../explore/verdict/estimate.ts';
 import { type Entry, entriesOf } from '../../explore/verdict/log.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
@@ -81,6 +82,22 @@ describe('an exploration', () => {
     const longer = triedIn(await exploreSimulated(busyShop, { only, budgetMs: 3_600_000 }));
     expect(longer.slice(0, usual.length)).toEqual(usual);
     expect(longer[usual.length]).toBe('order: lost-request api>db UPDATE totals');
+  });
+
+  it('tells one total, and before the first trial a time that is right within a factor of two', async () => {
+    const { log } = await exploreSimulated({ ...busyShop, startMs: 2000 });
+    const tried = entriesOf(log, 'tried');
+    const [before, halfway, after] = [tried[0], tried[20], entriesOf(log, 'end of trials')[0]].map((entry) =>
+      estimateIn(log.slice(0, log.indexOf(entry as Entry))),
+    );
+    expect([halfway?.total, after?.total, after?.done, after?.leftMs]).toEqual([
+      before?.total,
+      before?.total,
+      before?.total,
+      0,
+    ]);
+    const tookMs = tried.reduce((sum, { ms }) => sum + ms, 0);
+    expect(Math.abs(Math.log2((before?.leftMs ?? 0) / tookMs))).toBeLessThan(1);
   });
 
   it('confirms a finding before the next trial', async () => {

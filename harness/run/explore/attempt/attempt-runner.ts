@@ -16,7 +16,7 @@ import {
   type NodeEnd,
   withoutReset,
 } from '../system/index.ts';
-import { type Attempt, type AttemptContext, makeAttempt, type Outcome, scheduleOf } from './attempt.ts';
+import { makeAttempt } from './attempt.ts';
 import { recordLate } from './late.ts';
 import { RaceLearner } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
@@ -24,6 +24,7 @@ import type { Orders } from './races/serial-orders.ts';
 import { readBack, type WithReads } from './read-back.ts';
 import { ReadControl } from './read-control.ts';
 import { RestartControl } from './restarts.ts';
+import { type Attempt, type AttemptContext, type Outcome, scheduleOf } from './types.ts';
 
 export interface AttemptRunnerOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'recorder' | 'source'> {
   /** `number` counts from 1. */

@@ -3,7 +3,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isOutside, linesOf } from '../../../explore/index.ts';
 import { anyJourneyId, type LateChange } from '../system/index.ts';
-import type { Attempt, AttemptContext } from './attempt.ts';
+import type { Attempt, AttemptContext } from './types.ts';
 
 export function recordLate({ masks, recorder }: AttemptContext, all: readonly LateChange<Attempt | undefined>[]): void {
   for (const { change, owner, at } of all) {

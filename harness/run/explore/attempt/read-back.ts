@@ -7,7 +7,7 @@ import { lookPauseMs, noteAfterMs } from '../../stage/patience.ts';
 import { namesOf, type Readings, type UsualReads } from '../learn/index.ts';
 import type { Reads } from '../sources/index.ts';
 import type { LateChange } from '../system/index.ts';
-import type { Attempt, AttemptContext, Outcome } from './attempt.ts';
+import type { Attempt, AttemptContext, Outcome } from './types.ts';
 
 export interface WithReads extends Outcome {
   /** Absent: nothing was read back, or it shows nothing that the stores don't. */

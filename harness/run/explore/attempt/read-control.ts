@@ -5,9 +5,9 @@
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { type OddRead, statusField, tableOfRead } from '../../../explore/index.ts';
 import type { NodeEnd } from '../system/index.ts';
-import type { Attempt, AttemptContext, Outcome } from './attempt.ts';
 import { recordLate } from './late.ts';
 import { assessWith, readBack, type WithReads, withAssessment } from './read-back.ts';
+import type { Attempt, AttemptContext, Outcome } from './types.ts';
 
 export class ReadControl {
   /** By journey and role. Each restart is tried once. */

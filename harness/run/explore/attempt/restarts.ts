@@ -6,7 +6,7 @@
 
 import type { Change } from '../../../explore/index.ts';
 import { carriesId, type NodeEnd } from '../system/index.ts';
-import type { AttemptContext } from './attempt.ts';
+import type { AttemptContext } from './types.ts';
 
 export class RestartControl {
   readonly #roles = new Set<string>();

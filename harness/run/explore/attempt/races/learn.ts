@@ -30,8 +30,9 @@ import {
 } from '../../learn/index.ts';
 import type { Visit } from '../../sources/index.ts';
 import { Halt, isUnrepeatable } from '../../system/index.ts';
-import { type Attempt, type AttemptContext, readChanges } from '../attempt.ts';
 import { recordLate } from '../late.ts';
+import { readChanges } from '../look.ts';
+import type { Attempt, AttemptContext } from '../types.ts';
 import type { Orders } from './serial-orders.ts';
 import { rememberingRoute } from './stand-in-memory.ts';
 import { visitInRace } from './visit.ts';
