@@ -13,7 +13,8 @@ const idle = {
 };
 
 it.each([
-  ['a system that mostly waits', {}, 4],
+  ['a system that mostly waits', {}, 3],
+  ['the same on many cores', { cores: 8 }, 4],
   ['one that keeps a core busy', { busyCores: 0.75 }, 2],
   ['a machine that is busy with something else', { busyCores: 1.9 }, 1],
   ['starts that would time out side by side', { bootCoreMs: 50_000 }, 2],

@@ -26,7 +26,8 @@ export interface Needs {
 
 export function lanesThatFit(needs: Needs): number {
   const { cores, busyCores, bootCoreMs, readyWithinMs, freeBytes, usedBytes, startMs, expectedMs } = needs;
-  const byTrials = (usableShare * cores) / busyCores;
+  // The first trials may mostly wait for a horizon, and later ones not at all.
+  const byTrials = Math.min(cores + 1, (usableShare * cores) / busyCores);
   // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
   const byBoots = (usableShare * cores * readyWithinMs) / bootCoreMs;
   const byMemory = 1 + (usableShare * freeBytes) / Math.max(usedBytes, 256e6);
