@@ -38,7 +38,7 @@ it('finds the same, and spares the horizon', async () => {
   expect(learningMsOf(second)).toBeLessThan(learningMsOf(first) - horizonMs);
 });
 
-it('waits for the write of a count that is flushed on a timer', async () => {
+it('takes it over beside a count that is flushed on a timer', async () => {
   const shop = { ...plainShop, noise: ['flushed count'] } as const;
   const [first, second] = await exploreTwice(shop, shop, [lostCharge]);
   expect([hasRecalled(second), resultOf(second)]).toEqual([true, resultOf(first)]);
