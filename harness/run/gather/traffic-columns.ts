@@ -16,6 +16,7 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   path: 'value',
   name: 'value',
   alias: 'value',
+  loadedAs: 'value',
   shape: 'value',
   purpose: 'value',
   effect: 'value',
