@@ -94,7 +94,9 @@ export interface ProxyPlane extends FaultPlane {
   isConnected(connection: number): boolean;
   /** Has this node connected to another since it last started? */
   hasCalled(node: string): boolean;
-  /** The nodes, stand-ins and outside hosts to which it has. */
+  /** The same for connections to it. */
+  wasCalled(node: string): boolean;
+  /** The nodes, stand-ins and outside hosts that it has called. */
   calleesOf(node: string): readonly string[];
   /** This node's process ended. Callers are refused until it accepts connections again. */
   nodeEnded(node: string): void;
@@ -242,6 +244,8 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     isConnected: (connection) => [...routes.values()].some(({ recorder }) => recorder.isOpen(connection)),
 
     hasCalled: (node) => [...routes.values()].some(({ edge, wasUsed }) => edge.from === node && wasUsed),
+
+    wasCalled: (node) => [...routes.values()].some(({ edge, wasUsed }) => edge.to === node && wasUsed),
 
     calleesOf: (node) =>
       [...routes.values()].flatMap(({ edge, wasUsed }) => (edge.from === node && wasUsed ? edge.to : [])),

@@ -132,6 +132,10 @@ export interface TrafficRecord extends RequestFacts {
   readonly published?: readonly PublishedMessage[];
 }
 
+/** It is a statement for a store, so its name has the tables or keys that it touches. */
+export const isStatement = ({ protocol = '' }: Pick<TrafficRecord, 'protocol'>): boolean =>
+  ['postgres', 'mysql', 'mongodb', 'redis'].includes(protocol);
+
 /**
  * Kinds of requests that the checkers know. `classify` of a target may also return other kinds, so that faults can be
  * aimed at them.

@@ -5,6 +5,11 @@ const nodesNet = '198.18.7';
 const callersNet = '198.18.8';
 /** The harness, as nodes see it. */
 export const harnessAddress = `${nodesNet}.1`;
+/**
+ * Where the calls of clients come from, as services of a compose file see it. It is private, like the gateway of
+ * Docker, since many services refuse plain HTTP from any other address, or don't trust its `X-Forwarded-For`.
+ */
+export const gatewayAddress = '172.31.255.1';
 const firstNode = 10;
 export const nodesMax = 240;
 

@@ -132,7 +132,10 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
         calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
         listenersOf: (node) => listenersBeside(insiders.get(node) ?? 0),
         redirect: async (routes, toStandIns = []) =>
-          void (await runTool(['nft', '-f', '-'], redirectRules(routes, toStandIns, wires, standIns))),
+          void (await runTool(
+            ['nft', '-f', '-'],
+            redirectRules(routes, toStandIns, wires, standIns, services !== undefined),
+          )),
         ...defined({ redirectUnlisted: services?.redirectUnlisted, publish: services?.publish }),
       };
     },

@@ -4,7 +4,7 @@
  * set once, before any node starts. Faults change the set `cut` alone.
  */
 import type { ProxyRoute, StandInRoute } from '../../core/contracts/driver.ts';
-import { addressesOf, harnessAddress, standInAddresses, type Wire } from './names.ts';
+import { addressesOf, gatewayAddress, harnessAddress, standInAddresses, type Wire } from './names.ts';
 
 export const table = 'seamproof';
 
@@ -13,6 +13,7 @@ export function redirectRules(
   toStandIns: readonly StandInRoute[],
   wires: ReadonlyMap<string, Wire>,
   standIns: readonly string[],
+  hasGateway: boolean,
 ): string {
   const addresses = new Map([...addressesOf(wires), ...standInAddresses(standIns)]);
   const addressOf = (name: string): string => addresses.get(name) ?? '';
@@ -24,6 +25,9 @@ export function redirectRules(
       `${addressOf(from)} . ${addressOf(to)} . ${port} : ${harnessAddress} . ${proxyPort}`,
   );
   const callers = [...wires.values()].map(({ calledFrom, address }) => `${calledFrom} : ${address}`);
+  const gateway = hasGateway
+    ? `ip saddr ${harnessAddress} oifname "node*" meta l4proto tcp snat to ${gatewayAddress};`
+    : '';
   return `
 table ip ${table} {
   counter dropped { }
@@ -38,7 +42,7 @@ table ip ${table} {
     dnat ip to ip saddr . ip daddr . tcp dport map @links
     meta l4proto tcp dnat ip to ip saddr . ip daddr map @outside
   }
-  chain from { type nat hook postrouting priority 100; snat ip to ip saddr map @callers; }
+  chain from { type nat hook postrouting priority 100; snat ip to ip saddr map @callers; ${gateway} }
 }
 `;
 }

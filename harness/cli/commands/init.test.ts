@@ -149,7 +149,7 @@ describe('harness init beside a compose file', () => {
 
   it.runIf(process.platform === 'linux').each([
     ['mail-worker: { build: . }', "commands: { 'mail-worker': 'exec …' }"],
-    ['db: { image: mongo }', "commands: { db: 'exec mongod"],
+    ['db: { image: mongo, environment: [MONGO_INITDB_ROOT_USERNAME=root] }', "commands: { db: 'exec mongod"],
     ['cache: { image: bitnami/redis }', 'set up differently'],
     ['docs: { image: httpd }', "without: ['docs']"],
     ['worker: { build: ., command: not-installed }', 'install not-installed or put it on your PATH'],

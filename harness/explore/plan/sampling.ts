@@ -3,6 +3,7 @@
  * or a row of reads. So does a statement that one step repeats. A few are tried, and more only between two that end
  * differently.
  */
+import { isStatement } from '../../../core/evidence/traffic.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { clients } from '../../../nemesis/index.ts';
 import type { FailureKind } from './failures.ts';
@@ -38,8 +39,6 @@ export function sampleGroupsIn(
   };
 }
 
-const ofStores = ['postgres', 'mysql', 'mongodb', 'redis'];
-
 /**
  * A key for each statement that a step repeats behind the same request, as a loop does. One that comes behind another
  * request has likely another place in the code, where its error may be handled in another way.
@@ -56,7 +55,7 @@ function repetitionsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, string
       [...before, seam].map(textOf),
     ]);
   };
-  const statements = seams.filter(({ record }) => ofStores.includes(record?.protocol ?? ''));
+  const statements = seams.filter(({ record }) => record !== undefined && isStatement(record));
   const repeated = [...groupBy(statements, statementOf)].filter(([, same]) => same.length >= membersLeast);
   return new Map(repeated.flatMap(([key, same]) => same.map((seam) => [seam, key] as const)));
 }

@@ -1,5 +1,5 @@
 /** The requests that an idle system repeats, and that find nothing. Quiet needs each to come round once more. */
-import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { isStatement, type TrafficRecord } from '../../../core/evidence/traffic.ts';
 
 /** `fed`: only those whose table or key the traffic has touched since they last came. */
 export type WhichPollers = 'all' | 'fed';
@@ -15,7 +15,6 @@ interface Poller {
   readonly source: { readonly store: string; readonly object: string } | undefined;
 }
 
-const ofStores = ['postgres', 'mysql', 'mongodb', 'redis'];
 const slowNs = 1e9;
 
 export class Pollers {
@@ -34,7 +33,7 @@ export class Pollers {
   add(key: string, last: TrafficRecord, periodNs: number): void {
     // A script or a function may read anything.
     const [, object] = /^(?!EVAL|FCALL|CALL)\w+ (\S+)$/.exec(last.name ?? '') ?? [];
-    const isKnown = object !== undefined && last.effect !== 'unknown' && ofStores.includes(last.protocol ?? '');
+    const isKnown = object !== undefined && last.effect !== 'unknown' && isStatement(last);
     const source = isKnown ? { store: this.#roleOf(last.to), object } : undefined;
     this.all.set(key, { periodNs, lastAt: last.receivedAt, fedAt: 0, hasStopped: false, source });
   }

@@ -69,7 +69,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   options.atEnd(trustNodes(urls.values()));
   const portOf = (node: TargetNode): number => addressOf(node).port;
   const wait = {
-    readiness: createReadiness(options, urls),
+    readiness: createReadiness(options, urls, site),
     portOf,
     signal: options.signal,
     timeoutMs: options.healthyMs,

@@ -7,7 +7,7 @@ import { type HealthCheck, isReady, type TargetNode } from '../../targets/index.
 import { listenersOf, openPortOf } from './listeners.ts';
 import { collectLog, watchLog } from './logs.ts';
 import type { DeployOptions } from './options.ts';
-import { nowhere, type Stage } from './site.ts';
+import { nowhere, type Site, type Stage } from './site.ts';
 
 /** Resolves with the reason why the node is not ready, or rejects with it. `undefined`: it is, if it still runs. */
 export type Readiness = (node: TargetNode, stage: Stage, signal: AbortSignal) => Promise<string | undefined>;
@@ -29,7 +29,11 @@ interface Progress {
   connectedAtMs?: number;
 }
 
-export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string, string>): Readiness {
+export function createReadiness(
+  options: DeployOptions,
+  urls: ReadonlyMap<string, string>,
+  site: Pick<Site, 'listeningPortsOf'>,
+): Readiness {
   const { target, driver, plane, ends, lives, runDirectory, sleep, remark } = options;
   const progresses = new Map<string, Progress>();
   const logs = new Map<string, () => Promise<boolean>>();
@@ -70,7 +74,11 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     return `its health check ended with ${exit}${output.trim() === '' ? '' : `: ${lines.at(-1)}`}`;
   };
 
-  const byWaiting = (name: string, { state }: NodeStatus, patienceMs = withoutSignMs): string | undefined => {
+  const byWaiting = async (
+    name: string,
+    { state }: NodeStatus,
+    patienceMs = withoutSignMs,
+  ): Promise<string | undefined> => {
     // Later the load goes on anyway; and containers that ran before the run have had their time.
     if (!(ends.isBeforeLoad || options.awaitsSilent) || 'attach' in driver) return undefined;
     if (state !== 'running') return 'it is down';
@@ -81,9 +89,17 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
       return nowMs - progress.connectedAtMs < afterConnectionMs ? 'it has just connected' : undefined;
     }
     // It must end before the wait for all nodes does.
-    const limitMs = options.awaitsSilent ? 0.9 * options.healthyMs : Math.min(patienceMs, options.healthyMs / 2);
-    if (nowMs - progress.runsSinceMs < limitMs) return 'it lists no port, and has not connected to another service';
-    const port = openPortOf(options, name);
+    const longestMs = options.awaitsSilent ? 0.9 * options.healthyMs : Math.min(patienceMs, options.healthyMs / 2);
+    const runsForMs = nowMs - progress.runsSinceMs;
+    const mayListen = servers.has(name) || runsForMs >= Math.min(withoutSignMs, longestMs);
+    const port = mayListen ? (openPortOf(options, name) ?? (await site.listeningPortsOf?.(name))?.[0]) : undefined;
+    if (port === undefined && runsForMs < longestMs) {
+      if (mayListen) await sleep(slowPollMs, options.signal).catch(() => undefined);
+      return 'it lists no port, and has not connected to another service';
+    }
+    // One that listens is likely a server which calls nobody. Whether anybody calls it shows later.
+    if (port !== undefined) servers.add(name);
+    const limitMs = port === undefined ? longestMs : Math.min(withoutSignMs, longestMs);
     const advice = [
       port === undefined
         ? 'list its port (`expose` in a compose file)'
@@ -93,7 +109,7 @@ export function createReadiness(options: DeployOptions, urls: ReadonlyMap<string
     ];
     remark(
       `${name} lists no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; ${advice.join(', ')}`,
-      { kind: 'node-silent', node: name },
+      { kind: port === undefined ? 'node-silent' : 'node-only-listens', node: name },
     );
     return undefined;
   };

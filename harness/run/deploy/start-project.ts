@@ -62,6 +62,7 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
       await driver.up(signal, options.healthyMs);
     },
     calleeOf: (node) => relayed.get(node)?.calleeAt(mainPort(node) ?? nowhere.port) ?? nowhere,
+    listeningPortsOf: async (node) => (await relayed.get(node)?.listeningPorts()) ?? [],
     redirects: () => redirectClients(relayed, linkTo, (node) => declared(node).map(({ port }) => port)),
   };
 }

@@ -54,11 +54,13 @@ describe('a count that is flushed from memory', () => {
   });
 
   it('is not waited for', async () => {
-    const { trials } = await explore({ noise }, ['lost-request api>db COMMIT']);
-    const { trials: usual } = await explore({}, ['lost-request api>db COMMIT']);
-    const msOf = (all: Explored['trials']): number => all.reduce((sum, { ms = 0 }) => sum + ms, 0);
-    // It comes every 3.1 s, and one that falls into a trial is only more work.
-    expect(msOf(trials)).toBeLessThan(msOf(usual) + 1000);
+    const msWith = async (shop: Partial<Blueprint>): Promise<number> =>
+      (await explore(shop, ['lost-request api>db COMMIT'])).trials.reduce((sum, { ms = 0 }) => sum + ms, 0);
+    // A flush that falls into a trial is more work, so one period alone would measure only its phase.
+    const periods = [2300, 2900, 3100, 3300, 3700];
+    let sum = 0;
+    for (const flushMs of periods) sum += await msWith({ noise, flushMs });
+    expect(sum / periods.length).toBeLessThan(1.5 * (await msWith({})));
   });
 
   it('is compared if the accept file speaks of it', async () => {

@@ -141,6 +141,15 @@ describe('services as processes', () => {
     expect(ports).toEqual({ db: { 'port-27017': { port: 27_017 } } });
   });
 
+  it("start MongoDB by this machine's server, unless its image would set it up", () => {
+    expect(composed('app: { image: mongo:8 }').start(app, placement, given).argv.join(' ')).toContain('exec mongod');
+    const [plain, withUser] = ['A: b', 'MONGO_INITDB_ROOT_USERNAME: root'].map(
+      (variable) => () =>
+        composed(`app: { image: mongo:8, environment: { ${variable} } }`).start(app, placement, given).argv.join(' '),
+    );
+    expect([plain?.().includes('mongod'), withUser?.().includes('mongod')]).toEqual([true, false]);
+  });
+
   it('give Redis its mounted configuration, without the folders of the container', () => {
     const { start } = composed(
       `app: { image: redis, command: redis-server /etc/redis/my.conf --dir /data --save 1 1, volumes: ['.:/etc/redis'] }`,

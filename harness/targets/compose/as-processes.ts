@@ -2,7 +2,7 @@
 import { inspect } from 'node:util';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
-import { imageOf, isOfficial, isVariant, serverOf } from './images/index.ts';
+import { imageOf, isOfficial, isVariant, serverOf, usualCommandOf } from './images/index.ts';
 import { obstacleToScript } from './images/script.ts';
 import { healthCheckOf, millisecondsIn, stopSignalOf } from './life.ts';
 import { type Service, sourceOf } from './services.ts';
@@ -39,7 +39,7 @@ export function refuseOtherSystem(services: readonly Service[]): void {
 export const hasNoCommand = (service: Service): boolean =>
   service.command.length === 0 &&
   !service.hasOwnCommand &&
-  serverOf(service) === undefined &&
+  (serverOf(service) ?? usualCommandOf(service)) === undefined &&
   startInDockerfile(service) === undefined;
 
 /** An entry of `commands` to fill in, for each service that lacks a command for this machine. */

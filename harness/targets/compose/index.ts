@@ -16,7 +16,7 @@ import { filesOf } from './files.ts';
 import { startInComposeFile, startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
 import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
-import { imageOf, serverOf, usualPortOf } from './images/index.ts';
+import { imageOf, serverOf, usualCommandOf, usualPortOf } from './images/index.ts';
 import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
 import { type Location, openProject } from './project.ts';
@@ -186,6 +186,8 @@ function startOf(service: Service, ownCommand: string | undefined, placement: No
     return server.optionsIn(service.command) === undefined
       ? startByScript(server, service, placement)
       : server.start(service, placement);
+  const usual = ownCommand === undefined ? usualCommandOf(service) : undefined;
+  if (usual !== undefined) return processOf(service, `exec ${usual}`, placement);
   const start = startInDockerfile(service);
   if (start !== undefined) return processOf(start, exec(start.command), placement);
   const { command, directory } = startInComposeFile(service);

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { hasNoCommand, obstacleTo, portsMax } from './as-processes.ts';
 import { isProgram, startInComposeFile, startInDockerfile, toInstall } from './from-dockerfile.ts';
 import { scriptWith } from './images/image.ts';
-import { serverOf } from './images/index.ts';
+import { serverOf, usualCommandOf } from './images/index.ts';
 import type { Service } from './services.ts';
 
 export interface Obstacle {
@@ -42,7 +42,7 @@ function obstacleOf(service: Service): Omit<Obstacle, 'service'> | undefined {
     const inDockerfile = startInDockerfile(service);
     if (inDockerfile !== undefined && why !== undefined) return { why, remedy: inDockerfile.remedy, command };
     const start = inDockerfile ?? { ...service, ...startInComposeFile(service) };
-    const [program = ''] = start.command;
+    const [program = ''] = usualCommandOf(service)?.split(' ') ?? start.command;
     const toBuild = program.startsWith('/') ? undefined : 'build it here';
     const remedy = program.includes('/') ? toBuild : toInstall(program);
     if (!isProgram(program, start))

@@ -14,6 +14,7 @@ import {
   type RequestNames,
   type SeenSeam,
   seamName,
+  stepInWords,
   suspectsIn,
   tablesOfCalls,
   withoutPolls,
@@ -205,6 +206,7 @@ async function runWithoutFaults(
   };
   const first = await runPlain();
   if (onlyReads(first, masks)) return undefined;
+  refuseTurnedAway(name, first, masks);
   const plain = [first, await runPlain(first), await runPlain(first)] as const;
   const runPaced = (): Promise<CleanRun> => runTraced(context, name, plain[0], lateness);
   const paced = plain[0].changes.length > 0 ? [await runPaced(), await runPaced()] : [];
@@ -215,6 +217,14 @@ async function runWithoutFaults(
   masks.learn(plain.map(({ changes }) => changes));
   masks.learnPassing(paced.map(({ earlier, path }) => [...earlier, ...path.map(({ changes }) => changes)].flat()));
   return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork };
+}
+
+/** Its trials would only try how a login fails. */
+function refuseTurnedAway(name: string, { visit: { steps, failedExit, firstError }, changes }: CleanRun, masks: Masks): void {
+  const [first] = steps;
+  if (failedExit === undefined || first === undefined || masks.effectsOf(changes).length > 0) return;
+  if (steps.every(({ outcome }) => outcome === 'refused'))
+    throw new Halt('not-repeatable', `${name} is refused at every step without faults, first at ${stepInWords(first)}: ${firstError}`);
 }
 
 /** A link may place an order, and a test that fails may never have come to its write. */

@@ -8,6 +8,7 @@ import { collectLog, lastLogLines } from '../../deploy/logs.ts';
 import { exercise } from '../../exercise.ts';
 import { openAimedFaults } from '../../inject/aimed-faults.ts';
 import type { PreparedRun } from '../../prepare/index.ts';
+import type { Remark } from '../../remarks.ts';
 import { openRun, type Run, type RunPlace } from '../../run.ts';
 import { flush } from '../../system/verdicts.ts';
 import type { JourneySource } from '../sources/index.ts';
@@ -71,6 +72,9 @@ export async function connect(
   // Only the final reads judge such a system, and they tell of pending work themselves.
   if (state.stores.length === 0 && run.workload.scripts !== undefined)
     stage.activity.background.pollers.forgetSlowOnes();
+  // One that only listens may also be a worker with a port for its metrics, which was not waited for.
+  const isSilent = (node: string, kind: Remark['kind']): boolean =>
+    kind === 'node-only-listens' ? !run.links.wasCalled(node) : kind === 'node-silent' && !run.links.hasCalled(node);
   signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
   return {
     clock,
@@ -90,7 +94,7 @@ export async function connect(
     stop: (node) => driver.stop(node),
     silentNodes: () =>
       run.remarks.all.flatMap(({ kind, node = '' }) =>
-        kind === 'node-silent' && nodes.some(({ name }) => name === node) && !run.links.hasCalled(node) ? node : [],
+        nodes.some(({ name }) => name === node) && isSilent(node, kind) ? node : [],
       ),
     calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
     async storyOf(subject) {

@@ -18,6 +18,11 @@ const usualPorts: ReadonlyMap<string, number> = new Map(
   Object.entries({ mongo: 27_017, mysql: 3306, nats: 4222, postgresql: 5432, valkey: 6379 }),
 );
 
+/** Servers that need no more than a folder for their data. */
+const usualCommands: ReadonlyMap<string, string> = new Map(
+  Object.entries({ mongo: 'mongod --dbpath "$DATA_DIR" --bind_ip_all --nounixsocket', nats: 'nats-server' }),
+);
+
 const pathOf = ({ given }: Service): readonly string[] => given.image?.split('@')[0]?.split('/') ?? [];
 
 const nameOf = (service: Service, parts = 1): string =>
@@ -34,6 +39,15 @@ export function usualPortOf(service: Service): number | undefined {
   return isServer && !/(?:^| )(?:--port|-p)\b/.test(service.command.join(' '))
     ? usualPorts.get(nameOf(service))
     : undefined;
+}
+
+/** For a shell. `undefined` also if the image would set the server up, as with a first user or a mounted script. */
+export function usualCommandOf(service: Service): string | undefined {
+  const isSetUp =
+    Object.keys(service.environment).some((name) => name.includes('INITDB_ROOT')) ||
+    [...service.mounts.keys()].some((target) => !target.startsWith('/data'));
+  const isPlain = service.command.length === 0 && !service.given.build && isOfficial(service) && !isSetUp;
+  return isPlain ? usualCommands.get(nameOf(service)) : undefined;
 }
 
 /** By the last part of its name, so also for an image of another publisher. */
