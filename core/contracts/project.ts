@@ -16,9 +16,11 @@ export interface ComposeProject {
   readonly outside: readonly string[];
   /** Absolute paths that containers get as they are, and not as copies. */
   readonly mountAsIs: readonly string[];
+  /** By service, in place of what the files say. */
+  readonly replicas?: Readonly<Record<string, number>>;
   /** The variables that these options of the target set. They win over the environment. */
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
-  /** By service. Only for nodes that are processes: with an engine, compose reads this itself. */
+  /** By node. Only for nodes that are processes: with an engine, compose reads this itself. */
   hostsOf?(options: Readonly<Record<string, string | number | boolean>>): ReadonlyMap<string, ServiceHost>;
   /** Likewise. */
   filesOf?(options: Readonly<Record<string, string | number | boolean>>): ServiceFiles;

@@ -13,8 +13,10 @@ export interface StandInCall {
   /** Of a mail: 250, or 0 if all of it was sent and the connection ended before a reply. */
   readonly status: number;
   readonly responseBody: string;
-  /** It is no GET or HEAD, and its handler ran and answered 2xx. */
+  /** Its handler ran and answered 2xx, and it is no GET or HEAD, unless the handler has said what it counts as. */
   readonly isEffect: boolean;
+  /** What its handler has given to `countAs`. */
+  readonly countsAs?: { readonly name: string; readonly values: object };
   /** It carried what looks like an idempotency key in this header, but the stand-in has no `idempotency`. */
   readonly ignoredKeyHeader?: string;
   /** When it arrived, in nanoseconds since the run began. */

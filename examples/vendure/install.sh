@@ -8,7 +8,7 @@ mkdir -p installed
 export PATH=$PWD/installed/conda/bin:$PATH
 # No scripts: they would compile re2, which Vendure uses only with SQLite.
 npm install --prefix installed --loglevel=error --no-audit --no-fund --ignore-scripts --save-exact \
-  @vendure/core@3.8.2 @vendure/common@3.8.2 pg@8.23.1
+  @vendure/core@3.8.2 @vendure/common@3.8.2 @vendure/payments-plugin@3.5.6 stripe@13.11.0 pg@8.23.1
 
 source ../runner/postgresql.sh
 NODE_PATH=installed/node_modules VENDURE_DISABLE_TELEMETRY=true BIND=127.0.0.1 PORT=0 \

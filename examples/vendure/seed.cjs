@@ -9,7 +9,19 @@ populate(
     countries: [{ name: 'Germany', code: 'DE', zone: 'Europe' }],
     taxRates: [{ name: 'Standard Tax', percentage: 20 }],
     shippingMethods: [{ name: 'Standard', price: 500 }],
-    paymentMethods: [{ name: 'card', handler: { code: 'card', arguments: [] } }],
+    paymentMethods: [
+      { name: 'card', handler: { code: 'card', arguments: [] } },
+      {
+        name: 'stripe',
+        handler: {
+          code: 'stripe',
+          arguments: [
+            { name: 'apiKey', value: 'sk_test_only' },
+            { name: 'webhookSecret', value: 'whsec_test_only' },
+          ],
+        },
+      },
+    ],
     collections: [],
   },
   `${__dirname}/products.csv`,

@@ -1,5 +1,6 @@
 // After a fresh `@vendure/create` project, with a payment handler and a mail sender that use HTTP.
 const V = require('@vendure/core');
+const { StripePlugin } = require('@vendure/payments-plugin/package/stripe');
 const post = async (url, body, headers = {}) => {
   const r = await fetch(url, {
     method: 'POST',
@@ -74,5 +75,6 @@ exports.config = {
     V.DefaultJobQueuePlugin.init({ useDatabaseForBuffer: true }),
     V.DefaultSearchPlugin.init({ bufferUpdates: false, indexStockStatus: true }),
     MailPlugin,
+    StripePlugin.init({}),
   ],
 };

@@ -49,6 +49,7 @@ export type {
   FetchOptions,
   Journey,
   JourneyOutcome,
+  PreparedActor,
   PublishedMessage,
   RunContext,
   StandInEffect,
@@ -186,3 +187,4 @@ export function defineNemesis(definition: NemesisDefinition): Nemesis {
   requireShape('defineNemesis', nemesisSchema, definition, nemesisExample);
   return marked('nemesis', nemesisFrom(definition));
 }
+export { type StripeOptions, stripeStandIn } from '../stand-ins/stripe/index.ts';

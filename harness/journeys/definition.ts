@@ -68,9 +68,25 @@ export interface RunContext extends Access, Identity {
    * Lets two actors take their steps at once, each with a copy of the cookies. `harness explore` schedules them, and
    * demands an ending that they also have one after the other. Resolves with their results, once both have ended.
    */
-  race<Actors extends Readonly<Record<string, (t: RunContext) => unknown>>>(
+  race<Actors extends Readonly<Record<string, Act | PreparedActor>>>(
     actors: Actors,
-  ): Promise<{ -readonly [Name in keyof Actors]: Awaited<ReturnType<Actors[Name]>> }>;
+  ): Promise<{ -readonly [Name in keyof Actors]: ResultOf<Actors[Name]> }>;
+}
+
+type Act = (t: RunContext) => unknown;
+type ResultOf<Actor> = Actor extends Act
+  ? Awaited<ReturnType<Actor>>
+  : Actor extends PreparedActor
+    ? Awaited<ReturnType<Actor['act']>>
+    : never;
+
+/** An actor of `t.race` with steps of its own that don't race, such as its login and its basket. */
+export interface PreparedActor {
+  /** The set-ups of both actors run one after the other, before either acts. */
+  setUp(t: RunContext): unknown;
+  /** It has the cookies of its set-up, and gets what that has returned. */
+  // biome-ignore lint/suspicious/noExplicitAny: it is whatever the set-up returns
+  act(t: RunContext, prepared: any): unknown;
 }
 
 /** A request that a stand-in carried out. */

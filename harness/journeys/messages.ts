@@ -123,6 +123,8 @@ export interface Performer {
   idsOf(key: string): ReadonlyMap<string, string>;
   attempt(step: number): Promise<Attempted>;
   abortAttempt(step: number): void;
+  /** Runs the set-up of that actor of the journey's race. Resolves with whether the race can take place. */
+  prepareActor(key: string, actor: string): Promise<boolean>;
   /** Resolves once that actor of the journey's race has ended, however it did. */
   act(key: string, actor: string): Promise<void>;
   /** What has happened since the last call. */

@@ -34,6 +34,29 @@ describe('t.race', () => {
     });
   });
 
+  it('runs the set-ups of both actors first, each with the cookies of its actor, and counts them for neither', async () => {
+    const told: unknown[] = [];
+    const signedIn = (name: string) => ({
+      setUp: (own: RunContext) => get(own, `/as/${name}`),
+      act: async (own: RunContext, prepared: string) => [prepared, await get(own)],
+    });
+    const { result, steps } = await perform((t) => t.race({ ann: signedIn('ann'), bob: signedIn('bob') }), {
+      race: async ([ann, bob]) => told.push((await bob.act()).length, (await ann.act()).length),
+    });
+    expect(result).toEqual({ ann: ['api-1 nobody', 'api-1 ann'], bob: ['api-1 nobody', 'api-1 bob'] });
+    expect([told, steps.map(({ actor }) => actor)]).toEqual([
+      [1, 1],
+      [undefined, undefined, 'bob', 'ann'],
+    ]);
+  });
+
+  it('has no race after a set-up that fails', async () => {
+    const acted: string[] = [];
+    const bob = { setUp: () => Promise.reject(new Error('no basket')), act: () => acted.push('bob') };
+    const { ok } = await perform((t) => t.race({ ann: () => acted.push('ann'), bob }));
+    expect([acted, ok]).toEqual([[], false]);
+  });
+
   it('gives each actor a replica of its own, with the cookies of the set-up', async () => {
     const { result } = await perform((t) => get(t, '/as/guest').then(() => t.race({ ann: get, bob: get })), {}, [
       'api-1',

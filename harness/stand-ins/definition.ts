@@ -11,6 +11,8 @@ export interface WebhookInit extends Pick<RequestInit, 'headers' | 'body'> {
   readonly json?: unknown;
   /** Delays the first attempt. Unlike a timer of your own, this keeps the system from counting as quiet. */
   readonly delayMs?: number;
+  /** It waits until the handler's previous webhook has been answered, for half a second at most. */
+  readonly inTurn?: boolean;
 }
 
 /** What a route of a stand-in gets beside the request. */
@@ -21,6 +23,11 @@ export interface StandInContext<Param extends string = string> {
   readonly params: Readonly<Record<Param, string>>;
   /** Calls a node of this role once the handler has returned, and repeats that until it answers 2xx. */
   readonly webhook: (role: string, path: string, init?: WebhookInit) => void;
+  /**
+   * Says what the request has done, if it gets a 2xx. `null`: it is no effect, as a draft is none. Otherwise
+   * `harness explore` compares `values` in the table `name`, in place of the body in that of the path.
+   */
+  readonly countAs: (effect: { readonly name: string; readonly values: object } | null) => void;
 }
 
 /** Answers one route of a stand-in, with the standard `Request` and `Response`. */
@@ -39,6 +46,18 @@ type ParamsOf<Route extends string> = string extends Route
 
 type Key = string | null | undefined;
 
+/** How a provider treats keys, where it differs from a plain stand-in. */
+export interface Dialect {
+  /** A key that was used for one path can't be used for another. */
+  readonly hasOneScope: boolean;
+  /** Does a first response with this status stay that of its key? */
+  keeps(status: number): boolean;
+  readonly reusedKey: { readonly status: number; readonly body: object };
+  readonly replayHeader: string;
+  /** What the user is told of a route that is missing. */
+  adviceOn(route: string): string;
+}
+
 /** The routes of an outside service, and how it recognises a repeated request. */
 export interface StandIn<Route extends string = string> {
   /** The header that carries the idempotency key, or a function that finds the key. Absent: every call counts. */
@@ -47,6 +66,8 @@ export interface StandIn<Route extends string = string> {
   readonly routes: { readonly [One in Route]: StandInHandler<ParamsOf<One>> };
   /** Set by `mailStandIn`. Absent: HTTP. */
   readonly protocol?: 'smtp';
+  /** Set by `stripeStandIn`. */
+  readonly dialect?: Dialect;
 }
 
 const example =
@@ -61,6 +82,7 @@ const schema = z
       idempotency: z.union([z.string().regex(/^[\w-]+$/, expectedKey), functionSchema], expectedKey).optional(),
       routes: z.record(z.string().regex(isRoute), functionSchema, expectedRoute),
       protocol: z.literal('smtp').optional(),
+      dialect: z.looseObject({ keeps: functionSchema }).optional(),
     },
     {
       error: ({ code }) =>

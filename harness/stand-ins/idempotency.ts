@@ -1,5 +1,6 @@
 /** Idempotency keys, as payment providers treat them. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Dialect } from './definition.ts';
 import type { WholeRequest } from './server.ts';
 
 /** Resolves with the response that belongs to the key; with `undefined` if the key was used for another body. */
@@ -12,15 +13,23 @@ type OncePerKey<Result> = (
 /** The first request with each key, and its response. */
 export type Firsts<Result> = Map<string, { readonly request: WholeRequest; readonly result: Promise<Result> }>;
 
-export function oncePerKey<Result extends { readonly status: number }>(firsts: Firsts<Result>): OncePerKey<Result> {
+const isLasting = (status: number): boolean => status < 500 && status !== 408 && status !== 429;
+
+export function oncePerKey<Result extends { readonly status: number }>(
+  firsts: Firsts<Result>,
+  { hasOneScope, keeps }: Pick<Dialect, 'hasOneScope' | 'keeps'> = { hasOneScope: false, keeps: isLasting },
+): OncePerKey<Result> {
+  const routeOf = ({ method, path }: WholeRequest): string => `${method} ${path.split('?')[0]}`;
+  const isSame = (one: WholeRequest, other: WholeRequest): boolean =>
+    routeOf(one) === routeOf(other) && isDeepStrictEqual(contentOf(one), contentOf(other));
   return async (key, request, handle) => {
     // Many systems use the id of an order both for its charge and for its refund.
-    const scoped = `${request.method} ${request.path.split('?')[0]} ${key}`;
-    // After a 5xx, 408 or 429, one of the waiting requests becomes the first, and the others wait for that one.
+    const scoped = hasOneScope ? key : `${routeOf(request)} ${key}`;
+    // After a response that is not kept, one of the waiting requests becomes the first, and the others wait for that
+    // one.
     for (let first = firsts.get(scoped); first !== undefined; first = firsts.get(scoped)) {
       const result = await first.result;
-      if (result.status < 500 && result.status !== 408 && result.status !== 429)
-        return isDeepStrictEqual(contentOf(first.request), contentOf(request)) ? result : undefined;
+      if (keeps(result.status)) return isSame(first.request, request) ? result : undefined;
       if (firsts.get(scoped) === first) firsts.delete(scoped);
     }
     const result = handle();

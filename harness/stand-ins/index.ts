@@ -1,3 +1,4 @@
 /** Stand-ins: small servers in place of outside services, which record their calls. */
 export { isOutsideName } from './definition.ts';
 export { type StartedStandIns, startStandIns } from './start.ts';
+export { trustInPython } from './stripe/python.ts';

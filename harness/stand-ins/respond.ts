@@ -5,7 +5,7 @@ import { validateHeaderValue } from 'node:http';
 import type { StandInCall } from '../../core/contracts/stand-ins.ts';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
-import { answerIn, graphqlIn } from '../../proxy/index.ts';
+import { answerIn, graphqlIn, masked } from '../../proxy/index.ts';
 import type { StandIn, StandInContext } from './definition.ts';
 import { type Firsts, keyHeaderIn, oncePerKey } from './idempotency.ts';
 import { type RouteMatch, routerOf } from './routes.ts';
@@ -23,7 +23,7 @@ export interface RespondOptions extends Pick<ServerOptions, 'mistake'> {
 }
 
 /** `id`: what the handler got that made this response. Absent: no handler made it. */
-export type Handled = WholeResponse & { readonly id?: string };
+export type Handled = WholeResponse & { readonly id?: string; readonly countsAs?: StandInCall['countsAs'] | null };
 
 const isRead = ({ method }: WholeRequest): boolean => method === 'GET' || method === 'HEAD';
 
@@ -37,10 +37,13 @@ function isWrite(request: WholeRequest, response: WholeResponse): boolean {
 /** The letter keeps it from being read as a number. The digit lets the names of requests mask it as an id. */
 export const freshId = (): string => `s0${randomBytes(7).toString('hex')}`;
 
-export function responderOf({ idempotency, routes }: StandIn, options: RespondOptions): ServerOptions['respond'] {
+export function responderOf(
+  { idempotency, routes, dialect }: StandIn,
+  options: RespondOptions,
+): ServerOptions['respond'] {
   const { name, limited, webhookAfter, now, record } = options;
   const router = routerOf(routes);
-  const once = oncePerKey(options.firsts);
+  const once = oncePerKey(options.firsts, dialect);
 
   const mistake = (status: number, text: string): Handled => {
     options.mistake(text);
@@ -49,8 +52,17 @@ export function responderOf({ idempotency, routes }: StandIn, options: RespondOp
 
   const handle = (request: WholeRequest, { route, handler, params }: RouteMatch, id: string): Promise<Handled> => {
     const run = async (): Promise<Handled> => {
-      const response = await handler(standardRequest(name, request), { id, params, webhook: webhookAfter(handled) });
-      return { ...(await readWhole(response)), id };
+      let countsAs: Handled['countsAs'];
+      const countAs: StandInContext['countAs'] = (effect) => {
+        countsAs = effect && JSON.parse(JSON.stringify({ name: String(effect.name), values: effect.values }));
+      };
+      const response = await handler(standardRequest(name, request), {
+        id,
+        params,
+        countAs,
+        webhook: webhookAfter(handled),
+      });
+      return { ...(await readWhole(response)), id, countsAs };
     };
     const handled: Promise<Handled> = limited(run).catch((error: unknown) =>
       mistake(500, `failed in its handler of ${route}: ${messageOf(error)}`),
@@ -70,14 +82,22 @@ export function responderOf({ idempotency, routes }: StandIn, options: RespondOp
     const [pathname = ''] = request.path.split('?');
     const match = router(request.method, pathname);
     if (match === undefined)
-      return mistake(404, `has no route for ${request.method} ${pathname}; add it to \`routes\``);
+      return mistake(
+        404,
+        `has no route for ${request.method} ${pathname}; ${dialect?.adviceOn(`${request.method} ${masked(pathname, '/').text}`) ?? 'add it to `routes`'}`,
+      );
     const key = await keyOf(request).catch((error: unknown) =>
       mistake(500, `failed in \`idempotency\` for ${match.route}: ${messageOf(error)}`),
     );
     if (typeof key !== 'string') return key;
     if (key === '') return handle(request, match, id);
     const response = await once(key, request, () => handle(request, match, id));
-    return response ?? errorResponse(422, 'this idempotency key was used with another body');
+    if (dialect === undefined) return response ?? errorResponse(422, 'this idempotency key was used with another body');
+    if (response === undefined)
+      return readWhole(Response.json(dialect.reusedKey.body, { status: dialect.reusedKey.status }));
+    return response.id === id
+      ? response
+      : { ...response, headers: new Headers([...response.headers, [dialect.replayHeader, 'true']]) };
   };
 
   return async (request) => {
@@ -85,6 +105,7 @@ export function responderOf({ idempotency, routes }: StandIn, options: RespondOp
     const id = freshId();
     const response = await respond(request, id);
     const { method, path, headers } = request;
+    const { countsAs } = response;
     record({
       standIn: name,
       method,
@@ -94,7 +115,11 @@ export function responderOf({ idempotency, routes }: StandIn, options: RespondOp
       id: response.id ?? id,
       status: response.status,
       responseBody: response.body.toString(),
-      isEffect: response.id === id && response.status < 300 && isWrite(request, response),
+      isEffect:
+        response.id === id &&
+        response.status < 300 &&
+        (countsAs === undefined ? isWrite(request, response) : countsAs !== null),
+      ...(countsAs && { countsAs }),
       ...defined({ ignoredKeyHeader: idempotency === undefined ? keyHeaderIn(request) : undefined }),
       at,
     });

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, type Dispatcher, errors } from 'undici';
 import { z } from 'zod';
 import { counted } from '../../core/util/counted.ts';
+import { type Deferred, deferred } from '../../core/util/deferred.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { requireShape } from '../definition-problem.ts';
 import type { StandInContext, WebhookInit } from './definition.ts';
@@ -28,12 +29,17 @@ interface Delivery {
   readonly role: string;
   readonly path: string;
   lastStatus?: number;
+  /** The handler's previous one. */
+  readonly behind: Delivery | undefined;
+  readonly sent: Deferred;
+  readonly answered: Deferred;
 }
 
 type Message = Pick<Dispatcher.RequestOptions, 'method' | 'path' | 'headers' | 'body'>;
 
 const backOffMs = { first: 50, max: 2000 };
 const timeoutMs = 5000;
+const turnMs = 500;
 /** A node that comes back must not be flooded with all that has piled up. */
 const connectionsMax = 32;
 
@@ -44,6 +50,7 @@ const schema = z.strictObject({
   body: z.custom((body) => (body as object | null)?.constructor !== Object, 'an object belongs in `json`').optional(),
   json: z.unknown().optional(),
   delayMs: z.number().min(0).max(20_000).optional(),
+  inTurn: z.boolean().optional(),
 });
 
 export function openWebhooks({ name, urlsOf, mistake, signal }: WebhookOptions): Webhooks {
@@ -57,6 +64,12 @@ export function openWebhooks({ name, urlsOf, mistake, signal }: WebhookOptions):
     const urls = await urlsOf(delivery.role);
     await handled;
     await sleep(init.delayMs ?? 0, undefined, { signal });
+    const { behind, sent, answered } = delivery;
+    if (init.inTurn === true && behind !== undefined)
+      await behind.sent.promise.then(() =>
+        Promise.race([behind.answered.promise, sleep(turnMs, undefined, { signal })]),
+      );
+    sent.resolve();
     count += 1;
     for (let turn = count, waitMs = backOffMs.first; ; turn += 1, waitMs = Math.min(2 * waitMs, backOffMs.max)) {
       try {
@@ -66,23 +79,30 @@ export function openWebhooks({ name, urlsOf, mistake, signal }: WebhookOptions):
         delivery.lastStatus = statusCode;
       } catch (error) {
         if (error instanceof errors.InvalidArgumentError) throw error;
+      } finally {
+        answered.resolve();
       }
       await sleep(waitMs, undefined, { signal });
     }
   };
 
   return {
-    after:
-      (handled) =>
-      (role, path, init = {}) => {
-        const delivery: Delivery = { role, path };
+    after(handled) {
+      let behind: Delivery | undefined;
+      return (role, path, init = {}) => {
+        const delivery: Delivery = { role, path, behind, sent: deferred(), answered: deferred() };
+        behind = delivery;
         pending.add(delivery);
         // A delivery opens proxies, whose errors are not the user's.
         void strayErrors
           .run(undefined, deliver, delivery, init, handled)
           .catch((error: unknown) => mistake(`can't send a webhook: ${messageOf(error)}`))
-          .finally(() => pending.delete(delivery));
-      },
+          .finally(() => {
+            pending.delete(delivery);
+            delivery.sent.resolve();
+          });
+      };
+    },
     // Without the number of attempts, because a text that changes counts as progress.
     pendingWork() {
       const [oldest] = pending;

@@ -57,6 +57,8 @@ export interface StateReader extends StoreReader {
   readonly survives: ReadonlyMap<string, Survival>;
   /** The stores whose nodes may lead to a server that the run did not start, each with the reason. */
   readonly foreign: ReadonlyMap<string, string>;
+  /** The nodes of the same kind of store to which the nodes of this one have connected, as a replica does. */
+  primariesOf?(store: string): readonly string[];
   /** Are the requests of S3 at this stand-in compared as calls, and not as objects? */
   readsAsCalls?(standIn: string): boolean;
   /** The tables of this role's volumes, unless it also keeps data in a file that it writes to again. */

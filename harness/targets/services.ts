@@ -39,6 +39,8 @@ export interface Services {
       readonly command: readonly string[];
       /** It has a volume that it may write to. */
       readonly keepsFiles?: boolean;
+      /** The service of which it is a replica under another name. */
+      readonly twinOf?: string | undefined;
     }
   >;
   /**

@@ -181,14 +181,18 @@ function queryOf(tokens: readonly Token[], first: number, command: string, diale
   const has = (wanted: string): boolean => tokens.some(({ word }) => word === wanted);
   const isUncertain = hasWritingPart || call !== undefined || (!isWrite && has('INTO'));
   const verb = isVerb(wordAt(main)) ? wordAt(main) : command;
+  // Pools check their connections with a SELECT of no table.
+  const isCheck = verb === 'SELECT' && !isUncertain && (!has('FROM') || follows('FROM', 'DUAL'));
+  // An application sets its tenant so, with a connection that it has just taken from its pool.
+  const setsSession = isCheck && follows('SET_CONFIG', '(');
   const names = new Set(changes.map((change) => named(change.verb, change.table)));
   return {
     command,
     otherKinds: [...changes.map((change) => change.verb), verb],
-    name: names.size > 0 ? [...names].join(', ') : named(verb, source ?? call),
+    name:
+      names.size > 0 ? [...names].join(', ') : named(verb, source ?? call ?? (setsSession ? 'set_config' : undefined)),
     role: isWrite ? 'write' : 'read',
-    // Pools check their connections with a SELECT of no table.
-    purpose: verb === 'SELECT' && !isUncertain && (!has('FROM') || follows('FROM', 'DUAL')) ? 'idle' : 'work',
+    purpose: isCheck && !setsSession ? 'idle' : 'work',
     isUncertain,
     locksRows: lockingWords.some(([one, next]) => follows(one, next)),
     isPoll: follows('SKIP', 'LOCKED'),

@@ -44,7 +44,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
   const { runId } = settings;
   const labels = labelsOf(runId);
   const given = await readModel(creation);
-  const own = isolate(given, { name: nameOf(runId, 'project'), labels, without: project.without });
+  const own = isolate(given, { ...project, name: nameOf(runId, 'project'), labels });
   const hold = (model: Model, image: string): Omit<CreatedProject, 'relayImage'> =>
     withHolders(model, {
       image,

@@ -154,7 +154,6 @@ describe('harness init beside a compose file', () => {
     ['docs: { image: httpd }', "without: ['docs']"],
     ['worker: { build: ., command: not-installed }', 'install not-installed or put it on your PATH'],
     ['worker: { build: ., command: bin/work }', 'worker starts bin/work, which is no program on this machine'],
-    ['worker: { build: ., command: node, scale: 2 }', 'deploy: { replicas: 1 }'],
   ])('names what keeps %s from running as a process, and the mend', async (other, advice) => {
     write(`api: { build: ., command: node, ports: [80] }, ${other}`);
     const printed = await init();

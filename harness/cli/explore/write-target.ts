@@ -20,8 +20,8 @@ export function writeTarget(directory: string, runsDirectory: string): string {
       advice,
     });
   const { callable, replaced, viewers, outside: hosts } = surveyOf(compose);
-  // Whether a provider honours keys decides verdicts, so only a person can write its stand-in.
-  const outside = hosts.filter(({ isMail }) => isMail);
+  // Whether a provider honours keys decides verdicts, so only a person can write a stand-in that is not ready.
+  const outside = hosts.filter(({ isMail, stripe }) => isMail || stripe);
   const clientRole = callable[0]?.name ?? '';
   const name = path.basename(directory).replace(/[^\w-]/g, '-');
   const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);

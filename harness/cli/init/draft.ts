@@ -58,7 +58,7 @@ export async function draftForCompose(
     mending.push('  For …, write what starts the service in its build folder, such as bin/api.');
   const without = [...replaced, ...viewers];
   const missing = await missingReaders({ ports: compose(file, { without }).ports, file: destination }, () => false);
-  const providers = outside.filter(({ isMail }) => !isMail).map(({ host }) => host);
+  const providers = outside.filter(({ isMail, stripe }) => !isMail && !stripe).map(({ host }) => host);
   return {
     text: targetText({ name, url, clientRole, without, outside, obstacles }),
     found: [
@@ -91,6 +91,9 @@ export async function draftForCompose(
         : [
             `Give ${providers.join(', ')} the answers that your services expect, and \`idempotency\` if the real one has it.`,
           ]),
+      ...(outside.some(({ stripe }) => stripe)
+        ? ['If your services take webhooks of Stripe, or name its prices, fill in those lines.']
+        : []),
       'Edit the journey to say what one customer does; it needs no assertion. A short `horizon` saves time.',
     ],
     command: 'explore',

@@ -26,7 +26,8 @@ export function targetText({ name, url, clientRole, without, outside, obstacles,
   const imports = [
     'compose, defineJourney, defineTarget',
     ...(outside.some(({ isMail }) => isMail) ? ['mailStandIn'] : []),
-    ...(outside.some(({ isMail }) => !isMail) ? ['standIn'] : []),
+    ...(outside.some(({ isMail, stripe }) => !isMail && !stripe) ? ['standIn'] : []),
+    ...(outside.some(({ stripe }) => stripe) ? ['stripeStandIn'] : []),
   ];
   const commands = obstacles.flatMap(({ service, command }) =>
     command === undefined ? [] : `// ${key(service)}: ${code(command)},`,
@@ -52,8 +53,16 @@ export function targetText({ name, url, clientRole, without, outside, obstacles,
 }
 
 /** Whether a provider honours keys decides verdicts, so `idempotency` is never guessed. */
-function standInFor({ host, isMail }: Parts['outside'][number]): readonly string[] {
+function standInFor({ host, isMail, stripe }: Parts['outside'][number]): readonly string[] {
   if (isMail) return [`${key(host)}: mailStandIn(),`];
+  if (stripe !== undefined) {
+    const secret = code(`the value of ${stripe.secret ?? 'your secret'}`);
+    const hints = [
+      `// webhooks: { role: ${code(stripe.role)}, path: '/webhooks/stripe', secret: ${secret} },`,
+      "// prices: { price_123: { amount: 1900, interval: 'month' } },",
+    ];
+    return block(`${key(host)}: stripeStandIn({`, hints, '}),');
+  }
   const lines = [
     "// idempotency: 'Idempotency-Key', // if the real service honours that header",
     "routes: { 'POST /*': (_request, { id }) => Response.json({ id }) },",

@@ -147,18 +147,25 @@ function parsed(text: string): unknown {
 export const tableOfCall = (standIn: string, path: string): string =>
   standIn + masked(path.split('?')[0] ?? '', '/').text;
 
+export const tableOfEffect = ({ standIn, path, countsAs }: StandInCall): string =>
+  countsAs === undefined ? tableOfCall(standIn, path) : `${standIn}/${countsAs.name}`;
+
 /** The effects at stand-ins, as one table for each path, and the mails. */
 export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
   const tables = new Map<string, Map<string, Row>>();
-  for (const { isEffect, standIn, method, path, headers, body, id } of calls) {
+  for (const call of calls) {
+    const { isEffect, countsAs, method, path, headers, body, id } = call;
     if (!isEffect || method === mailMethod) continue;
-    const name = tableOfCall(standIn, path);
+    const name = tableOfEffect(call);
     const isForm = headers['content-type']?.includes('urlencoded') === true;
     const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : parsed(body);
-    const row = { ...(method === 'POST' ? {} : { method }), ...(typeof content === 'object' ? content : { body }) };
+    const row = countsAs?.values ?? {
+      ...(method === 'POST' ? {} : { method }),
+      ...(typeof content === 'object' ? content : { body }),
+    };
     // To repeat these is right, by RFC 9110.
-    const key = method === 'PUT' || method === 'DELETE' ? `${method} ${path} ${body}` : id;
-    tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, row));
+    const key = !countsAs && (method === 'PUT' || method === 'DELETE') ? `${method} ${path} ${body}` : id;
+    tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, { ...row }));
   }
   return [...[...tables].map(([name, rows]): Table => ({ name, kind: 'call', rows })), ...tablesOfMails(calls)];
 }

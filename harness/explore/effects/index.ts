@@ -1,6 +1,6 @@
 /** From the changes of stores and the calls of stand-ins to effects that are equal in all fault-free runs. */
 
 export { brokerReader } from './brokers.ts';
-export { changesBetween, tableOfCall, tablesOfCalls, withNames } from './changes.ts';
+export { changesBetween, tableOfCall, tableOfEffect, tablesOfCalls, withNames } from './changes.ts';
 export { Masks } from './masks.ts';
 export { providerReader } from './providers.ts';

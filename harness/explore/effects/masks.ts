@@ -34,14 +34,15 @@ export class Masks {
   readonly #keys = new IdKeys();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
-  readonly #isIgnored: (name: string) => boolean;
+  /** By the accept file, or because a person is asked about it. */
+  readonly isIgnored: (name: string) => boolean;
   readonly #comparesLibraries: boolean;
   readonly isNamed: (name: string) => boolean;
 
   constructor(isIgnored: Rulings['isIgnored'], comparesLibraries = false, isNamed: Rulings['isNamed'] = () => false) {
     this.isNamed = isNamed;
     this.#comparesLibraries = comparesLibraries;
-    this.#isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
+    this.isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
   }
 
   get names(): readonly string[] {
@@ -74,7 +75,7 @@ export class Masks {
 
   /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
   fork(): Masks {
-    const copy = new Masks(this.#isIgnored, this.#comparesLibraries, this.isNamed);
+    const copy = new Masks(this.isIgnored, this.#comparesLibraries, this.isNamed);
     copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set() });
     return copy;
   }
@@ -88,7 +89,7 @@ export class Masks {
    * Is nothing of this table compared, or only what a library's jobs need, or does a run change only ignored columns?
    */
   leavesOut(table: string): boolean {
-    return this.#isIgnored(table) || this.isOfLibrary(table) || (this.#touched.has(table) && !this.isWritten(table));
+    return this.isIgnored(table) || this.isOfLibrary(table) || (this.#touched.has(table) && !this.isWritten(table));
   }
 
   isOfLibrary(name: string): boolean {
@@ -180,8 +181,8 @@ export class Masks {
       const library = this.#comparesLibraries ? undefined : libraryOfRow(given);
       if (library !== undefined) this.libraries.add(library);
       const change = library === undefined ? given : withoutLibraryData(given, this.isNamed);
-      if (this.#isIgnored(given.table) || change === undefined) return [];
-      const kept = withColumns(change, (column) => !this.#isIgnored(`${change.table}.${column}`));
+      if (this.isIgnored(given.table) || change === undefined) return [];
+      const kept = withColumns(change, (column) => !this.isIgnored(`${change.table}.${column}`));
       return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
     });
   }

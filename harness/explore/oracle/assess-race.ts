@@ -41,12 +41,20 @@ export function assessRace(
   );
   const told = race.told.flat().some((step) => step?.outcome === 'no answer') ? 'no answer' : 'success';
   const compared = { ...rows, told, steps } as const;
-  const facts = { ...seen, effects, missing, extra, isRetrying, race: { ...race, ...orders } };
+  const withTables = (name: string): readonly string[] =>
+    [...name.matchAll(/\.|$/g)].map(({ index }) => name.slice(0, index));
+  const shared = (seen.sameNumbers ?? []).filter((name) => !withTables(name).some(rulings.isIgnored));
+  const sameNumbers = shared.filter((name) => !withTables(name).some(isSuspected));
+  const facts = { ...seen, sameNumbers, effects, missing, extra, isRetrying, race: { ...race, ...orders } };
   const judgement = judge(facts, rulings.isOverruled);
   const finding =
     judgement &&
     findingOf(seen, { compared, differences: { ...differences, unfamiliar: differences.extra } }, judgement, rulings);
-  return { compared, finding, suspects };
+  return {
+    compared,
+    finding,
+    suspects: [...new Set([...suspects, ...shared.flatMap(withTables).filter(isSuspected)])],
+  };
 }
 
 /** The rows of a table, or the values of a `table.column`. */

@@ -96,6 +96,12 @@ describe('an ending', () => {
     ],
     ['a message that waits', 'review', success, { ...running, message: 'broker/unacknowledged' }],
     ['a line without its order', 'torn', silence, { ...user, line: placed.line }],
+    [
+      'the same, if the journey has gone on',
+      'half done',
+      [...silence, { name: 'GET /orders', outcome: 'ok', attempts: 1 }],
+      { ...user, line: placed.line },
+    ],
     ['a line whose order was cancelled', 'review', silence, { ...placed, order: 'orders state=cancelled' }],
     ['a whole transaction, and no more', 'half done', silence, placed],
     ['a charge and a refusal', 'refused but done', refusal, charged, atProvider],

@@ -5,7 +5,7 @@
  * `npm run docs` writes docs/reference/endings.md from this table.
  */
 
-import { isBlob, isMasked, isWaiting } from '../model/index.ts';
+import { isBlob, isMasked, isWaiting, stepInWords } from '../model/index.ts';
 import { namesQuery, namesState } from '../policy/index.ts';
 import type { Facts, Violation } from './facts.ts';
 import { mayBeCode } from './overshoot.ts';
@@ -25,7 +25,7 @@ export interface Excuse {
   summaryOf?(violation: Violation, facts: Facts): string | undefined;
 }
 
-const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update'];
+const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update', 'stale-key'];
 const ofStoppedWork = ['lost-row', 'lost-write', 'lost-update', 'torn-transaction'];
 
 /** The first that applies decides whether later rules are asked. */
@@ -82,6 +82,16 @@ export const excuses: readonly Excuse[] = [
     applies: (_, { race }) => race !== undefined && hasSeveralWrites(race),
   },
   {
+    id: 'went-on',
+    rules: ['torn-transaction'],
+    because: 'the journey went on after a step without an answer, and a later step may write a part of the same',
+    example: 'The first record is lost with its collection, and the next read makes that collection.',
+    applies: (_, facts) =>
+      facts.race === undefined &&
+      facts.oddStep?.outcome === 'no answer' &&
+      stepInWords(facts.oddStep) !== facts.steps.at(-1),
+  },
+  {
     id: 'mail-in-doubt',
     rules: ['doubled-row'],
     because: "its sender can't know whether the first mail arrived",
@@ -102,6 +112,13 @@ export const excuses: readonly Excuse[] = [
     example: '`status` is 2 instead of 1.',
     applies: ({ effects: [effect] = [], columns = [] }, { race }) =>
       effect !== undefined && columns.some((column) => (race ? namesState(column) : mayBeCode(effect, column))),
+  },
+  {
+    id: 'only-a-position',
+    rules: ['same-number'],
+    because: 'the name suggests a place in a list, which two may share',
+    example: 'Two new cards have the same `position`.',
+    applies: ({ columns = [] }) => columns.every((name) => /(?:position|index|rank|order|sort|weight)$/i.test(name)),
   },
   {
     id: 'route-only-asks',

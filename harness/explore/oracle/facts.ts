@@ -30,6 +30,8 @@ export interface Circumstances {
   readonly polled?: readonly string[];
   /** Those in which no change has an id of this customer, or refers to one of their rows. */
   readonly untied?: readonly string[];
+  /** The columns in which two customers have got the same number, unlike one after the other. */
+  readonly sameNumbers?: readonly string[];
   /** Repeated alone, the trial came right after this time, which is beyond the horizon. */
   readonly repairedAfterMs?: number;
 }

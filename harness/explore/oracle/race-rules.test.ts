@@ -52,6 +52,20 @@ describe('the ending of a race', () => {
     expect(kindOf(ending[0], ending[1], ending[2], { isRepeat: true, overruled: 'merged-requests' })).toBe('lost');
   });
 
+  it.each([
+    ['the old row that only the reader leaves', 'stale', []],
+    ['a count that the writer leaves too', 'review', ['keys value=old']],
+  ])('with %s in a cache is %s', (_, kind, ofWriter) => {
+    const keys = (...texts: string[]): Effect[] => rows(...texts).map((one) => ({ ...one, kind: 'cache' }));
+    const [put, get, row] = [post(200), [step('GET /book', 200)], rows('books state=new')];
+    const orders: Order[] = [
+      { told: [put, get], effects: [...row, ...keys('keys value=new')] },
+      { told: [put, null], effects: [...row, ...keys(...ofWriter)] },
+      { told: [null, get], effects: keys('keys value=old') },
+    ];
+    expect(kindOf(orders, [put, get], [...row, ...keys('keys value=old')])).toBe(kind);
+  });
+
   it('must have the row of one who was refused no more', () => {
     expect(kindOf(both(post(201)), [post(201), post(409)], rows('notes by=ann', 'notes by=bob'))).toBe('review');
   });

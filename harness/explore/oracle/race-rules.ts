@@ -3,12 +3,14 @@
  */
 
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
+import { isRead } from '../../journeys/is-read.ts';
 import {
   answerInWords,
   areAlike,
   columnsBetween,
   type Effect,
   isAmong,
+  isMasked,
   isNewRecord,
   isOutside,
   pairsOf,
@@ -99,13 +101,32 @@ export function lostUpdates(facts: RaceFacts): Found {
         among.filter((one) => areAlike(one, row) && one.cells.get(column) === value).length;
       const alone = race.orders.find((order) => isAlone(order) && count(order.effects) > 0);
       const isAsInNoOrder = race.orders.filter(isSerial).every((order) => count(order.effects) < count(effects));
-      if (alone === undefined || !isAsInNoOrder || !isNumber(value) || !isNumber(expected)) continue;
+      // A second click may be told apart in many ways, and a time says nothing of who has set it.
+      const isTelling = (isNumber(value) && isNumber(expected)) || !(race.isRepeat || isMasked(usual, column));
+      if (alone === undefined || !isAsInNoOrder || !isTelling) continue;
       const who = race.isRepeat ? 'one' : race.actors[alone.told[0] === null ? 1 : 0];
-      const summary = `both have succeeded, but ${row.table}.${column} is ${value}, as after ${who} alone, and not ${expected}`;
+      const summary = `both have succeeded, but ${row.table}.${column} is ${value ?? 'unchanged'}, as after ${who} alone, and not ${expected ?? 'unchanged'}`;
       found.push(violation(facts, summary, { effects: [row], columns: [column] }));
     }
   }
   return found;
+}
+
+/** A key has what the reader finds without the writer. One that the writer leaves too is no copy of the rows. */
+export function staleKeys(facts: RaceFacts): Found {
+  const { missing, extra, race } = facts;
+  const leftBy = (isReader: boolean): readonly Effect[] =>
+    race.orders
+      .filter((order) => isAlone(order) && order.told.flat().every((step) => !step || isRead(step.name)) === isReader)
+      .flatMap(({ effects }) => effects);
+  const keys = extra.filter(
+    (one) => one.kind === 'cache' && isAmong(one, leftBy(true)) && !isAmong(one, leftBy(false)),
+  );
+  const [key] = keys;
+  if (key === undefined || race.isRepeat || race.told.some(hasFailed) || missing.length > 0) return undefined;
+  return violation(facts, `${briefLineOf(key)} stays in the cache, which no order leaves, so it is stale`, {
+    effects: keys,
+  });
 }
 
 export function unlikeAnyOrder({ missing, extra, race }: RaceFacts): Found {

@@ -22,7 +22,7 @@ import {
   unfinished,
 } from './failure-rules.ts';
 import { lostWrites } from './lost-writes.ts';
-import { lostUpdates, rowsLostInRace, surplusRows, twoWinners, unlikeAnyOrder } from './race-rules.ts';
+import { lostUpdates, rowsLostInRace, staleKeys, surplusRows, twoWinners, unlikeAnyOrder } from './race-rules.ts';
 import { oddReadsInWords } from './read-back.ts';
 import { differenceIn } from './summary.ts';
 
@@ -111,6 +111,19 @@ export const rules: readonly Rule[] = [
     afterRace: surplusRows,
   },
   {
+    id: 'same-number',
+    kind: 'doubled',
+    means: 'Two customers at once have got the same number. One after the other, each gets the next.',
+    example: 'Both read the highest number of an invoice, and add 1.',
+    always: ({ sameNumbers = [] }) =>
+      sameNumbers.length > 0 &&
+      sameNumbers.map((name) => ({
+        summary: `two customers have got the same ${name}; one after the other, each gets the next`,
+        columns: [name],
+        isFinal: true,
+      })),
+  },
+  {
     id: 'lost-row',
     kind: 'lost',
     means: 'A row or an outside effect is missing, although the customer was told of success.',
@@ -121,7 +134,7 @@ export const rules: readonly Rule[] = [
   {
     id: 'lost-update',
     kind: 'lost update',
-    means: 'Both actors have succeeded, and a number has the value that one alone gives it.',
+    means: 'Both actors have succeeded, and a column has the value that one alone gives it.',
     example: 'Two deposits of 10 both read a balance of 0, and leave 10.',
     afterRace: lostUpdates,
   },
@@ -180,6 +193,13 @@ export const rules: readonly Rule[] = [
     means: 'A read of the customer is that of an earlier state, while the rows are in a later one.',
     example: 'The response to a COMMIT is lost, so the API keeps the unpaid order in its cache.',
     afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'stale'),
+  },
+  {
+    id: 'stale-key',
+    kind: 'stale',
+    means: 'After a race, a key of a cache has what only the actor that reads leaves alone, and no serial order does.',
+    example: 'A writer deletes the key before its COMMIT, and a reader puts the old row back.',
+    afterRace: staleKeys,
   },
   {
     id: 'half-done',

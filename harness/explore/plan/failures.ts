@@ -22,9 +22,9 @@ export interface Ends {
 
 export interface FailureKind {
   readonly name: string;
-  readonly failure: Failure | { readonly name: 'restart' | 'close-idle' };
-  /** It comes between two customers, and its seam only gives it a place in the table. */
-  readonly isBetween?: true;
+  readonly failure: Failure | { readonly name: 'restart' | 'close-idle' | 'leak' | 'lag' };
+  /** It is aimed at no request of the customer who is judged. Most come before that one. */
+  readonly isUnaimed?: true;
   /** It is over at once, and finds most. So every write gets it before any gets another. */
   readonly isQuick?: true;
   readonly reduced: readonly SeamTrait[];
@@ -193,15 +193,31 @@ export const failureKinds: readonly FailureKind[] = [
   {
     name: 'close-idle',
     failure: { name: 'close-idle' },
-    isBetween: true,
+    isUnaimed: true,
     reduced: ['first-inner'],
     also: [],
     inWords: () => 'all idle connections are closed between two customers',
   },
   {
+    name: 'leak',
+    failure: { name: 'leak' },
+    isUnaimed: true,
+    reduced: ['pooled'],
+    also: [],
+    inWords: ({ request }) => `${request} fails for one customer after another`,
+  },
+  {
+    name: 'lag',
+    failure: { name: 'lag' },
+    isUnaimed: true,
+    reduced: ['first-to-role'],
+    also: [],
+    inWords: ({ to }) => `${to} lags behind its primary for a whole journey`,
+  },
+  {
     name: 'restart',
     failure: { name: 'restart' },
-    isBetween: true,
+    isUnaimed: true,
     reduced: ['first-to-role'],
     also: [],
     inWords: ({ to }) => `${to} is restarted between two customers`,

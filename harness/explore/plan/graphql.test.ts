@@ -12,7 +12,7 @@ const seams = ['query Cart', 'mutation Pay'].map((name, atMs) => {
   return { from: 'api', to: 'shop', name, request: name, view, record, atMs, callees: new Set(['shop']) };
 });
 const trials = trialsAt('buy', seams as unknown as SeenSeam[], () => 1).filter(
-  ({ planned }) => !planned[0]?.kind.isBetween,
+  ({ planned }) => !planned[0]?.kind.isUnaimed,
 );
 const chosen = (only: string[], skip: string[] = []) =>
   trials

@@ -9,7 +9,9 @@ export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './pla
 export type { Overlap } from './races/overlaps.ts';
 export { automaticRaces, raceKinds, schedulesOf, seamOfActor } from './races/plan.ts';
 export {
+  isSentTwice,
   keyOf,
+  labelOf,
   otherSide,
   type Point,
   type Race,

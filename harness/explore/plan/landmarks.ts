@@ -10,8 +10,12 @@ import { isDurable, type SeenSeam } from './seams.ts';
  * - `last-lock`: the last statement of a transaction that can deadlock, when there is most to repeat.
  * - `first-to-role`: the first request of a service to that role.
  * - `first-inner`: the first request of any service.
+ * - `pooled`: on each link to a SQL server, the first statement, and the first write inside a transaction.
  */
-export type Landmark = 'after-answer' | 'in-work' | 'last-lock' | 'first-to-role' | 'first-inner';
+export type Landmark = 'after-answer' | 'in-work' | 'last-lock' | 'first-to-role' | 'first-inner' | 'pooled';
+
+/** The drivers of other stores give a connection back by themselves. */
+const ofPools = ['postgres', 'mysql'];
 
 const isWrite = ({ record, isPoll }: SeenSeam): boolean => record?.purpose === 'work' && !isPoll && isDurable(record);
 const bringsWork = ({ isPoll, poll, record }: SeenSeam): boolean =>
@@ -36,7 +40,17 @@ export function landmarksIn(
     return writes.find(({ to }) => to !== (claim.poll ?? claim).to) ?? writes.find((one) => one !== claim);
   });
   const locking = inner.filter(({ view }) => view?.transaction !== undefined && view.offers?.includes('deadlock'));
+  const pooled = inner.filter(
+    ({ view, isPoll }) => !isPoll && ofPools.includes(view?.protocol ?? '') && view?.offers?.includes('fail'),
+  );
+  const linkOf = ({ from, to }: SeenSeam): string => `${from} ${to}`;
   return [
+    [
+      'pooled',
+      [pooled, pooled.filter(({ record }) => record?.effect === 'pending')].flatMap((some) =>
+        firstOfEach(some, linkOf),
+      ),
+    ],
     ['after-answer', inner.filter(({ isAfterAnswer }) => isAfterAnswer)],
     ['in-work', [lastSteps.findLast(Boolean), ...jobs].flatMap((seam) => seam ?? [])],
     ['last-lock', firstOfEach(locking.toReversed(), ({ view }) => view?.transaction)],

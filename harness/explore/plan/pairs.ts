@@ -16,7 +16,7 @@ export class Pairs {
     nodesOf: NodeCount,
   ): readonly PlannedTrial[] {
     const [only, second] = first.planned;
-    if (only === undefined || second !== undefined || only.kind.isBetween) return [];
+    if (only === undefined || second !== undefined || only.kind.isUnaimed) return [];
     const { kind, seam: hit } = only;
     const known = new Set(usual.map(seamName));
     const opened = seen.filter((seam) => !known.has(seamName(seam)));
@@ -30,7 +30,7 @@ export class Pairs {
     if (this.#sequels.has(sequel)) return [];
     this.#sequels.add(sequel);
     const pairs = trialsAt(first.journey, seen, nodesOf, { first }).filter(
-      ({ planned: [, next] }) => next?.seam.record?.faults.length === 0 && !next.kind.isBetween,
+      ({ planned: [, next] }) => next?.seam.record?.faults.length === 0 && !next.kind.isUnaimed,
     );
     const stopsRecovery = ({ planned: [, next] }: PlannedTrial): boolean =>
       next !== undefined && recovery.includes(next.seam) && ['kill-caller', 'deploy'].includes(next.kind.name);

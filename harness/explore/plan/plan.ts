@@ -46,7 +46,7 @@ export function trialsAt(
       (kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf),
     );
     // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
-    const own = possible.filter(({ isBetween }) => !isBetween);
+    const own = possible.filter(({ isUnaimed }) => !isUnaimed);
     const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
     return possible.map((kind): PlannedTrial => {
       const { from, to, request } = seam;
@@ -65,8 +65,8 @@ export function trialsAt(
         isReduced: isReduced(kind) || kind === substitute,
         rank: ranking.rankOf(kind, seam, isAmong(kind.reducedLast)),
         ...(group && { group }),
-        // A service that connects anew each time has none.
-        ...(kind.name === 'close-idle' && { isOptional: true }),
+        // A service may connect anew each time, and a replica may be sent nothing.
+        ...(kind.isUnaimed && kind.name !== 'restart' && { isOptional: true }),
       };
     });
   });
@@ -88,12 +88,14 @@ export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[
   const isKill = ({ planned }: PlannedTrial): boolean => planned.some(({ kind }) => endsNode(kind));
   const roundOf = (trial: PlannedTrial): number =>
     (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 || isKill(trial) ? 0 : 1);
-  return trials.toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
+  // A leak is a matter of the statement, and takes several customers.
+  const isWanted = (trial: PlannedTrial): boolean => firsts.has(trial) || trial.planned[0]?.kind.name !== 'leak';
+  return trials.filter(isWanted).toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
 }
 
 /** A failure after the effect needs a response. One before it can't tell a poll with work from an empty one. */
 function canHit(kind: FailureKind, seam: SeenSeam, nodesOf: NodeCount): boolean {
-  if (seam.view === undefined || kind.isBetween) return true;
+  if (seam.view === undefined || kind.isUnaimed) return true;
   const isBlind = comesAfter(kind) ? seam.view.isOneWay === true : seam.isPoll;
   return !isBlind && (kind.isPossible?.(seam, nodesOf) ?? true);
 }

@@ -5,7 +5,7 @@
 import { clients } from '../../../nemesis/index.ts';
 import { endsNode, type FailureKind, failureKinds } from './failures.ts';
 import { type SeamKind, seamKinds, traitsOf } from './seam-kinds.ts';
-import { isDurable, type SeenSeam, stepOf } from './seams.ts';
+import { isDurable, objectsOf, type SeenSeam, stepOf } from './seams.ts';
 
 /** What the traffic doesn't tell. */
 export interface Hints {
@@ -64,7 +64,7 @@ export class Ranking {
   rankOf(kind: FailureKind, seam: SeenSeam, isSlow: boolean): number {
     const position = isSlow ? failureKinds.length : failureKinds.indexOf(kind);
     // Its seam only gives it a place in the table.
-    const stake = kind.isBetween ? 'write' : this.#stakeOf(seam);
+    const stake = kind.isUnaimed ? 'write' : this.#stakeOf(seam);
     const isFirst = kind.isQuick && (stake === 'high' || stake === 'write');
     const round = isFirst ? (`${stake}, quick` as const) : endsNode(kind) ? (`${stake}, kill` as const) : stake;
     return rankOfRound(round) + position * seamKinds.length + seamKinds.indexOf(this.#kindOf(seam));
@@ -97,8 +97,7 @@ export class Ranking {
   }
 
   #writesOnlyBookkeeping(seam: SeenSeam): boolean {
-    // Such as `INCR requests` or `COMMIT(INSERT orders, UPDATE stock)`.
-    const objects = [...seam.name.matchAll(/[A-Z]+ ([^\s,)]+)/g)].map(([, object = '']) => object);
+    const objects = objectsOf(seam);
     return objects.length > 0 && objects.every((object) => this.#hints.isBookkeeping(object, seam));
   }
 }

@@ -42,6 +42,14 @@ export const isDurable = ({ effect, transaction, name = '' }: TrafficRecord): bo
 
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
 
+/** The tables or keys in its name, such as `INCR requests` or `COMMIT(INSERT orders, UPDATE stock)`. */
+export const objectsOf = ({ name }: Pick<SeenSeam, 'name'>): readonly string[] =>
+  [...name.matchAll(/[A-Za-z]+ ([^\s,)]+)/g)].map(([, object = '']) => object);
+
+/** The name of a table may begin with its store, and with its database or schema. */
+export const isTableOf = (object: string, table: string): boolean =>
+  table === object || table.endsWith(`/${object}`) || table.endsWith(`.${object}`);
+
 /** The customer's last request before it, or itself. */
 export const stepOf = (seam: SeenSeam, all: readonly SeenSeam[]): SeenSeam | undefined =>
   all.slice(0, all.indexOf(seam) + 1).findLast(({ from }) => from === clients);

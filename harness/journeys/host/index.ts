@@ -188,6 +188,16 @@ export class JourneyHost implements Host {
       ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
     journey.actors = new Map(names.map((name, at) => [name, browserOf(at)]));
     const over = this.#running.get(journey)?.over;
+    for (const name of names)
+      if (
+        (await Promise.race([
+          this.#options.performer('prepareActor', key, name),
+          over ?? new Promise(() => undefined),
+        ])) !== true
+      )
+        return;
+    // The steps of a set-up only have the cookies of their actor.
+    for (const step of journey.steps) Reflect.deleteProperty(step, 'actor');
     const actorOf = (name: string): Actor => ({
       name,
       act: async () => {

@@ -118,7 +118,8 @@ export class Attribution {
   #index(call: StandInCall): void {
     const headers = Object.entries(call.headers).flatMap(([name, value]) => (transportHeaders.test(name) ? [] : value));
     // Escapes of URLs and JSON would stick to the word after them.
-    const text = spaced([call.path, call.body, ...headers].join(' ').replace(/%[2-7][0-9A-F]|\\[nrt]/gi, ' '));
+    const named = JSON.stringify(call.countsAs?.values) ?? '';
+    const text = spaced([call.path, call.body, named, ...headers].join(' ').replace(/%[2-7][0-9A-F]|\\[nrt]/gi, ' '));
     const own = text.toLowerCase().match(this.#keyPattern);
     const keys = new Set(own ?? this.#referredTo(text).flatMap((earlier) => [...earlier.keys]));
     const indexed = { call, text, keys };

@@ -26,7 +26,7 @@ export interface LocalPerformer extends Performer {
 export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string, Journey>): LocalPerformer {
   const performances = new Map<string, Performance>();
   const { of: stepsOf, overlookedErrors, ...attempts } = createSteps(host);
-  const { of: raceOf, act } = createRaces(host);
+  const { of: raceOf, act, prepareActor } = createRaces(host);
   /** What checks of single journeys have looked for. */
   const wanted = { effects: new Map<string, (call: StandInCall) => boolean>(), topics: new Set<string | undefined>() };
   let surroundings: Surroundings;
@@ -91,6 +91,7 @@ export function createPerformer(host: Remote<Host>, journeys: ReadonlyMap<string
   return {
     ...attempts,
     act,
+    prepareActor,
     enter(given) {
       surroundings = given;
       attribution = new Attribution(given.idPrefix);

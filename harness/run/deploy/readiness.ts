@@ -39,6 +39,8 @@ export function createReadiness(
   const logs = new Map<string, () => Promise<boolean>>();
   const uncheckable = new Set<string>();
   const servers = new Set<string>();
+  /** At a port that nothing lists. */
+  const listening = new Set<string>();
 
   const progressOf = (name: string): Progress => {
     const known = progresses.get(name);
@@ -91,14 +93,14 @@ export function createReadiness(
     // It must end before the wait for all nodes does.
     const longestMs = options.awaitsSilent ? 0.9 * options.healthyMs : Math.min(patienceMs, options.healthyMs / 2);
     const runsForMs = nowMs - progress.runsSinceMs;
-    const mayListen = servers.has(name) || runsForMs >= Math.min(withoutSignMs, longestMs);
+    const mayListen = listening.has(name) || runsForMs >= Math.min(withoutSignMs, longestMs);
     const port = mayListen ? (openPortOf(options, name) ?? (await site.listeningPortsOf?.(name))?.[0]) : undefined;
     if (port === undefined && runsForMs < longestMs) {
       if (mayListen) await sleep(slowPollMs, options.signal).catch(() => undefined);
       return 'it lists no port, and has not connected to another service';
     }
     // One that listens is likely a server which calls nobody. Whether anybody calls it shows later.
-    if (port !== undefined) servers.add(name);
+    if (port !== undefined) listening.add(name);
     const limitMs = port === undefined ? longestMs : Math.min(withoutSignMs, longestMs);
     const advice = [
       port === undefined

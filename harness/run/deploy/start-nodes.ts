@@ -6,6 +6,7 @@ import { type Outside, trusting } from '../../../core/contracts/outside.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeAddress, NodePlace, NodePorts, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
+import { trustInPython } from '../../stand-ins/index.ts';
 import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import type { DeployOptions } from './options.ts';
@@ -69,7 +70,9 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
   const standIns = await deployStandIns(options, { nodes, certificate, identityOf, calleeOf });
   const peers = await openPeers(placed, standIns);
   const asGiven = commandsIn(places, peers, options, installs);
-  const specOf = servesHttps ? trustingStandIns(asGiven, sharedCa, outside) : asGiven;
+  const hasStripe = servesHttps && !installs && Object.values(target.standIns ?? {}).some(({ dialect }) => dialect);
+  const inPython = hasStripe ? trustInPython(path.resolve(options.runDirectory, 'python')) : undefined;
+  const specOf = servesHttps ? trustingStandIns(asGiven, sharedCa, outside, inPython) : asGiven;
   if (!servesHttps) refuseUncalledStandIns(options, nodes, specOf);
   const giveCertificate = async (node: TargetNode): Promise<void> => {
     if (certificate === undefined || !installs) return;
@@ -167,12 +170,19 @@ function refuseUncalledStandIns(
   );
 }
 
-function trustingStandIns(specOf: SpecOf, sharedCa: string, { onOwnTrust }: Outside): SpecOf {
+function trustingStandIns(
+  specOf: SpecOf,
+  sharedCa: string,
+  { onOwnTrust }: Outside,
+  inPython: ReturnType<typeof trustInPython> | undefined,
+): SpecOf {
   return (node, command) =>
     specOf(node, (placement) => {
       const given = command(placement);
       const onOwn = (variable: string): void => onOwnTrust(node.name, variable);
-      return given && { ...given, env: trusting(placement.tls?.ca ?? sharedCa, given.env, onOwn) };
+      if (given === undefined) return undefined;
+      const env = trusting(placement.tls?.ca ?? sharedCa, given.env, onOwn);
+      return { ...given, env: inPython?.(env) ?? env };
     });
 }
 

@@ -16,6 +16,7 @@ import { type FindStore, openStores, type Stores } from '../../stores/index.ts';
 import { mainPortOf, optionValuesOf } from '../../targets/index.ts';
 import { clientCaller } from '../deploy/client-links.ts';
 import type { Deployment } from '../deploy/index.ts';
+import { withTwinsAsReplicas } from '../deploy/twins.ts';
 import { createRemarks } from '../remarks.ts';
 import type { Run } from '../run.ts';
 import { heal } from '../settle/start-all-nodes.ts';
@@ -56,7 +57,7 @@ export async function openStage(
   const { config, target, workload, links, clock, recorder, idPrefix } = run;
   const { standIns } = deployment;
   const horizonMs = statedHorizonMs(run) ?? defaults.horizonMs;
-  const roles = new Map(deployment.nodes.map(({ name, role }) => [name, role]));
+  const roles = new Map(withTwinsAsReplicas(run, deployment.nodes).map(({ name, role }) => [name, role]));
   const unrest = (): Promise<string | undefined> =>
     withDeadline(run.signal, pendingWorkTimeoutMs, (signal) => target.unrest(deployment.addresses, signal));
   const activity = new Activity({

@@ -42,7 +42,6 @@ describe('services as processes', () => {
     ["app: { image: mariadb, volumes: ['.:/etc/mysql/conf.d'] }", 'would not read its settings'],
     ['app: { image: mariadb, command: --datadir=data }', 'has the option --datadir'],
     ['app: { image: mariadb, command: mysqld --log-bin=/var/lib/mysql/bin }', 'has the option --log-bin'],
-    ['app: { command: a, scale: 2 }', 'app has 2 replicas'],
     ['app: { command: a, expose: [1000-2000] }', 'app has 1001 ports'],
     ['app: { image: mysql }, api: { build: . }', 'has a command for app, api'],
   ])('are refused before they start, and not when the file is read: %s', (services, reason) => {

@@ -49,8 +49,7 @@ function commandsToGive(services: readonly Service[]): Readonly<Record<string, s
 }
 
 export function obstacleTo(service: Service): string | undefined {
-  const { name, replicas, ports, given, hasOwnCommand } = service;
-  if (replicas > 1) return `${name} has ${replicas} replicas, which share one name`;
+  const { name, ports, given, hasOwnCommand } = service;
   const inDockerfile = startInDockerfile(service)?.obstacle;
   if (inDockerfile !== undefined) return `the command in the Dockerfile of ${name} ${inDockerfile}`;
   const server = serverOf(service);

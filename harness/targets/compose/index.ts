@@ -10,16 +10,16 @@ import { requireShape } from '../../definition-problem.ts';
 import type { GivenCommand, TargetDefinition } from '../definition.ts';
 import type { OptionValues } from '../option-values.ts';
 import type { Ports } from '../ports.ts';
-import type { NodePlacement, Target, TargetNode } from '../target.ts';
+import type { NodePlacement, Target } from '../target.ts';
 import { notApplied, portsMax, refuseOtherSystem } from './as-processes.ts';
 import { filesOf } from './files.ts';
 import { startInComposeFile, startInDockerfile, variablesOfPort } from './from-dockerfile.ts';
-import { hostOf } from './hosts.ts';
 import { withMountedFiles } from './images/image.ts';
 import { imageOf, serverOf, usualCommandOf, usualPortOf } from './images/index.ts';
 import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
 import { type Location, openProject } from './project.ts';
+import { hostsOf, nodesOf, twinOf } from './replicas.ts';
 import { type Service, wordsRun } from './services.ts';
 import { quoted } from './shell.ts';
 
@@ -32,6 +32,8 @@ export interface ComposeOptions {
   readonly commands?: Readonly<Record<string, string>>;
   /** Services that the run doesn't need, such as a dashboard. */
   readonly without?: readonly string[];
+  /** By service, how many replicas it has, whatever the compose file says. */
+  readonly replicas?: Readonly<Record<string, number>>;
   /** The profiles that are switched on. Default: those of `COMPOSE_PROFILES`. */
   readonly profiles?: readonly string[];
   /** Hosts outside the project that its containers may call, such as `api.pay.example`. They reach no others. */
@@ -64,6 +66,7 @@ const locationSchema = z.union([oneLocation, z.array(oneLocation).min(1)], 'expe
 const schema = z.strictObject({
   commands: z.record(z.string(), z.string().min(1)).optional(),
   without: z.array(z.string()).optional(),
+  replicas: z.record(z.string(), z.int().min(1).max(20)).optional(),
   profiles: z.array(z.string().min(1)).optional(),
   outside: z.array(z.hostname('expected the name of a host, such as api.pay.example')).optional(),
   privateFiles: z.boolean().optional(),
@@ -79,15 +82,19 @@ const example = "compose('compose.yaml', { commands: { api: 'node server.js' }, 
 export function compose(location: Location | readonly Location[], options: ComposeOptions = {}): Parts {
   requireShape('compose', locationSchema, location, example);
   requireShape('compose', schema, options, example);
-  const { commands = {}, without = [], outside = [], privateFiles = false } = options;
+  const { commands = {}, without = [], replicas = {}, outside = [], privateFiles = false } = options;
   const { files, profiles, variablesOf, directory, defaults, read } = openProject(location, options.profiles);
   const mountAsIs = (options.mountAsIs ?? []).map((source) => path.resolve(directory, source));
   const { names } = read({});
-  const unknown = [...Object.keys(commands), ...without].find((name) => !names.includes(name));
+  const unknown = [...Object.keys({ ...commands, ...replicas }), ...without].find((name) => !names.includes(name));
   if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${names.join(', ')}`);
   const servicesWith = (values: OptionValues = {}): readonly Service[] =>
     read(values)
-      .started.filter(({ name, replicas }) => !without.includes(name) && replicas > 0)
+      .started.map((service) => ({
+        ...service,
+        replicas: new Map(Object.entries(replicas)).get(service.name) ?? service.replicas,
+      }))
+      .filter((service) => !without.includes(service.name) && service.replicas > 0)
       .map((service) =>
         Object.hasOwn(commands, service.name)
           ? { ...service, ...service.withoutBuild, hasOwnCommand: true }
@@ -107,19 +114,23 @@ export function compose(location: Location | readonly Location[], options: Compo
       files,
       profiles,
       without,
+      replicas,
       outside,
       mountAsIs,
       variablesOf,
-      hostsOf: (values) => new Map(servicesWith(values).map(({ name, given }) => [name, hostOf(given)])),
+      hostsOf: (values) => new Map(servicesWith(values).flatMap(hostsOf)),
       filesOf: (values) => ({ ...filesOf(servicesWith(values)), arePrivate: privateFiles, asIs: mountAsIs }),
     },
     services: (values) => ({
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),
       settings: new Map(
-        servicesWith(values).map((service) => {
+        servicesWith(values).map((service, _, all) => {
           const { name, environment, given } = service;
           const keepsFiles = given.volumes.some(({ type, read_only }) => type === 'volume' && read_only !== true);
-          return [name, { environment, command: wordsRun(service), keepsFiles }];
+          return [
+            name,
+            { environment, command: wordsRun(service), keepsFiles, twinOf: twinOf(service, all, commands) },
+          ];
         }),
       ),
       checkAsProcesses() {
@@ -135,14 +146,14 @@ export function compose(location: Location | readonly Location[], options: Compo
         { default: '', description: `A variable of the compose file. If empty: that of the environment, or ${value}` },
       ]),
     ),
-    prepare: ({ name }, placement, { targetOptions }) => {
+    prepare: ({ name, role }, placement, { targetOptions }) => {
       requireOwnName(name, placement);
-      const service = serviceOf(name, targetOptions);
+      const service = serviceOf(role, targetOptions);
       return service.hasOwnCommand ? undefined : serverOf(service)?.prepare?.(service, placement);
     },
-    start: ({ name }, placement, { targetOptions }) => {
-      const service = serviceOf(name, targetOptions);
-      return startOf(service, service.hasOwnCommand ? commands[name] : undefined, placement);
+    start: ({ role }, placement, { targetOptions }) => {
+      const service = serviceOf(role, targetOptions);
+      return startOf(service, service.hasOwnCommand ? commands[role] : undefined, placement);
     },
     // A broker takes seconds to start, and many times as long on a busy machine.
     readyWithinMs: 90_000,
@@ -153,13 +164,6 @@ export function compose(location: Location | readonly Location[], options: Compo
       }),
     ),
   };
-}
-
-function nodesOf({ name, replicas }: Service): readonly TargetNode[] {
-  return Array.from({ length: replicas }, (_, index) => ({
-    name: replicas === 1 ? name : `${name}-${index + 1}`,
-    role: name,
-  }));
 }
 
 /** None for a service that listens nowhere, such as a worker. */

@@ -30,9 +30,8 @@ export const calls = ({ dependsOn, environment }: Service, name: string): boolea
   dependsOn.has(name) || Object.values(environment).some((value) => value.split(/[^\w-]/).includes(name));
 
 function obstacleOf(service: Service): Omit<Obstacle, 'service'> | undefined {
-  const { name, replicas, ports, given } = service;
+  const { name, ports, given } = service;
   const why = obstacleTo(service);
-  if (why !== undefined && replicas > 1) return { why, remedy: 'in the compose file: deploy: { replicas: 1 }' };
   if (why !== undefined && ports.length > portsMax) return { why, remedy: 'list fewer in the compose file' };
   const isMongo = /^(?:.*\/)?mongo(?:[:@]|$)/.test(given.image ?? '') && service.command.length === 0;
   const command = isMongo ? 'exec mongod --dbpath "$DATA_DIR" --bind_ip_all' : 'exec …';

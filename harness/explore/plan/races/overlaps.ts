@@ -16,8 +16,11 @@ export interface Overlap {
   readonly nth: number;
   /** The hold ends once a request like this has come, and what follows it has paused. */
   readonly awaited: TrafficRecord;
-  /** `poll`: it counts when it is sent during the hold. `work`: when it has brought work, also just before the hold. */
-  readonly counts: 'poll' | 'work' | 'work again';
+  /**
+   * `poll`: it counts when it is sent during the hold. `work`: when it has brought work, also just before the hold.
+   * `meanwhile`: when it is answered during the hold. `work again`: the same, after its broker has lost the consumer.
+   */
+  readonly counts: 'poll' | 'work' | 'meanwhile' | 'work again';
   /** The role through which the work is handed over. */
   readonly via?: string;
   /** When it should have come. Absent: not known. */
@@ -36,6 +39,24 @@ const writesOf = (role: string, seams: readonly Recorded[]): readonly Recorded[]
     ({ from, record, isPoll }) => from === role && !isPoll && record.purpose === 'work' && isDurable(record),
   );
 
+const isFromStandIn = ({ from }: SeenSeam, nodesOf: NodeCount): boolean => from !== clients && nodesOf(from) === 0;
+
+/** A provider gives up on a webhook that waits much longer, and sends it again. */
+const overtakesWithinMs = 2500;
+
+/** Holds each webhook until the first such request behind it is done. */
+function overtaking(
+  isRival: (later: Recorded, webhook: Recorded) => boolean,
+  actors: Overlap['actors'],
+): OverlapKind['find'] {
+  return (seams, nodesOf) =>
+    seams.flatMap((held, at) => {
+      const rival = isFromStandIn(held, nodesOf) ? seams.slice(at + 1).find((one) => isRival(one, held)) : undefined;
+      if (rival === undefined || rival.atMs - held.atMs > overtakesWithinMs) return [];
+      return { held, awaited: rival.record, counts: 'meanwhile', actors };
+    });
+}
+
 export const overlapKinds: readonly OverlapKind[] = [
   {
     name: 'race-workers',
@@ -53,7 +74,7 @@ export const overlapKinds: readonly OverlapKind[] = [
     inWords: ({ request }) => `work that was handed over is done before ${request}`,
     find: (seams, nodesOf) =>
       seams.flatMap((seam) => {
-        const isWebhook = seam.from !== clients && nodesOf(seam.from) === 0;
+        const isWebhook = isFromStandIn(seam, nodesOf);
         const awaited =
           seam.poll?.record ??
           (isWebhook || seam.isPoll || seam.record.purpose === 'delivery' ? seam.record : undefined);
@@ -81,6 +102,16 @@ export const overlapKinds: readonly OverlapKind[] = [
           ? { held, awaited: record, counts: 'work again', actors: ['first delivery', 'second delivery'] }
           : [];
       }),
+  },
+  {
+    name: 'race-webhooks',
+    inWords: ({ request }) => `the next webhook overtakes ${request}`,
+    find: overtaking((later, webhook) => later.from === webhook.from, ['first webhook', 'second webhook']),
+  },
+  {
+    name: 'race-step',
+    inWords: ({ request }) => `the customer's next step overtakes ${request}`,
+    find: overtaking(({ from, view }) => from === clients && view?.mayWrite === true, ['webhook', 'customer']),
   },
 ];
 

@@ -1,14 +1,13 @@
 /** Makes trials of the races of a journey: those that it has without a word of the user's, and that of `t.race`. */
 import type { PlacedFailure, Seam } from '../../../../core/evidence/exploration.ts';
-import { isRepeatable } from '../../../../nemesis/aimed/failures.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { Ends, NodeCount } from '../failures.ts';
 import type { PlannedTrial } from '../plan.ts';
 import { type Ranking, rankOfRound } from '../ranking.ts';
-import { traitsOf } from '../seam-kinds.ts';
-import { type SeenSeam, seamName } from '../seams.ts';
+import { isTableOf, objectsOf, type SeenSeam, seamName } from '../seams.ts';
 import { overlapKinds, overlapsIn } from './overlaps.ts';
-import { otherSide, pointsIn, type Race, type Side, type Traced, traceIn } from './race.ts';
+import { isSentTwice, labelOf, otherSide, pointsIn, type Race, type Side, type Traced } from './race.ts';
+import { type Journey, racesIn } from './rivals.ts';
 
 /** The columns of the table of trials. */
 export const raceKinds: readonly { readonly name: string; inWords(ends: Ends): string }[] = [
@@ -28,12 +27,12 @@ const placed = (failure: string, { from, to, request }: Seam, inWords: string): 
 
 /** `comeFirst`: a request that is sent twice may spoil the system for all later trials. */
 export function automaticRaces(
-  journey: string,
-  seams: readonly SeenSeam[],
+  whole: Journey,
   nodesOf: NodeCount,
   ranking: Ranking,
   comeFirst: boolean,
 ): readonly PlannedTrial[] {
+  const { name: journey, seams } = whole;
   const overlaps = overlapKinds.flatMap((kind) =>
     overlapsIn(kind, seams, nodesOf).map((overlap) => ({
       name: `${journey}: ${kind.name} ${seamName(overlap.held)}`,
@@ -45,25 +44,11 @@ export function automaticRaces(
       rank: rankOfRound('overlap'),
     })),
   );
-  const repeats = seams.flatMap((seam) => {
-    const race = repeatOf(journey, seam, seams, nodesOf);
-    return race === undefined ? [] : schedulesOf(race, comeFirst ? firstRank : ranking.rankOfDoubleClick(seam));
+  const repeats = racesIn(whole, nodesOf, comeFirst).flatMap((race) => {
+    const rank = race.second ? rankOfRound('overlap') : ranking.rankOfDoubleClick(race.repeated as SeenSeam);
+    return schedulesOf(race, comeFirst ? firstRank : rank);
   });
   return [...overlaps, ...repeats].map((trial) => ({ ...trial, isOptional: true }));
-}
-
-/** A step of the customer's that writes, or a webhook. */
-function repeatOf(journey: string, seam: SeenSeam, all: readonly SeenSeam[], nodesOf: NodeCount): Race | undefined {
-  const { record, view, from, to } = seam;
-  if (record === undefined || view === undefined || !isRepeatable(view) || nodesOf(from) > 0 || nodesOf(to) === 0)
-    return undefined;
-  const inner = all.filter((one) => nodesOf(one.from) > 0);
-  const trace = traceIn(inner, record.receivedAt, record.respondedAt ?? record.endedAt);
-  if (traitsOf(seam, all)[0] === 'read' || trace.requests.every((one) => one.record.effect === 'none'))
-    return undefined;
-  const actors =
-    from === clients ? (['first click', 'second click'] as const) : (['first delivery', 'second delivery'] as const);
-  return { journey, actors, repeated: seam, traces: [trace, trace] };
 }
 
 /** Counted among the requests of its actor. */
@@ -78,11 +63,30 @@ export function seamOfActor({ actors, repeated }: Race, side: Side, { seam, occu
 /** Pairs of preemptions grow with the square of this. */
 const pairedPointsMax = 12;
 
-export function schedulesOf(race: Race, rank = firstRank - 2): readonly PlannedTrial[] {
-  const { journey, actors, repeated, traces } = race;
+/**
+ * A race is likeliest where an actor has read a row that was there before the journey, and is about to write it, as the
+ * other does too. At its COMMIT it has the lock already, and may keep the other from coming as far.
+ */
+function isLikeliest({ traces }: Race, side: Side, point: Traced, shared: readonly string[]): boolean {
+  const { requests } = traces[side];
+  const at = requests.findIndex(({ record }) => record === point.record);
+  const isWrite = ({ record }: Traced): boolean => record.effect !== 'none';
+  const objectsIn = (some: readonly Traced[]): readonly string[] => some.flatMap(({ seam }) => objectsOf(seam));
+  const read = objectsIn(requests.slice(0, at + 1).filter((one) => !isWrite(one)));
+  const byOther = objectsIn(traces[otherSide(side)].requests.filter(isWrite));
+  const next = requests.slice(at + 1).find(isWrite);
+  if (next === undefined || next.seam.name.startsWith('COMMIT')) return false;
+  return objectsOf(next.seam).some(
+    (one) => read.includes(one) && byOther.includes(one) && shared.some((table) => isTableOf(one, table)),
+  );
+}
+
+/** `shared`: the tables in which it changes rows that were there before. */
+export function schedulesOf(race: Race, rank = firstRank - 2, shared: readonly string[] = []): readonly PlannedTrial[] {
+  const { journey, actors, repeated, second: rival, traces } = race;
   const nameOf = (side: Side, { seam, occurrence }: Traced): string =>
     repeated
-      ? `${repeated.request} after ${seamName(seam)}`
+      ? `${labelOf(race)} after ${seamName(seam)}`
       : `${actors[side]} after ${seamName({ ...seam, request: ownName({ seam, occurrence }) })}`;
   const inProse = repeated ? ['the first', 'the second'] : actors;
   const failureOf = (side: Side, point: Traced, lead = ''): PlacedFailure => {
@@ -90,11 +94,10 @@ export function schedulesOf(race: Race, rank = firstRank - 2): readonly PlannedT
     const inWords = `${lead}${inProse[otherSide(side)]} overtakes ${inProse[side]} after ${request}`;
     return placed('race', seamOfActor(race, side, point), inWords);
   };
-  const lead =
-    repeated &&
-    `${repeated.request} ${repeated.from === clients ? 'is clicked' : `of ${repeated.from} arrives`} twice, and `;
+  const twice = `${repeated?.from === clients ? 'is clicked' : `of ${repeated?.from} arrives`} twice`;
+  const lead = repeated && `${labelOf(race)} ${isSentTwice(race) ? twice : 'come at once'}, and `;
   const areAlike = new Set(traces.map(({ requests }) => requests.map(({ key }) => key).join())).size === 1;
-  const sides: readonly Side[] = repeated ? [0] : [0, 1];
+  const sides: readonly Side[] = repeated && rival?.by !== 'the same customer' ? [0] : [0, 1];
   return sides.flatMap((side) => {
     const other = otherSide(side);
     const order = [side, other];
@@ -110,7 +113,7 @@ export function schedulesOf(race: Race, rank = firstRank - 2): readonly PlannedT
         schedule: { race, order, points: [point] },
         // The author of a race has asked for it, so it gets more than a double click does.
         isReduced: point.isMain || (repeated === undefined && (side === 0 || !areAlike)),
-        rank: point.isMain ? rank : rank + 1,
+        rank: isLikeliest(race, side, point, shared) ? rank - 1 : point.isMain ? rank : rank + 1,
       };
       const pairs = (point.isMain ? seconds : []).map((second) => ({
         ...single,

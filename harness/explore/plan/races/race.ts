@@ -11,8 +11,10 @@ export type Side = 0 | 1;
 export interface Race {
   readonly journey: string;
   readonly actors: readonly [string, string];
-  /** The request that both actors send: a step, or a webhook. Absent: they are those of `t.race`. */
+  /** The request of the first actor, which is taken from its link: a step, or a webhook. Absent: it is a `t.race`. */
   readonly repeated?: SeenSeam;
+  /** That of the second, unless it is a copy. */
+  readonly second?: { readonly step: SeenSeam; readonly by: 'the same customer' | 'another customer' };
   readonly traces: readonly [Trace, Trace];
 }
 
@@ -43,6 +45,14 @@ export interface Schedule {
   readonly points: readonly Point[];
 }
 
+export const isSentTwice = ({ repeated, second }: Race): boolean => repeated !== undefined && second === undefined;
+
+/** What stands for its actors in the names of its trials. */
+export function labelOf({ repeated, second }: Race): string {
+  const rival = second?.by === 'another customer' ? ' of two customers' : second && ` and ${second.step.request}`;
+  return `${repeated?.request ?? ''}${rival ?? ''}`;
+}
+
 export const otherSide = (side: Side): Side => (side === 0 ? 1 : 0);
 
 export const keyOf = (from: string, to: string, name: string): string =>
@@ -56,7 +66,7 @@ export const serialSchedulesOf = (race: Race): readonly Schedule[] =>
       [1, 0],
     ] as const
   )
-    .slice(0, race.repeated ? 1 : 2)
+    .slice(0, isSentTwice(race) ? 1 : 2)
     .map((order) => ({ race, order, points: [] }));
 
 /** `from` and `to`: when the actor began and ended. */
@@ -97,5 +107,9 @@ export function pointsIn({ requests }: Trace): readonly (Traced & { readonly isM
 }
 
 /** As the subject of a sentence. */
-export const raceInWords = ({ journey, repeated }: Race): string =>
-  repeated === undefined ? `the race of ${journey}` : `${repeated.request} of ${journey}, sent twice,`;
+export function raceInWords(race: Race): string {
+  if (isSentTwice(race)) return `${labelOf(race)} of ${race.journey}, sent twice,`;
+  return race.repeated === undefined
+    ? `the race of ${race.journey}`
+    : `the race of ${labelOf(race)} in ${race.journey}`;
+}

@@ -18,6 +18,7 @@ import {
 } from '../system/index.ts';
 import { makeAttempt } from './attempt.ts';
 import { recordLate } from './late.ts';
+import { failRepeatedly } from './leaks.ts';
 import { RaceLearner } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Orders } from './races/serial-orders.ts';
@@ -161,11 +162,14 @@ export class AttemptRunner {
     const isShifted = isAtTurn && !(await this.#reconnect(attempt.learned));
     const context = await this.open();
     const earlierEnds = context.instance.system.ends.length;
+    const { trial } = attempt;
+    const isLeak = trial?.planned[0]?.kind.name === 'leak';
+    const unfailed = isLeak ? await failRepeatedly(context, { ...attempt, trial }) : undefined;
     const race = scheduleOf(attempt)?.race;
     const make = (): Promise<Outcome> => makeAttempt(context, attempt);
     const isRestored = race !== undefined && race.repeated === undefined;
     const ofStores = await (isRestored ? context.sameStart.around(make) : make());
-    const isReadBack = attempt.trial !== undefined && race === undefined;
+    const isReadBack = trial !== undefined && race === undefined && !isLeak;
     const read: WithReads = isReadBack
       ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
       : ofStores;
@@ -194,7 +198,8 @@ export class AttemptRunner {
       outcome.mistake === undefined
     )
       this.#held.set(attempt, recheck);
-    return isShifted ? { ...outcome, missed: 'no customer before it was served, so its turns may be others' } : outcome;
+    const missed = isShifted ? 'no customer before it was served, so its turns may be others' : unfailed;
+    return missed === undefined ? outcome : { ...outcome, missed };
   }
 
   /** Resolves with whether a restart explains some of this ending. */

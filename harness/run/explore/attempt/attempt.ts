@@ -5,6 +5,7 @@ import { noteAfterMs, parkAfterMs } from '../../stage/patience.ts';
 import { type Ageing, ageingOf } from './ageing.ts';
 import { disturb } from './between.ts';
 import { visitUnderFailures } from './inject.ts';
+import { visitWithLag } from './lag.ts';
 import { type Reading, read, seenIn } from './look.ts';
 import { type Look, nextStep } from './next-step.ts';
 import { visitWithOverlap } from './races/overlap.ts';
@@ -22,7 +23,8 @@ async function visitFor(context: AttemptContext, attempt: Attempt, ageing: Agein
   const { learned, trial, retries } = attempt;
   const schedule = scheduleOf(attempt);
   const [first] = trial?.planned ?? [];
-  if (first?.kind.isBetween) {
+  if (first?.kind.name === 'lag') return visitWithLag(instance, learned, first.seam.to, retries);
+  if (first?.kind.isUnaimed) {
     const apart = await disturb(instance, context.changeLog, first, learned.states.at(-1) ?? []);
     return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };
   }
@@ -104,7 +106,12 @@ export async function makeAttempt(context: AttemptContext, attempt: Attempt): Pr
       if (attempt.mayPark !== true) next = nextStep({ ...look, mayAge: false, mayPark: false });
     }
     if (next === 'wait') {
-      if (finding !== undefined && trial !== undefined && waited.calmMs > Math.max(noteAfterMs, learned.pauseMs))
+      if (
+        finding !== undefined &&
+        trial !== undefined &&
+        !attempt.isUnjudged &&
+        waited.calmMs > Math.max(noteAfterMs, learned.pauseMs)
+      )
         context.recorder.sight(finding, trial);
       await timesheet.during('horizon', () => wait.pause());
       signal.throwIfAborted();

@@ -20,6 +20,7 @@ export async function disturb(
     await instance.settle();
     return closed === 0 ? 'no connection stays open between two customers' : undefined;
   }
+  if (kind.failure.name !== 'restart') return undefined;
   const removed = async (): Promise<readonly string[]> =>
     (await changeLog.read()).filter(({ is, kind: of }) => is === 'removed' && of === 'rows').map(({ table }) => table);
   const before = await removed();

@@ -1,9 +1,18 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
-import { type Change, isAmong, leaveSenderInDoubt, type Observation, tableOfCall } from '../../../explore/index.ts';
+import {
+  type Change,
+  isAmong,
+  isSentTwice,
+  leaveSenderInDoubt,
+  type Observation,
+  tableOfCall,
+  tableOfEffect,
+} from '../../../explore/index.ts';
 import type { Busy } from '../../../journeys/quiet/index.ts';
 import type { Visit } from '../sources/index.ts';
 import { type Crash, killedBy, type LateChange } from '../system/index.ts';
+import { sameNumbersIn } from './races/numbers.ts';
 import type { Raced } from './races/visit.ts';
 import { aboutTables } from './tables.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
@@ -65,11 +74,12 @@ export function seenIn(
       orders && {
         race: {
           actors: race.actors,
-          isRepeat: race.repeated !== undefined,
+          isRepeat: isSentTwice(race),
           told: played?.told ?? [null, null],
           orders: orders.all,
         },
       }),
+    ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
     ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
     leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
     ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
@@ -82,10 +92,19 @@ export function seenIn(
       .find((role) => (instance.system.state.survives.get(role ?? '') ?? 'a kill') !== 'a kill'),
     unanswered: unansweredStep(attempt, visit),
     mayRepeatMail:
-      instance.crashes.length > 0 || overlap?.counts === 'work again' || leaveSenderInDoubt(planned, learned.seams),
-    failedCalls: planned.flatMap(({ kind, seam }) =>
-      kind.isBetween ? [] : tableOfCall(seam.to, seam.view?.path ?? ''),
-    ),
+      instance.crashes.length > 0 ||
+      (overlap?.counts === 'poll'
+        ? // Only a worker that has given up waiting doesn't know what it has done.
+          instance.seams.seen.some(({ record }) => record?.outcome !== 'completed')
+        : leaveSenderInDoubt(planned, learned.seams)),
+    failedCalls: planned.flatMap(({ kind, seam }) => {
+      if (kind.isUnaimed) return [];
+      const table = tableOfCall(seam.to, seam.view?.path ?? '');
+      const named = instance.system.standIns.calls.findLast(
+        (one) => one.countsAs && tableOfCall(one.standIn, one.path) === table,
+      );
+      return named === undefined ? table : tableOfEffect(named);
+    }),
   };
 }
 

@@ -37,6 +37,8 @@ export interface Attempt {
   readonly watchMs?: number;
   /** Absent: its trial never may. */
   readonly mayPark?: boolean | undefined;
+  /** It only prepares the attempt that counts. */
+  readonly isUnjudged?: boolean;
   /** Once it is over, and owns what it has made. */
   readonly beganMs?: number;
 }

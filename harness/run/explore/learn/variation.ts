@@ -3,13 +3,17 @@
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
 import {
   areSameState,
   briefly,
+  countOf,
   type Effect,
+  isOutside,
   isRecord,
   type Masks,
   minus,
+  tablesOf,
   withoutCodes,
   withoutPolls,
 } from '../../../explore/index.ts';
@@ -74,11 +78,33 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
       name: what,
       text: `${what} changes some time after the reads of ${name}, as a count does that is flushed from memory, so it is not compared`,
     })),
+    ...sentByTwo(plain[0], masks)
+      .map(({ table, nodes }) => ({
+        name: `${table} twice`,
+        text: `without faults, ${name} leaves the same in ${table} twice, once from each of ${nodes.join(' and ')}; if replicas should share that work, they lack a lock`,
+      }))
+      .filter((question) => !masks.isIgnored(question.name)),
     ...madeOnce(runs, masks).map((what) => ({
       name: what,
       text: `only the first run of ${name} changes ${what}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ignore it`,
     })),
   ];
+}
+
+/** The equal outside effects that replicas have caused, as those do that all have the same timer. */
+function sentByTwo({ changes, seams }: CleanRun, masks: Masks): readonly { table: string; nodes: readonly string[] }[] {
+  const outside = masks.effectsOf(changes).filter(isOutside);
+  return tablesOf(outside.filter((one) => countOf(one, outside) > 1)).flatMap((table) => {
+    const sent = seams.filter(({ to, record }) => table.startsWith(`${to}/`) && record?.effect === 'applied');
+    // Two mails differ in their ids and times.
+    const alike = groupBy(sent, ({ from, name, record }) =>
+      [from, name, record?.protocol === 'smtp' || record?.requestDigest].join(),
+    );
+    const senders = [...alike.values()].map((same) =>
+      [...new Set(same.map(({ record }) => record?.from ?? ''))].sort(),
+    );
+    return senders.flatMap((nodes) => (nodes.length > 1 ? { table, nodes } : [])).slice(0, 1);
+  });
 }
 
 /**

@@ -5,7 +5,14 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { digestOf, type ExploreSettings, entriesOf, type Log, type PlannedTrial } from '../../../explore/index.ts';
+import {
+  digestOf,
+  type ExploreSettings,
+  entriesOf,
+  type Log,
+  labelOf,
+  type PlannedTrial,
+} from '../../../explore/index.ts';
 import type { PreparedRun } from '../../prepare/index.ts';
 import type { Recorder } from './recorder.ts';
 
@@ -67,7 +74,7 @@ export function seenFrom(first: Log, { log, beganAfterMs }: LanePart): Log {
 
 /** The schedules of a race go together, because they share what is learned of it. */
 export const claimOf = ({ name, journey, schedule }: PlannedTrial): string =>
-  schedule === undefined ? name : `${journey}: race ${schedule.race.repeated?.request ?? ''}`;
+  schedule === undefined ? name : `${journey}: race ${labelOf(schedule.race)}`;
 
 /** Returns whether it is this lane's. */
 export function claim(claims: string, lane: number, what: string): boolean {

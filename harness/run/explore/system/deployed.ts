@@ -5,6 +5,7 @@ import { deferred } from '../../../../core/util/deferred.ts';
 import { readStory } from '../../../../reports/index.ts';
 import type { Deployment } from '../../deploy/index.ts';
 import { collectLog, lastLogLines } from '../../deploy/logs.ts';
+import { withTwinsAsReplicas } from '../../deploy/twins.ts';
 import { exercise } from '../../exercise.ts';
 import { openAimedFaults } from '../../inject/aimed-faults.ts';
 import type { PreparedRun } from '../../prepare/index.ts';
@@ -66,7 +67,7 @@ export async function connect(
   });
   const { stage, isSparing, visit } = await source.open(run, deployment);
   const state = await openState(run, deployment, stage, access);
-  const { nodes } = deployment;
+  const nodes = withTwinsAsReplicas(run, deployment.nodes);
   // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
   ends = ends.filter((end) => nodes.some(({ name }) => name === end.node));
   // Only the final reads judge such a system, and they tell of pending work themselves.

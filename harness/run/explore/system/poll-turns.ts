@@ -7,8 +7,8 @@ import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
 import { isDurable } from '../../../explore/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
-/** A turn ends after this time in any case, because its worker may have been killed. */
-const turnMs = 200;
+/** A turn ends once its worker has been silent for so long, because it may have been killed, and at the latest. */
+const turnMs = { silent: 300, most: 1200 };
 
 export class PollTurns {
   isSuspended = false;
@@ -19,7 +19,15 @@ export class PollTurns {
     /** By signature, by the arrival of the poll, and by the node that has found work. */
     const last = new Map<string, Deferred>();
     const open = new Map<number, Deferred>();
-    const claiming = new Map<string, Deferred>();
+    const claiming = new Map<string, { readonly turn: Deferred; readonly store: string }>();
+    const activeAt = new Map<string, number>();
+    const limit = async (worker: string): Promise<void> => {
+      for (let leftMs = turnMs.most; leftMs > 0; leftMs -= turnMs.silent) {
+        const before = activeAt.get(worker);
+        await clock.sleep(turnMs.silent);
+        if (activeAt.get(worker) === before || !claiming.has(worker)) return;
+      }
+    };
     const removeRule = plane.addRule({
       id: 'poll-turns',
       decide: (request) => {
@@ -29,9 +37,12 @@ export class PollTurns {
         const turn = deferred();
         last.set(signature, turn);
         open.set(request.receivedAt, turn);
-        void (before?.promise ?? Promise.resolve()).then(() => clock.sleep(turnMs)).then(turn.resolve, turn.resolve);
+        void (before?.promise ?? Promise.resolve())
+          .then(() => limit(request.edge.from))
+          .then(turn.resolve, turn.resolve);
         void turn.promise.then(() => {
           open.delete(request.receivedAt);
+          if (claiming.get(request.edge.from)?.turn === turn) claiming.delete(request.edge.from);
           if (last.get(signature) === turn) last.delete(signature);
         });
         return before && { label: 'in-turn', does: 'hold', until: before.promise };
@@ -39,9 +50,12 @@ export class PollTurns {
     });
     const stopListening = plane.onTraffic((record) => {
       const turn = open.get(record.receivedAt);
-      if (turn === undefined) return void (isDurable(record) && claiming.get(record.from)?.resolve());
+      const claim = claiming.get(record.from);
+      activeAt.set(record.from, record.endedAt);
+      // It may send its mail first, and note that afterwards.
+      if (turn === undefined) return void (isDurable(record) && claim?.store === record.to && claim.turn.resolve());
       if (background.periodOfFruitful(record) === undefined) turn.resolve();
-      else claiming.set(record.from, turn);
+      else claiming.set(record.from, { turn, store: record.to });
     });
     this.stop = () => {
       removeRule();

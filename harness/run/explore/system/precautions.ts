@@ -39,12 +39,20 @@ export const noticesOnForeignStores = ({ foreign }: RunningSystem['state'], allo
     return `the run may not have started ${store}, since ${why}; so ${spared}`;
   });
 
-/** Only stores are restarted between customers, and only those that were told to keep their data. */
+/**
+ * Only a replica lags. Only stores are restarted between customers, and only those that were told to keep their data.
+ * `seams`: of all journeys.
+ */
 export function isPossibleAt(
-  { survives }: RunningSystem['state'],
+  { survives, primariesOf }: RunningSystem['state'],
+  seams: readonly SeenSeam[],
   notice: (text: string) => void,
 ): (trial: PlannedTrial) => boolean {
+  // A pooler connects to a store too, but passes statements on.
+  const isReplica = (role: string): boolean =>
+    (primariesOf?.(role).length ?? 0) > 0 && !seams.some(({ from, view }) => from === role && view !== undefined);
   return ({ planned: [first] }) => {
+    if (first?.kind.failure.name === 'lag') return isReplica(first.seam.to);
     if (first?.kind.failure.name !== 'restart') return true;
     const survival = survives.get(first.seam.to);
     if (survival === 'nothing') notice(`${first.seam.to} is not restarted, since it was not told to keep its data`);

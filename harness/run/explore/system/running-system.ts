@@ -24,7 +24,10 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly settler: Settler;
-  readonly plane: Pick<ProxyPlane, 'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle'>;
+  readonly plane: Pick<
+    ProxyPlane,
+    'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle' | 'cut' | 'isConnected'
+  >;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save' | 'mistakes' | 'pendingWork'>;
   readonly state: StateReader;

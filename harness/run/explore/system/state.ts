@@ -128,6 +128,11 @@ export async function openState(
     ...rememberingAgeing(all),
     foreign,
     readsAsCalls,
+    primariesOf(store) {
+      const kindOf = (role: string): StoreKind | undefined => running.find((one) => one.store === role)?.kind;
+      const callees = nodes.flatMap(({ name, role }) => (role === store ? links.calleesOf(name) : []));
+      return kindOf(store) === undefined ? [] : callees.filter((node) => kindOf(roleOf(node)) === kindOf(store));
+    },
     volumesWithAllOf: files.volumesWithAllOf,
     survives: new Map(await Promise.all(found.map(survivalOf))),
     get stores() {

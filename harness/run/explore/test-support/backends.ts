@@ -1,4 +1,5 @@
 /** What the simulated services call: a database, a cache, a broker, and the stand-in of a payment provider. */
+import type { LinkCut } from '../../../../core/contracts/links.ts';
 import type { StandInCall, StandIns } from '../../../../core/contracts/stand-ins.ts';
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
@@ -17,7 +18,9 @@ export type Statement = readonly [name: string, write: Write];
 /** The client libraries of one process. Each call rejects if it gets no response, or an error. */
 export interface Clients {
   /** `order`: the id that the request carries. Without one, it is a poll. */
-  select<Value>(table: string, read: (rows: Rows) => Value, order?: string): Promise<Value>;
+  select<Value>(table: string, read: (rows: Rows) => Value, order?: string, connection?: number): Promise<Value>;
+  /** While its link is cut, it has the rows from before. */
+  selectAtReplica<Value>(table: string, read: (rows: Rows) => Value, order: string): Promise<Value>;
   /** Calls a function of the database that returns the keys of a table. */
   claim(table: string): Promise<readonly string[]>;
   /** Resolves with whether it has changed a row. */
@@ -31,6 +34,8 @@ export interface Clients {
 export interface Backends extends StoreReader {
   readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save'>;
   clientsOf(process: Process): Clients;
+  /** Only the link of the replica can be cut. */
+  cut(): LinkCut;
   /** The broker delivers each message to this node until it is acknowledged. */
   consume(node: string, handle: (process: Process, order: string, ack: () => Promise<unknown>) => Promise<void>): void;
 }
@@ -56,6 +61,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
     return tables.get(table) ?? (tables.set(table, new Map()).get(table) as Rows);
   };
   const apply = ([name, write]: Statement): boolean => write(rowsOf(name));
+  let lagging: typeof tables | undefined;
   const calls: StandInCall[] = [];
   const keptCalls: StandInCall[] = [];
   const saveCalls = (): (() => void) => {
@@ -78,9 +84,20 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
   const sql = <Value>(serve: () => Response<Value>) => ({ offers: ['fail'] as const, ...at(db, 'postgres', serve) });
 
   const clientsOf = (process: Process): Clients => ({
-    select: (table, read, order) =>
+    selectAtReplica: (table, read, order) =>
       call(process, {
         name: `SELECT ${table}`,
+        ...carrying(order),
+        ...at('replica-1', 'postgres', () => ({
+          status: 200,
+          effect: 'none',
+          value: read((lagging ?? tables).get(table) ?? new Map()),
+        })),
+      }),
+    select: (table, read, order, connection) =>
+      call(process, {
+        name: `SELECT ${table}`,
+        ...(connection && network.connections.add(connection) && { connection }),
         shape: order ? 'one' : 'all',
         ...carrying(order),
         ...sql(() => {
@@ -103,7 +120,13 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
         }),
       }),
     write: (order, statement) =>
-      call(process, { name: statement[0], mayWrite: true, ...carrying(order), ...sql(() => done(apply(statement))) }),
+      call(process, {
+        name: statement[0],
+        mayWrite: true,
+        ...carrying(order),
+        ...sql(() => done(apply(statement))),
+        ...(statement[0].endsWith(' keys') && { protocol: 'redis' }),
+      }),
     async transaction(order, statements) {
       const connection = ++serial;
       const shared = { connection, transaction: `t${connection}`, mayWrite: true, ...carrying(order) };
@@ -152,6 +175,14 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
   return {
     standIns: { calls, keptCalls, save: saveCalls },
     clientsOf,
+    cut() {
+      lagging = structuredClone(tables);
+      const heal = (): number => {
+        lagging = undefined;
+        return 1;
+      };
+      return { links: [], heal };
+    },
     consume(node, handle) {
       const deliverUntilAcknowledged = async (order: string): Promise<void> => {
         const message = { messages: [`m${++serial}`], isOneWay: true, ...carrying(order) };
@@ -197,5 +228,5 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
 
 function tableOf(name: string, rows: Rows): Table {
   const plain = [...rows].map(([key, row]) => [key, 'at' in row ? { ...row, at: anyTime } : { ...row }] as const);
-  return { name, kind: name === 'cache' ? 'cache' : 'rows', rows: new Map(plain) };
+  return { name, kind: name === 'cache' || name === 'keys' ? 'cache' : 'rows', rows: new Map(plain) };
 }

@@ -102,7 +102,12 @@ export function createNetwork(time: Time, latencyMs: number): Network {
     if (action.does === 'hold' || action.does === 'silence') await action.until;
     if (action.does === 'refuse' || action.does === 'silence' || (action.does === 'hold' && action.isLost?.()))
       return { faults, outcome: 'dropped' };
-    if (action.does === 'capture') return { faults, outcome: 'dropped' };
+    if (action.does === 'capture')
+      return {
+        faults,
+        outcome: 'dropped',
+        ...(action.response && { got: { status: action.response.status, effect: 'none' } }),
+      };
     if (action.does !== 'answer' && action.does !== 'fail') return forward(request, action);
     const status = action.does === 'answer' ? action.response.status : 500;
     return { faults, outcome: 'completed', got: { status, effect: 'none' } };

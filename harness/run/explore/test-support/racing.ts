@@ -1,5 +1,6 @@
 /** Simulated services with a race each, and with its repair. They are right as long as no two requests overlap. */
 import type { Clients, Rows } from './backends.ts';
+import { kinds } from './kinds.ts';
 import type { Process } from './nodes.ts';
 
 export interface Setting {
@@ -8,11 +9,18 @@ export interface Setting {
   readonly isRepaired: boolean;
   /** Never returns the same text twice. */
   fresh(): string;
+  /** The provider delivers it until it is accepted. The service gets `event` as its actor. */
+  webhook(id: string, event: string, delayMs: number): void;
 }
 
 export interface Racing {
   /** Those of `t.race`. Absent: one customer sends one request. */
   readonly actors?: readonly [string, string];
+  /** In place of one `POST /orders`. The service gets each as its actor. */
+  readonly steps?: readonly string[];
+  /** Between two steps. */
+  readonly thinksMs?: number;
+  readonly hasReplica?: true;
   /** Is made once, before the first customer. */
   seed?(db: Clients): Promise<unknown>;
   /** Resolves with the status. */
@@ -69,6 +77,7 @@ const job: Racing = {
 };
 
 const races = {
+  ...kinds,
   signup: {
     async serve({ db, isRepaired, fresh }, id) {
       if (await db.select('users', (rows) => [...rows.values()].some((row) => row['id'] === id), id)) return 409;

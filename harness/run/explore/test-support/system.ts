@@ -18,7 +18,7 @@ import { carrying, createBackends } from './backends.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
-import { type Program, racing, racingProgram } from './racing.ts';
+import { type Program, type Racing, racing, racingProgram } from './racing.ts';
 import { Service } from './shop.ts';
 
 const roleOf = (node: string): string => node.replace(/-1$/, '');
@@ -30,7 +30,8 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   const { plane } = network;
   const services = new Map<Process, Program>();
   let serial = 0;
-  const nodes = startNodes(time, ['api', 'worker', 'db', 'broker'], {
+  const replicas = shop.race && racing[shop.race.name].hasReplica ? ['replica'] : [];
+  const nodes = startNodes(time, ['api', 'worker', 'db', 'broker', ...replicas], {
     startMs: shop.startMs,
     hasRestartPolicy: shop.mistake !== 'no restart policy',
     onStart(process) {
@@ -41,6 +42,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
             process,
             isRepaired: shop.race.isRepaired,
             fresh: () => `k${++serial}`,
+            webhook: (...given) => void deliver(...given),
           })
         : new Service(shop, process, db, time, () => ++serial);
       services.set(process, service);
@@ -55,7 +57,31 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   backends.consume('worker-1', (process, order, ack) => serviceOf(process).consume(order, ack));
   await nodes.untilReady();
 
-  const pendingWork = (): undefined => undefined;
+  const send = (
+    from: string,
+    order: string,
+    name: string,
+    handle: (service: Program) => Promise<number>,
+  ): Promise<number | undefined> => {
+    const mayWrite = !name.startsWith('GET');
+    const serve = async () => {
+      const status = await nodes.runOn('api-1', (process) => handle(serviceOf(process)).catch(() => 503));
+      return { status, effect: !mayWrite ? 'none' : status < 300 ? 'applied' : 'unknown' } as const;
+    };
+    const request = { name, from, to: 'api-1', protocol: 'http1', mayWrite, ...carrying(order), serve };
+    return time.within(customerMs.deadline, network.send(request)).then((response) => response?.status);
+  };
+  let webhooks = 0;
+  const deliver = async (order: string, event: string, delayMs: number): Promise<void> => {
+    webhooks += 1;
+    do await time.sleep(delayMs);
+    while (
+      nodes.isStarted &&
+      (await send('pay.example', order, 'POST /webhook', (api) => api.order(order, event))) !== 200
+    );
+    webhooks -= 1;
+  };
+  const pendingWork = (): string | undefined => (webhooks === 0 ? undefined : 'a webhook');
   const activity = new Activity({
     ...clock,
     plane,
@@ -83,14 +109,15 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     clock,
     settler,
     startedAt,
-    plane,
+    plane: { ...plane, cut: backends.cut },
     signal: new AbortController().signal,
     nodes: nodes.all,
     ends: nodes.ends,
     standIns: { ...backends.standIns, mistakes: [], pendingWork },
     state: {
       ...together([backends, queues]),
-      stores: ['db', 'broker'],
+      stores: ['db', 'broker', ...replicas],
+      primariesOf: (store) => (store === 'replica' ? ['db-1'] : []),
       survives: new Map([['db', 'a kill']]),
       foreign: new Map(),
     },
@@ -100,23 +127,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     arm: armOn(network, nodes, clock),
     visit(_journey, customer) {
       const order = `q${String(++serial).padStart(idLengths.key - 1, '0')}`.padEnd(idLengths.id, '0');
-      const send = (name: string, handle: (service: Program) => Promise<number>): Promise<number | undefined> => {
-        const serve = async () => {
-          const status = await nodes.runOn('api-1', (process) => handle(serviceOf(process)).catch(() => 503));
-          return { status, effect: status < 300 ? 'applied' : 'unknown' } as const;
-        };
-        const request = {
-          name,
-          from: clients,
-          to: 'api-1',
-          protocol: 'http1',
-          mayWrite: true,
-          ...carrying(order),
-          serve,
-        };
-        return time.within(customerMs.deadline, network.send(request)).then((response) => response?.status);
-      };
-      return visit(shop, order, customer, time, send);
+      return visit(shop, order, customer, time, (name, handle) => send(clients, order, name, handle));
     },
     kill: (node) => nodes.driver.kill(node),
     stop: (node) => nodes.driver.stop(node),
@@ -181,7 +192,7 @@ async function visit(
     }
   };
   const hasCart = !noise.includes('cart') || (await step('POST /carts', (api) => api.addToCart(order)));
-  const actors = ofRace && racing[ofRace.name].actors;
+  const { actors, steps: names, thinksMs = 0 }: Partial<Racing> = ofRace ? racing[ofRace.name] : {};
   const actorOf = (name: string): Actor => ({
     name,
     act: () =>
@@ -190,6 +201,11 @@ async function visit(
       ),
   });
   if (actors) await race?.([actorOf(actors[0]), actorOf(actors[1])]);
+  else if (names)
+    for (const name of names) {
+      if (!(await step(name, (api) => api.order(order, name)))) break;
+      await time.sleep(thinksMs);
+    }
   else if (hasCart) await step('POST /orders', (api) => api.order(order));
   return {
     steps,

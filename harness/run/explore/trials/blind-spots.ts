@@ -57,7 +57,7 @@ export async function describeBlindSpots(
     if (!rulings.isIgnored(role))
       questions.push({
         name: role,
-        text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target; if it has no part in the journeys, ignore it`,
+        text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target, or give it \`ready\`; if it has no part in the journeys, ignore it`,
       });
   for (const [link, ofLink] of groupBy(seams, ({ from, to }) => `${from} → ${to}`)) {
     if (ofLink.every(({ view }) => view)) continue;

@@ -25,7 +25,8 @@ export function expectedMsOf(
   const { failure, lasts, isLong } = first.kind;
   const waits = [
     failure.name === 'crash-point' || failure.name === 'restart' ? restartShare * startMs : 0,
-    failure.name === 'hold' ? delayMs : 0,
+    failure.name === 'hold' || failure.name === 'lag' ? delayMs : 0,
+    failure.name === 'leak' ? 2 * runMs : 0,
     isLong ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
   ];
   // About every other failure leaves the customer without an answer, and is made again with one who retries.

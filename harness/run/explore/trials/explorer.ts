@@ -162,14 +162,11 @@ export class Explorer {
       if (preventsValid) this.#recorder.doubtAtOnce(text);
       else this.#recorder.notice(text);
     this.#recorder.ask([...questions, ...blind.questions]);
-    this.#planner.precautions = precautionsFor(
-      instance.system,
-      all.flatMap(({ seams }) => seams),
-      this.#options,
-    );
+    const ofAll = all.flatMap(({ seams }) => seams);
+    this.#planner.precautions = precautionsFor(instance.system, ofAll, this.#options);
     this.#planner.expectedMsOf = (trial) =>
       expectedMsOf(trial, all.find(({ name }) => name === trial.journey) as Learned, pace);
-    const isPossible = isPossibleAt(instance.system.state, (text) => this.#recorder.notice(text));
+    const isPossible = isPossibleAt(instance.system.state, ofAll, (text) => this.#recorder.notice(text));
     const { earlier, others } = this.#options;
     const isChanged =
       earlier && changedSince(earlier, (journey) => all.find(({ name }) => name === journey)?.seams ?? []);
@@ -229,7 +226,10 @@ export class Explorer {
       spentMs: recorder.timesheet.take(),
       ...defined({ missed, mistake, apart }),
       isDisturbed: isDisturbed(outcome),
-      mayRetry: outcome.visit.mayRetry && entriesOf(recorder.log, 'spoilt').length === 0,
+      mayRetry:
+        outcome.visit.mayRetry &&
+        trial.planned[0]?.kind.name !== 'leak' &&
+        entriesOf(recorder.log, 'spoilt').length === 0,
       isAged: counts && outcome.hasAged && finding === undefined,
     });
   }

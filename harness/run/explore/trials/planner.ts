@@ -25,16 +25,18 @@ import type { Recorder } from '../record/index.ts';
 
 /** All single failures and races that the seams of a journey allow. */
 export function trialsOf(
-  { name, seams, race, repeatable }: Learned,
+  { name, seams, race, repeatable, states }: Learned,
   { instance: { nodesOf }, rulings, source }: AttemptContext,
 ): readonly PlannedTrial[] {
-  if (race !== undefined) return schedulesOf(race);
+  const effects = states.at(-1) ?? [];
+  const shared = effects.flatMap(({ is, table }) => (is === 'changed' ? table : []));
+  if (race !== undefined) return schedulesOf(race, undefined, shared);
   const isBookkeeping = (object: string, { to }: SeenSeam): boolean =>
     [object, `${to}/${object}`].some(rulings.isIgnored) || (isSuspectedTable(object) && !rulings.isNamed(object));
   const ranking = new Ranking(seams, { repeatable, isBookkeeping });
   return [
     ...trialsAt(name, seams, nodesOf, { ranking }),
-    ...automaticRaces(name, seams, nodesOf, ranking, source.checksEverything),
+    ...automaticRaces({ name, seams, effects, isBookkeeping }, nodesOf, ranking, source.checksEverything),
   ];
 }
 
@@ -131,7 +133,7 @@ export class Planner {
 /** A fault that lasts, or that holds a request, would reach other work too. */
 function mayOverlap({ planned: [first, second] }: PlannedTrial): boolean {
   if (first === undefined || second !== undefined || first.seam.view === undefined) return false;
-  const { failure, lasts, isBetween } = first.kind;
+  const { failure, lasts, isUnaimed } = first.kind;
   const isSilent = 'how' in failure && failure.how === 'silence';
-  return !['crash-point', 'hold'].includes(failure.name) && !isSilent && lasts === undefined && !isBetween;
+  return !['crash-point', 'hold'].includes(failure.name) && !isSilent && lasts === undefined && !isUnaimed;
 }

@@ -67,7 +67,8 @@ export class Races {
     this.#refused.set(race, `its orders can't be learned`);
     const text = `${raceInWords(race)} can't be judged: ${why}`;
     if (race.repeated === undefined) this.#recorder.doubt(text);
-    else this.#recorder.notice(text);
+    // That two requests may race was only a guess, and the table has its trials as not reached.
+    else if (race.second === undefined) this.#recorder.notice(text);
     return this.#refused.get(race) as string;
   }
 

@@ -82,13 +82,13 @@ export class TrialRunner {
   async #probeBefore({ learned, trial }: TrialAttempt): Promise<void> {
     const { attempt, unprobed } = this.#suspects.findLast((one) => one.unprobed) ?? {};
     if (attempt === undefined || unprobed === undefined || !this.runner.options.canReset) return;
-    if (attempt.learned === learned && !trial.planned.some(({ kind }) => endsNode(kind) || kind.isBetween)) return;
+    if (attempt.learned === learned && !trial.planned.some(({ kind }) => endsNode(kind) || kind.isUnaimed)) return;
     if ((await this.runner.probe(attempt.learned, unprobed)) === undefined) this.#suspects = [];
     else await this.findCulprit();
   }
 
   #needsProbe({ trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
-    if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isBetween)))
+    if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isUnaimed)))
       return true;
     if (!isOpen(finding)) return false;
     const isNew = !standingIn(this.recorder.log).some(({ ending }) => ending.id === finding.id);

@@ -17,7 +17,7 @@ import { requestName } from '../../../journeys/quiet/background.ts';
  */
 export const pickableFailures = failureKinds.filter(
   (kind): kind is FailureKind & { readonly failure: Failure } =>
-    !['crash-point', 'deadlock'].includes(kind.failure.name) && !kind.isBetween,
+    !['crash-point', 'deadlock'].includes(kind.failure.name) && !kind.isUnaimed,
 );
 
 /** What tells a poll that has found work from an empty one. */

@@ -4,6 +4,7 @@ import {
   type Answers,
   answerOf,
   type Change,
+  isSentTwice,
   type Masks,
   minus,
   type Order,
@@ -33,6 +34,7 @@ import { Halt, isUnrepeatable } from '../../system/index.ts';
 import { recordLate } from '../late.ts';
 import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext } from '../types.ts';
+import { numberedIn } from './numbers.ts';
 import type { Orders } from './serial-orders.ts';
 import { rememberingRoute } from './stand-in-memory.ts';
 import { visitInRace } from './visit.ts';
@@ -134,7 +136,9 @@ export class RaceLearner {
     const changesOf = (runs: readonly OrderRun[]): readonly (readonly Change[])[] => runs.map(({ changes }) => changes);
     const serial: OrderRun[][] = [];
     for (const { order } of serialSchedulesOf(race)) {
-      const runs = [await run(order), await run(order)];
+      const first = await run(order);
+      if (order[0] === 0) this.#refuseDependent(race, first);
+      const runs = [first, await run(order)];
       // The masks of a journey mostly fit its double click. New ones need three runs.
       if (!isRepeat || masks.differ(changesOf(runs))) {
         runs.push(await run(order));
@@ -144,14 +148,14 @@ export class RaceLearner {
     }
     for (const runs of serial) this.#refuseVarying(learned.name, runs, masks);
     const varying = serial.flatMap((runs) => masks.suspect(changesOf(runs)));
-    const alone = isRepeat ? [await run([0])] : [await run([0]), await run([1])];
+    const alone = isSentTwice(race) ? [await run([0])] : [await run([0]), await run([1])];
     const own = [...serial.map(([first]) => first as OrderRun), ...alone].map(({ told, changes }) => ({
       told,
       effects: masks.effectsOf(changes),
     }));
     const mirrored = own.map(({ told: [a, b], effects }): Order => ({ told: [b, a], effects }));
     const nobody: Order = { told: [null, null], effects: masks.effectsOf(alone[0]?.before ?? []) };
-    const all = [...own, ...(isRepeat ? mirrored : []), nobody];
+    const all = [...own, ...(isSentTwice(race) ? mirrored : []), nobody];
     const hasCheck = [...serial.flat(), ...alone].every(({ holds }) => holds);
     const changesNothing = ({ effects }: Order): boolean =>
       minus(effects, nobody.effects).length + minus(nobody.effects, effects).length === 0;
@@ -159,7 +163,16 @@ export class RaceLearner {
       throw this.#refusal(`its serial runs change nothing: ${toldInWords(all[0]?.told)}`, isRepeat);
     const [setUp = '', other] = new Set([...serial.flat(), ...alone].map(({ visit }) => answerOf(visit.steps)));
     if (isRepeat && other !== undefined) throw this.#refusal('it comes at another step of the journey each time', true);
-    return { orders: { all, masks, varying, setUp, hasCheck }, serial };
+    // A restore sets counters back, and what a double click numbers twice is doubled anyway.
+    const numbered = numberedIn(race.second?.by === 'another customer' ? changesOf(serial.flat()) : []);
+    return { orders: { all, masks, varying, numbered, setUp, hasCheck }, serial };
+  }
+
+  /** The customer has got an empty answer to the first step, and the second may have needed more. */
+  #refuseDependent({ repeated, second }: Race, { told }: OrderRun): void {
+    const isAsEver = [repeated, second?.step].every((seam, side) => told[side]?.[0]?.status === seam?.record?.status);
+    if (second !== undefined && !isAsEver)
+      throw new Halt('not-repeatable', `one after the other, they get ${toldInWords(told)}`);
   }
 
   #refuseVarying(name: string, runs: readonly OrderRun[], masks: Masks): void {

@@ -35,12 +35,16 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
   const note = (record: TrafficRecord): void => {
     const isFruitful =
       background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
-    if (record.from === clients || (background.includes(record) && !isFruitful)) return;
+    if (
+      (record.from === clients && !(counts === 'meanwhile' && isFruitful)) ||
+      (background.includes(record) && !isFruitful)
+    )
+      return;
     const isDuringHold =
       now.hit !== undefined && record.receivedAt !== now.hit.receivedAt && record.endedAt < now.releasedAt;
     now.hasCome ||= isFruitful && (counts === 'work' || isDuringHold);
     now.activeAt = clock.now();
-    const isOfHolder = instance.roleOf(record.from) === held.from;
+    const isOfHolder = counts === 'meanwhile' ? now.hit !== undefined : instance.roleOf(record.from) === held.from;
     const isOfOther = isDuringHold || (counts === 'work' && (isFruitful || !isOfHolder));
     if (isOfOther || isOfHolder) story.did(isOfOther ? 1 : 0, record, record);
   };
@@ -105,7 +109,7 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
       ...(now.hit === undefined && { missed: `${held.request} did not come` }),
       ...(now.hit !== undefined &&
         !hasMet && {
-          apart: `they never overlapped, since no ${counts === 'poll' ? 'other poll' : 'delivery'} came meanwhile`,
+          apart: `they never overlapped, since no ${counts === 'poll' ? 'other poll' : counts === 'meanwhile' ? awaited.name : 'delivery'} came meanwhile`,
         }),
     };
   } finally {

@@ -4,7 +4,8 @@
  * block, can hide a race, but can't invent one.
  *
  * It holds responses rather than requests, because a request that waits on a shared connection, as to Redis, would keep
- * the other actor's from the server.
+ * the other actor's from the server. But a response that waits there keeps the other's from the service. So after Redis
+ * it holds the next request instead, if that goes elsewhere.
  */
 
 import type { Choice, FaultAction, RequestView, SeenResponse } from '../../../../../core/contracts/links.ts';
@@ -41,6 +42,8 @@ class Actor {
   /** While it is frozen. */
   thaw: Deferred | undefined;
   point: Point | undefined;
+  /** The response at its point has passed, and its next request is held. */
+  isPastPoint = false;
   /** It has frozen itself in this turn. */
   stop: 'at its point' | 'spinning' | undefined;
   /** By key: all its requests, and those of this turn. */
@@ -156,7 +159,7 @@ export class Scheduler {
     const actor = this.#actors[side];
     const other = this.#actors[otherSide(side)];
     const beganAt = clock.now();
-    Object.assign(actor, { point, stop: undefined, activeAt: beganAt });
+    Object.assign(actor, { point, isPastPoint: false, stop: undefined, activeAt: beganAt });
     actor.inTurn.clear();
     this.#running = side;
     this.#story.goesOn(side);
@@ -237,29 +240,47 @@ export class Scheduler {
     actor.activeAt = system.clock.now();
     if (request.purpose === 'work') actor.work.push({ key, request });
     if (request.isOneWay === true) return void this.#story.did(side, request);
-    actor.open.add(request);
+    const mayStop = (): boolean =>
+      !this.#isFree && side === this.#running && actor.thaw === undefined && actor.told === undefined;
+    if (actor.isPastPoint && request.protocol !== 'redis' && mayStop()) {
+      actor.isPastPoint = false;
+      const thaw = this.#stop(side, { key, request });
+      // It can't be asked about its response too, so that counts as done.
+      if (request.protocol === 'http1')
+        return { label: 'held', does: 'hold', until: thaw.then(() => this.#story.did(side, request)) };
+      void thaw.then(() => actor.open.add(request));
+    } else actor.open.add(request);
     const choose = (seen: SeenResponse | undefined): Promise<Choice> | undefined => {
       actor.open.delete(request);
       actor.activeAt = system.clock.now();
       // A lock is released before the response to its COMMIT comes, so a frozen actor's row waits with its response.
       if (actor.thaw === undefined) this.#story.did(side, request, seen);
       else void actor.thaw.promise.then(() => this.#story.did(side, request, seen));
-      if (
-        (isPoint || spins) &&
-        !this.#isFree &&
-        side === this.#running &&
-        actor.thaw === undefined &&
-        actor.told === undefined
-      ) {
-        actor.stop = isPoint ? 'at its point' : 'spinning';
-        if (isPoint) actor.heldAt = { key, request };
-        actor.freeze();
-        this.#story.waits(side, isPoint ? undefined : 'keeps asking, and is held');
-        this.#wake();
-      }
+      if (isPoint && this.#goesElsewhere(side, actor.point)) actor.isPastPoint = true;
+      else if ((isPoint || spins) && mayStop()) void this.#stop(side, isPoint ? { key, request } : undefined);
       return actor.thaw?.promise.then(() => 'pass');
     };
     return { label: 'held', does: 'lose-response', heldUntil: actor.thaw?.promise, choose };
+  }
+
+  /** Resolves when it may go on. Without `heldAt`, it spins. */
+  #stop(side: Side, heldAt: Actor['heldAt']): Promise<void> {
+    const actor = this.#actors[side];
+    actor.stop = heldAt ? 'at its point' : 'spinning';
+    actor.heldAt = heldAt ?? actor.heldAt;
+    actor.freeze();
+    this.#story.waits(side, heldAt ? undefined : 'keeps asking, and is held');
+    this.#wake();
+    return actor.thaw?.promise ?? Promise.resolve();
+  }
+
+  /** Is this point at Redis, and does a request follow its response that can be held elsewhere? */
+  #goesElsewhere(side: Side, point: Point | undefined): boolean {
+    const { requests } = this.#schedule.race.traces[side];
+    const at = requests.findIndex(({ key, occurrence }) => key === point?.key && occurrence === point.occurrence);
+    const [here, next] = [requests[at]?.record, requests[at + 1]];
+    if (here?.protocol !== 'redis' || next === undefined || next.seam.view?.isOneWay === true) return false;
+    return next.record.protocol !== 'redis' && next.record.receivedAt >= (here.respondedAt ?? here.endedAt);
   }
 }
 

@@ -7,6 +7,8 @@ export interface Orders {
   readonly masks: Masks;
   /** What varies among its serial runs, and is not compared. */
   readonly varying: readonly string[];
+  /** The columns in which each new row gets the next number. */
+  readonly numbered: ReadonlyMap<string, number>;
   /** What the customer is told before a request that is sent twice. A webhook may come at another step each time. */
   readonly setUp: string;
   /** A check that expects one click says nothing about two. */

@@ -1,8 +1,8 @@
 /** The first half of an attempt at a race: the set-up, and then one schedule of its two actors. */
 
-import type { Deliver, Delivered } from '../../../../../core/contracts/links.ts';
+import type { Deliver, Delivered, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { type Schedule, type SeenSeam, seamName } from '../../../../explore/index.ts';
+import { type Race, type Schedule, type SeenSeam, seamName } from '../../../../explore/index.ts';
 import { saidIn } from '../../../../journeys/host/http.ts';
 import type { ToldStep } from '../../../../journeys/host/performance.ts';
 import { requestWaitMs } from '../../../stage/patience.ts';
@@ -27,7 +27,7 @@ export async function visitInRace(
   schedule: Schedule,
   atStart?: () => Promise<unknown>,
 ): Promise<Raced> {
-  const { repeated } = schedule.race;
+  const { repeated, second } = schedule.race;
   let playing: Promise<Played> | undefined;
   const play = async (acts: readonly [Act, Act]): Promise<Played> => {
     await untilCalm(instance);
@@ -39,7 +39,7 @@ export async function visitInRace(
   const visit =
     repeated === undefined
       ? await instance.visit(name, { retries: false, isFaultFree, race: ([a, b]) => (playing = play([a.act, b.act])) })
-      : await visitUntil(instance, name, repeated, pauseMs).then(({ visit: stopped, acts }) => {
+      : await capture(instance, name, repeated, second, pauseMs).then(({ visit: stopped, acts }) => {
           playing = acts && play(acts);
           return stopped;
         });
@@ -55,46 +55,91 @@ export async function visitInRace(
   };
 }
 
-const accepted = { status: 200, headers: {}, body: '' };
+interface Captured extends Pick<Injected, 'visit'> {
+  /** Two for each request that has come. */
+  readonly acts: readonly (readonly [Act, Act] | undefined)[];
+}
+
+/** Lets the customers come as far as the requests that race. */
+async function capture(
+  instance: Instance,
+  journey: string,
+  repeated: SeenSeam,
+  second: Race['second'],
+  pauseMs: number,
+): Promise<Pick<Injected, 'visit'> & { readonly acts: readonly [Act, Act] | undefined }> {
+  const isOfOne = second?.by === 'the same customer';
+  const { visit, acts } = await visitUntil(instance, journey, isOfOne ? [repeated, second.step] : [repeated], pauseMs);
+  const [own, next] = acts;
+  if (second === undefined || own === undefined) return { visit, acts: own };
+  if (isOfOne) return { visit, acts: next && [own[0], next[0]] };
+  await untilCalm(instance);
+  instance.seams.begin();
+  const other = await visitUntil(instance, journey, [repeated], pauseMs);
+  const ids = new Map([...visit.ids, ...[...other.visit.ids].map(([name, id]) => [`other-${name}`, id] as const)]);
+  return { visit: { ...visit, ids }, acts: other.acts[0] && [own[0], other.acts[0][0]] };
+}
 
 /**
- * Lets the customer come as far as this request, and takes it from the link. The customer gets no answer to it, as
- * after a double click in a browser, nor to any later one. A stand-in is told that its webhook has arrived.
+ * Takes these requests from their link. The customer gets no answer to the last, as after a double click in a browser,
+ * nor to any later one. An earlier one gets its usual status with an empty body, as does a webhook.
  */
 async function visitUntil(
   instance: Instance,
   journey: string,
-  seam: SeenSeam,
+  wanted: readonly SeenSeam[],
   pauseMs: number,
-): Promise<Pick<Injected, 'visit'> & { readonly acts: readonly [Act, Act] | undefined }> {
+): Promise<Captured> {
   const { plane, settler, signal } = instance.system;
-  let isCaught = false;
-  let acts = undefined as readonly [Act, Act] | undefined;
-  const actOf =
-    (deliver: Deliver): Act =>
-    async () => [stepOf(seam, await deliver())];
+  const acts: (readonly [Act, Act] | undefined)[] = wanted.map(() => undefined);
+  let caught = 0;
   const remove = plane.addRule({
     id: 'capture',
     decide(request) {
       const isOfCustomer = request.edge.from === clients && request.purpose === 'work';
-      if (isCaught) return isOfCustomer ? { label: 'request-dropped', does: 'refuse' } : undefined;
-      const seen = instance.seams.seamOf(request);
-      if (seen === undefined || seamName(seen) !== seamName(seam)) return undefined;
-      isCaught = true;
+      const [at, seam, seen] = [caught, wanted[caught], instance.seams.seamOf(request)];
+      if (
+        seam === undefined ||
+        seen === undefined ||
+        seamName(seen) !== seamName(seam) ||
+        (at > 0 && !isAsEver(request, seam))
+      )
+        return caught > 0 && isOfCustomer ? { label: 'request-dropped', does: 'refuse' } : undefined;
+      caught += 1;
+      const actOf =
+        (deliver: Deliver): Act =>
+        async () => [stepOf(seam, await deliver())];
       const take = ([first, second]: readonly [Deliver, Deliver]): void => {
-        acts = [actOf(first), actOf(second)];
+        acts[at] = [actOf(first), actOf(second)];
       };
-      return { label: 'duplicated', does: 'capture', take, ...(!isOfCustomer && { response: accepted }) };
+      const isAnswered = !isOfCustomer || caught < wanted.length;
+      return { label: 'duplicated', does: 'capture', take, ...(isAnswered && { response: emptyResponseTo(seam) }) };
     },
   });
   try {
     const visit = await instance.visit(journey, { retries: false });
-    const waitMs = seam.from === clients ? 0 : Math.max(requestWaitMs.inTrial(seam.atMs), pauseMs);
-    await settler.waitWhile(() => acts === undefined, waitMs, signal);
+    const [{ from, atMs }] = wanted as [SeenSeam];
+    const waitMs = from === clients ? 0 : Math.max(requestWaitMs.inTrial(atMs), pauseMs);
+    await settler.waitWhile(() => acts.includes(undefined), waitMs, signal);
     return { visit, acts };
   } finally {
     remove();
   }
+}
+
+/** After an empty answer, a step may lack the version that it would have sent back. A serial id may gain a digit. */
+function isAsEver({ headers }: RequestView, { view }: SeenSeam): boolean {
+  const usual = view?.headers ?? {};
+  const lengthOf = (of: typeof usual): number => Number(of['content-length'] ?? 0);
+  const hasAll = Object.keys(usual).every(
+    (name) => !/^(?:undefined|null)?$/.test(headers[name] ?? '') || usual[name] === '',
+  );
+  return hasAll && Math.abs(lengthOf(headers) - lengthOf(usual)) <= 2;
+}
+
+function emptyResponseTo({ from, record }: SeenSeam): InjectedResponse {
+  const status = from === clients ? (record?.status ?? 200) : 200;
+  return { status, headers: { 'content-type': 'application/json' }, body: status === 204 ? '' : '{}' };
 }
 
 function stepOf({ name }: SeenSeam, delivered: Delivered): ToldStep {
