@@ -37,7 +37,7 @@ export function createGithubReporter(
 
 /** An unknown checker is only a warning, because a run can be told to accept it. A violation always fails the run. */
 function annotations({ verdict, run }: ReportInput): readonly string[] {
-  const annotation = (command: 'error' | 'warning', title: string, text: string): string =>
+  const annotation = (command: 'error' | 'warning' | 'notice', title: string, text: string): string =>
     workflowCommand(command, title, `${text}\n${run.replayCommand}`);
   return [
     ...checkersByVerdict(verdict).flatMap(([name, result]) =>
@@ -64,7 +64,7 @@ function endingAnnotations(view: ExplorationView): readonly string[] {
       .filter(({ verdict }) => verdict !== 'valid')
       .map((ending) =>
         workflowCommand(
-          ending.verdict === 'invalid' ? 'error' : 'warning',
+          ending.knownBecause !== undefined ? 'notice' : ending.verdict === 'invalid' ? 'error' : 'warning',
           `${ending.journey}: ${ending.label}`,
           endingText(ending, view, false),
         ),
@@ -76,7 +76,7 @@ function endingAnnotations(view: ExplorationView): readonly string[] {
   ];
 }
 
-function workflowCommand(command: 'error' | 'warning', title: string, text: string): string {
+function workflowCommand(command: 'error' | 'warning' | 'notice', title: string, text: string): string {
   return `${letThrough('::')}${command} title=${escapeProperty(title)}::${escapeData(text)}`;
 }
 

@@ -81,6 +81,7 @@ function trialCases(view: ExplorationView, { run }: ReportInput): TestCase[] {
     view.crashes.flatMap(({ id, text, stack }) => (crashes.includes(id) ? [text, ...stack].join('\n') : []));
   const cases = view.cells.map(({ trial, verdict, meaning, endings }): TestCase => {
     const open = endings.filter((ending) => ending.verdict !== 'valid');
+    const isKnown = open.length > 0 && open.every(({ knownBecause }) => knownBecause !== undefined);
     const texts = open.map((ending) =>
       ending.trial === trial.name
         ? endingText(ending, view, true)
@@ -88,7 +89,7 @@ function trialCases(view: ExplorationView, { run }: ReportInput): TestCase[] {
     );
     return {
       name: trial.name,
-      outcome: verdict === undefined ? 'skipped' : outcomeOf(verdict, run.exitCode),
+      outcome: verdict === undefined || isKnown ? 'skipped' : outcomeOf(verdict, run.exitCode),
       message: open[0] === undefined ? meaning : `${whenOf(trial)}, ${open[0].summary} (${open[0].label})`,
       detail: [...crashesOf(trial), ...texts.map((text) => clip(text, maxDetailCharacters)), replay].join('\n\n'),
     };

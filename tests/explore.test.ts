@@ -87,6 +87,28 @@ describe('explore', () => {
     expect((await explored({ ...options, acceptFile: path.join(directory.path, 'ours.yaml') })).verdict).toBe('valid');
   });
 
+  it('fails only on what is not recorded as known, and says when that is gone', async () => {
+    const acceptFile = path.join(directory.path, 'gate.accepted.yaml');
+    writeFileSync(acceptFile, '');
+    const [known, other] = ['lost-response api>', 'error-after api>'];
+    const run = (mistake: string, ...only: string[]) => explored({ command: buying(mistake), only, acceptFile });
+    expect((await run('fresh-key', known)).exitCode).toBe(1);
+    expect((await runHarness(directory.path, `explore --record-known --accept-file ${acceptFile}`)).code).toBe(0);
+    expect(await run('fresh-key', known)).toMatchObject({
+      verdict: 'invalid',
+      exitCode: 0,
+      endings: [{ knownBecause: '' }],
+    });
+    expect(await run('fresh-key', known, other)).toMatchObject({
+      exitCode: 1,
+      endings: [{ newTrials: [expect.stringContaining(other)] }],
+    });
+    expect(await run('', known)).toMatchObject({
+      verdict: 'valid',
+      known: { gone: [expect.stringContaining('twice')] },
+    });
+  });
+
   it('makes the same trials in two lanes, and when it is stopped and resumed', async () => {
     const only = 'lost-re';
     // A lane counts once it has made a trial. The slow failures keep the first from making them all.

@@ -171,6 +171,10 @@ export interface Ending {
   readonly foundAfterMs: number;
   /** It came again without ageing, and stayed for the whole horizon. Absent: that was not tried. */
   readonly isConfirmed?: boolean;
+  /** The file of known endings has it, with this reason, which may be empty. It doesn't count for the exit code. */
+  readonly knownBecause?: string;
+  /** That file has it for some of its trials, but not for these. */
+  readonly newTrials?: readonly string[];
   /** What the accept file says. */
   readonly ruling?: { readonly is: 'accepted' | 'rejected'; readonly because: string };
 }
@@ -244,6 +248,8 @@ export interface Exploration {
   readonly rejected?: readonly string[];
   /** A notice for each entry of the accept file that nothing has matched. Absent: not all trials were chosen. */
   readonly unused?: readonly string[];
+  /** Of the file of known endings: the names of the questions that it has, and its endings that no longer come. */
+  readonly known?: { readonly file: string; readonly questions: readonly string[]; readonly gone: readonly string[] };
   /** Doubts of a run that was judged again: what its answers need besides. */
   readonly needs?: readonly string[];
   /** Work that a `valid` needs was left out, because the verdict was going to be invalid. */

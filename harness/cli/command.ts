@@ -7,6 +7,8 @@ export interface Flag {
   readonly name: string;
   /** Heading in the help. */
   readonly group: string;
+  /** Help only counts the flags of its group. */
+  readonly isFolded?: true;
   readonly kind: 'switch' | 'value' | 'list';
   /** Describes the value in the help: `--time <duration>`. */
   readonly placeholder?: string;

@@ -2,6 +2,7 @@
  * Writes the `--help` of the program and of each command. Lines have at most 100 characters, to fit into a usual
  * terminal.
  */
+import { groupBy } from '../../core/util/group-by.ts';
 import { brokenLines, painter } from '../../reports/index.ts';
 import { describeExitCodes } from '../config/index.ts';
 import type { CommandDescription, Example, Flag } from './command.ts';
@@ -41,7 +42,13 @@ export function describeProgram(
 }
 
 export function describeCommand(command: CommandDescription, colour: boolean): string {
-  const flags = [...command.flags, ...commonFlags];
+  const flags = [...command.flags.filter(({ isFolded }) => !isFolded), ...commonFlags];
+  const folded = [
+    ...groupBy(
+      command.flags.filter(({ isFolded }) => isFolded),
+      ({ group }) => group,
+    ),
+  ].map(([left, [first, ...rest]]) => ({ left, right: `--${first?.name} and ${rest.length} more` }));
   const groups = [...new Set(flags.map(({ group }) => group))];
   const leftWidth = Math.max(...flags.map((flag) => flagLabel(flag).length));
   return layout(colour, [
@@ -51,6 +58,7 @@ export function describeCommand(command: CommandDescription, colour: boolean): s
     ...groups.map(
       (group) => [group, columns(flags.filter((flag) => flag.group === group).map(flagRow), leftWidth)] as const,
     ),
+    ['More flags, which `harness test --help` describes', columns(folded, leftWidth)],
     ['Exit codes', describeExitCodes().split('\n')],
   ]);
 }

@@ -122,9 +122,12 @@ export {
 export {
   addRuling,
   isSuspectedTable,
+  KnownEndings,
+  knownFileOf,
   namesForeignKey,
   type Rulings,
   suspectsIn,
   usualAcceptFile,
+  withoutKnown,
 } from './policy/index.ts';
 export * from './verdict/index.ts';

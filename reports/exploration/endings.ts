@@ -46,7 +46,15 @@ function ranksOf(ending: Ending): readonly number[] {
   const severity = breaksPromise(ending) ? 0 : ending.kind === 'half done' && ending.isOutside ? 1 : 2;
   // Even if it is only to review, money that has moved for nothing matters more than a mail that came twice.
   const movesMoney = harms[harmOf(ending)] === 'money' && severity < 2 && verdict !== 'valid';
-  return [movesMoney ? 0 : 1, worstFirst.indexOf(verdict), Number(severity > 0), harmOf(ending), severity];
+  const isSettled = ending.knownBecause !== undefined || verdict === 'valid';
+  return [
+    Number(isSettled),
+    movesMoney ? 0 : 1,
+    worstFirst.indexOf(verdict),
+    Number(severity > 0),
+    harmOf(ending),
+    severity,
+  ];
 }
 
 function byHarm(one: Ending, other: Ending): number {
@@ -71,7 +79,7 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
   const { endings, trials } = exploration;
   return endings.toSorted(byHarm).map(({ story, ...ending }, position) => {
     const simplest = trials.find(({ name }) => name === ending.trial);
-    const { status, standing } = standingOf(ending, exploration);
+    const { status, standing } = withKnown(standingOf(ending, exploration), ending, exploration);
     const told = story as SubjectStory | undefined;
     return {
       ...ending,
@@ -100,6 +108,20 @@ export const sentenceOf = ({ when, summary }: ShownEnding): string =>
 
 function letterOf(position: number): string {
   return (position < 26 ? '' : letterOf(Math.floor(position / 26) - 1)) + String.fromCharCode(65 + (position % 26));
+}
+
+function withKnown(
+  { status, standing }: ReturnType<typeof standingOf>,
+  { knownBecause, newTrials }: Ending,
+  { known }: Exploration,
+): ReturnType<typeof standingOf> {
+  if (newTrials !== undefined)
+    return { status, standing: `${standing} It is in ${known?.file}, but new for: ${newTrials.join('; ')}.` };
+  if (knownBecause === undefined) return { status, standing };
+  return {
+    status: `${status}, known`,
+    standing: `Known in ${known?.file}${knownBecause === '' ? '.' : `: ${knownBecause}`}`,
+  };
 }
 
 function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { status: string; standing: string } {

@@ -88,7 +88,8 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
   return [
     ...tableParagraphs(view, style, layout.hasGrid),
     ...shown.map(([ending, ...alike], at) => {
-      const detail = ending?.verdict === 'valid' && !isWhole ? 'head' : (layout.details[at] ?? 'head');
+      const isSettled = ending?.verdict === 'valid' || ending?.knownBecause !== undefined;
+      const detail = isSettled && !isWhole ? 'head' : (layout.details[at] ?? 'head');
       return endingLines(ending as ShownEnding, view, style, detail, alike);
     }),
     leftOut.length === 0 ? [] : hanging('', 0, rest, quiet),
@@ -155,7 +156,10 @@ function endingLines(
   const labelled = (label: string, text: string | undefined): readonly string[] =>
     text ? hanging(paint('quiet', `   ${label}: `), label.length + 5, text) : [];
   if (detail === 'head') {
-    const rest = ending.ruling ? standingLines : labelled('Took effect', standingOutside(ending).join(', '));
+    const rest =
+      ending.ruling || ending.knownBecause || ending.newTrials
+        ? standingLines
+        : labelled('Took effect', standingOutside(ending).join(', '));
     return [...headLines(ending, style, alike), ...rest];
   }
   const isFull = detail === 'full';

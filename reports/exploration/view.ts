@@ -40,9 +40,12 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
   const { acceptFile, masks, notCompared = [], trials, shards } = exploration;
   const endings = showEndings(exploration);
   const cells = cellsOf(exploration, endings);
-  const [worst] = ['invalid', 'unknown'].flatMap((kind) => endings.filter((ending) => ending.verdict === kind));
+  const { file, gone = [], questions: knownQuestions = [] } = exploration.known ?? {};
+  const news = endings.filter(({ knownBecause }) => knownBecause === undefined);
+  const [worst] = ['invalid', 'unknown'].flatMap((kind) => news.filter((ending) => ending.verdict === kind));
   const unmade = trials.filter(({ isRequired, status }) => isRequired && status !== 'made');
-  const questions = questionsOf(exploration);
+  const questions = questionsOf(exploration).filter(({ name }) => !knownQuestions.includes(name));
+  const hasKnown = news.length < endings.length || knownQuestions.length > 0;
   const doubts = [
     ...exploration.doubts,
     ...(exploration.needs ?? []),
@@ -57,7 +60,10 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
       ? (verdict.checkers['endings'] ?? verdict).summary.replace(/\.$/, '')
       : made === 0
         ? ['No trial was made', ...doubts.slice(0, 1)].join(': ')
-        : [`${plural(made, 'trial')} found nothing`, ...doubts.slice(0, 1)].join(', but ');
+        : [
+            `${plural(made, 'trial')} found nothing${hasKnown ? ` that is not known in ${file}` : ''}`,
+            ...doubts.slice(0, 1),
+          ].join(', but ');
   const aged = trials.filter(({ isAged }) => isAged).length;
   const leftOut = [...notCompared, ...masks.map((name) => ({ name, why: 'different in every run' }))];
   const isPart = shards !== undefined && shards.made.length < shards.of;
@@ -70,6 +76,8 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
     tables: tablesOf(exploration, cells),
     doubts,
     notices: [
+      ...gone.map((text) => `gone, so take it out of ${file}: ${text}`),
+      ...(knownQuestions.length === 0 ? [] : [`known questions: ${knownQuestions.join(', ')}`]),
       ...(isPart ? [`this is only shard ${shards.made.join(', ')} of ${shards.of}`] : []),
       ...(aged === 0
         ? []
@@ -114,9 +122,10 @@ function headlineOf(ending: ShownEnding): string {
 function figuresOf({ trials }: Exploration, endings: readonly ShownEnding[], durationMs: number): string {
   const made = trials.filter(({ status }) => status === 'made');
   const seams = new Set(made.map(({ journey, failures }) => JSON.stringify([journey, failures[0]?.seam])));
-  const counts = [...groupBy(endings, ({ verdict }) => verdict)].map(
-    ([verdict, { length }], position) =>
-      `${position === 0 ? plural(length, 'ending') : formatCount(length)} ${states[verdict]}`,
+  const counts = [
+    ...groupBy(endings, ({ verdict, knownBecause }) => (knownBecause === undefined ? states[verdict] : 'known')),
+  ].map(
+    ([state, { length }], position) => `${position === 0 ? plural(length, 'ending') : formatCount(length)} ${state}`,
   );
   const effort = made.length === 0 ? 'No trial' : `${plural(made.length, 'trial')} at ${plural(seams.size, 'seam')}`;
   return `${counts.length === 0 ? '' : `${counts.join(', ')}. `}${effort} in ${formatDuration(durationMs)}.`;

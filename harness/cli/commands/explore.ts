@@ -2,7 +2,7 @@ import { UsageError } from '../../config/index.ts';
 import { runExploration } from '../../run/explore/index.ts';
 import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
-import { judgeAgain } from '../explore/judge-again.ts';
+import { judgeAgain, ofStoredRun } from '../explore/judge-again.ts';
 import { lanesFor } from '../explore/lanes.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -28,7 +28,7 @@ export const exploreCommand: Command = {
   ownsNodes: true,
   async run(args, context) {
     const { io, registry } = context;
-    if (args['review'] === true || args['rejudge'] === true) return judgeAgain(args, context);
+    if (ofStoredRun.some((flag) => args[flag] === true)) return judgeAgain(args, context);
     const lanes = args['lanes'] === undefined ? undefined : Number(args['lanes']);
     if (lanes !== undefined && (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax))
       throw new UsageError({

@@ -127,6 +127,11 @@ const own: readonly Omit<Flag, 'group'>[] = [
     kind: 'switch',
     description: 'Judge the last exploration again by the accept file, with no new trials',
   },
+  {
+    name: 'record-known',
+    kind: 'switch',
+    description: 'Add the endings and questions of the last exploration to explore.known.yaml; then only new ones fail',
+  },
 ];
 
 /** Where the words of `harness test` would be wrong. */
@@ -143,7 +148,7 @@ const reworded: Readonly<Record<string, Partial<Flag>>> = {
 const headings: Readonly<Record<string, readonly string[]>> = {
   'Your system': ['target', 'test', 'driver', 'horizon', 'op-deadline', 'target-option'],
   Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
-  Endings: ['review', 'rejudge', 'accept-file', 'read-back', 'compare-libraries'],
+  Endings: ['review', 'rejudge', 'record-known', 'accept-file', 'read-back', 'compare-libraries'],
   Results: [],
   General: ['use'],
   Processes: ['network', 'base-port'],
@@ -152,6 +157,9 @@ const headings: Readonly<Record<string, readonly string[]>> = {
   Hosts: [],
   'The reference pipeline': ['bug', ...pipelineSettings.map(flagOf)],
 };
+
+/** Few who explore need these. */
+const folded = ['Containers', 'Hosts', 'The reference pipeline'];
 
 const leftOut = [...notForExplore.map(flagOf), ...own.map(({ name }) => name)];
 const all: readonly (Omit<Flag, 'group'> & Partial<Flag>)[] = [
@@ -166,5 +174,5 @@ export const exploreFlags: readonly Flag[] = Object.entries(headings).flatMap(([
     ...names.flatMap((name) => all.filter((flag) => flag.name === name)),
     // One without a place still is a flag.
     ...others.filter((flag) => (Object.hasOwn(headings, flag.group ?? '') ? flag.group : 'General') === group),
-  ].map((flag) => ({ ...flag, ...reworded[flag.name], group })),
+  ].map((flag) => ({ ...flag, ...reworded[flag.name], group, ...(folded.includes(group) && { isFolded: true }) })),
 );

@@ -1,8 +1,9 @@
-/** `--review` and `--rejudge`: both work on a stored exploration, and start no system. */
+/** The flags that work on a stored exploration, and start no system. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { counted } from '../../../core/util/counted.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { canRejudge, explorationOf, readRulings, rejudge } from '../../explore/index.ts';
+import { canRejudge, explorationOf, KnownEndings, knownFileOf, readRulings, rejudge } from '../../explore/index.ts';
 import { commandFor, publish, readJournal } from '../../run/explore/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
@@ -11,6 +12,8 @@ import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { review } from './review.ts';
 import { beginRun } from './shards.ts';
+
+export const ofStoredRun = ['review', 'rejudge', 'record-known'];
 
 /** The new verdict is a new run. Resolves with the exit code, which is that verdict's only for `--rejudge`. */
 export async function judgeAgain(args: Arguments, context: CommandContext): Promise<number> {
@@ -25,7 +28,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
     throw new UsageError({
       code: 'run-not-found',
       happened: `there is no exploration in ${last ?? folder}`,
-      advice: `explore first, without ${args['review'] === true ? '--review' : '--rejudge'}`,
+      advice: `explore first, without --${ofStoredRun.find((flag) => args[flag] === true)}`,
     });
   const acceptFile = String(args['accept-file'] ?? stored.acceptFile);
   // `runs/latest` is about to lead elsewhere.
@@ -33,11 +36,18 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
   const earlier = await readJournal(directory);
   if (args['review'] === true) await review(earlier.log, acceptFile, io);
   if (!canRejudge(stored)) {
-    if (args['rejudge'] !== true) return exitCodes.valid.code;
+    if (args['rejudge'] !== true && args['record-known'] !== true) return exitCodes.valid.code;
     const happened = `${last} was made by an earlier version, which did not store all that the judge needs`;
     throw new UsageError({ code: 'run-not-found', happened, advice: 'explore again' });
   }
   const log = rejudge(earlier.log, readRulings(acceptFile), acceptFile);
+  if (args['record-known'] === true) {
+    const file = knownFileOf(acceptFile);
+    const added = new KnownEndings(file).record(explorationOf(log));
+    io.stderr(
+      `${counted`${added} entr[y|ies]`} added to ${file}. Each has room for a reason or a link. Commit the file.\n`,
+    );
+  }
   const { quiet, verbose, json, reporters, allowUnknown } = await configOf(args, context);
   const config = {
     ...earlier.config,

@@ -24,6 +24,8 @@ export interface Policy {
   readonly budgetMs?: number | undefined;
   /** Another lane has confirmed a finding. */
   readonly isInvalidElsewhere: boolean;
+  /** Such an ending doesn't fail the run, so it ends nothing early. */
+  readonly isKnown?: ((ending: Ending, trial: string) => boolean) | undefined;
 }
 
 export interface DueTry extends NextTry {
@@ -57,7 +59,12 @@ function nextAlone(lane: Log, trials: readonly TrialState[], policy: Policy): Du
   const begun = trials.find(({ tries, nextTry }) => tries.length > 0 && nextTry !== undefined);
   if (begun !== undefined) return tryOf(begun, trials);
   const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
-  const isInvalid = endings.some((ending) => verdictOfEnding(ending) === 'invalid');
+  const standing = policy.isKnown ? standingIn(lane) : [];
+  const news = endings.filter(
+    (ending) =>
+      !policy.isKnown || standing.some((one) => one.ending.id === ending.id && !policy.isKnown?.(ending, one.trial)),
+  );
+  const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
   const end = entriesOf(lane, 'end of trials').at(-1);
   if (end === undefined) {
     const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
@@ -67,7 +74,7 @@ function nextAlone(lane: Log, trials: readonly TrialState[], policy: Policy): Du
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
-  const isBroken = endings.some((ending) => ending.ruling === undefined && breaksPromise(ending));
+  const isBroken = news.some((ending) => ending.ruling === undefined && breaksPromise(ending));
   return (
     reopenedTrial(lane, trials) ??
     (isBroken ? undefined : cutTimers(lane)) ??

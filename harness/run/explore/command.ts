@@ -9,9 +9,12 @@ import {
   type Entry,
   type ExploreSettings,
   explorationOf,
+  KnownEndings,
+  knownFileOf,
   type Log,
   readRulings,
   refuseImpossible,
+  withoutKnown,
 } from '../../explore/index.ts';
 import type { RunIo } from '../io.ts';
 import { type RunResult, reportError } from '../judge/report.ts';
@@ -58,6 +61,7 @@ export async function runExploration(
   const { secrets } = prepared;
   io.maskWith?.(secrets);
   const rulings = readRulings(acceptFile, secrets);
+  const known = new KnownEndings(knownFileOf(acceptFile));
   const config = { ...settings.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
   refuseImpossible(options.only, source.journeys);
   const earlier = options.since === undefined ? undefined : await readEarlier(options.since);
@@ -116,6 +120,7 @@ export async function runExploration(
       earlier,
       others,
       claim: isOwn,
+      isKnown: known.has,
       onPause,
     },
     horizonMs,
@@ -176,7 +181,8 @@ export async function runExploration(
       note: observer.note,
     });
     if (await explore()) {
-      isOver = config.failFast && explorationOf(recorder.log).endings.some((one) => verdictOfEnding(one) === 'invalid');
+      const { endings } = withoutKnown(known.mark(explorationOf(recorder.log)));
+      isOver = config.failFast && endings.some((one) => verdictOfEnding(one) === 'invalid');
       if (isWhole(options)) unused = rulings.unused();
     } else if (io.signal.aborted) adviseToResume();
   } catch (error) {

@@ -3,7 +3,7 @@
  */
 
 import assert from 'node:assert';
-import { breaksPromise } from '../../../../core/evidence/exploration.ts';
+import { breaksPromise, type Ending } from '../../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
@@ -47,6 +47,8 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
   readonly clock: Clock;
   readonly secrets?: Secrets;
+  /** See `KnownEndings`. */
+  readonly isKnown?: (ending: Ending, trial: string) => boolean;
   /** No attempt is parked. */
   readonly isSerial?: boolean;
   /** What `since` names. */
@@ -98,7 +100,7 @@ export class Explorer {
 
   /** Closes the system in the end, whatever has happened. */
   async explore(): Promise<void> {
-    const { failFast, budgetMs, others } = this.#options;
+    const { failFast, budgetMs, others, isKnown } = this.#options;
     const recorder = this.#recorder;
     const runner = this.#runner;
     try {
@@ -106,7 +108,7 @@ export class Explorer {
       if (!this.#hasDropped) this.#planner.remarkOnChoice(false);
       for (;;) {
         const isInvalidElsewhere = others?.haveFound === true;
-        const due = next(recorder.log, { failFast, budgetMs, isInvalidElsewhere });
+        const due = next(recorder.log, { failFast, budgetMs, isInvalidElsewhere, isKnown });
         if (due === undefined) return;
         const last = recorder.log.at(-1);
         recorder.timesheet.take();
