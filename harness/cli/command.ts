@@ -7,7 +7,7 @@ export interface Flag {
   readonly name: string;
   /** Heading in the help. */
   readonly group: string;
-  /** Help only counts the flags of its group. */
+  /** Help only names it, in one row for its group. */
   readonly isFolded?: true;
   readonly kind: 'switch' | 'value' | 'list';
   /** Describes the value in the help: `--time <duration>`. */

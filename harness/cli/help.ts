@@ -43,12 +43,11 @@ export function describeProgram(
 
 export function describeCommand(command: CommandDescription, colour: boolean): string {
   const flags = [...command.flags.filter(({ isFolded }) => !isFolded), ...commonFlags];
-  const folded = [
-    ...groupBy(
-      command.flags.filter(({ isFolded }) => isFolded),
-      ({ group }) => group,
-    ),
-  ].map(([left, [first, ...rest]]) => ({ left, right: `--${first?.name} and ${rest.length} more` }));
+  const rare = command.flags.filter(({ isFolded }) => isFolded);
+  const folded = [...groupBy(rare, ({ group }) => group)].map(([left, some]) => ({
+    left,
+    right: some.map(({ name }) => `--${name}`).join(' '),
+  }));
   const groups = [...new Set(flags.map(({ group }) => group))];
   const leftWidth = Math.max(...flags.map((flag) => flagLabel(flag).length));
   return layout(colour, [
@@ -58,7 +57,7 @@ export function describeCommand(command: CommandDescription, colour: boolean): s
     ...groups.map(
       (group) => [group, columns(flags.filter((flag) => flag.group === group).map(flagRow), leftWidth)] as const,
     ),
-    ['More flags, which `harness test --help` describes', columns(folded, leftWidth)],
+    ['More flags, which `harness test --help` describes', columns(folded)],
     ['Exit codes', describeExitCodes().split('\n')],
   ]);
 }
