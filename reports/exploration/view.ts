@@ -60,10 +60,7 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
       ? (verdict.checkers['endings'] ?? verdict).summary.replace(/\.$/, '')
       : made === 0
         ? ['No trial was made', ...doubts.slice(0, 1)].join(': ')
-        : [
-            `${plural(made, 'trial')} found nothing${hasKnown ? ` that is not known in ${file}` : ''}`,
-            ...doubts.slice(0, 1),
-          ].join(', but ');
+        : [`${plural(made, 'trial')} found nothing${hasKnown ? ' new' : ''}`, ...doubts.slice(0, 1)].join(', but ');
   const aged = trials.filter(({ isAged }) => isAged).length;
   const leftOut = [...notCompared, ...masks.map((name) => ({ name, why: 'different in every run' }))];
   const isPart = shards !== undefined && shards.made.length < shards.of;

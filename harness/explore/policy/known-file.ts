@@ -111,7 +111,7 @@ export class KnownEndings {
       endings,
       doubts: [
         ...exploration.doubts,
-        ...(isShort ? ['it has left work out, since its findings were not known yet; explore again'] : []),
+        ...(isShort ? ['some checks were left out while the findings were new, so explore again'] : []),
       ],
       known: {
         file: this.#file,
