@@ -1,4 +1,4 @@
-/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/guides/explore.md. */
+/** What `harness explore` has tried and found: the content of `exploration.json`. See docs/reference/explore.md. */
 import type { Verdict } from '../history/index.ts';
 import { counted } from '../util/counted.ts';
 import { groupBy } from '../util/group-by.ts';

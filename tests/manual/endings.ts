@@ -28,7 +28,7 @@ serial orders. For any other ending, a rule names the difference from the neares
     ),
     '## Excuses',
     `An excuse is a guess. It only turns \`invalid\` into *review*, and is printed with the ending. To take one away for all
-endings, name it in the [accept file](../guides/explore.md#review-open-endings), and go on with \`--resume\`:`,
+endings, name it in the [accept file](accept-file.md#overrule), and go on with \`--resume\`:`,
     '```yaml\noverrule:\n  route-only-asks: our /tax/charges moves money\n```',
     table(
       ['excuse', 'the ending is only to review, because', 'example', 'rules'],

@@ -234,7 +234,7 @@ function open(file: string): { readonly document: Document; readonly content: z.
   } catch (cause) {
     const issue = cause instanceof z.ZodError ? cause.issues[0] : undefined;
     const problem = issue === undefined ? messageOf(cause).split('\n')[0] : [...issue.path, issue.message].join(': ');
-    const expected = 'YAML with `ignore`, `accept` and `reject`, as docs/guides/explore.md shows';
+    const expected = 'YAML with `ignore`, `accept` and `reject`, as docs/reference/accept-file.md shows';
     throw new UsageError(
       { code: 'config-file-unreadable', happened: `${file} can't be read: ${problem}`, expected },
       { cause },
