@@ -42,7 +42,7 @@ describe.runIf(canRun)(
 describe.runIf(canRun)('the traps', () => {
   it.each([
     ['counter', 'invalid', ['lost update']],
-    ['cache', 'unknown', ['review']],
+    ['cache', 'invalid', ['stale']],
     ['deadlock', 'valid', []],
     ['signup:500', 'valid', []],
     // These two are correct, but end as no serial order does.

@@ -3,16 +3,17 @@
  */
 
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
-import { isRead } from '../../journeys/is-read.ts';
 import {
   answerInWords,
   areAlike,
+  areSameState,
   columnsBetween,
   type Effect,
   isAmong,
   isMasked,
   isNewRecord,
   isOutside,
+  isRecord,
   pairsOf,
   tablesOf,
 } from '../model/index.ts';
@@ -115,10 +116,10 @@ export function lostUpdates(facts: RaceFacts): Found {
 /** A key has what the reader finds without the writer. One that the writer leaves too is no copy of the rows. */
 export function staleKeys(facts: RaceFacts): Found {
   const { missing, extra, race } = facts;
+  const before = race.orders.find(({ told }) => !told.some(Boolean))?.effects ?? [];
+  const onlyReads = ({ effects }: Order): boolean => areSameState(effects.filter(isRecord), before.filter(isRecord));
   const leftBy = (isReader: boolean): readonly Effect[] =>
-    race.orders
-      .filter((order) => isAlone(order) && order.told.flat().every((step) => !step || isRead(step.name)) === isReader)
-      .flatMap(({ effects }) => effects);
+    race.orders.filter((order) => isAlone(order) && onlyReads(order) === isReader).flatMap(({ effects }) => effects);
   const keys = extra.filter(
     (one) => one.kind === 'cache' && isAmong(one, leftBy(true)) && !isAmong(one, leftBy(false)),
   );
