@@ -142,6 +142,18 @@ describe('explore', () => {
 
 if (deep)
   describe('explore, in depth', () => {
+    it('makes no trial of a command that is refused at every step', async () => {
+      const command = [
+        process.execPath,
+        '-e',
+        "fetch(process.env.SEAMPROOF_URL + '/nowhere').then(() => process.exit(22))",
+      ];
+      expect(await explored({ command })).toMatchObject({
+        summary: expect.stringContaining('is refused at every step'),
+        trials: [],
+      });
+    });
+
     it('says before any trial that a command needs a fresh id', async () => {
       const summary = expect.stringContaining('the second run of node has other effects than its first');
       expect(await explored({ command: buying('', "'ann'") })).toMatchObject({

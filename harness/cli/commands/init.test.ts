@@ -194,6 +194,20 @@ describe('harness init beside a compose file', () => {
     expect(await init()).toMatch(/or start Docker.*--target .\/target.ts\n/s);
   });
 
+  it.each([
+    ['a variable', ', environment: [STRIPE_WEBHOOK_SECRET=hunter2]', '', 'STRIPE_WEBHOOK_SECRET of api'],
+    ['a package', '', 'flask\nstripe==12.0.0\n', 'requirements.txt of api'],
+  ])('adds the stand-in for Stripe if it sees %s', async (_, settings, requirements, source) => {
+    write(`api: { build: ., command: node, ports: [80]${settings} }`);
+    writeFileSync(path.join(directory, 'requirements.txt'), requirements);
+    expect(await init()).toContain(`api.stripe.com (${source})`);
+    const file = path.join(directory, 'target.ts');
+    expect((await findTarget(file, registry)).standIns?.['api.stripe.com']?.routes).toHaveProperty([
+      'POST /v1/refunds',
+    ]);
+    expect(readFileSync(file, 'utf8')).not.toContain('hunter2');
+  });
+
   it('adds a stand-in for each outside host, with nothing else of its URL, and no guess about keys', async () => {
     const environment = {
       PAY_URL: 'https://shop:hunter2@API.pay.example/v1/hunter2',

@@ -52,6 +52,26 @@ describe('the services of a compose file', () => {
     expect((nodes as () => unknown)()).toEqual(['b-1', 'b-2'].map((name) => ({ name, role: 'b' })));
   });
 
+  it('get replicas by an option, which share the name, while a published port leads to the first', () => {
+    const { project } = composed('services: { api: { ports: ["81:80"] } }', { replicas: { api: 2 } });
+    expect(
+      [...(project.hostsOf?.({}) ?? [])].map(([node, { aliases, published }]) => [node, aliases, published.length]),
+    ).toEqual([
+      ['api-1', ['api'], 1],
+      ['api-2', ['api'], 0],
+    ]);
+  });
+
+  it.each([
+    ['the same settings', 'b: { build: ., command: x }', 'a'],
+    ['another variable', 'b: { build: ., command: x, environment: [ROLE=b] }', undefined],
+    ['a caller of its own', 'b: { build: ., command: x }, c: { environment: [URL=http://b] }', undefined],
+  ])('are twins or not with %s', (_, others, twin) =>
+    expect(
+      composed(`services: { a: { build: ., command: x }, ${others} }`).services({}).settings?.get('b')?.twinOf,
+    ).toBe(twin),
+  );
+
   it('come from a file and its override, or from just the files of a list', () => {
     const beside = { 'compose.override.yml': '', 'ci.yaml': 'services: { app: { command: echo ci } }' };
     const { directory, project } = composed('services: { app: { command: echo base } }', {}, beside);

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { createReadiness } from './readiness.ts';
+
+/** An exploration of one service without a port, which never calls another. Resolves with what is said after 11 s. */
+async function after11s(listening: readonly number[]) {
+  const clock = { ms: 0 };
+  const kinds: unknown[] = [];
+  const options = {
+    target: { ready: async () => true, clientRole: 'api' },
+    driver: { prepare: undefined, status: async () => ({ state: 'running' }) },
+    plane: { hasCalled: () => false },
+    ends: { isBeforeLoad: true, countOf: () => 0 },
+    lives: new Map([['feeds', { dependsOn: new Map() }]]),
+    awaitsSilent: true,
+    healthyMs: 90_000,
+    now: () => clock.ms * 1e6,
+    sleep: async () => undefined,
+    remark: (_text: string, about: { kind: string }) => kinds.push(about.kind),
+  } as unknown as Parameters<typeof createReadiness>[0];
+  const readiness = createReadiness(options, new Map(), { listeningPortsOf: async () => listening });
+  const ask = () => readiness({ name: 'feeds', role: 'feeds' }, 'ready', new AbortController().signal);
+  const first = await ask();
+  clock.ms = 11_000;
+  return [first !== undefined, (await ask()) !== undefined, kinds];
+}
+
+it('waits only 10 s for a service that listens, and longer for one that shows nothing', async () =>
+  expect([await after11s([80]), await after11s([])]).toEqual([
+    [true, false, ['node-only-listens']],
+    [true, true, []],
+  ]));
