@@ -220,11 +220,18 @@ async function runWithoutFaults(
 }
 
 /** Its trials would only try how a login fails. */
-function refuseTurnedAway(name: string, { visit: { steps, failedExit, firstError }, changes }: CleanRun, masks: Masks): void {
+function refuseTurnedAway(
+  name: string,
+  { visit: { steps, failedExit, firstError }, changes }: CleanRun,
+  masks: Masks,
+): void {
   const [first] = steps;
   if (failedExit === undefined || first === undefined || masks.effectsOf(changes).length > 0) return;
   if (steps.every(({ outcome }) => outcome === 'refused'))
-    throw new Halt('not-repeatable', `${name} is refused at every step without faults, first at ${stepInWords(first)}: ${firstError}`);
+    throw new Halt(
+      'not-repeatable',
+      `${name} is refused at every step without faults, first at ${stepInWords(first)}: ${firstError}`,
+    );
 }
 
 /** A link may place an order, and a test that fails may never have come to its write. */
