@@ -291,6 +291,7 @@ describe('an excuse', () => {
     ['other-body', 'lost', success.map((step) => ({ ...step, said: 'ok=false' })), running],
     ['number-is-code', 'doubled', success, { ...done, order: 'orders code=20 state=paid' }],
     ['only-a-stamp', 'lost', success, { ...done, seen: undefined }],
+    ['names-nothing', 'doubled', success, done, { sameNumbers: ['hooks.payload.open_issues_count'] }],
     ['volatile-store', 'lost', success, running, { forgetful: 'redis' }],
     ['route-only-asks', 'refused but done', refusal, asked, { failedCalls: [asked.call] }],
   ])('%s is named, and without it the ending is %s', (id, kind, steps, state, rest) => {

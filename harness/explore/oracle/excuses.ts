@@ -6,7 +6,7 @@
  */
 
 import { isBlob, isMasked, isWaiting, stepInWords } from '../model/index.ts';
-import { namesQuery, namesState } from '../policy/index.ts';
+import { namesNumber, namesQuery, namesState } from '../policy/index.ts';
 import type { Facts, Violation } from './facts.ts';
 import { mayBeCode } from './overshoot.ts';
 import { rules } from './rules.ts';
@@ -114,11 +114,11 @@ export const excuses: readonly Excuse[] = [
       effect !== undefined && columns.some((column) => (race ? namesState(column) : mayBeCode(effect, column))),
   },
   {
-    id: 'only-a-position',
+    id: 'names-nothing',
     rules: ['same-number'],
-    because: 'the name suggests a place in a list, which two may share',
-    example: 'Two new cards have the same `position`.',
-    applies: ({ columns = [] }) => columns.every((name) => /(?:position|index|rank|order|sort|weight)$/i.test(name)),
+    because: 'by its name the number may be a count or a position, which two may share',
+    example: 'Two webhooks have the same `open_issues_count`.',
+    applies: ({ columns = [] }) => !columns.some(namesNumber),
   },
   {
     id: 'route-only-asks',

@@ -13,6 +13,7 @@ export {
   namesId,
   namesLog,
   namesMoney,
+  namesNumber,
   namesQuantity,
   namesQuery,
   namesRefusal,

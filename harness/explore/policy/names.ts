@@ -51,6 +51,11 @@ export const holdsRetries = (table: string): boolean => / retr(?:y|ies) /.test(w
 /** A number there is a code, such as 2 for a payment that has failed. */
 export const namesState = (column: string): boolean => ofState.test(wordsOf(column));
 
+const ofNumber = anyOf('number num no nr seq sequence serial code ref reference');
+
+/** Of a `table.column`: its value names its row, as the number of an invoice does. */
+export const namesNumber = (name: string): boolean => ofNumber.test(wordsOf(name.slice(name.lastIndexOf('.') + 1)));
+
 /** It only decides what is named first. The host of a stand-in says nothing of its routes. */
 export const namesMoney = (table: string): boolean => ofMoney.test(wordsOf(table.slice(table.indexOf('/') + 1)));
 

@@ -6,6 +6,7 @@ import { isStatement } from '../../../../core/evidence/traffic.ts';
 import { isRepeatable } from '../../../../nemesis/aimed/failures.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { Effect } from '../../model/index.ts';
+import { namesNumber } from '../../policy/index.ts';
 import type { NodeCount } from '../failures.ts';
 import { traitsOf } from '../seam-kinds.ts';
 import { isTableOf, objectsOf, type SeenSeam } from '../seams.ts';
@@ -80,13 +81,11 @@ function mayCacheOld({ isWrite, trace: { requests } }: Step, writer: Step, journ
   );
 }
 
-const namesNumber = /(?:^|[_.])(?:number|num|no|nr|seq|sequence|serial|index|position)$|[a-z](?:Number|No|Index)$/;
-
 /** It moves a number in a row that was there before, or numbers a new row, after a read that names no customer. */
 function sharesWithAll(step: Step, journey: Journey): boolean {
   const isShared = ({ is, cells }: Effect): boolean =>
     [...cells].some(([column, value]) =>
-      is === 'changed' ? /^[+-]\d+(?:\.\d+)?$/.test(value) : value.includes('*') && namesNumber.test(column),
+      is === 'changed' ? /^[+-]\d+(?:\.\d+)?$/.test(value) : value.includes('*') && namesNumber(column),
     );
   const shared = journey.effects.filter(isShared);
   const rewritten = rewrittenBy(step, journey, (one) => isRead(one) && one.record.journeys === undefined, changes);
