@@ -13,7 +13,10 @@ const lost = (request: string, rest: Partial<Trial> = {}) =>
   trialOf('lost-response', request, { endings: ['a'], ...rest });
 
 function doubling(trials: Trial[], ending: Partial<Ending> = {}, rest: Partial<Exploration> = {}) {
-  return explorationOf(trials, { endings: [endingOf(trials[0] as Trial, { isConfirmed: true, ...ending })], ...rest });
+  return explorationOf(trials, {
+    endings: [endingOf(trials[0] as Trial, { isConfirmed: true, harm: 'money', ...ending })],
+    ...rest,
+  });
 }
 
 function recorded(exploration = doubling([lost('POST /charges #2')])) {
@@ -41,6 +44,12 @@ describe('a known ending', () => {
     ['has a new column', doubling([lost('POST /charges')], { with: ['payments fee=1 kind=capture'] }), 'valid'],
     ['is now only to review', doubling([lost('POST /charges')], { kind: 'review' }), 'valid'],
     ['comes at a further request too', doubling([lost('POST /charges'), lost('POST /refunds')]), 'invalid'],
+    ['moves no money, and comes at another request', doubling([lost('POST /refunds')], { harm: 'record' }), 'valid'],
+    [
+      'names no table, and comes at another request',
+      doubling([lost('POST /refunds')], { harm: 'record', with: [] }),
+      'invalid',
+    ],
     ['reaches a further table', doubling([lost('POST /charges')], { with: ['payments', 'invoices'] }), 'invalid'],
     ['becomes another harm', doubling([lost('POST /charges')], { kind: 'lost' }), 'invalid'],
     ['has stopped the run', doubling([lost('POST /charges')], {}, { isCutShort: true }), 'unknown'],

@@ -75,19 +75,25 @@ export class KnownEndings {
     }
   }
 
-  /** Does this trial end in a way that is known? Harm at another request, or in another table, is new. */
+  /** Does this trial end in a way that is known? */
   readonly has = (ending: Ending, trial: string): boolean => this.#entryOf(ending, trial) !== undefined;
 
-  /** What is only to review varies with the timing, so any entry of its trial covers it. */
+  /**
+   * Which trials lead to an ending varies with the timing, as after a kill, and so does the kind of one that is only to
+   * review. So its tables tell it. The trial counts too if it has none, or if money has moved.
+   */
   #entryOf(ending: Ending, trial: string): Entry | undefined {
-    const ofTrial = this.#entries.filter(({ trials }) => trials.map(withoutNumbers).includes(withoutNumbers(trial)));
     const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
-    const alike = ofTrial.filter(({ kind }) => kind === ending.kind);
-    const ofJourney = this.#entries.filter(({ trials }) => trials.some((one) => journeyOf(one) === ending.journey));
-    const tables = (isHarm ? alike : ofJourney).flatMap((entry) => entry.tables);
-    return tablesIn(ending).every((table) => tables.includes(table))
-      ? (alike[0] ?? (isHarm ? undefined : ofTrial[0]))
-      : undefined;
+    const tables = tablesIn(ending);
+    const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
+    const fitting = this.#entries
+      .filter(
+        ({ kind, trials }) =>
+          (kind === ending.kind || !isHarm) && trials.some((one) => journeyOf(one) === ending.journey),
+      )
+      .filter((entry) => (tables.length > 0 && ending.harm !== 'money') || hasTrial(entry));
+    if (!tables.every((table) => fitting.some((entry) => entry.tables.includes(table)))) return undefined;
+    return fitting.find(hasTrial) ?? fitting.find((entry) => entry.tables.some((table) => tables.includes(table)));
   }
 
   /** Says which endings and questions are known, and which entries nothing matches any longer. */
@@ -144,17 +150,20 @@ export class KnownEndings {
 }
 
 /** A trial that was not made says nothing. One that is not planned any more is gone with its request. */
-function isGone({ kind, trials: names }: Entry, exploration: Exploration): boolean {
+function isGone({ kind, tables, trials: names }: Entry, exploration: Exploration): boolean {
   const { trials, endings, journeys } = exploration;
   const own = trials.filter(
     ({ name, leftOutBy }) => leftOutBy !== 'sample' && names.map(withoutNumbers).includes(withoutNumbers(name)),
   );
   const isHarm = kindsWith('breaksPromise').some((one) => one === kind);
+  const isAlike = (ending: Ending): boolean =>
+    own.some((trial) => trial.endings.includes(ending.id)) ||
+    (names.some((name) => journeyOf(name) === ending.journey) &&
+      ending.kind === kind &&
+      tables.length > 0 &&
+      tables.every((table) => tablesIn(ending).includes(table)));
   const recurs = endings.some(
-    (ending) =>
-      verdictOfEnding(ending) !== 'valid' &&
-      (ending.kind === kind || !isHarm) &&
-      own.some((trial) => trial.endings.includes(ending.id)),
+    (one) => verdictOfEnding(one) !== 'valid' && (one.kind === kind || !isHarm) && isAlike(one),
   );
   const wasLearned = names.every((name) => journeys.some((journey) => journey.name === journeyOf(name)));
   const tried = own.filter(({ leftOutBy }) => leftOutBy !== 'reduction');
