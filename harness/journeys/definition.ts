@@ -85,8 +85,7 @@ export interface PreparedActor {
   /** The set-ups of both actors run one after the other, before either acts. */
   setUp(t: RunContext): unknown;
   /** It has the cookies of its set-up, and gets what that has returned. */
-  // biome-ignore lint/suspicious/noExplicitAny: it is whatever the set-up returns
-  act(t: RunContext, prepared: any): unknown;
+  act(t: RunContext, prepared: Data): unknown;
 }
 
 /** A request that a stand-in carried out. */

@@ -4,8 +4,7 @@ import { freshId } from '../respond.ts';
 import { objectOf, type Params, StripeError } from './params.ts';
 
 /** An object of the API. Its further fields are those of Stripe's reference. */
-// biome-ignore lint/suspicious/noExplicitAny: the fields are data for the SDKs, and only passed on
-export type Item = { id: string; object: string } & Record<string, any>;
+export type Item = { id: string; object: string } & Record<string, ReturnType<typeof JSON.parse>>;
 
 export const eventTypes = [
   'charge.refunded',

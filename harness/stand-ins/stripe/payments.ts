@@ -2,8 +2,8 @@
 import { freshId } from '../respond.ts';
 import { type Call, type Item, type Operations, valuesOf } from './account.ts';
 import { cardOf, declineOf } from './cards.ts';
+import { settleInvoice } from './invoices.ts';
 import { isTrue, type Params, required, StripeError, textOf, wholeNumber } from './params.ts';
-import { settleInvoice } from './subscriptions.ts';
 
 const unpaid = ['requires_payment_method', 'requires_confirmation'];
 

@@ -2,6 +2,7 @@
 import { type Call, type Item, listed, nowSeconds, type Operations, valuesOf } from './account.ts';
 import { declineOf } from './cards.ts';
 import { linesIn, totalOf } from './catalog.ts';
+import { settleInvoice } from './invoices.ts';
 import { isTrue, objectOf, type Params, required, StripeError, textOf, wholeNumber } from './params.ts';
 import { confirm, createIntent } from './payments.ts';
 
@@ -45,17 +46,6 @@ export function subscribe(call: Call, customer: string, lines: readonly Item[], 
     confirmation_secret: { client_secret: intent['client_secret'] },
   });
   return subscription;
-}
-
-/** Only now does a subscription count as an effect: one that stays incomplete expires by itself. */
-export function settleInvoice(call: Call, invoice: Item): void {
-  const subscription = call.account.get('subscription', invoice['subscription']);
-  Object.assign(invoice, { status: 'paid', paid: true, amount_paid: invoice['amount_due'] });
-  if (subscription['status'] === 'incomplete')
-    call.emit('customer.subscription.updated', Object.assign(subscription, { status: 'active' }));
-  call.emit('invoice.paid', invoice);
-  call.emit('invoice.payment_succeeded', invoice);
-  call.countAs({ name: 'subscriptions', values: valuesOf(call.account, subscription, invoice['amount_due']) });
 }
 
 export function payInvoice(call: Call, id: string, method: string): Item {

@@ -1,5 +1,5 @@
 /** Simulated services with a mistake that no single failure shows, and with its repair. */
-import type { Racing } from './racing.ts';
+import type { Racing } from './racing-service.ts';
 
 /** By process: its idle connections, and how many it has. */
 const pools = new WeakMap<object, { idle: number[]; size: number }>();

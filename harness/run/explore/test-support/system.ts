@@ -18,7 +18,8 @@ import { carrying, createBackends } from './backends.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
-import { type Program, type Racing, racing, racingProgram } from './racing.ts';
+import { type Program, racing, racingProgram } from './racing.ts';
+import type { Racing } from './racing-service.ts';
 import { Service } from './shop.ts';
 
 const roleOf = (node: string): string => node.replace(/-1$/, '');
