@@ -122,10 +122,11 @@ export {
 export {
   addRuling,
   isSuspectedTable,
-  KnownEndings,
   knownFileOf,
   namesForeignKey,
   type Rulings,
+  readKnown,
+  recordKnown,
   suspectsIn,
   usualAcceptFile,
   withoutKnown,

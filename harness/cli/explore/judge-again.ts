@@ -3,7 +3,7 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { counted } from '../../../core/util/counted.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { canRejudge, explorationOf, KnownEndings, knownFileOf, readRulings, rejudge } from '../../explore/index.ts';
+import { canRejudge, explorationOf, knownFileOf, readRulings, recordKnown, rejudge } from '../../explore/index.ts';
 import { commandFor, publish, readJournal } from '../../run/explore/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
@@ -43,7 +43,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
   const log = rejudge(earlier.log, readRulings(acceptFile), acceptFile);
   if (args['record-known'] === true) {
     const file = knownFileOf(acceptFile);
-    const added = new KnownEndings(file).record(explorationOf(log));
+    const added = recordKnown(file, explorationOf(log));
     io.stderr(
       `${counted`${added} entr[y|ies]`} added to ${file}. Each has room for a reason or a link. Commit the file.\n`,
     );

@@ -25,6 +25,8 @@ export interface FailureKind {
   readonly failure: Failure | { readonly name: 'restart' | 'close-idle' | 'leak' | 'lag' };
   /** It is aimed at no request of the customer who is judged. Most come before that one. */
   readonly isUnaimed?: true;
+  /** It hits one customer after another, and only the next one is judged. One journey with its request is enough. */
+  readonly isRepeated?: true;
   /** It is over at once, and finds most. So every write gets it before any gets another. */
   readonly isQuick?: true;
   readonly reduced: readonly SeamTrait[];
@@ -202,6 +204,7 @@ export const failureKinds: readonly FailureKind[] = [
     name: 'leak',
     failure: { name: 'leak' },
     isUnaimed: true,
+    isRepeated: true,
     reduced: ['pooled'],
     also: [],
     inWords: ({ request }) => `${request} fails for one customer after another`,

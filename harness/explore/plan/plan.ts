@@ -88,8 +88,7 @@ export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[
   const isKill = ({ planned }: PlannedTrial): boolean => planned.some(({ kind }) => endsNode(kind));
   const roundOf = (trial: PlannedTrial): number =>
     (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 || isKill(trial) ? 0 : 1);
-  // A leak is a matter of the statement, and takes several customers.
-  const isWanted = (trial: PlannedTrial): boolean => firsts.has(trial) || trial.planned[0]?.kind.name !== 'leak';
+  const isWanted = (trial: PlannedTrial): boolean => firsts.has(trial) || !trial.planned[0]?.kind.isRepeated;
   return trials.filter(isWanted).toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
 }
 

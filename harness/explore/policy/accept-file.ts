@@ -3,17 +3,16 @@
  * columns that they care to name. So refactoring and new columns leave it alone.
  */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { type Document, parseDocument, stringify } from 'yaml';
+import { writeFileSync } from 'node:fs';
+import { stringify } from 'yaml';
 import { z } from 'zod';
 import { type Ending, endingKinds, ignoreKeyOf, kindsWith } from '../../../core/evidence/exploration.ts';
-import { decodeText } from '../../../core/history/text-file.ts';
 import { asWildcards, Secrets } from '../../../core/secrets/index.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { areAlike, type Form, parseLine } from '../model/index.ts';
 import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
+import { openYaml, type YamlFile } from './yaml-file.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
 
@@ -219,25 +218,11 @@ export function addRuling(
 ): void {
   const { document, content } = open(file);
   const part = 'ignore' in ruling ? 'ignore' : ruling.list;
-  if (document.toJS() === null) document.contents = document.createNode({});
   if (!content[part]) document.set(part, document.createNode(part === 'ignore' ? {} : []));
   if ('ignore' in ruling) document.setIn([part, ignoreKeyOf(ruling.ignore)], because);
   else document.addIn([part], document.createNode(entryFor(ruling.ending, because)));
   writeFileSync(file, document.toString({ lineWidth: 0 }));
 }
 
-function open(file: string): { readonly document: Document; readonly content: z.infer<typeof fileSchema> } {
-  try {
-    const document: Document = parseDocument(existsSync(file) ? decodeText(readFileSync(file)) : '');
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    return { document, content: fileSchema.parse(document.toJS() ?? {}) };
-  } catch (cause) {
-    const issue = cause instanceof z.ZodError ? cause.issues[0] : undefined;
-    const problem = issue === undefined ? messageOf(cause).split('\n')[0] : [...issue.path, issue.message].join(': ');
-    const expected = 'YAML with `ignore`, `accept` and `reject`, as docs/reference/accept-file.md shows';
-    throw new UsageError(
-      { code: 'config-file-unreadable', happened: `${file} can't be read: ${problem}`, expected },
-      { cause },
-    );
-  }
-}
+const open = (file: string): YamlFile<z.infer<typeof fileSchema>> =>
+  openYaml(file, fileSchema, 'YAML with `ignore`, `accept` and `reject`, as docs/reference/accept-file.md shows');

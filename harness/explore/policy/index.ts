@@ -1,7 +1,8 @@
 /** What people have said, and evidence alone does not: the accept file, known libraries, and lists of names. */
 
 export { acceptanceOf, addRuling, type Rulings, readAcceptFile, usualAcceptFile } from './accept-file.ts';
-export { KnownEndings, knownFileOf, withoutKnown } from './known-file.ts';
+export { withoutKnown } from './known.ts';
+export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 export { libraryOf, libraryOfRow, withoutLibraryData } from './libraries.ts';
 export {
   countsTries,

@@ -7,7 +7,8 @@ import { noEvidence } from '../../../core/evidence/run.ts';
 import { endingOf, explorationOf, trialOf } from '../../../core/evidence/test-support/exploration.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import { checkLimits } from '../../run/judge/index.ts';
-import { KnownEndings, knownFileOf, withoutKnown } from './known-file.ts';
+import { withoutKnown } from './known.ts';
+import { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 
 const lost = (request: string, rest: Partial<Trial> = {}) =>
   trialOf('lost-response', request, { endings: ['a'], ...rest });
@@ -23,8 +24,8 @@ function recorded(exploration = doubling([lost('POST /charges #2')])) {
   const directory = temporaryDirectory();
   onTestFinished(() => directory.remove());
   const file = path.join(directory.path, 'explore.known.yaml');
-  new KnownEndings(file).record(exploration);
-  const mark = (later: Exploration) => new KnownEndings(file).mark(later);
+  recordKnown(file, exploration);
+  const mark = (later: Exploration) => readKnown(file).mark(later);
   const verdictOf = async (one: Exploration) =>
     (await endings.check({ ...noEvidence, workload: 'place', exploration: one }, checkLimits)).verdict;
   return {
@@ -87,7 +88,7 @@ describe('the file', () => {
       `# ours\n${readFileSync(file, 'utf8').replace('because: ""', 'because: https://issues.example/7')}`,
     );
     const later = doubling([lost('POST /charges', { suspects: ['audit'] })]);
-    expect([new KnownEndings(file).record(later), new KnownEndings(file).record(later)]).toEqual([1, 0]);
+    expect([recordKnown(file, later), recordKnown(file, later)]).toEqual([1, 0]);
     expect([readFileSync(file, 'utf8').startsWith('# ours'), mark(later).endings[0]?.knownBecause]).toEqual([
       true,
       'https://issues.example/7',
@@ -98,7 +99,7 @@ describe('the file', () => {
   it('is refused with its mistake', () => {
     const { file } = recorded();
     writeFileSync(file, 'endings: [{ kind: lots, trials: [], tables: [] }]');
-    expect(() => new KnownEndings(file)).toThrow(/can't be read: endings: 0: kind/);
+    expect(() => readKnown(file)).toThrow(/can't be read: endings: 0: kind/);
   });
 
   it('lies beside the accept file', () =>

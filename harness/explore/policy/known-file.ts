@@ -1,23 +1,10 @@
-/**
- * The file of endings that a team knows of, and doesn't mend today. Unlike the accept file it changes no verdict, only
- * the exit code. An entry names trials without their numbers, and tables without their columns, so it outlasts both.
- */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { Document, parseDocument } from 'yaml';
+/** Reads and writes `explore.known.yaml`. See docs/guides/known.md. */
+import { writeFileSync } from 'node:fs';
+import type { Document } from 'yaml';
 import { z } from 'zod';
-import {
-  type Ending,
-  type Exploration,
-  endingKinds,
-  kindsWith,
-  questionsOf,
-  verdictOfEnding,
-  wouldBeInvalid,
-} from '../../../core/evidence/exploration.ts';
-import { decodeText } from '../../../core/history/text-file.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
-import { UsageError } from '../../config/index.ts';
-import { parseLine } from '../model/index.ts';
+import { type Exploration, endingKinds } from '../../../core/evidence/exploration.ts';
+import { KnownEndings } from './known.ts';
+import { openYaml } from './yaml-file.ts';
 
 const entrySchema = z.strictObject({
   what: z.string().optional(),
@@ -30,157 +17,29 @@ const fileSchema = z.strictObject({
   endings: z.array(entrySchema).nullish(),
   questions: z.record(z.string(), z.string().nullable()).nullish(),
 });
-type Entry = z.infer<typeof entrySchema>;
 
 /** It lies beside the accept file. */
 export const knownFileOf = (acceptFile: string): string =>
   acceptFile.replace(/(?:\.accepted)?(?:\.ya?ml)?$/, '.known.yaml');
 
-const withoutNumbers = (trial: string): string => trial.replace(/ #\d+/g, '');
-const journeyOf = (trial: string): string => trial.split(':', 1).join();
-const tablesIn = (ending: Ending): readonly string[] => [
-  ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
-];
-const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): readonly string[] => [
-  ...new Set(
-    [ending.trial, ...trials.flatMap(({ name, endings }) => (endings.includes(ending.id) ? name : []))].map(
-      withoutNumbers,
-    ),
-  ),
-];
-
-export class KnownEndings {
-  readonly #file: string;
-  readonly #document: Document;
-  readonly #entries: readonly Entry[];
-  readonly #questions: readonly string[];
-
-  /** A file that doesn't exist has no entries. Throws a `UsageError` for one that can't be read. */
-  constructor(file: string) {
-    this.#file = file;
-    try {
-      this.#document = existsSync(file) ? parseDocument(decodeText(readFileSync(file))) : new Document({});
-      if (this.#document.errors[0] !== undefined) throw this.#document.errors[0];
-      const { endings, questions } = fileSchema.parse(this.#document.toJS() ?? {});
-      this.#entries = endings ?? [];
-      this.#questions = Object.keys(questions ?? {});
-    } catch (cause) {
-      const issue = cause instanceof z.ZodError ? cause.issues[0] : undefined;
-      const problem = issue === undefined ? messageOf(cause).split('\n')[0] : [...issue.path, issue.message].join(': ');
-      const expected = 'YAML with `endings` and `questions`, as --record-known writes it';
-      throw new UsageError(
-        { code: 'config-file-unreadable', happened: `${file} can't be read: ${problem}`, expected },
-        { cause },
-      );
-    }
-  }
-
-  /** Does this trial end in a way that is known? */
-  readonly has = (ending: Ending, trial: string): boolean => this.#entryOf(ending, trial) !== undefined;
-
-  /**
-   * Which trials lead to an ending varies with the timing, as after a kill, and so does the kind of one that is only to
-   * review. So its tables tell it. The trial counts too if it has none, or if money has moved.
-   */
-  #entryOf(ending: Ending, trial: string): Entry | undefined {
-    const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
-    const tables = tablesIn(ending);
-    const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
-    const fitting = this.#entries
-      .filter(
-        ({ kind, trials }) =>
-          (kind === ending.kind || !isHarm) && trials.some((one) => journeyOf(one) === ending.journey),
-      )
-      .filter((entry) => (tables.length > 0 && ending.harm !== 'money') || hasTrial(entry));
-    if (!tables.every((table) => fitting.some((entry) => entry.tables.includes(table)))) return undefined;
-    return fitting.find(hasTrial) ?? fitting.find((entry) => entry.tables.some((table) => tables.includes(table)));
-  }
-
-  /** Says which endings and questions are known, and which entries nothing matches any longer. */
-  mark(exploration: Exploration): Exploration {
-    if (this.#entries.length + this.#questions.length === 0) return exploration;
-    const endings = exploration.endings.map((ending): Ending => {
-      if (verdictOfEnding(ending) === 'valid') return ending;
-      const isNew = (trial: string): boolean => !this.has(ending, trial);
-      const trials = trialsOf(ending, exploration);
-      const newTrials = trials.filter(isNew);
-      if (newTrials.length === 0)
-        return { ...ending, knownBecause: this.#entryOf(ending, ending.trial)?.because ?? '' };
-      return newTrials.length < trials.length ? { ...ending, newTrials } : ending;
-    });
-    const asked = questionsOf(exploration).map(({ name }) => name);
-    const gone = this.#entries.filter((entry) => isGone(entry, exploration));
-    const isShort =
-      exploration.isCutShort && !endings.some((one) => one.knownBecause === undefined && wouldBeInvalid(one));
-    return {
-      ...exploration,
-      endings,
-      doubts: [
-        ...exploration.doubts,
-        ...(isShort ? ['some checks were left out while the findings were new, so explore again'] : []),
-      ],
-      known: {
-        file: this.#file,
-        questions: asked.filter((name) => this.#questions.includes(name)),
-        gone: gone.map(({ what, kind, trials: [trial] }) => `${what ?? kind} (${trial})`),
-      },
-    };
-  }
-
-  /** Adds what is new, and keeps all else with its comments. Returns how many endings and questions it has added. */
-  record(exploration: Exploration): number {
-    const document = this.#document;
-    const endings = this.mark(exploration).endings.filter(
-      (one) => verdictOfEnding(one) !== 'valid' && one.knownBecause === undefined,
-    );
-    const questions = questionsOf(exploration).filter(({ name }) => !this.#questions.includes(name));
-    if (endings.length + questions.length === 0) return 0;
-    if (document.toJS() === null) document.contents = document.createNode({});
-    if (endings.length > 0 && this.#entries.length === 0) document.set('endings', document.createNode([]));
-    if (questions.length > 0 && this.#questions.length === 0) document.set('questions', document.createNode({}));
-    for (const ending of endings) {
-      const { summary: what, kind } = ending;
-      const entry = { what, kind, trials: trialsOf(ending, exploration), tables: tablesIn(ending), because: '' };
-      document.addIn(['endings'], document.createNode(entry));
-    }
-    for (const { name } of questions) document.setIn(['questions', name], '');
-    writeFileSync(this.#file, document.toString({ lineWidth: 0 }));
-    return endings.length + questions.length;
-  }
+function open(file: string): { readonly document: Document; readonly known: KnownEndings } {
+  const expected = 'YAML with `endings` and `questions`, as --record-known writes it';
+  const { document, content } = openYaml(file, fileSchema, expected);
+  return { document, known: new KnownEndings(file, content.endings ?? [], Object.keys(content.questions ?? {})) };
 }
 
-/** A trial that was not made says nothing. One that is not planned any more is gone with its request. */
-function isGone({ kind, tables, trials: names }: Entry, exploration: Exploration): boolean {
-  const { trials, endings, journeys } = exploration;
-  const own = trials.filter(
-    ({ name, leftOutBy }) => leftOutBy !== 'sample' && names.map(withoutNumbers).includes(withoutNumbers(name)),
-  );
-  const isHarm = kindsWith('breaksPromise').some((one) => one === kind);
-  const isAlike = (ending: Ending): boolean =>
-    own.some((trial) => trial.endings.includes(ending.id)) ||
-    (names.some((name) => journeyOf(name) === ending.journey) &&
-      ending.kind === kind &&
-      tables.length > 0 &&
-      tables.every((table) => tablesIn(ending).includes(table)));
-  const recurs = endings.some(
-    (one) => verdictOfEnding(one) !== 'valid' && (one.kind === kind || !isHarm) && isAlike(one),
-  );
-  const wasLearned = names.every((name) => journeys.some((journey) => journey.name === journeyOf(name)));
-  const tried = own.filter(({ leftOutBy }) => leftOutBy !== 'reduction');
-  return (
-    wasLearned && !recurs && tried.every(({ status }) => status === 'made') && (tried.length > 0 || own.length === 0)
-  );
-}
+/** A file that doesn't exist has no entries. Throws a `UsageError` for one that can't be read. */
+export const readKnown = (file: string): KnownEndings => open(file).known;
 
-/** What is left if the known endings and questions don't count. Its verdict gives the exit code. */
-export function withoutKnown(exploration: Exploration): Exploration {
-  const { known } = exploration;
-  if (known === undefined) return exploration;
-  const isNew = (name: string): boolean => !known.questions.includes(name);
-  return {
-    ...exploration,
-    endings: exploration.endings.filter(({ knownBecause }) => knownBecause === undefined),
-    questions: exploration.questions?.filter(({ name }) => isNew(name)) ?? [],
-    trials: exploration.trials.map((trial) => ({ ...trial, suspects: trial.suspects?.filter(isNew) ?? [] })),
-  };
+/** Adds what is new, and keeps all else with its comments. Returns how many endings and questions it has added. */
+export function recordKnown(file: string, exploration: Exploration): number {
+  const { document, known } = open(file);
+  const { entries, questions } = known.lackFor(exploration);
+  if (entries.length + questions.length === 0) return 0;
+  if (entries.length > 0 && !document.get('endings')) document.set('endings', document.createNode([]));
+  if (questions.length > 0 && !document.get('questions')) document.set('questions', document.createNode({}));
+  for (const entry of entries) document.addIn(['endings'], document.createNode(entry));
+  for (const name of questions) document.setIn(['questions', name], '');
+  writeFileSync(file, document.toString({ lineWidth: 0 }));
+  return entries.length + questions.length;
 }

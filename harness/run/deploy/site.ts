@@ -24,7 +24,7 @@ export interface Site {
   start(awaitReady: AwaitReady): Promise<void>;
   /** How proxies reach the main port of a node. Absent: at its address. */
   calleeOf?(node: string): Callee;
-  /** Absent: the driver tells, or nobody can. */
+  /** The TCP ports on which a node listens. Absent: the site can't see them, and readiness asks only the driver. */
   listeningPortsOf?(node: string): Promise<readonly number[]>;
   /** Further names and ports under which clients may call nodes. Is called once, when all are ready. */
   redirects?(): Promise<Redirects>;

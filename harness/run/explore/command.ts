@@ -9,9 +9,9 @@ import {
   type Entry,
   type ExploreSettings,
   explorationOf,
-  KnownEndings,
   knownFileOf,
   type Log,
+  readKnown,
   readRulings,
   refuseImpossible,
   withoutKnown,
@@ -61,7 +61,7 @@ export async function runExploration(
   const { secrets } = prepared;
   io.maskWith?.(secrets);
   const rulings = readRulings(acceptFile, secrets);
-  const known = new KnownEndings(knownFileOf(acceptFile));
+  const known = readKnown(knownFileOf(acceptFile));
   const config = { ...settings.config, ...defined({ kubeContext: prepared.config.kubeContext }) };
   refuseImpossible(options.only, source.journeys);
   const earlier = options.since === undefined ? undefined : await readEarlier(options.since);

@@ -163,13 +163,13 @@ export class AttemptRunner {
     const context = await this.open();
     const earlierEnds = context.instance.system.ends.length;
     const { trial } = attempt;
-    const isLeak = trial?.planned[0]?.kind.name === 'leak';
-    const unfailed = isLeak ? await failRepeatedly(context, { ...attempt, trial }) : undefined;
+    const isRepeated = trial?.planned[0]?.kind.isRepeated === true;
+    const unfailed = isRepeated ? await failRepeatedly(context, { ...attempt, trial }) : undefined;
     const race = scheduleOf(attempt)?.race;
     const make = (): Promise<Outcome> => makeAttempt(context, attempt);
     const isRestored = race !== undefined && race.repeated === undefined;
     const ofStores = await (isRestored ? context.sameStart.around(make) : make());
-    const isReadBack = trial !== undefined && race === undefined && !isLeak;
+    const isReadBack = trial !== undefined && race === undefined && !isRepeated;
     const read: WithReads = isReadBack
       ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
       : ofStores;

@@ -23,7 +23,7 @@ async function visitFor(context: AttemptContext, attempt: Attempt, ageing: Agein
   const { learned, trial, retries } = attempt;
   const schedule = scheduleOf(attempt);
   const [first] = trial?.planned ?? [];
-  if (first?.kind.name === 'lag') return visitWithLag(instance, learned, first.seam.to, retries);
+  if (first?.kind.failure.name === 'lag') return visitWithLag(instance, learned, first.seam.to, retries);
   if (first?.kind.isUnaimed) {
     const apart = await disturb(instance, context.changeLog, first, learned.states.at(-1) ?? []);
     return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };

@@ -9,7 +9,7 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
 import { type ReportInput, runReporters } from '../../../../reports/index.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../../config/index.ts';
-import { KnownEndings, knownFileOf, withoutKnown } from '../../../explore/index.ts';
+import { knownFileOf, readKnown, withoutKnown } from '../../../explore/index.ts';
 import type { RunIo } from '../../io.ts';
 import { checkLimits } from '../../judge/index.ts';
 import { type RunResult, writeReports } from '../../judge/report.ts';
@@ -41,7 +41,7 @@ export async function publishSoFar(run: Identity, exploration: Exploration, io: 
 
 async function resultsOf(run: Identity, found: Exploration, leftovers: readonly string[]): Promise<ReportInput> {
   const { config } = run;
-  const exploration = new KnownEndings(knownFileOf(found.acceptFile)).mark(found);
+  const exploration = readKnown(knownFileOf(found.acceptFile)).mark(found);
   const evidence = { ...noEvidence, workload: config.workload, exploration };
   const verdict = await composeVerdict(evidence, [endings], checkLimits);
   const ofNew = await composeVerdict({ ...evidence, exploration: withoutKnown(exploration) }, [endings], checkLimits);

@@ -22,11 +22,11 @@ export function expectedMsOf(
 ): number {
   const [first] = planned;
   if (first === undefined) return runsOfRace * runMs;
-  const { failure, lasts, isLong } = first.kind;
+  const { failure, lasts, isLong, isRepeated } = first.kind;
   const waits = [
     failure.name === 'crash-point' || failure.name === 'restart' ? restartShare * startMs : 0,
     failure.name === 'hold' || failure.name === 'lag' ? delayMs : 0,
-    failure.name === 'leak' ? 2 * runMs : 0,
+    isRepeated ? 2 * runMs : 0,
     isLong ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
   ];
   // About every other failure leaves the customer without an answer, and is made again with one who retries.

@@ -229,9 +229,7 @@ export class Explorer {
       ...defined({ missed, mistake, apart }),
       isDisturbed: isDisturbed(outcome),
       mayRetry:
-        outcome.visit.mayRetry &&
-        trial.planned[0]?.kind.name !== 'leak' &&
-        entriesOf(recorder.log, 'spoilt').length === 0,
+        outcome.visit.mayRetry && !trial.planned[0]?.kind.isRepeated && entriesOf(recorder.log, 'spoilt').length === 0,
       isAged: counts && outcome.hasAged && finding === undefined,
     });
   }
