@@ -1,5 +1,6 @@
 // Everything that is too slow for each commit, with a new seed each time, in the parts of `deep-parts.mjs`.
 // Try it: npm run test:deep -- --list              the parts, and what is in them
+//         npm run test:deep -- --names             those that can run here, as JSON, for the matrix of a workflow
 //         npm run test:deep -- explore stores      some parts; `explore` stands for all that begin with `explore/`
 //         TEST_SEED=7 npm run test:deep -- tests checkers/linearizable      some files, from a seed that failed
 import { spawnSync } from 'node:child_process';
@@ -87,6 +88,8 @@ function summarize(results) {
 const words = process.argv.slice(2);
 if (words[0] === '--list') {
   for (const { name, contents = [] } of choose(words.slice(1))) console.log(`${name}: ${contents.join(' ')}`);
+} else if (words[0] === '--names') {
+  console.log(JSON.stringify(allParts().flatMap(({ name, command }) => (command === undefined ? [] : name))));
 } else {
   const parts = choose(words);
   console.log(`TEST_SEED=${env.TEST_SEED}`);

@@ -37,6 +37,8 @@ it.runIf(hasOwnNetworksAnd())(
       await harness.seen(/warm-up/);
       expect(await (await fetch(`http://127.0.0.1:${free}/findings`)).json()).toEqual({
         hostname: 'front.example',
+        // Keycloak serves plain HTTP only to private addresses.
+        client: expect.stringMatching(/^172\.31\./),
         seenAsItself: 80,
         closed: 'ECONNREFUSED',
         closedAgain: [true, 'ECONNREFUSED'],

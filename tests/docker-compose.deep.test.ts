@@ -42,6 +42,16 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     expect(readTrafficOf(runDirectory).filter(({ edge }) => edge === 'client->store').length).toBeGreaterThan(20);
   });
 
+  it('has as many replicas as its options say, although the service publishes a port', async () => {
+    const project = composeProject();
+    withOptions(project.path, { replicas: { api: 2 } });
+    const run = await runHarness(project.path, `${inContainers} --nemesis none --time 3 --json`);
+    const { verdict, runDirectory } = run.report();
+    expect(verdict, run.stderr).toBe('valid');
+    const callers = readTrafficOf(runDirectory).flatMap(({ from, to }) => (to === 'store' ? from : []));
+    expect([...new Set(callers)]).toEqual(expect.arrayContaining(['api-1', 'api-2']));
+  });
+
   it('reaches the hosts outside that the target lists, and not even its own machine otherwise', async () => {
     const calls: string[] = [];
     const server = createServer(({ url = '' }, response) => response.end(String(calls.push(url))));

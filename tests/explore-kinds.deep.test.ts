@@ -1,26 +1,33 @@
-/** On real stores: one number for two customers, a lost edit, and a replica of Redis that lags. */
+/** Mistakes that no single failure shows, on real stores: races of two requests, swapped webhooks, a leak, and lag. */
 import path from 'node:path';
+import { seamproof } from 'seamproof/vitest';
 import { describe, expect, it } from 'vitest';
 import { explored } from './test-support/explored.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 
-const options = {
-  target: path.join(import.meta.dirname, 'kinds/target.ts'),
-  only: ['of two customers', ' and POST', ': lag '],
-};
+const target = path.join(import.meta.dirname, 'kinds/target.ts');
+const repaired = seamproof(target, { targetOption: 'FIX=on' });
 
-describe.runIf(hasOwnNetworksAnd('redis-server', 'psql'))('three mistakes that no single failure shows', () => {
+const mistakes = [
+  ['invoice', 'of two customers', 'doubled'],
+  ['edit', ' and POST', 'lost update'],
+  ['subscribe', 'race-webhooks', 'lost'],
+  ['reading', 'leak', 'stuck'],
+  ['run', 'lag api>replica', 'lost'],
+  ['transfer', 'lag api>ledger-replica', 'lost'],
+] as const;
+
+describe.runIf(hasOwnNetworksAnd('redis-server', 'psql', 'mariadbd'))('mistakes that no single failure shows', () => {
   it('are found', async () => {
-    const { endings } = await explored(options);
+    const { endings } = await explored({ target, only: mistakes.map(([journey, trial]) => `${journey}: *${trial}`) });
     const found = endings.map(({ journey, kind, isConfirmed }) => `${journey} ${kind} ${isConfirmed}`);
     expect(new Set(found), endings.map(({ summary }) => summary).join('\n')).toEqual(
-      new Set(['invoice doubled true', 'edit lost update true', 'run lost true']),
+      new Set(mistakes.map(([journey, , kind]) => `${journey} ${kind} true`)),
     );
-  });
+  }, 900_000);
 
-  it('are tried, and valid, once they are repaired', async () => {
-    const { verdict, summary, trials } = await explored({ ...options, targetOption: 'FIX=on' });
-    const tried = new Set(trials.flatMap(({ journey, status }) => (status === 'made' ? journey : [])));
-    expect([verdict, tried], summary).toEqual(['valid', new Set(['invoice', 'edit', 'run'])]);
+  // A test fails also if no trial has this name, or if its trial can't be made.
+  describe('are aimed at by a test, and gone once they are repaired', () => {
+    for (const [journey, only] of mistakes) repaired.explore(journey, { only });
   });
 });

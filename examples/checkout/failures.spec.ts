@@ -7,7 +7,7 @@ import { checkout } from './target.ts';
 
 const test = seamproof<typeof target>(new URL('target.ts', import.meta.url));
 
-test('a lost answer of the provider charges once', async ({ system }) => {
+test('a lost response of the provider charges once', async ({ system }) => {
   await system.link('api', 'pay.example').on('POST /charges').loseResponse();
   await system.perform(checkout);
 });

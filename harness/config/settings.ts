@@ -203,7 +203,7 @@ export const settings = {
   failFast: {
     group: 'Load',
     ...onOff,
-    description: 'Stop the load at the first operation that is not linearizable',
+    description: 'Stop the load at the first violation of linearizability or isolation',
   },
   driver: {
     group: 'Target settings',

@@ -46,8 +46,8 @@ export interface TargetDefinition
   /** The command that prepares a node before its first start, such as `initdb`. `undefined`: none. */
   prepare?(node: TargetNode, placement: NodePlacement, options: StartOptions): StartCommand | undefined;
   /**
-   * Converts the operations of a workload to requests of your API. Absent: your system has the API of the reference
-   * pipeline.
+   * Converts the operations of a workload to requests of your API. Absent: your system has the default API of the
+   * workload, which for `orders`, `stock` and `registers` is that of the reference pipeline.
    */
   readonly requests?: Requests;
   /**

@@ -186,6 +186,23 @@ it('a webhook is pending work, and is repeated until it gets 2xx; a wrong one is
   expect(mistakes).toEqual([expect.stringContaining('an object belongs in `json`')]);
 });
 
+it('a webhook that is sent in turn comes after the one before it, although that has the longer delay', async () => {
+  const received: unknown[] = [];
+  const api = createServer((request, response) => void response.end(String(received.push(request.url))));
+  onTestFinished(() => void api.close());
+  await once(api.listen(0, '127.0.0.1'), 'listening');
+  const handler: StandInHandler = (_request, { webhook }) => {
+    webhook('api', '/created', { delayMs: 200 });
+    webhook('api', '/paid', { inTurn: true });
+    return new Response();
+  };
+  const urlsOf = async () => [`http://127.0.0.1:${(api.address() as AddressInfo).port}`];
+  const { call, pendingWork } = await open({ routes: { 'POST /': handler } }, { urlsOf });
+  await call('POST /');
+  await expect.poll(pendingWork).toBeUndefined();
+  expect(received).toEqual(['/created', '/paid']);
+});
+
 it('a restore forgets the keys and the calls since the save, and keeps the earlier ones', async () => {
   const { call, effects, save, keptCalls } = await open(
     standIn({ idempotency: 'Idempotency-Key', routes: { 'POST /charges': withId } }),

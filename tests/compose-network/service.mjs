@@ -28,12 +28,13 @@ if (role === 'back') {
 
 const call = (host, port) => text(net.connect(port, host)).catch(codeOf);
 
-async function findings() {
+async function findings({ remoteAddress }) {
   const names = ['back_end', 'shop-back', 'store', 'linked'];
   const { address } = await lookup(hostname());
   const seenAs = await Promise.all(names.flatMap((name) => unlisted.map((port) => call(name, port))));
   return {
     hostname: hostname(),
+    client: remoteAddress.replace('::ffff:', ''),
     seenAsItself: seenAs.filter((caller) => caller === address).length,
     closed: await call('store', 4000),
     closedAgain: [(await call('store', closing)) === address, await call('store', closing)],
@@ -44,7 +45,7 @@ async function findings() {
 }
 
 http
-  .createServer(async ({ url }, response) =>
-    response.end(JSON.stringify(url === '/findings' ? await findings() : { id: randomUUID() })),
+  .createServer(async ({ url, socket }, response) =>
+    response.end(JSON.stringify(url === '/findings' ? await findings(socket) : { id: randomUUID() })),
   )
   .listen(3000);

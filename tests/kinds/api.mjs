@@ -1,12 +1,17 @@
-// Three mistakes that no single failure shows. FIX=on repairs them.
+// Mistakes that no single failure shows. FIX=on repairs them.
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import Redis from 'ioredis';
+import mysql from 'mysql2/promise';
 import pg from 'pg';
 
 const isFixed = process.env.FIX === 'on';
 const pool = new pg.Pool({ connectionString: 'postgres://app:secret@db/app' }).on('error', () => undefined);
 const [redis, replica] = ['redis', 'replica'].map((host) => new Redis(6379, host).on('error', () => undefined));
+const [ledger, ledgerReplica] = ['ledger', 'ledger-replica'].map((host) =>
+  mysql.createPool({ host, user: 'root', password: 'secret', database: 'app' }),
+);
+const offices = new pg.Pool({ ...pool.options, max: 3, connectionTimeoutMillis: 300 }).on('error', () => undefined);
 
 async function inTransaction(work) {
   const db = await pool.connect();
@@ -43,11 +48,33 @@ const routes = {
     await sleep(100);
     if ((await replica.get(`run:${id}`)) !== null || isFixed) await redis.set(`run:${id}`, 'done');
   },
+  async '/transfers'(id) {
+    await ledger.query("insert ignore into transfers values (?, 'waiting')", [id]);
+    await sleep(300);
+    const [found] = await ledgerReplica.query('select id from transfers where id = ?', [id]);
+    if (found.length > 0 || isFixed) await ledger.query("update transfers set state = 'done' where id = ?", [id]);
+  },
+  async '/readings'(id) {
+    const db = await offices.connect();
+    await db.query('select count(*) from offices').catch((error) => {
+      if (isFixed) db.release();
+      throw error;
+    });
+    db.release();
+    await pool.query('insert into readings values ($1) on conflict do nothing', [id]);
+  },
+  '/subscriptions': (id) => fetch(`http://pay.example/subscriptions?id=${id}`, { method: 'POST' }),
+  '/webhook': (id, status) =>
+    pool.query(
+      `insert into subscriptions values ($1, $2) on conflict (id) do update set status = $2
+       ${isFixed ? "where subscriptions.status <> 'active'" : ''}`,
+      [id, status],
+    ),
 };
 
 createServer(async (request, response) => {
   const { pathname, searchParams } = new URL(request.url, 'http://api');
-  const status = await routes[pathname](searchParams.get('id')).then(
+  const status = await routes[pathname](searchParams.get('id'), searchParams.get('status')).then(
     () => 200,
     () => 500,
   );

@@ -31,7 +31,7 @@ it('has each test file in exactly one part', async () => {
 
 it('takes a name for all parts that begin with it, and refuses an unknown one', async () => {
   const { stdout } = await testDeep('--list explore');
-  expect(stdout.map((line) => line.split(':')[0]).slice(4, 6)).toEqual(['explore/tests', 'explore/cases-1']);
+  expect(stdout.map((line) => line.split(':')[0]).slice(5, 7)).toEqual(['explore/tests', 'explore/cases-1']);
   expect(await testDeep('--list explore stors')).toMatchObject({
     exitCode: 64,
     stderr: [expect.stringContaining('There is no part "stors"')],

@@ -1,6 +1,6 @@
 /**
- * Tells the endings that a team knows of, and doesn't mend today, from new ones. Unlike the accept file, this changes no
- * verdict, only the exit code. An entry names trials without their numbers, and tables without their columns, so it
+ * Tells the endings that a team knows of, and doesn't mend today, from new ones. Unlike the accept file, this changes
+ * no verdict, only the exit code. An entry names trials without their numbers, and tables without their columns, so it
  * outlasts a change of either.
  */
 import {

@@ -9,6 +9,9 @@ const rulings = readRulings('');
 const explore = (name: RaceName, isRepaired: boolean, only: string) =>
   exploreSimulated({ ...plainShop, race: { name, isRepaired } }, { only: [only], rulings });
 
+/** Where the repair changes the order of the requests. */
+const repairedTrials: Partial<Record<RaceName, string>> = { 'two timers': 'race-workers worker>db UPDATE reminders' };
+
 describe.each([
   ['webhooks', 'race-webhooks pay.example>api POST /webhook', 'lost', 'status is still incomplete instead of active'],
   ['late webhook', 'race-step pay.example>api POST /webhook', 'lost', 'state is still paid instead of cancelled'],
@@ -20,6 +23,7 @@ describe.each([
     'documents.body is empty',
   ],
   ['invoice number', 'race POST /orders of two customers after api>db SELECT invoices', 'doubled', 'invoices.number'],
+  ['two timers', 'race-workers worker>pay.example POST /mails', 'doubled', 'pay.example/mails'],
   ['leak', 'leak api>db SELECT offices', 'stuck', 'later customers'],
   ['lag', 'lag api>replica SELECT runs', 'lost', 'state is still waiting'],
 ] as const)('the mistake %s', (name, trial, kind, words) => {
@@ -33,9 +37,44 @@ describe.each([
     const explored = await explore(name, true, trial.split(' ')[0] as string);
     expect([explored.verdict, madeIn(explored)], explored.summary).toEqual([
       'valid',
-      expect.arrayContaining([`order: ${trial}`]),
+      expect.arrayContaining([`order: ${repairedTrials[name] ?? trial}`]),
     ]);
   });
+});
+
+it('asks about a mail that each replica sends, also without faults', async () => {
+  const { verdict, questions } = await explore('timers without a flag', false, 'lost-request api>db');
+  expect([verdict, questions?.map(({ text }) => text)]).toEqual([
+    'unknown',
+    [expect.stringContaining('pay.example/mails twice, once from each of worker-1 and worker-2')],
+  ]);
+});
+
+describe.each([
+  ['edit with an unknown call', 'race PUT /title and PUT /body', "its orders can't be learned"],
+  ['webhook with an unknown call', 'race-webhooks', 'has no route'],
+] as const)('the %s', (name, trial, why) => {
+  const shop = { ...plainShop, race: { name, isRepaired: true } };
+
+  it('costs only the trial that nobody has asked for', async () => {
+    let starts = 0;
+    const { verdict, summary, notices, trials } = await exploreSimulated(shop, {
+      rulings,
+      // These may change the order too, and are required.
+      skip: ['kill', 'deploy', 'lost', 'link', 'late', 'error', 'race POST /webhook'],
+      system(simulated) {
+        starts += 1;
+        return simulated;
+      },
+    });
+    expect(starts, 'a service that goes on calling must not meet the next trial').toBeGreaterThan(1);
+    expect(verdict, summary).toBe('valid');
+    expect(notices).toContainEqual(expect.stringMatching(/^an optional trial was not judged.*no route POST \/unknown/));
+    expect(trials.find((one) => one.name.includes(trial))?.why).toContain(why);
+  });
+
+  it('is unknown if somebody has', async () =>
+    expect((await exploreSimulated(shop, { rulings, only: [trial] })).verdict).toBe('unknown'));
 });
 
 it('plans none of them for a shop without webhooks, replicas or shared numbers', async () => {

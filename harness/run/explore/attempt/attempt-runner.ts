@@ -73,6 +73,11 @@ export class AttemptRunner {
     return this.#context !== undefined;
   }
 
+  /** A service may go on calling the route that a stand-in has lacked, and would do so in later trials. */
+  get isMisled(): boolean {
+    return this.options.canReset && (this.#context?.instance.optionalMistakes.size ?? 0) > 0;
+  }
+
   get starts(): number {
     return this.#starts;
   }
@@ -164,9 +169,11 @@ export class AttemptRunner {
     const earlierEnds = context.instance.system.ends.length;
     const { trial } = attempt;
     const isRepeated = trial?.planned[0]?.kind.isRepeated === true;
-    const unfailed = isRepeated ? await failRepeatedly(context, { ...attempt, trial }) : undefined;
+    const within = <Result>(work: () => Promise<Result>): Promise<Result> =>
+      trial?.isOptional ? context.instance.optionally(work) : work();
+    const unfailed = isRepeated ? await within(() => failRepeatedly(context, { ...attempt, trial })) : undefined;
     const race = scheduleOf(attempt)?.race;
-    const make = (): Promise<Outcome> => makeAttempt(context, attempt);
+    const make = (): Promise<Outcome> => within(() => makeAttempt(context, attempt));
     const isRestored = race !== undefined && race.repeated === undefined;
     const ofStores = await (isRestored ? context.sameStart.around(make) : make());
     const isReadBack = trial !== undefined && race === undefined && !isRepeated;
@@ -254,6 +261,7 @@ export class AttemptRunner {
       // It may be stuck too, and is only to review because a store has lost its data.
       finding?.seen.forgetful !== undefined ||
       this.#context?.instance.isWhole === false ||
+      this.isMisled ||
       (finding?.hasFailedCheck === true && this.options.source.checksEverything)
     );
   }
@@ -302,7 +310,13 @@ export class AttemptRunner {
         `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
       );
     const { remarks, leftovers } = await instance.system.close();
-    recorder.remark(remarks);
+    recorder.remark(
+      remarks.map(({ text, preventsValid }) =>
+        instance.optionalMistakes.has(text)
+          ? { text: `an optional trial was not judged, since ${text}`, preventsValid: false }
+          : { text, preventsValid },
+      ),
+    );
     this.leftovers.push(...leftovers);
   }
 

@@ -25,6 +25,8 @@ export class Instance {
   readonly seams: SeamWatch;
   readonly polls: PollTurns;
   readonly names = new RequestNames();
+  /** The mistakes of stand-ins that came up in optional trials, such as a route that only a race needs. */
+  readonly optionalMistakes = new Set<string>();
   readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
   /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
   readonly #ends = { healed: 0, taken: 0 };
@@ -64,6 +66,15 @@ export class Instance {
         to >= since && from <= end.at ? Array<string>(attempts).fill(journey) : [],
       );
       return { ...end, role: this.roleOf(end.node), lifeMs: msOf(end.at - since), journeys };
+    });
+  }
+
+  /** For a trial that `valid` doesn't need: a stand-in that can't serve it costs only that trial. */
+  async optionally<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { mistakes } = this.system.standIns;
+    const earlier = mistakes.length;
+    return work().finally(() => {
+      for (const text of mistakes.slice(earlier)) this.optionalMistakes.add(text);
     });
   }
 

@@ -27,12 +27,13 @@ export interface Clients {
   write(order: string | undefined, statement: Statement): Promise<boolean>;
   /** It ends at the first statement that changes no row. */
   transaction(order: string, statements: readonly Statement[]): Promise<unknown>;
+  /** The stand-in lacks the route `/unknown`. */
   post(order: string, path: string, idempotencyKey: string): Promise<unknown>;
   publish(order: string): Promise<unknown>;
 }
 
 export interface Backends extends StoreReader {
-  readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save'>;
+  readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save' | 'mistakes'>;
   clientsOf(process: Process): Clients;
   /** Only the link of the replica can be cut. */
   cut(): LinkCut;
@@ -64,6 +65,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
   let lagging: typeof tables | undefined;
   const calls: StandInCall[] = [];
   const keptCalls: StandInCall[] = [];
+  const mistakes: string[] = [];
   const saveCalls = (): (() => void) => {
     const { length } = keptCalls;
     return () => void keptCalls.splice(length);
@@ -149,7 +151,11 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
         mayWrite: true,
         idempotencyKey,
         ...carrying(order),
-        async serve() {
+        async serve(): Promise<Response<boolean>> {
+          if (path === '/unknown') {
+            mistakes.push(`the stand-in ${provider} has no route POST ${path}`);
+            return { status: 501, effect: 'none' };
+          }
           const id = `${path} ${idempotencyKey}`;
           const isEffect = !keptCalls.some((earlier) => earlier.id === id);
           const request = { method: 'POST', path, headers: {}, body: JSON.stringify({ order, cents: 1900 }) };
@@ -173,7 +179,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes): Back
   });
 
   return {
-    standIns: { calls, keptCalls, save: saveCalls },
+    standIns: { calls, keptCalls, mistakes, save: saveCalls },
     clientsOf,
     cut() {
       lagging = structuredClone(tables);

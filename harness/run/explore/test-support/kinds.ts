@@ -1,10 +1,20 @@
 /** Simulated services with a mistake that no single failure shows, and with its repair. */
+import type { Clients, Rows } from './backends.ts';
 import type { Racing } from './racing-service.ts';
 
 /** By process: its idle connections, and how many it has. */
 const pools = new WeakMap<object, { idle: number[]; size: number }>();
 let connections = 1_000_000;
 const poolSize = 10;
+
+/** By process: the reminders that it has sent. */
+const reminded = new WeakMap<object, Set<string>>();
+
+const isDue = (rows: Rows, id: string): boolean => rows.get(id)?.['state'] === 'due';
+const addReminder = (db: Clients, id: string): Promise<number> =>
+  db
+    .write(id, ['INSERT reminders', (rows) => !rows.has(id) && Boolean(rows.set(id, { id, state: 'due' }))])
+    .then(() => 201);
 
 export const kinds = {
   // It stores whichever status comes last.
@@ -84,6 +94,60 @@ export const kinds = {
         (rows) => !rows.has(id) && Boolean(rows.set(id, { id, number: `INV-${(isRepaired ? rows.size : count) + 1}` })),
       ]);
       return 201;
+    },
+  },
+  // Each replica sends the mail first, and notes that afterwards.
+  'two timers': {
+    hasTwoWorkers: true,
+    pollsAtMs: [0],
+    serve: ({ db }, id) => addReminder(db, id),
+    async poll({ db, isRepaired, fresh }) {
+      for (const id of await db.select('reminders', (rows) => [...rows.keys()].filter((key) => isDue(rows, key)))) {
+        const markSent = (): Promise<boolean> =>
+          db.write(id, ['UPDATE reminders', (rows) => isDue(rows, id) && Boolean(rows.set(id, { id, state: 'sent' }))]);
+        if (isRepaired && !(await markSent())) continue;
+        await db.post(id, '/mails', fresh());
+        if (!isRepaired) await markSent();
+      }
+    },
+  },
+  // Each replica remembers only in its own memory what it has sent, so every mail comes twice.
+  'timers without a flag': {
+    hasTwoWorkers: true,
+    pollsAtMs: [0],
+    serve: ({ db }, id) => addReminder(db, id),
+    async poll({ db, process, fresh }) {
+      const own = reminded.get(process) ?? new Set();
+      reminded.set(process, own);
+      for (const id of await db.select('reminders', (rows) => [...rows.keys()].filter((key) => !own.has(key))))
+        await db.post(id, '/mails', own.add(id) && fresh());
+    },
+  },
+  // It is right. But an edit that comes out of its order makes a call that the stand-in doesn't know.
+  'edit with an unknown call': {
+    steps: ['POST /documents', 'PUT /title', 'PUT /body'],
+    async serve({ db }, id, step) {
+      const read = await db.select('documents', (rows) => ({ ...rows.get(id) }), id);
+      if (step === 'PUT /body' && read['PUT /title'] === undefined) await db.post(id, '/unknown', id).catch(() => 0);
+      await db.write(id, [
+        'UPDATE documents',
+        (rows) => Boolean(rows.set(id, { ...rows.get(id), id, [step]: 'done' })),
+      ]);
+      return 200;
+    },
+  },
+  // So is this one, whose call comes only when the webhooks are swapped.
+  'webhook with an unknown call': {
+    async serve({ db, webhook }, id, event) {
+      if (event === '') {
+        webhook(id, 'created', 50);
+        webhook(id, 'paid', 400);
+        return db.post(id, '/subscriptions', id).then(() => 202);
+      }
+      if (event === 'paid' && !(await db.select('events', (rows) => rows.has(`${id} created`), id)))
+        await db.post(id, '/unknown', id).catch(() => 0);
+      await db.write(id, ['INSERT events', (rows) => Boolean(rows.set(`${id} ${event}`, { id, event }))]);
+      return 200;
     },
   },
   leak: {

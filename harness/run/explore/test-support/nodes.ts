@@ -39,8 +39,9 @@ export interface Nodes {
 
 const never = (): Promise<never> => new Promise(() => undefined);
 
+/** A role that is listed several times in a row has replicas. */
 export function startNodes(time: Time, roles: readonly string[], options: NodeOptions): Nodes {
-  const all = roles.map((role) => ({ name: `${role}-1`, role }));
+  const all = roles.map((role, at) => ({ name: `${role}-${at - roles.indexOf(role) + 1}`, role }));
   const running = new Map<string, { process: Process; ready: Promise<void>; isReady: boolean; end(): void }>();
   const ends: NodeEnd[] = [];
   let pids = 0;

@@ -19,12 +19,14 @@ export interface Racing {
   readonly steps?: readonly string[];
   /** Between two steps. */
   readonly thinksMs?: number;
+  /** Of the database. */
   readonly hasReplica?: true;
+  readonly hasTwoWorkers?: true;
   /** Is made once, before the first customer. */
   seed?(db: Clients): Promise<unknown>;
   /** Resolves with the status. */
   serve(setting: Setting, id: string, actor: string): Promise<number>;
-  /** When its two pollers begin. Default: in turns, so that they never meet by chance. */
+  /** When the pollers of a worker begin. Default: two in turns, so that they never meet by chance. */
   readonly pollsAtMs?: readonly number[];
   poll?(setting: Setting): Promise<unknown>;
   consume?(setting: Setting, id: string): Promise<unknown>;

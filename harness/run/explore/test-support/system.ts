@@ -22,7 +22,7 @@ import { type Program, racing, racingProgram } from './racing.ts';
 import type { Racing } from './racing-service.ts';
 import { Service } from './shop.ts';
 
-const roleOf = (node: string): string => node.replace(/-1$/, '');
+const roleOf = (node: string): string => node.replace(/-\d$/, '');
 const customerMs = { deadline: 5000, retries: 15_000, pause: 400 };
 
 export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock): Promise<RunningSystem> {
@@ -31,8 +31,10 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   const { plane } = network;
   const services = new Map<Process, Program>();
   let serial = 0;
-  const replicas = shop.race && racing[shop.race.name].hasReplica ? ['replica'] : [];
-  const nodes = startNodes(time, ['api', 'worker', 'db', 'broker', ...replicas], {
+  const { hasReplica, hasTwoWorkers }: Partial<Racing> = shop.race ? racing[shop.race.name] : {};
+  const replicas = hasReplica ? ['replica'] : [];
+  const workers = hasTwoWorkers ? ['worker', 'worker'] : ['worker'];
+  const nodes = startNodes(time, ['api', ...workers, 'db', 'broker', ...replicas], {
     startMs: shop.startMs,
     hasRestartPolicy: shop.mistake !== 'no restart policy',
     onStart(process) {
@@ -48,7 +50,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
         : new Service(shop, process, db, time, () => ++serial);
       services.set(process, service);
       if (process.node === 'api-1') service.startApi();
-      if (process.node === 'worker-1') service.startWorker();
+      if (roleOf(process.node) === 'worker') service.startWorker();
     },
     onEnd: (node) => queues.nodeEnded(node),
   });
@@ -114,7 +116,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     signal: new AbortController().signal,
     nodes: nodes.all,
     ends: nodes.ends,
-    standIns: { ...backends.standIns, mistakes: [], pendingWork },
+    standIns: { ...backends.standIns, pendingWork },
     state: {
       ...together([backends, queues]),
       stores: ['db', 'broker', ...replicas],
@@ -137,7 +139,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     storyOf: async () => ({ rows: [] }),
     async close() {
       nodes.stop();
-      return { remarks: [], leftovers: [] };
+      return { remarks: backends.standIns.mistakes.map((text) => ({ text, preventsValid: true })), leftovers: [] };
     },
   };
 }

@@ -42,7 +42,7 @@ export class Races {
     const context = await runner.open();
     try {
       await context.sameStart.forget(false);
-      const orders = await new RaceLearner(context).repeat(learned, race);
+      const orders = await context.instance.optionally(() => new RaceLearner(context).repeat(learned, race));
       runner.orders.set(race, orders);
       if (orders.varying.length > 0)
         this.#recorder.notice(
@@ -54,8 +54,8 @@ export class Races {
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       const { instance } = context;
-      if (runner.options.canReset && (error instanceof CheckBrokenForGood || (await instance.settle()) !== undefined))
-        await this.#trials.reset();
+      const isSpoilt = error instanceof CheckBrokenForGood || runner.isMisled;
+      if (runner.options.canReset && (isSpoilt || (await instance.settle()) !== undefined)) await this.#trials.reset();
       return this.#refuse(race, error.message);
     } finally {
       // Two requests in a row are no fault, but a released exploration must not become unknown by them.

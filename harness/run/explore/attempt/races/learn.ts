@@ -219,7 +219,8 @@ export class RaceLearner {
     const { instance, changeLog, masks } = context;
     const { learned, schedule } = attempt;
     const isRepeat = schedule.race.repeated !== undefined;
-    const earlierCalls = instance.system.standIns.calls.length;
+    const { standIns } = instance.system;
+    const [earlierCalls, earlierMistakes] = [standIns.calls.length, standIns.mistakes.length];
     let before: readonly Change[] = [];
     const look = async (): Promise<void> => {
       if (schedule.order.length === 1) before = await changeLog.read();
@@ -227,7 +228,9 @@ export class RaceLearner {
     const { visit, played, missed } = await visitInRace(instance, learned, schedule, look);
     const isWhole = !isRepeat && schedule.order.length === 2;
     const busy = isWhole ? undefined : await instance.settle();
-    const problem = isWhole ? await problemOf(instance, visit, 'plain') : (busy?.text ?? missed ?? visit.mistake);
+    const problem = isWhole
+      ? await problemOf(instance, visit, 'plain')
+      : (standIns.mistakes[earlierMistakes] ?? busy?.text ?? missed ?? visit.mistake);
     await lateness?.untilComplete(instance.system.settler, async () => masks.compared(await changeLog.read()));
     await awaitCalm(instance, Math.max(isRepeat ? 0 : learningCalmMs.warm, learned.pauseMs));
     const { changes, late } = await readChanges(context, attempt, visit);
@@ -239,7 +242,7 @@ export class RaceLearner {
       !late.some(({ change }) => change.table === table && change.key === key);
     const holds = !isRepeat || (await this.#holds(visit));
     const trace = traceIn(instance.seams.seen, ...played.first);
-    const calls = instance.system.standIns.calls.slice(earlierCalls);
+    const calls = standIns.calls.slice(earlierCalls);
     return {
       visit,
       changes,

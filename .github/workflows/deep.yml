@@ -1,0 +1,43 @@
+# Runs each part of `npm run test:deep` once a week, as a job of its own. The part `released` builds the releases from
+# the history, and checks what they have promised.
+name: deep tests
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  parts:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: npm ci
+      - id: list
+        run: echo "names=$(node scripts/test-deep.mjs --names)" >> "$GITHUB_OUTPUT"
+  part:
+    needs: parts
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        name: ${{ fromJSON(needs.parts.outputs.names) }}
+    # The tests install Debian's packages, make network namespaces, and start a container engine of their own.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm ci
+      - run: npm run test:deep -- "$PART"
+        env:
+          PART: ${{ matrix.name }}
