@@ -16,4 +16,4 @@ export type { NodeFaultChange, NodeFaultState, NodeFaultSwitch } from './node-fa
 export { defaultsOf } from './options.ts';
 export { planSchedule, type SchedulePlan } from './schedule.ts';
 export { beginsLike, clients } from './select-links.ts';
-export { nodeChoices } from './targets.ts';
+export { NoLeader, nodeChoices } from './targets.ts';

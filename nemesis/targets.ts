@@ -18,6 +18,9 @@ export const targetOptions = {
   },
 } as const;
 
+/** A fault chooses its nodes first, so it has done nothing yet, and has nothing to heal. */
+export class NoLeader extends Error {}
+
 /** An election may leave the target without a leader for a while. After this time `targets=leaders` fails. */
 const leaderWaitInLeases = 3;
 
@@ -53,7 +56,7 @@ export async function chooseNodes(
       return pool;
     case 'leaders': {
       const leader = await waitFor(context, () => target.leader(signal), target.leaseMs * leaderWaitInLeases, signal);
-      if (leader === undefined) throw new Error(`${fault.nemesis}: targets=leaders, but there was no leader`);
+      if (leader === undefined) throw new NoLeader(`${fault.nemesis}: targets=leaders, but there was no leader`);
       return [leader.node];
     }
     default:

@@ -24,7 +24,7 @@ import { readFenceLog } from './log-lines.ts';
 import { neededTraffic } from './needed-traffic.ts';
 import { checkOverlap } from './overlap.ts';
 import { accepted, type ReplicaTraffic, readReplicaTraffic } from './replica-traffic.ts';
-import { groupIntoRounds, readQuorumOf, writeQuorum } from './rounds.ts';
+import { neededRounds, readQuorumOf, writeQuorum } from './rounds.ts';
 import { checkTokens } from './tokens.ts';
 
 const question = "Was every write of a deposed leader refused, and is its successor's state intact?";
@@ -50,7 +50,7 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
   // An attached run records only some of the writes, and those can't explain what the replicas hold. So no traffic is
   // judged.
   const traffic = readReplicaTraffic(evidence.attached === true ? [] : evidence.traffic, fenceRefusal);
-  const rounds = groupIntoRounds(traffic.writes);
+  const rounds = neededRounds(traffic.writes, new Set(ledger?.cells.map(({ key }) => key)), quorum);
   const changes = evidence.faults.flatMap((fault) => leaderChangeOf(fault) ?? []);
 
   checkTokens(log.elections, changes, findings);

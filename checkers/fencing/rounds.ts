@@ -8,6 +8,7 @@ import { fencingPart } from '../../core/evidence/fencing.ts';
 import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import { partOf } from '../../core/evidence/index.ts';
 import { defined } from '../../core/util/defined.ts';
+import { groupBy } from '../evidence/index.ts';
 import { accepted, refused } from './replica-traffic.ts';
 
 export interface Round {
@@ -43,8 +44,28 @@ function majorityOf(replicas: number): number {
   return Math.floor(replicas / 2) + 1;
 }
 
+/**
+ * The rounds that a rule looks at: all of these `keys`, and the first that was acknowledged under each token. All
+ * rounds of an hour would take a quarter of a gigabyte.
+ */
+export function neededRounds(
+  writes: readonly TrafficRecord[],
+  keys: ReadonlySet<string>,
+  quorum: number,
+): readonly Round[] {
+  const needed: Round[] = [];
+  const firsts = new Map<string, { readonly round: Round; readonly at: number }>();
+  for (const ofKey of groupBy(writes, ({ key }) => key).values())
+    for (const round of groupIntoRounds(ofKey)) {
+      const [id, at] = [`${round.token} ${round.scope}`, acknowledgedAt(round, quorum)];
+      if (keys.has(round.key)) needed.push(round);
+      else if (at !== undefined && at < (firsts.get(id)?.at ?? Number.POSITIVE_INFINITY)) firsts.set(id, { round, at });
+    }
+  return [...needed, ...[...firsts.values()].map(({ round }) => round)];
+}
+
 /** Skips writes without a key or a digest, because they can't be matched with each other. */
-export function groupIntoRounds(writes: readonly TrafficRecord[]): readonly Round[] {
+function groupIntoRounds(writes: readonly TrafficRecord[]): readonly Round[] {
   const rounds = new Map<
     string,
     Round & { readonly acceptedBy: Map<string, TrafficRecord>; readonly possiblyHeldBy: Set<string> }

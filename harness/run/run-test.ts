@@ -1,5 +1,6 @@
 /** The story of one run, from the configuration to the exit status. */
 import path from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import type { ResolvedConfig } from '../config/index.ts';
 import { exerciseControl } from './control.ts';
@@ -13,7 +14,7 @@ import { type PreparedRun, prepare } from './prepare/index.ts';
 import { partsWithoutEffect } from './prepare/without-effect.ts';
 import type { Registry } from './registry.ts';
 import { openRun, type Run, runLimits } from './run.ts';
-import { runFiles } from './stored/files.ts';
+import { isLongRun, runFiles } from './stored/files.ts';
 import { createRunDirectory } from './stored/run-directory.ts';
 import { writeSchedule } from './stored/schedule-file.ts';
 import { startRunClock } from './time.ts';
@@ -34,6 +35,8 @@ export async function runTest(
 /** The same for a run that is prepared. `use` replaces its load. */
 export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Promise<RunResult> {
   const { config } = prepared;
+  // V8 would let the heap grow to four times what is in use, which is gigabytes with the evidence of an hour.
+  if (isLongRun(config)) setFlagsFromString('--heap-growing-percent=25');
   const run = begin(prepared, io);
   try {
     for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });

@@ -1,6 +1,6 @@
 /**
- * Compares thresholds with the metrics of a run, over its whole load. A threshold counts as crossed if its metric was
- * not measured.
+ * Compares thresholds with the metrics of a run: the signals during its load, and all its operations. A threshold
+ * counts as crossed if its metric was not measured.
  */
 import type { RunEvidence, RunWindow, SignalSample } from '../../core/evidence/index.ts';
 import { NEMESIS } from '../../core/history/index.ts';

@@ -5,6 +5,7 @@ import { startScraping } from '../../signals/index.ts';
 import { optionValuesOf, type ServiceLife } from '../../targets/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
+import { isLongRun } from '../stored/files.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
 import { refuseEarlierViolations } from './earlier-state.ts';
 import { watchNodeEnds } from './node-ends.ts';
@@ -13,7 +14,10 @@ import { preflight } from './preflight.ts';
 
 export type { Deployment } from './deployment.ts';
 
-const scrapeIntervalMs = 250;
+/**
+ * At the usual interval, an hour has millions of samples. One missed scrape must not look like 2 s without a leader.
+ */
+const scrapeIntervalMs = { usual: 250, long: 800 };
 /** A busy node still responds within this time. A paused or stopped node doesn't. */
 const scrapeTimeoutMs = 500;
 
@@ -79,12 +83,15 @@ function usesOf({ workload, target, plan, registry }: Run): Attaching['uses'] {
   return uses;
 }
 
-function scrape({ target, clock, evidence, signals, secrets }: Run, { addresses }: Deployment): () => Promise<void> {
+function scrape(
+  { config, target, clock, evidence, signals, secrets }: Run,
+  { addresses }: Deployment,
+): () => Promise<void> {
   const { metricsPath } = target;
   if (metricsPath === undefined) return () => Promise.resolve();
   return startScraping({
     urls: new Map([...addresses].map(([node, url]) => [node, `${url}${metricsPath}`])),
-    intervalMs: scrapeIntervalMs,
+    intervalMs: scrapeIntervalMs[isLongRun(config) ? 'long' : 'usual'],
     timeoutMs: scrapeTimeoutMs,
     now: clock.now,
     onSample: (sample) => evidence.keep(() => signals.append(secrets.storedValues(sample))),

@@ -48,3 +48,13 @@ it('returns the properties that each of many requests had, and no others', () =>
     expect(Object.fromEntries(found)).toEqual(request);
   }
 });
+
+it.each([0, 1, 254, 255, 256, 65_534, 65_535, 2 ** 32 - 2, 2 ** 32 - 1, 2 ** 52])(
+  'keeps numbers exactly that lie %i apart, also below zero',
+  (span) => {
+    const store = trafficColumns();
+    const tokens = Array.from({ length: 5000 }, (_, row) => [-1, span - 1, undefined][row % 3]);
+    const stored = tokens.map((fencingToken) => store({ ...whole, fencingToken } as never));
+    expect(stored.map(({ fencingToken }) => fencingToken)).toEqual(tokens);
+  },
+);

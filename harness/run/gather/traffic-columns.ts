@@ -50,17 +50,19 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   published: 'value',
 };
 const names = Object.keys(columns) as (keyof TrafficRecord)[];
-const numberNames = names.filter((name) => columns[name] === 'number');
-const valueNames = names.filter((name) => columns[name] === 'value');
 
 const rowsOfBlock = 4096;
 
-interface Block {
+/** A column of one block. For other values than numbers, it has their positions in a list of that column's values. */
+type Cells =
   /** `NaN` where a request has no such property. */
-  readonly numbers: Float64Array;
-  /** Positions in `values`, which begins with `undefined`. */
-  readonly positions: Uint32Array;
-  readonly values: readonly unknown[];
+  | { readonly cells: Float64Array; readonly base: undefined }
+  /** The distance from `base`, and 0 where a request has no such property. */
+  | { readonly cells: Uint8Array | Uint16Array | Uint32Array; readonly base: number };
+
+interface Block {
+  columns: readonly Cells[];
+  readonly values: readonly (readonly unknown[])[];
 }
 
 class StoredRequest {
@@ -78,41 +80,55 @@ class StoredRequest {
   }
 }
 
-for (const [column, name] of numberNames.entries()) {
-  Object.defineProperty(StoredRequest.prototype, name, {
-    get(this: StoredRequest): number | undefined {
-      const value = this.block.numbers[this.row * numberNames.length + column];
-      return Number.isNaN(value) ? undefined : value;
-    },
-  });
+function numberAt({ block, row }: StoredRequest, column: number): number | undefined {
+  const { cells, base } = block.columns[column] as Cells;
+  const cell = cells[row] ?? 0;
+  if (base === undefined) return Number.isNaN(cell) ? undefined : cell;
+  return cell === 0 ? undefined : base + cell;
 }
-for (const [column, name] of valueNames.entries()) {
+
+for (const [column, name] of names.entries()) {
+  const isNumber = columns[name] === 'number';
   Object.defineProperty(StoredRequest.prototype, name, {
     get(this: StoredRequest): unknown {
-      return this.block.values[this.block.positions[this.row * valueNames.length + column] ?? 0];
+      const number = numberAt(this, column);
+      return isNumber || number === undefined ? number : this.block.values[column]?.[number];
     },
   });
 }
 
+const noCells: Cells = { cells: new Uint8Array(rowsOfBlock), base: 0 };
+
+/** Requests that follow each other have similar times, ids and keys, so most columns need one or two bytes a row. */
+function narrowed(wide: Cells): Cells {
+  let [least, most] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (const cell of wide.cells) {
+    if (Number.isNaN(cell)) continue;
+    if (!Number.isSafeInteger(cell)) return wide;
+    [least, most] = [Math.min(least, cell), Math.max(most, cell)];
+  }
+  if (least > most) return noCells;
+  const base = least - 1;
+  const Narrow = [Uint8Array, Uint16Array, Uint32Array].find((one) => most - base < 256 ** one.BYTES_PER_ELEMENT);
+  if (Narrow === undefined) return wide;
+  const cells = new Narrow(rowsOfBlock);
+  // An array of integers stores `NaN` as 0.
+  for (let row = 0; row < rowsOfBlock; row += 1) cells[row] = (wide.cells[row] as number) - base;
+  return { cells, base };
+}
+
 /** Returns a function that stores a request, and returns an object with the same properties. */
 export function trafficColumns(): (record: TrafficRecord) => TrafficRecord {
-  const values: unknown[] = [undefined];
-  const known = new Map<unknown, number>();
-  const lists = new Map<string, unknown>();
+  const values = names.map((): unknown[] => []);
   /** Equal lists are different objects, so their text finds the one that is kept. */
-  const keptList = (list: unknown): unknown => {
-    const text = JSON.stringify(list);
-    const kept = lists.get(text) ?? list;
-    lists.set(text, kept);
-    return kept;
-  };
-  const positionOf = (given: unknown): number => {
-    if (given === undefined) return 0;
-    const value = typeof given === 'string' ? given : keptList(given);
-    let position = known.get(value);
+  const known = names.map(() => ({ texts: new Map<string, number>(), others: new Map<string, number>() }));
+  const positionOf = (value: unknown, column: number): number => {
+    const { texts, others } = known[column] as (typeof known)[number];
+    const [positions, text] = typeof value === 'string' ? [texts, value] : [others, JSON.stringify(value)];
+    let position = positions.get(text);
     if (position === undefined) {
-      position = values.push(value) - 1;
-      known.set(value, position);
+      position = (values[column] as unknown[]).push(value) - 1;
+      positions.set(text, position);
     }
     return position;
   };
@@ -120,15 +136,15 @@ export function trafficColumns(): (record: TrafficRecord) => TrafficRecord {
   let row = rowsOfBlock;
   return (record) => {
     if (block === undefined || row === rowsOfBlock) {
-      const numbers = new Float64Array(rowsOfBlock * numberNames.length);
-      block = { numbers, positions: new Uint32Array(rowsOfBlock * valueNames.length), values };
+      if (block !== undefined) block.columns = block.columns.map(narrowed);
+      block = { columns: names.map(() => ({ cells: new Float64Array(rowsOfBlock), base: undefined })), values };
       row = 0;
     }
-    const { numbers, positions } = block;
-    for (const [column, name] of numberNames.entries())
-      numbers[row * numberNames.length + column] = (record[name] as number | undefined) ?? Number.NaN;
-    for (const [column, name] of valueNames.entries())
-      positions[row * valueNames.length + column] = positionOf(record[name]);
+    for (const [column, name] of names.entries()) {
+      const value: unknown = record[name];
+      const isAsItIs = value === undefined || columns[name] === 'number';
+      (block.columns[column] as Cells).cells[row] = isAsItIs ? Number(value ?? Number.NaN) : positionOf(value, column);
+    }
     const stored = new StoredRequest(block, row);
     row += 1;
     return stored as unknown as TrafficRecord;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { createRecorder } from '../../../core/history/index.ts';
-import type { Nemesis, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
+import { type Nemesis, type NemesisContext, NoLeader, type PlannedFault } from '../../../nemesis/index.ts';
 import { type FaultRunnerOptions, runFaults } from './fault-runner.ts';
 
 const planned = (nemesis: string, number = 1): PlannedFault => ({
@@ -97,6 +97,11 @@ describe('runFaults', () => {
     const [record] = await records;
     expect(record).not.toHaveProperty('healedAt');
     expect(record?.proofs).toEqual([{ claim: 'the fault was carried out', holds: false, detail: 'no such process' }]);
+  });
+
+  it('records a fault that has found no leader as unproven, but with nothing left to heal', async () => {
+    const { records } = run([planned('kill')], [nemesisOf('kill', () => Promise.reject(new NoLeader('no leader')))]);
+    expect(await records).toMatchObject([{ healedAt: expect.any(Number), proofs: [{ holds: false }] }]);
   });
 
   it('removes the rules that a fault left at the proxies, and does not record it as healed', async () => {

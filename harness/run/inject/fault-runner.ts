@@ -2,7 +2,7 @@
 
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { NEMESIS, type Recorder } from '../../../core/history/index.ts';
-import type { Nemesis, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
+import { type Nemesis, type NemesisContext, NoLeader, type PlannedFault } from '../../../nemesis/index.ts';
 import { entryNamed } from '../registry.ts';
 import { type FaultLimits, injectWithin } from './fault-deadline.ts';
 
@@ -113,6 +113,7 @@ export async function runOne(
       nemesis: fault.nemesis,
       targets: [],
       startedAt,
+      ...(error instanceof NoLeader && { healedAt: context.now() }),
       proofs: [{ claim: 'the fault was carried out', holds: false, detail }],
       facts: {},
     };
