@@ -1,3 +1,3 @@
 #!/bin/sh
-# The journey of all four applications: one payment, without a retry.
+# The journey of all five applications: one payment, without a retry.
 curl --silent --show-error --max-time 5 "$SEAMPROOF_URL/payments" --data "account=$SEAMPROOF_ID&cents=1250"
