@@ -43,7 +43,8 @@ export const shrinkCommand: Command = {
       group: 'Effort',
       kind: 'value',
       placeholder: 'number',
-      description: 'Maximum number of runs for each smaller schedule; it counts as failing if half of its runs fail, or as many as of the original',
+      description:
+        'Maximum number of runs for each smaller schedule; it counts as failing if half of its runs fail, or as many as of the original',
       defaultText: String(defaultLimits.runs),
     },
     {
