@@ -91,7 +91,7 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
 
     it('is valid when explored, without crash points', async () => {
       const { stdout } = await expectRun('valid', `explore ${shop} ${flags()} --horizon 5`);
-      expect(stdout).toMatch(/left out without --crash-points[\s\S]*can't reset it/);
+      expect(stdout).toMatch(/only a crash shows need --crash-points[\s\S]*can't reset it/);
       expect(stdout).not.toContain('is no node');
     });
 
