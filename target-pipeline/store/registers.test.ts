@@ -187,16 +187,17 @@ describe('quorum registers with lost, late and duplicated messages and crashing 
     'are linearizable with $replicas replicas, R = $read, W = $write',
     { timeout: 120_000 },
     async ({ replicas, read, write, seeds }) => {
-      const outcomes = new Map<string, number>();
-      for (const seed of cases(seeds)) {
+      // The faults must have had an effect: every kind of outcome occurs.
+      const unseen = new Set(['read done', 'append done', 'append kept', 'append indeterminate', 'append unavailable']);
+      const check = async (seed: number): Promise<void> => {
         const run = await runListClients({ seed, replicas, quorum: { read, write } });
         expect(run.violations, `seed ${seed}`).toEqual([]);
-        for (const [label, count] of Object.entries(run.outcomes))
-          outcomes.set(label, (outcomes.get(label) ?? 0) + count);
-      }
-      // The faults must have had an effect: every kind of outcome occurred.
-      for (const label of ['read done', 'append done', 'append kept', 'append indeterminate', 'append unavailable'])
-        expect(outcomes.get(label) ?? 0, label).toBeGreaterThan(0);
+        for (const [label, count] of Object.entries(run.outcomes)) if (count > 0) unseen.delete(label);
+      };
+      for (const seed of cases(seeds)) await check(seed);
+      // Five replicas seldom lose their majority, so the seeds of one day may lack that.
+      for (let seed = 1; unseen.size > 0 && seed <= 100; seed += 1) await check(seed);
+      expect([...unseen]).toEqual([]);
     },
   );
 

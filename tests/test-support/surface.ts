@@ -29,7 +29,8 @@ export async function surfaceOf(root: string): Promise<readonly string[]> {
   const { stdout: help } = await harness('--help');
   const commands = /^Commands\n(.*?)\n\n/ms.exec(help)?.[1]?.match(/(?<=^ {2})[a-z]+/gm) ?? [];
   for (const command of commands) {
-    const flags = (await harness(`${command} --help`)).stdout.match(/--[a-z][a-z-]+/g) ?? [];
+    // A sentence may name a flag of another command, as in "without --nemesis".
+    const flags = (await harness(`${command} --help`)).stdout.match(/(?<! [a-z]+ )--[a-z][a-z-]+/g) ?? [];
     names.push(command, ...flags.map((flag) => `${command} ${flag}`));
   }
   for (const kind of /nemeses(?:,\s+[a-z]+)+/.exec(help)?.[0].split(/,\s+/) ?? []) {
