@@ -38,6 +38,8 @@ it('has an unknown outcome where it throws, hangs, blocks its thread, fills the 
     9: 'ok',
     11: 'info unexpected-response',
   });
+  // Without it, a read that throws during a fault would make the run unknown.
+  expect(ends.find(({ value }) => value === 3)?.error).toMatchObject({ thrownWhile: 'connected' });
   // The thread may be found blocked before or after the deadline of the operation.
   for (const value of [15, 40, 60]) expect(endOf(value), run.stderr).toMatch(/^info (client-failed|timeout)$/);
   expect(ends.at(-1)).toMatchObject({ type: 'ok' });

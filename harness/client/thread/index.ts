@@ -184,7 +184,11 @@ class Client implements ThreadClient {
 
   /** The workload knows which results make sense. */
   #read(operation: ClientOperation, reply: Settled): { readonly value: unknown } | { readonly error: OperationError } {
-    if (reply.says === 'failed') return { error: { code: reply.code, message: reply.message } };
+    if (reply.says === 'failed') {
+      // The error may have more than a code and a message, such as `thrownWhile`.
+      const { says: _says, id: _id, ...error } = reply;
+      return { error };
+    }
     const answer = reply.json === undefined ? undefined : (JSON.parse(reply.json) as unknown);
     const meaning = this.#options.workload.functions[operation.f];
     try {
