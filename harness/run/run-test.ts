@@ -36,7 +36,7 @@ export async function runTest(
 export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Promise<RunResult> {
   const { config } = prepared;
   // V8 would let the heap grow to four times what is in use, which is gigabytes with the evidence of an hour.
-  if (isLongRun(config)) setFlagsFromString('--heap-growing-percent=25');
+  if (isLongRun(config)) setFlagsFromString('--heap-growing-percent=15');
   const run = begin(prepared, io);
   try {
     for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });

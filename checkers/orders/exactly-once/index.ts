@@ -11,7 +11,15 @@ import { factsOf, partOf, requestKinds } from '../../../core/evidence/index.ts';
 import { ordersPart } from '../../../core/evidence/orders.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
 import type { Checker } from '../../checker.ts';
-import { collectFindings, copiedKeys, groupBy, invalidResult, isCopy, operationOf } from '../../evidence/index.ts';
+import {
+  collectFindings,
+  copiedKeys,
+  type Findings,
+  groupBy,
+  invalidResult,
+  isCopy,
+  operationOf,
+} from '../../evidence/index.ts';
 import { concernsOrders, type EffectCall, effectCalls, orderCalls, stockMayBeEventual } from '../evidence/index.ts';
 import { checkAnswers } from './answers.ts';
 import { type Clause, clauses } from './clauses.ts';
@@ -71,15 +79,9 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
   const { ledger, target } = partOf(evidence, ordersPart);
   const findings = collectFindings<Clause>();
   const effects = effectCalls(evidence.traffic).toSorted((a, b) => a.record.receivedAt - b.record.receivedAt);
-  const callsByKey = groupByName(effects, ({ record }) => record.idempotencyKey);
-  const callsByStep = groupByName(effects, ({ record }) => operationOf(record));
-  // A service may pass a key on to the next one. Only the nodes of one role have to agree about it.
-  const roles = new Map(evidence.nodes.map(({ name, role }) => [name, role]));
-  const deliveries = [...callsByKey].flatMap(([key, calls]) =>
-    [...groupBy(calls, ({ record }) => roles.get(record.to)).values()].map((ofRole) => [key, ofRole] as const),
-  );
-  const answers = checkAnswers(deliveries, stockMayBeEventual(ledger), findings);
   const recordIndex = ledger === undefined ? undefined : indexRecords(ledger);
+  const { keys, answers, duplicates, unseen } = examineKeys(evidence, effects, recordIndex, findings);
+  const callsByStep = groupByName(effects, ({ record }) => operationOf(record));
   if (ledger !== undefined && recordIndex !== undefined) {
     const calls = orderCalls(evidence.history);
     checkRecords(ledger, recordIndex, callsByStep, calls, findings);
@@ -87,11 +89,10 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
     if (target.orders.paymentRecords !== false) checkPaid(ledger, recordIndex, calls, findings);
     checkPlacements(ledger, recordIndex, calls, copiedKeys(evidence.traffic), findings);
   }
-  const duplicates = findDuplicates(deliveries, recordIndex);
   const examined = {
     effectCalls: effects.length,
     steps: callsByStep.size,
-    keys: callsByKey.size,
+    keys,
     keysDeliveredTwice: duplicates.keys,
     provenDuplicates: duplicates.proven,
     provenRefunds: duplicates.provenByVerb['refund'] ?? 0,
@@ -117,17 +118,13 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
       'Requests between services were not observed, so it is unknown whether any was delivered twice.',
     );
   if (effects.length === 0) return result('unknown', 'No service sent another a request with an effect.');
-  const unseen = recordIndex === undefined ? undefined : unseenKindIn(recordIndex, callsByKey);
   if (unseen !== undefined)
     return result(
       'unknown',
       `No request with an effect had the key of a ${unseen}, so none was put to the test. The target must name these requests too.`,
     );
   if (duplicates.keys === 0)
-    return result(
-      'unknown',
-      `None of ${callsByKey.size} keys was delivered twice, so no service had to recognise a duplicate.`,
-    );
+    return result('unknown', `None of ${keys} keys was delivered twice, so no service had to recognise a duplicate.`);
   if (duplicates.proven === 0) {
     return result(
       'unknown',
@@ -138,6 +135,29 @@ export function checkExactlyOnce(evidence: RunEvidence): CheckResult {
     'valid',
     `${duplicates.keys} keys were delivered at least twice. For ${duplicates.proven} of them, the responses agree and there is exactly one record. No step left two records.`,
   );
+}
+
+/** A function of its own, so that the groups by key are freed before those by step are made: an hour has many. */
+function examineKeys(
+  evidence: RunEvidence,
+  effects: readonly EffectCall[],
+  recordIndex: RecordIndex | undefined,
+  findings: Findings<Clause>,
+) {
+  const callsByKey = groupByName(effects, ({ record }) => record.idempotencyKey);
+  // A service may pass a key on to the next one. Only the nodes of one role have to agree about it.
+  const roles = new Map(evidence.nodes.map(({ name, role }) => [name, role]));
+  function* deliveries(): Iterable<readonly [key: string, calls: readonly EffectCall[]]> {
+    for (const [key, calls] of callsByKey) {
+      for (const ofRole of groupBy(calls, ({ record }) => roles.get(record.to)).values()) yield [key, ofRole];
+    }
+  }
+  return {
+    keys: callsByKey.size,
+    answers: checkAnswers(deliveries(), stockMayBeEventual(partOf(evidence, ordersPart).ledger), findings),
+    duplicates: findDuplicates(deliveries(), recordIndex),
+    unseen: recordIndex === undefined ? undefined : unseenKindIn(recordIndex, callsByKey),
+  };
 }
 
 /** Captures or refunds, if the requests of the one kind were seen under their keys, and none of the other. */
