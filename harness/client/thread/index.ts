@@ -98,14 +98,14 @@ class Client implements ThreadClient {
     // A database accepts connections a moment before it serves them.
     while (
       reply.says === 'failed' &&
-      reply.code === 'connection-refused' &&
+      reply.error.code === 'connection-refused' &&
       Date.now() - began < startingMs &&
       !signal.aborted
     ) {
       await sleep(pollMs);
       reply = await this.#onFirstNode(does, signal);
     }
-    if (reply.says === 'failed') throw new Error(reply.message);
+    if (reply.says === 'failed') throw new Error(reply.error.message);
   }
 
   async #onFirstNode(does: 'setup' | 'teardown', signal: AbortSignal): Promise<Settled> {
@@ -113,7 +113,7 @@ class Client implements ThreadClient {
     for (const endpoint of this.#options.endpoints) {
       reply = await this.#order((id) => ({ does, id, endpoint }), signal);
       // A part of it may have happened, so only a node that was never reached can be left out.
-      if (reply.says === 'done' || reply.code !== 'connection-refused') break;
+      if (reply.says === 'done' || reply.error.code !== 'connection-refused') break;
     }
     if (reply === undefined) throw new Error('there is no node');
     return reply;
@@ -172,7 +172,8 @@ class Client implements ThreadClient {
   }
 
   #settleAll(reason: string): void {
-    for (const [id, settle] of [...this.#open]) settle({ says: 'failed', id, code: 'client-failed', message: reason });
+    const error = { code: 'client-failed', message: reason } as const;
+    for (const [id, settle] of [...this.#open]) settle({ says: 'failed', id, error });
   }
 
   #outcomeOf(operation: ClientOperation, reply: Settled, node: string): Outcome {
@@ -184,11 +185,7 @@ class Client implements ThreadClient {
 
   /** The workload knows which results make sense. */
   #read(operation: ClientOperation, reply: Settled): { readonly value: unknown } | { readonly error: OperationError } {
-    if (reply.says === 'failed') {
-      // The error may have more than a code and a message, such as `thrownWhile`.
-      const { says: _says, id: _id, ...error } = reply;
-      return { error };
-    }
+    if (reply.says === 'failed') return { error: reply.error };
     const answer = reply.json === undefined ? undefined : (JSON.parse(reply.json) as unknown);
     const meaning = this.#options.workload.functions[operation.f];
     try {

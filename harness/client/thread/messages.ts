@@ -3,6 +3,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ErrorCode } from '../../../core/history/index.ts';
 import type { CallContext, NodePlace } from '../definition.ts';
 import type { Redirects } from '../places.ts';
+import type { ThrownWhile } from '../thrown.ts';
 import type { ClientOperation, Endpoint } from '../types.ts';
 
 export interface ThreadData {
@@ -25,13 +26,19 @@ export type Order =
   | { readonly does: 'abort'; readonly id: number }
   | { readonly does: 'close'; readonly id: number };
 
+export interface Failure {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly thrownWhile?: ThrownWhile;
+}
+
 export type Reply =
   | { readonly says: 'ready' }
   /** The file can't be used. Nothing can be performed. */
   | { readonly says: 'unusable'; readonly reason: string }
   /** `json` is absent if the function returned `undefined`. */
   | { readonly says: 'done'; readonly id: number; readonly json?: string }
-  | { readonly says: 'failed'; readonly id: number; readonly code: ErrorCode; readonly message: string }
+  | { readonly says: 'failed'; readonly id: number; readonly error: Failure }
   /** An error that no operation threw, such as one of an idle connection. */
   | { readonly says: 'stray-error'; readonly message: string };
 

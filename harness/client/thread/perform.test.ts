@@ -25,7 +25,7 @@ function performerOf<Session>(own: OwnClient<Session>) {
       },
       { workload: 'any', options: {}, signal, library: (name) => import(name) },
     );
-    return reply.says === 'failed' ? `${reply.code}: ${reply.message}` : reply.says;
+    return reply.says === 'failed' ? `${reply.error.code}: ${reply.error.message}` : reply.says;
   };
 }
 

@@ -1,10 +1,9 @@
 /** Performs one operation with a user's function, and says why it failed. It claims no more than is known. */
-import type { ErrorCode } from '../../../core/history/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { CallContext, OwnClient, OwnOperations } from '../definition.ts';
 import { Refusal } from '../refusal.ts';
 import { thrownError } from '../thrown.ts';
-import type { Order, Reply } from './messages.ts';
+import type { Failure, Order, Reply } from './messages.ts';
 import { plainJson } from './plain-data.ts';
 import { type Lease, NoSession, type Sessions } from './sessions.ts';
 
@@ -12,11 +11,6 @@ export interface Performer {
   readonly client: OwnClient;
   readonly operations: OwnOperations<unknown>;
   readonly sessions: Sessions;
-}
-
-interface Failure {
-  readonly code: ErrorCode;
-  readonly message: string;
 }
 
 export async function perform(
@@ -33,14 +27,14 @@ export async function perform(
     result = await operations[operation.f]?.(operation, session, context);
     lease.succeeded();
   } catch (error) {
-    return { says: 'failed', id, ...failureOf(error, { client, lease, session, signal: context.signal }) };
+    return { says: 'failed', id, error: failureOf(error, { client, lease, session, signal: context.signal }) };
   }
   // The operation has happened. An error from here on must not reach `isRefusal`.
   try {
     const json = plainJson(result);
     return { says: 'done', id, ...(json === undefined ? {} : { json }) };
   } catch (error) {
-    return { says: 'failed', id, code: 'unexpected-response', message: messageOf(error) };
+    return { says: 'failed', id, error: { code: 'unexpected-response', message: messageOf(error) } };
   }
 }
 

@@ -72,12 +72,8 @@ function serve({ client = addressOnly, calls, teardown }: Properties): void {
       }
       return { says: 'done', id };
     } catch (error) {
-      return {
-        says: 'failed',
-        id,
-        code: error instanceof NoSession ? 'connection-refused' : 'unexpected-response',
-        message: messageOf(error),
-      };
+      const code = error instanceof NoSession ? 'connection-refused' : 'unexpected-response';
+      return { says: 'failed', id, error: { code, message: messageOf(error) } };
     }
   };
 
