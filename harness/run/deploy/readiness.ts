@@ -99,8 +99,7 @@ export function createReadiness(
       if (mayListen) await sleep(slowPollMs, options.signal).catch(() => undefined);
       return 'it lists no port, and has not connected to another service';
     }
-    // A node that listens is probably a server that calls nobody. If no other node calls it, the explorer asks the
-    // user.
+    // A node that listens may be a server that needs no other service. If no node calls it, the explorer asks the user.
     if (port !== undefined) listening.add(name);
     const limitMs = port === undefined ? longestMs : Math.min(withoutSignMs, longestMs);
     const advice = [
