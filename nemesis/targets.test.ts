@@ -42,6 +42,16 @@ describe('targets', () => {
     expect([await of('any'), await of('payment-2')]).toEqual([['payment-1'], ['payment-2']]);
   });
 
+  test('that a driver spares are hit as replicas only if their role is named', async () => {
+    const { context, signal } = createWorld();
+    const fault = { id: 'f-1', nemesis: 'f', atMs: 0, options: {} };
+    const of = (targets: string, role: string) =>
+      chooseNodes(fault, { targets, role }, context, signal, (node) => node.startsWith('replica-'));
+    for (const targets of ['one', 'first', 'minority', 'majority', 'all'])
+      await expect(of(targets, '')).rejects.toThrow('name its role');
+    expect(await of('first', 'replica')).toEqual(['replica-1']);
+  });
+
   test('wait for a leader, and fail if there is none after a few leases', async () => {
     let asked = 0;
     const leader = async () => ((asked += 1) < 5 ? undefined : { node: 'order-3', token: 2 });

@@ -7,6 +7,9 @@ import { waitFor } from './wait.ts';
 /** Values of `targets`, besides the names of roles and nodes. */
 export const nodeChoices = ['any', 'one', 'first', 'minority', 'majority', 'all', 'leaders'] as const;
 
+/** Those that choose among the replicas, unless `role` is given. */
+const shares: readonly string[] = nodeChoices.filter((choice) => choice !== 'any' && choice !== 'leaders');
+
 export const targetOptions = {
   targets: {
     default: 'any',
@@ -37,6 +40,11 @@ export async function chooseNodes(
 ): Promise<readonly string[]> {
   const { target } = context;
   const pool = role === '' ? target.replicas : nodesNamed(`${fault.nemesis}: role`, role, target);
+  const spared = role === '' && shares.includes(targets) ? pool.find(isSpared) : undefined;
+  if (spared !== undefined)
+    throw new Error(
+      `${fault.nemesis}: targets=${targets} could hit ${spared}, which is spared; name its role with role=…`,
+    );
   const majority = Math.floor(pool.length / 2) + 1;
   switch (targets) {
     case 'any': {
