@@ -2,7 +2,7 @@
  * Replaces writable bind mounts by copies. They are made by a container, in a volume of the run: so they keep their
  * owners, can hold what the user may not read or delete, and end with the run.
  */
-import { type Stats, statSync } from 'node:fs';
+import { readdirSync, type Stats, statSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
@@ -93,10 +93,19 @@ export function rootsToCopy(model: Model, { mountAsIs, leftOut }: Pick<CopyOptio
 /** Docker Desktop has the engine's socket for containers even where this machine has none. */
 const isSocket = (source: string): boolean => source.endsWith('.sock') || statOf(source)?.isSocket() === true;
 
-/** Where the servers of a machine listen. A socket works through a mount that is read-only, but not in a copy. */
+/**
+ * A socket works through a mount that is read-only, but not in a copy. Servers keep theirs in `/run`, and may make
+ * them later. Other folders can be too large to search, so only their own entries count.
+ */
 function holdsSockets(source: string): boolean {
   const run = real('/var/run');
-  return isWithin(run, source) || (path.dirname(source) === run && statOf(source)?.isDirectory() === true);
+  if (isWithin(run, source) || (path.dirname(source) === run && statOf(source)?.isDirectory() === true)) return true;
+  try {
+    return readdirSync(source, { withFileTypes: true }).some((entry) => entry.isSocket());
+  } catch {
+    // It is no folder, or one that the user can't read.
+    return false;
+  }
 }
 
 /**

@@ -172,6 +172,7 @@ describe('bind mounts', () => {
       const volumes = [[bind('engine.sock', '/engine.sock', true)]];
       expect(() => roots(volumes)).toThrow(expect.objectContaining({ advice: expect.stringContaining('mountAsIs') }));
       expect(roots(volumes, ['engine.sock'])).toEqual([]);
+      expect(() => roots([[bind('.', '/sockets', true)]])).toThrow('a socket');
       expect(() => roots([[bind('only-in-the-machine-of-the-engine.sock', '/s', true)]])).toThrow('a socket');
       expect(() => roots([[{ type: 'bind', source: '/', target: '/host', read_only: true }]])).toThrow('a socket');
     } finally {
