@@ -21,5 +21,5 @@ test("a port's key is taken only if it is there and belongs to its certificate",
 
 test('TLS stays closed without a key, and nodes that run already get no certificate', () => {
   expect(identities()({ tls: true })).toBeUndefined();
-  expect(() => identities()({ tls: 'run' })).toThrow("the harness doesn't start these nodes");
+  expect(() => identities()({ tls: 'run' })).toThrow("can't give a certificate to attached nodes");
 });

@@ -22,7 +22,7 @@ export function identities(ofRun?: RunCertificate): IdentityOf {
     if (ofRun !== undefined) return { key: ofRun.key, cert: ofRun.cert };
     throw new InfrastructureError(
       'deploy',
-      "a port says `tls: 'run'`, but the harness doesn't start these nodes, so it can't give them a certificate",
+      "a port says `tls: 'run'`, but the harness can't give a certificate to attached nodes or to compose's containers",
       "name the server's own files: `tls: { key, cert }`",
     );
   };
