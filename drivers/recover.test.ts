@@ -1,10 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { appendFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { hasProgram } from '../tests/test-support/needs.ts';
 import { type DriverKind, recoverAll } from './index.ts';
 import { type JournalEntry, openJournal, readJournal } from './journal.ts';
 import { procTable, psTable, runIdVariable, systemProcessTable } from './process-table.ts';
@@ -280,11 +281,13 @@ test('a run directory can have only one journal', () => {
   expect(() => openJournal(runDirectory)).toThrow('belongs to another run');
 });
 
+const hasPs = hasProgram('ps', 'procps');
+
 describe.each([
-  ['/proc', procTable],
-  ['ps', psTable],
-])('the process table from %s', (_, table) => {
-  test('shows the group, state and run of a process', async () => {
+  ['/proc', procTable, existsSync('/proc/self')],
+  ['ps', psTable, hasPs],
+])('the process table from %s', (_, table, isThere) => {
+  test.runIf(isThere)('shows the group, state and run of a process', async () => {
     const runId = randomUUID();
     const pid = await startProcess({ [runIdVariable]: runId });
     const view = await table.view(pid);
@@ -303,7 +306,7 @@ describe.each([
   });
 });
 
-test('the harness goes on with its work while ps runs', async () => {
+test.runIf(hasPs)('the harness goes on with its work while ps runs', async () => {
   let turns = 0;
   const counting = setInterval(() => {
     turns += 1;

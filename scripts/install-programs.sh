@@ -13,6 +13,7 @@ readonly prefix=/opt/seamproof-tests
 readonly programs=(
   'chromium chromium-browser google-chrome: chromium fonts-liberation'
   'promtool: prometheus'
+  'ps: procps'
   'python3: python3'
   'postgres: postgresql'
   'redis-server: redis-server'

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { onTestFailed, TestRunner } from 'vitest';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { CheckResult, Operation, Verdict } from '../../core/history/index.ts';
-import { systemProcessTable } from '../../drivers/process-table.ts';
+import { procIds, readIfThere, systemProcessTable } from '../../drivers/process-table.ts';
 import { note } from './notes.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -192,11 +192,16 @@ export async function processesOf(runDirectory: string): Promise<readonly number
 
 /** Processes of nodes whose run lies below `directory`; empty when nothing was left behind. */
 export function nodesLeft(directory: string): readonly string[] {
-  const list = execFileSync('ps', ['-eww', '-o', 'pid=,state=,args=', 'e'], {
-    encoding: 'utf8',
-    maxBuffer: 64 * 1024 * 1024,
-  });
-  return list.split('\n').filter((line) => line.includes(`DATA_DIR=${directory}`));
+  return commandsWithVariables().filter((line) => line.includes(`DATA_DIR=${directory}`));
+}
+
+/** A minimal Linux has no `ps`, and macOS has no `/proc`. */
+function commandsWithVariables(): readonly string[] {
+  const ids = procIds();
+  const wordsOf = (pid: number, file: string) => readIfThere(`/proc/${pid}/${file}`)?.replaceAll('\0', ' ') ?? '';
+  if (ids.length > 0) return ids.map((pid) => `${pid} ${wordsOf(pid, 'cmdline')}${wordsOf(pid, 'environ')}`);
+  const options = { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 } as const;
+  return execFileSync('ps', ['-eww', '-o', 'pid=,state=,args=', 'e'], options).split('\n');
 }
 
 function readLines<Line>(file: string): readonly Line[] {
