@@ -58,7 +58,8 @@ const rows = {
   'fresh key': { in: handOvers, endsAs: ['doubled'] },
   'late retry': { in: ['sweeper'], endsAs: ['doubled'] },
   'swallowed error': { in: ['sweeper', 'outbox', 'timer'], endsAs: ['lost'] },
-  'swallowed debit': { in: handOvers, endsAs: ['lost'] },
+  // A customer's retry would debit again, which is a second mistake.
+  'swallowed debit': { in: handOvers, endsAs: ['lost'], needs: { hasRetry: false } },
   'no outbox': { in: ['outbox'], endsAs: ['lost'] },
   'ack first': { in: ['outbox'], endsAs: ['lost'] },
   'no recovery': { in: ['sweeper', 'saga'], endsAs: ['half done', 'review'] },
