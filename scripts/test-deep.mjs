@@ -38,7 +38,9 @@ function choose(words) {
 function installFor(parts) {
   const files = parts.flatMap(({ contents = [] }) => contents);
   if (files.length > 0) succeeds(['scripts/install-programs.sh', 'deep']);
-  if (!files.some((file) => file.startsWith('tests/docker'))) return;
+  const needsEngine =
+    files.some((file) => file.startsWith('tests/docker')) || parts.some(({ name }) => name.startsWith('explore/cases'));
+  if (!needsEngine) return;
   if (!succeeds(['docker', 'version'], { stdio: 'ignore' }))
     process.on('exit', () => succeeds(['scripts/container-engine.sh', 'down']));
   succeeds(['scripts/container-engine.sh', 'up']);
