@@ -149,7 +149,7 @@ it('HTTP/1 can put the error of a gateway in the place of a response', async () 
   const caller = await callTcp(await plane.edgeTo(callee.port));
   caller.socket.write(request);
   await caller.closed;
-  expect(caller.received().toString()).toMatch(/^HTTP\/1.1 504/);
+  expect(caller.received().toString()).toMatch(/^HTTP\/1.1 504.*\r\nconnection: close\r\n/s);
   expect(await plane.recorded(1)).toMatchObject([{ outcome: 'dropped', effect: 'applied' }]);
 });
 

@@ -15,7 +15,7 @@ function pay(order) {
   const payment = { amount: 1900, currency: 'eur', payment_method: 'pm_card_visa', confirm: true, metadata: { order } };
   // The SDK repeats a request under one key. This shop also repeats the SDK's call.
   const once = () => stripe.paymentIntents.create(payment, { ...keyOf('pay', order), maxNetworkRetries: 0 });
-  return once().catch(once).catch(once);
+  return once().catch(once);
 }
 
 const routes = {

@@ -25,6 +25,7 @@ import { Timers } from '../../../timers.ts';
 import {
   continueBytes,
   isRepeated,
+  lastResponseBytes,
   type Passage,
   requestBarrier,
   responseBytes,
@@ -407,7 +408,7 @@ export class Connection implements CallerConnection {
 
   #endAfterLoss({ action, request }: ProxiedCall): void {
     const loss = lossOf(action);
-    if (loss.how === 'answer') this.#caller.write(responseBytes(loss.response, request.method));
+    if (loss.how === 'answer') this.#caller.write(lastResponseBytes(loss.response, request.method));
     if (loss.how === 'close' || loss.how === 'answer') this.#closeCaller('end');
     else if (loss.how !== 'silence' || this.#caller.ended) this.#closeCaller('reset');
     else {

@@ -19,6 +19,13 @@ export function responseBytes({ status, headers, body }: InjectedResponse, reque
 }
 
 /**
+ * The same for a response after which the proxy closes the connection. A caller that was not told would send its retry
+ * into the closing connection, and one fault would become two.
+ */
+export const lastResponseBytes = (response: InjectedResponse, requestMethod: string): Buffer =>
+  responseBytes({ ...response, headers: { ...response.headers, connection: 'close' } }, requestMethod);
+
+/**
  * The proxy's own answer to `Expect: 100-continue`. A caller that waits for it would never send its body to a fault
  * that waits for the whole request, or that keeps every response from the caller.
  */

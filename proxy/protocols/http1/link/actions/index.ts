@@ -1,5 +1,5 @@
 /** What faults do to a request and its response. */
-export { continueBytes, responseBytes } from './answer.ts';
+export { continueBytes, lastResponseBytes, responseBytes } from './answer.ts';
 export {
   type Passage,
   requestBarrier,
