@@ -153,7 +153,8 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
 
     it('is invalid when explored, which ends at the first violation', async () => {
       const { stdout } = await expectRun('invalid', `explore ${shop} ${flags()} --horizon 5`);
-      expect(stdout).toContain('no --reset renews it');
+      // Which reason ends it depends on whether a check fails in the trial, or only the stores differ.
+      expect(stdout.replace(/\s+/g, ' ')).toMatch(/no --reset renews it|without --reset, .* no further trial is made/);
     });
 
     it('is explored further with --reset', async () => {

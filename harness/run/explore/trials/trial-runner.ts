@@ -142,7 +142,7 @@ export class TrialRunner {
     else if (entriesOf(this.recorder.log, 'spoilt').length === 0) {
       this.recorder.add({ is: 'spoilt', why: withoutReset });
       this.recorder.doubt(
-        `a check failed during ${attempt.trial.name}; without --reset, an earlier trial can't be ruled out as its cause`,
+        `a check failed during ${attempt.trial.name}; without --reset, an earlier trial can't be ruled out as its cause, and no further trial is made`,
       );
     }
   }
