@@ -14,6 +14,7 @@ readonly programs=(
   'chromium chromium-browser google-chrome: chromium fonts-liberation'
   'promtool: prometheus'
   'ps: procps'
+  'xz: xz-utils'
   'python3: python3'
   'postgres: postgresql'
   'redis-server: redis-server'
