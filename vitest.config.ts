@@ -22,9 +22,9 @@ const runs = {
   /** The real runs of `npm test`. Each has the machine to itself, because that may be a slow one. */
   'first-run': { maxWorkers: 1, include: ['tests/{paused-leader,your-pipeline}.test.ts'] },
   /** The reference pipeline under load: its ten nodes keep a core busy. */
-  'reference-run': { maxWorkers: 1, include: ['tests/{docker.deep,retry-storm,seeded-bugs}.test.ts'] },
-  /** Containers, pods and SSH hosts. One at a time, because the tests look for containers that any run has left. */
-  'driver-run': { maxWorkers: 1, include: ['tests/{docker-*,kubernetes*,ssh}.test.ts'] },
+  'reference-run': { maxWorkers: 1, include: ['tests/{docker.deep,retry-storm,seeded-bugs,ssh}.test.ts'] },
+  /** Containers and pods. One at a time, because the tests look for containers that any run has left. */
+  'driver-run': { maxWorkers: 1, include: ['tests/{docker-*,kubernetes*}.test.ts'] },
 };
 
 /**
