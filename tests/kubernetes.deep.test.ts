@@ -278,7 +278,10 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
       const names = sh(
         "kubectl -n cut get pod db-0 -o 'jsonpath={.status.ephemeralContainerStatuses[?(@.state.running)].name}'",
       );
-      sh(`kubectl -n cut exec db-0 -c ${/\S*relay\S*/.exec(names)?.[0]} -- sh -c 'kill -9 $(pidof node)'`);
+      // Beside a busy process it dies slowly, so its container has every chance to end before its sockets are closed.
+      const slowDeath = `relay=$(pidof node); taskset -ap 1 $relay; renice -n 19 -p $(ls /proc/$relay/task)
+        taskset 1 timeout 3 sh -c "kill -9 $relay; while :; do :; done" >/dev/null 2>&1 &`;
+      sh(`kubectl -n cut exec db-0 -c ${/\S*relay\S*/.exec(names)?.[0]} -- sh -c '${slowDeath}'`);
       expect((await finished).code).toBe(exitCodes.failed);
       await expectHealed(annotate);
     });

@@ -31,11 +31,18 @@ const prefix = 'seamproof-';
 /** Enough to pull the image. */
 const startsWithinMs = 180_000;
 
-/** It outlasts the SIGTERM of a deleted pod, so that the application can finish its requests through the relay. */
+/**
+ * It outlasts the SIGTERM of a deleted pod, so that the application can finish its requests through the relay.
+ *
+ * A killed relay loses its command line before it closes its sockets. If the container ended in between, the rules
+ * would go first, and callers that wait for a response would never hear of the end. So it waits until the process is
+ * gone.
+ */
 const holder = `$SIG{TERM} = 'IGNORE';
 sub is_agent { open(my $file, "/proc/$_[0]/cmdline") or return; local $/; $_[0] != $$ && index(<$file>, $ARGV[0]) >= 0 }
 for (1 .. 300) { opendir(my $all, '/proc'); last if ($agent) = grep { /^\\d/ && is_agent($_) } readdir $all; select(undef, undef, undef, 0.1) }
-select(undef, undef, undef, 0.3) while $agent && is_agent($agent);`;
+select(undef, undef, undef, 0.3) while $agent && is_agent($agent);
+for (1 .. 100) { select(undef, undef, undef, 0.1) if $agent && -e "/proc/$agent" }`;
 
 function securityContextOf(privilege: Privilege): object {
   const always = {
