@@ -20,6 +20,7 @@ export interface Exercise {
 export interface ExerciseInput {
   readonly replicas: readonly string[];
   readonly traffic: ReplicaTraffic;
+  /** The first that was acknowledged under each token. */
   readonly rounds: readonly Round[];
   readonly quorum: number;
   readonly log: FenceLog;

@@ -16,7 +16,7 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { type Findings, groupBy } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import { type ReplicaTraffic, refused, type StaleArrival } from './replica-traffic.ts';
-import { acknowledgedAt, type Round } from './rounds.ts';
+import { acknowledgedAt, groupIntoRounds, type Round } from './rounds.ts';
 
 export interface FinalReads {
   readonly keys: number;
@@ -40,19 +40,14 @@ export interface FinalReadsInput {
   readonly beganAt: number;
   readonly replicas: readonly string[];
   readonly traffic: ReplicaTraffic;
-  readonly rounds: readonly Round[];
   readonly quorum: number;
 }
 
 export function checkFinalReads(
-  { cells: allCells, readQuorum, beganAt, replicas, traffic, rounds, quorum }: FinalReadsInput,
+  { cells: allCells, readQuorum, beganAt, replicas, traffic, quorum }: FinalReadsInput,
   findings: Findings<Clause>,
 ): FinalReads {
   const cellsByKey = groupBy(allCells, (cell) => cell.key);
-  const roundsByKey = groupBy(
-    rounds.filter((round) => cellsByKey.has(round.key)),
-    (round) => round.key,
-  );
   const writesByKey = groupBy(
     traffic.writes.filter((write) => write.key !== undefined && cellsByKey.has(write.key)),
     (write) => write.key ?? '',
@@ -70,20 +65,21 @@ export function checkFinalReads(
     const newestFirst = [...cells].sort((a, b) => compareVersions(b.version, a.version));
     const visible = newestFirst.slice(0, newestFirst.length - readQuorum + 1);
     subsets += visible.length;
+    const writes = writesByKey.get(key) ?? [];
     const read: KeyReads = {
       key,
       newestFirst,
       visible,
       readQuorum,
       beganAt,
-      rounds: roundsByKey.get(key) ?? [],
-      writes: writesByKey.get(key) ?? [],
+      rounds: groupIntoRounds(writes),
+      writes,
       staleById,
       quorum,
     };
     checkOneValuePerVersion(read, findings);
     // Tokens of different scopes can't be compared. So these rules apply only to keys that a single scope writes.
-    if (new Set(read.writes.flatMap(({ fenceScope }) => fenceScope ?? [])).size <= 1) {
+    if (new Set(writes.flatMap(({ fenceScope }) => fenceScope ?? [])).size <= 1) {
       checkAcknowledgedIsVisible(read, findings);
       checkNoStaleWriteIsHeld(read, findings);
     }

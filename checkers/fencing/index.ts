@@ -24,7 +24,7 @@ import { readFenceLog } from './log-lines.ts';
 import { neededTraffic } from './needed-traffic.ts';
 import { checkOverlap } from './overlap.ts';
 import { accepted, type ReplicaTraffic, readReplicaTraffic } from './replica-traffic.ts';
-import { neededRounds, readQuorumOf, writeQuorum } from './rounds.ts';
+import { firstRounds, readQuorumOf, writeQuorum } from './rounds.ts';
 import { checkTokens } from './tokens.ts';
 
 const question = "Was every write of a deposed leader refused, and is its successor's state intact?";
@@ -50,7 +50,6 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
   // An attached run records only some of the writes, and those can't explain what the replicas hold. So no traffic is
   // judged.
   const traffic = readReplicaTraffic(evidence.attached === true ? [] : evidence.traffic, fenceRefusal);
-  const rounds = neededRounds(traffic.writes, new Set(ledger?.cells.map(({ key }) => key)), quorum);
   const changes = evidence.faults.flatMap((fault) => leaderChangeOf(fault) ?? []);
 
   checkTokens(log.elections, changes, findings);
@@ -68,7 +67,6 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
             beganAt: readsBeganAt,
             replicas,
             traffic,
-            rounds,
             quorum,
           },
           findings,
@@ -78,7 +76,7 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
     elections: log.elections.length,
     claimsToLead: claims,
     leaderChanges: changes.length,
-    fencedWrites: traffic.fencedWrites.length,
+    fencedWrites: traffic.fencedWrites,
     staleArrivals: traffic.staleWrites.length,
     staleArrivalsRefusedByFence: traffic.staleWrites.filter(({ record }) => traffic.refusedByFence(record)).length,
     staleArrivalsRefusedOtherwise: traffic.staleWrites.filter(
@@ -92,6 +90,7 @@ export function checkFencing(evidence: RunEvidence): CheckResult {
   if (findings.total > 0) return invalidResult(question, findings, examined, context);
 
   const refusalsAreLogged = fenceRefusal.logged;
+  const rounds = changes.length === 0 ? [] : firstRounds(traffic.writes, quorum);
   const exercises = changes.map((change) =>
     exerciseOf(change, { replicas, traffic, rounds, quorum, log, refusalsAreLogged, ...defined({ finalReads }) }),
   );

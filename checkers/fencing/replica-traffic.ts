@@ -40,7 +40,8 @@ export interface StaleArrival extends FencedCall {
 export interface ReplicaTraffic {
   /** Physical writes, with or without a token, in the order of `traffic.jsonl`. */
   readonly writes: readonly TrafficRecord[];
-  readonly fencedWrites: readonly FencedCall[];
+  /** How many of them had a token. */
+  readonly fencedWrites: number;
   readonly staleWrites: readonly StaleArrival[];
   /**
    * Prepare requests that a replica answered although their token was too low. They write nothing, so they are context
@@ -79,20 +80,33 @@ export function refused(record: TrafficRecord): boolean {
   return record.forwardedAt === undefined && record.outcome !== 'callee-closed';
 }
 
+/** What happened first under one token, at one replica and in one scope. */
+interface FirstUse {
+  receivedAt: number;
+  acknowledged?: Increase;
+}
+
+/** From `time` on, the replica has certainly stored this token. */
+interface Increase {
+  readonly time: number;
+  readonly stored: StoredToken;
+}
+
+function noteUse(uses: Map<number, FirstUse>, { record, token }: FencedCall): void {
+  const { receivedAt, respondedAt: time } = record;
+  const first = uses.get(token) ?? { receivedAt };
+  uses.set(token, first);
+  first.receivedAt = Math.min(first.receivedAt, receivedAt);
+  if (accepted(record) && time !== undefined && time < (first.acknowledged?.time ?? Number.POSITIVE_INFINITY))
+    first.acknowledged = { time, stored: { token, witness: record } };
+}
+
 /** The times at which the highest token acknowledged by one replica in one scope increased. */
-function tokenIncreases(
-  acknowledged: readonly FencedCall[],
-): readonly { readonly time: number; readonly stored: StoredToken }[] {
-  const inTime = acknowledged
-    .flatMap((call) => (call.record.respondedAt === undefined ? [] : [{ time: call.record.respondedAt, call }]))
-    .sort((a, b) => a.time - b.time);
-  const steps: { time: number; stored: StoredToken }[] = [];
-  let highest = Number.NEGATIVE_INFINITY;
-  for (const { time, call } of inTime) {
-    if (call.token <= highest) continue;
-    highest = call.token;
-    steps.push({ time, stored: { token: call.token, witness: call.record } });
-  }
+function tokenIncreases(uses: ReadonlyMap<number, FirstUse>): readonly Increase[] {
+  const inTime = [...uses.values()].flatMap(({ acknowledged }) => acknowledged ?? []).sort((a, b) => a.time - b.time);
+  const steps: Increase[] = [];
+  for (const step of inTime)
+    if (step.stored.token > (steps.at(-1)?.stored.token ?? Number.NEGATIVE_INFINITY)) steps.push(step);
   return steps;
 }
 
@@ -108,51 +122,43 @@ function lastBefore<Step extends { readonly time: number }>(steps: readonly Step
   return steps[low - 1];
 }
 
+/** It goes through the traffic twice, and keeps nothing for an ordinary request: an hour has millions of them. */
 export function readReplicaTraffic(
   traffic: readonly TrafficRecord[],
   refusal: FenceRefusal = referenceRefusal,
 ): ReplicaTraffic {
-  const writes: TrafficRecord[] = [];
-  const calls: FencedCall[] = [];
-  const acknowledged = new Map<string, FencedCall[]>();
-  const firstReceived = new Map<string, number>();
-  const scopeAndReplicaId = (scope: string, replica: string): string => JSON.stringify([scope, replica]);
-  const tokenUseId = (scope: string, replica: string, token: number): string => JSON.stringify([scope, replica, token]);
-
+  const idOf = (scope: string, replica: string): string => JSON.stringify([scope, replica]);
+  const firstUses = new Map<string, Map<number, FirstUse>>();
+  let fencedWrites = 0;
   for (const record of traffic) {
-    if (record.kind === writeKind) writes.push(record);
     const call = fencedCall(record);
     if (call === undefined) continue;
-    calls.push(call);
-    const tokenUse = tokenUseId(call.scope, call.replica, call.token);
-    firstReceived.set(tokenUse, Math.min(firstReceived.get(tokenUse) ?? Number.POSITIVE_INFINITY, record.receivedAt));
-    if (!accepted(record)) continue;
-    const scopeAndReplica = scopeAndReplicaId(call.scope, call.replica);
-    const sameReplica = acknowledged.get(scopeAndReplica);
-    if (sameReplica === undefined) acknowledged.set(scopeAndReplica, [call]);
-    else sameReplica.push(call);
+    if (record.kind === writeKind) fencedWrites += 1;
+    const id = idOf(call.scope, call.replica);
+    const uses = firstUses.get(id) ?? new Map<number, FirstUse>();
+    firstUses.set(id, uses);
+    noteUse(uses, call);
   }
 
-  const steps = new Map(
-    [...acknowledged].map(([scopeAndReplica, sameReplica]) => [scopeAndReplica, tokenIncreases(sameReplica)]),
-  );
+  const steps = new Map([...firstUses].map(([id, uses]) => [id, tokenIncreases(uses)]));
   const storedBefore = (scope: string, replica: string, time: number): StoredToken | undefined =>
-    lastBefore(steps.get(scopeAndReplicaId(scope, replica)) ?? [], time)?.stored;
+    lastBefore(steps.get(idOf(scope, replica)) ?? [], time)?.stored;
 
-  const stale = calls.flatMap((call): StaleArrival[] => {
-    if (call.record.forwardedAt === undefined) return [];
-    const stored = storedBefore(call.scope, call.replica, call.record.forwardedAt);
+  const stale = traffic.flatMap((record): StaleArrival[] => {
+    const call = fencedCall(record);
+    if (call === undefined || record.forwardedAt === undefined) return [];
+    const stored = storedBefore(call.scope, call.replica, record.forwardedAt);
     return stored !== undefined && stored.token > call.token ? [{ ...call, stored }] : [];
   });
 
   return {
-    writes,
-    fencedWrites: calls.filter((call) => call.record.kind === writeKind),
+    writes: traffic.filter(({ kind }) => kind === writeKind),
+    fencedWrites,
     staleWrites: stale.filter((call) => call.record.kind === writeKind),
     stalePromises: stale.filter((call) => call.record.kind === requestKinds.replicaPrepare && accepted(call.record)),
     refusedByFence: ({ status, problem }) =>
       status === refusal.status && (refusal.problem === undefined || problem === refusal.problem),
     storedBefore,
-    firstReceivedAt: (scope, replica, token) => firstReceived.get(tokenUseId(scope, replica, token)),
+    firstReceivedAt: (scope, replica, token) => firstUses.get(idOf(scope, replica))?.get(token)?.receivedAt,
   };
 }

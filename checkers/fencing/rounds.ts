@@ -45,27 +45,21 @@ function majorityOf(replicas: number): number {
 }
 
 /**
- * The rounds that a rule looks at: all of these `keys`, and the first that was acknowledged under each token. All
- * rounds of an hour would take a quarter of a gigabyte.
+ * The first round that was acknowledged under each token. It looks at one key after the other, because all rounds of an
+ * hour would take a quarter of a gigabyte.
  */
-export function neededRounds(
-  writes: readonly TrafficRecord[],
-  keys: ReadonlySet<string>,
-  quorum: number,
-): readonly Round[] {
-  const needed: Round[] = [];
+export function firstRounds(writes: readonly TrafficRecord[], quorum: number): readonly Round[] {
   const firsts = new Map<string, { readonly round: Round; readonly at: number }>();
   for (const ofKey of groupBy(writes, ({ key }) => key).values())
     for (const round of groupIntoRounds(ofKey)) {
       const [id, at] = [`${round.token} ${round.scope}`, acknowledgedAt(round, quorum)];
-      if (keys.has(round.key)) needed.push(round);
-      else if (at !== undefined && at < (firsts.get(id)?.at ?? Number.POSITIVE_INFINITY)) firsts.set(id, { round, at });
+      if (at !== undefined && at < (firsts.get(id)?.at ?? Number.POSITIVE_INFINITY)) firsts.set(id, { round, at });
     }
-  return [...needed, ...[...firsts.values()].map(({ round }) => round)];
+  return [...firsts.values()].map(({ round }) => round);
 }
 
 /** Skips writes without a key or a digest, because they can't be matched with each other. */
-function groupIntoRounds(writes: readonly TrafficRecord[]): readonly Round[] {
+export function groupIntoRounds(writes: readonly TrafficRecord[]): readonly Round[] {
   const rounds = new Map<
     string,
     Round & { readonly acceptedBy: Map<string, TrafficRecord>; readonly possiblyHeldBy: Set<string> }
