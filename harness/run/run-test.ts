@@ -35,8 +35,7 @@ export async function runTest(
 /** The same for a run that is prepared. `use` replaces its load. */
 export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Promise<RunResult> {
   const { config } = prepared;
-  // V8 would let the heap grow to four times what is in use, which is gigabytes with the evidence of an hour.
-  if (isLongRun(config)) setFlagsFromString('--heap-growing-percent=15');
+  limitGarbage(config, 15);
   const run = begin(prepared, io);
   try {
     for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });
@@ -44,6 +43,8 @@ export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Pro
     if (config.control && !io.signal.aborted) await exerciseControl(run);
     run.observer.phase('check');
     const evidence = await gather(run);
+    // The heap is at its largest now, and a pause can't disturb the load any more.
+    limitGarbage(config, 5);
     const judgement = await judge(run, evidence);
     run.observer.phase('report');
     return await report(run, evidence, judgement, io);
@@ -53,6 +54,11 @@ export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Pro
   } finally {
     run.observer.stop();
   }
+}
+
+/** V8 would let the heap grow to four times what is in use, which is gigabytes with the evidence of an hour. */
+function limitGarbage(config: ResolvedConfig, percent: number): void {
+  if (isLongRun(config)) setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
 /** Creates the run's directory, and writes the planned faults into it. */

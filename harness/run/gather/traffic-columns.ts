@@ -51,7 +51,8 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
 };
 const names = Object.keys(columns) as (keyof TrafficRecord)[];
 
-const rowsOfBlock = 4096;
+/** Under load, so many requests span less than 4 s. Their times in nanoseconds then fit into four bytes. */
+const rowsOfBlock = 1024;
 
 /** A column of one block. For other values than numbers, it has their positions in a list of that column's values. */
 type Cells =
@@ -98,6 +99,7 @@ for (const [column, name] of names.entries()) {
 }
 
 const noCells: Cells = { cells: new Uint8Array(rowsOfBlock), base: 0 };
+const equalCells = new Uint8Array(rowsOfBlock).fill(1);
 
 /** Requests that follow each other have similar times, ids and keys, so most columns need one or two bytes a row. */
 function narrowed(wide: Cells): Cells {
@@ -109,6 +111,7 @@ function narrowed(wide: Cells): Cells {
   }
   if (least > most) return noCells;
   const base = least - 1;
+  if (wide.cells.every((cell) => cell === least)) return { cells: equalCells, base };
   const Narrow = [Uint8Array, Uint16Array, Uint32Array].find((one) => most - base < 256 ** one.BYTES_PER_ELEMENT);
   if (Narrow === undefined) return wide;
   const cells = new Narrow(rowsOfBlock);
