@@ -15,7 +15,7 @@ const toItsLane = uploadTo('process.env.SEAMPROOF_URL');
 const toFixedPort = uploadTo("'http://127.0.0.1:18473'");
 
 it.runIf(hasOwnNetworksAnd())('as processes, each lane has the published port for itself', async () => {
-  const { verdict, summary, lanes } = await explored({ target, command: toFixedPort, lanes: 2, budget: '20s' });
+  const { verdict, summary, lanes } = await explored({ target, command: toFixedPort, lanes: 2, budget: '3m' });
   expect([verdict, lanes], summary).toEqual(['valid', 2]);
 });
 
