@@ -40,15 +40,21 @@ export interface Scrapes {
   readonly interval: number;
 }
 
+/** The checker and several parts of a report ask for the same samples, of which an hour has a million. */
+const alreadyRead = new WeakMap<readonly SignalSample[], Scrapes>();
+
 export function readSignals(samples: readonly SignalSample[]): Scrapes {
+  const scrapes = alreadyRead.get(samples) ?? scrapesOf(samples);
+  alreadyRead.set(samples, scrapes);
+  return scrapes;
+}
+
+function scrapesOf(samples: readonly SignalSample[]): Scrapes {
   const sorted = samples.filter(({ name }) => !facts.has(name)).sort((a, b) => a.time - b.time);
   const interval = intervalOf(sorted);
   const rounds = roundsOf(sorted, interval);
-  const byName = groupBy(
-    sorted.map((sample, at) => ({ sample, round: rounds.of[at] ?? 0 })),
-    ({ sample }) => sample.name,
-  );
-  const signals = [...byName].map(([name, placed]): Signal => {
+  const signals = [...groupBy(sorted, ({ name }) => name)].map(([name, ofName]): Signal => {
+    const placed = placedIn(rounds, ofName);
     if (name === scrapeSucceeded) return { name, kind: 'gap', readings: gaps(placed) };
     if (name.endsWith(bucketSuffix))
       return { name: `${name.slice(0, -bucketSuffix.length)} p99`, kind: 'high', readings: percentiles(placed) };
@@ -69,6 +75,10 @@ interface Placed {
   readonly round: number;
 }
 
+function* placedIn(rounds: Rounds, samples: readonly SignalSample[]): Iterable<Placed> {
+  for (const sample of samples) yield { sample, round: rounds.of.get(sample.time) ?? 0 };
+}
+
 /** The median time between two scrapes of one node. */
 function intervalOf(sorted: readonly SignalSample[]): number {
   const steps: number[] = [];
@@ -85,15 +95,15 @@ function intervalOf(sorted: readonly SignalSample[]): number {
 const defaultInterval = 500e6;
 
 interface Rounds {
-  /** The round of each sample. */
-  readonly of: readonly number[];
+  /** The round of each time at which there are samples. */
+  readonly of: ReadonlyMap<number, number>;
   /** When each round ended. */
   readonly ends: readonly number[];
 }
 
 /** All nodes are scraped at the same time, so the samples of one round are close together. */
 function roundsOf(sorted: readonly SignalSample[], interval: number): Rounds {
-  const of: number[] = [];
+  const of = new Map<number, number>();
   const ends: number[] = [];
   let began = Number.NEGATIVE_INFINITY;
   for (const { time } of sorted) {
@@ -102,7 +112,7 @@ function roundsOf(sorted: readonly SignalSample[], interval: number): Rounds {
       ends.push(time);
     }
     ends[ends.length - 1] = time;
-    of.push(ends.length - 1);
+    of.set(time, ends.length - 1);
   }
   return { of, ends };
 }
@@ -112,7 +122,7 @@ function knownAt({ time, answeredAt = time }: SignalSample): number {
 }
 
 function merge(
-  placed: readonly Placed[],
+  placed: Iterable<Placed>,
   read: (sample: SignalSample) => number | undefined,
   better: (a: number, b: number) => number,
 ): readonly Reading[] {
@@ -133,7 +143,7 @@ function merge(
 }
 
 /** A node is not asked again while its scrape hangs. The rounds that skip it don't show that all nodes answer. */
-function gaps(placed: readonly Placed[]): readonly Reading[] {
+function gaps(placed: Iterable<Placed>): readonly Reading[] {
   let hangsUntil = Number.NEGATIVE_INFINITY;
   const read = (sample: SignalSample): number | undefined => {
     if (sample.value !== undefined) return sample.time < hangsUntil ? undefined : 0;
@@ -164,7 +174,7 @@ class Increments {
 }
 
 /** One reading for every round. A counter that is not exported yet counts as zero. */
-function increments(placed: readonly Placed[], { ends }: Rounds): readonly Reading[] {
+function increments(placed: Iterable<Placed>, { ends }: Rounds): readonly Reading[] {
   const counted = new Increments();
   const sums = ends.map((time) => ({ time, value: 0 }));
   for (const { sample, round } of placed) {
@@ -182,7 +192,7 @@ const percentile = 0.99;
  * The upper bound of the bucket with the percentile, or the largest finite bound. Rounds without observations give no
  * reading.
  */
-function percentiles(placed: readonly Placed[]): readonly Reading[] {
+function percentiles(placed: Iterable<Placed>): readonly Reading[] {
   const counted = new Increments();
   const byRound = new Map<number, { time: number; readonly atMost: Map<number, number> }>();
   for (const { sample, round } of placed) {
