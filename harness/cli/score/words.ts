@@ -36,12 +36,13 @@ export function labelOf({
   return `${bug ?? 'the reference'} under ${nemesis} (${workload}), seed ${seed}`;
 }
 
-export function describeOutcome({ outcome, caughtBy = '', detectedMs }: ScoredRun): string {
+export function describeOutcome({ outcome, caughtBy = '', detectedMs, whyUnknown }: ScoredRun): string {
   const others = Object.keys(detectedMs).filter((name) => name !== caughtBy);
   switch (outcome) {
     case 'killed':
       return `killed: ${caughtBy} found a violation ${instant(detectedMs[caughtBy])}`;
     case 'survived':
+      if (whyUnknown !== undefined) return `survived: ${caughtBy} said unknown. ${whyUnknown}`;
       return others.length === 0
         ? `survived: ${caughtBy} found no violation`
         : `survived: ${caughtBy} found no violation, only ${others.join(', ')} did`;

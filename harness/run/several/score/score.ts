@@ -22,6 +22,8 @@ export interface ScoredRun {
   readonly summary: string;
   /** The checker that must catch the bug. */
   readonly caughtBy?: string;
+  /** That checker's summary, if it could not judge. The run's own summary may be about another checker. */
+  readonly whyUnknown?: string;
   /**
    * For each checker that found a violation: milliseconds of load until it could be noticed; `null` for the end of the
    * run.
@@ -35,8 +37,10 @@ export interface ScoredRun {
 
 export function scoreRun({ bug, seed, flags }: ScoreRun, result: CountedRunWithReport): ScoredRun {
   const { verdict, summary, exitCode, durationMs, runDirectory, report } = result;
+  const expected = bug && report?.verdict.checkers[bug.caughtBy];
   return {
     ...(bug === undefined ? {} : { bug: bug.name, caughtBy: bug.caughtBy }),
+    ...(expected?.verdict === 'unknown' ? { whyUnknown: expected.summary } : {}),
     nemesis: String(flags['nemesis']),
     workload: String(flags['workload']),
     seed,
