@@ -54,6 +54,7 @@ async function byExploring(options: ExploreOptions): Promise<Measured> {
     ([, a], [, b]) => msOf(b) - msOf(a),
   );
   const races = made.filter(({ failures }) => failures[0]?.failure.startsWith('race'));
+  console.log(`  the first trial began after ${seconds(beforeTrialsMs)} s`);
   console.log(`  phases of the first lane: ${phases.map(([name, ms]) => `${name} ${seconds(ms)} s`).join(', ')}`);
   console.log(
     `  trials of all lanes: ${byFailure.map(([name, some]) => `${some.length} ${name} ${seconds(msOf(some))} s`).join(', ')}`,

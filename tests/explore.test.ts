@@ -115,6 +115,7 @@ describe('explore', () => {
     const inLanes = await explored({ only: [only, 'late ', 'link-down', 'kill-'], lanes: 2 });
     const lost = madeIn(inLanes).filter((name) => name.includes(only));
     expect([inLanes.verdict, inLanes.lanes, lost.length > 3], inLanes.summary).toEqual(['valid', 2, true]);
+    expect(inLanes.phasesMs).toHaveProperty(['other lanes']);
     const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --horizon 300ms --verbose`);
     await stopped.seen(/(: held.*){3}/s);
     stopped.child.kill('SIGINT');

@@ -194,6 +194,8 @@ export async function runExploration(
   } finally {
     status(claims === undefined || options.lane ? phase : 'other lanes');
     parts = (await others?.join(isOver)) ?? [];
+    // A phase is counted when the next begins, and none follows this one.
+    status(phase);
     observer.stop();
   }
   const notices = [
