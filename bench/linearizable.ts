@@ -3,13 +3,13 @@
  * Each row of the table is measured in a separate process, so that the peak memory is that of the row alone. The table
  * shows medians beside their limits ("bar").
  *
- *     node dist/bench/linearizable.js                         every row
- *     node dist/bench/linearizable.js --rows unique            rows whose name contains this
- *     node dist/bench/linearizable.js --keep histories/        keep the files, to compare with another checker
- *     node dist/bench/linearizable.js --against ../other/dist/bench/linearizable.js    ratios to another build, which takes turns with this one
- *     node dist/bench/linearizable.js --chart growth.svg       a chart of time and memory from a thousand operations to a million
- *     node dist/bench/linearizable.js --file h.jsonl --model cas-register    measure an existing history
- *     node dist/bench/linearizable.js --write h.jsonl --workload stack --operations 5000 --clients 20 --lost 0.01
+ *     npm run bench:linearizable                               every row
+ *     npm run bench:linearizable -- --rows unique            rows whose name contains this
+ *     npm run bench:linearizable -- --keep histories/        keep the files, to compare with another checker
+ *     npm run bench:linearizable -- --against ../other/dist/bench/linearizable.js    ratios to another build, which takes turns with this one
+ *     npm run bench:linearizable -- --chart growth.svg       a chart of time and memory from a thousand operations to a million
+ *     npm run bench:linearizable -- --file h.jsonl --model cas-register    measure an existing history
+ *     npm run bench:linearizable -- --write h.jsonl --workload stack --operations 5000 --clients 20 --lost 0.01
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

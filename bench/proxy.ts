@@ -3,7 +3,7 @@
  * proxy, over one keep-alive connection. Client, proxy and server share one process. In a run, client and proxy share
  * one too, so a client of the harness sees the same additional latency.
  *
- * Try it: npm run build && node dist/bench/proxy.js
+ * Try it: npm run bench:proxy
  */
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -2,7 +2,7 @@
  * Measures how many frames a second Chromium draws while a report of 100,000 operations is scrolled and zoomed. The
  * page gets one input for each frame, so each frame has something new to draw.
  *
- * Try it: npm run build && node dist/bench/report.js
+ * Try it: npm run bench:report
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

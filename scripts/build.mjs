@@ -1,23 +1,43 @@
-// Builds `dist/`: compiles TypeScript, and bundles the report's browser script, the reference pipeline, the agent for
-// SSH hosts and the command. It also makes the command executable, so that `npx harness` works in this directory. It
-// leaves out tests, and doesn't check types: `npm run typecheck` does that, for tests too.
+// Builds what ships into `dist/`, unless that is current: the bundles of the command, the report's browser script, the
+// reference pipeline and the agents, and the type declarations. It also links the command, so that `npx harness` works
+// in this directory. It doesn't check types: `npm run typecheck` does that.
 // Try it: node scripts/build.mjs
-import { spawnSync } from 'node:child_process';
-import { chmodSync, existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
+import { chmodSync, existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
+import { buildUnlessCurrent } from './build-stamp.mjs';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 const require = createRequire(import.meta.url);
 const command = path.join(root, 'dist/harness/cli/main.js');
 
-function tscPath() {
+/** @returns {boolean} */
+function hasBuildTools() {
   try {
-    return require.resolve('typescript/bin/tsc');
+    require.resolve('typescript-native/package.json');
+    require.resolve('esbuild');
+    return true;
   } catch {
-    return undefined;
+    return false;
   }
+}
+
+/** @returns {Promise<string[]>} the files that it wrote */
+async function build() {
+  // Imported only now, because loading the tools takes longer than finding that the build is current.
+  const { bundleReportClient } = await import('../reports/client/bundle.mjs');
+  const { bundleCommand, bundleModule } = await import('./bundle-command.mjs');
+  const { bundleForHosts } = await import('./bundle-for-hosts.mjs');
+  const { emitDeclarations } = await import('./emit-declarations.mjs');
+  // First, because the command's metadata lists the seeded bugs.
+  const bugList = await bundleModule(root, 'target-pipeline/bugs/index.ts');
+  const bundles = await Promise.all([bundleReportClient(root), bundleForHosts(root), bundleCommand(root)]);
+  const packed = [...bundles.flat(), ...emitDeclarations(root)];
+  // `dist/` also holds benchmarks, and chunks of earlier builds that a running command may still load.
+  const ignored = ['*.*', ...packed.map((file) => file.replace(/^dist/, '!'))];
+  writeFileSync(path.join(root, 'dist/.npmignore'), `${ignored.join('\n')}\n`);
+  return [...packed, bugList, 'dist/.npmignore'];
 }
 
 /**
@@ -40,8 +60,7 @@ function linkCommand() {
 const { npm_command: npmCommand, npm_lifecycle_event: event } = process.env;
 if (npmCommand === 'exec' && event === 'prepare' && existsSync(command)) process.exit(0);
 
-const tsc = tscPath();
-if (tsc === undefined) {
+if (!hasBuildTools()) {
   if (existsSync(command)) process.exit(0);
   console.error(
     'seamproof: cannot build, because the development dependencies are missing. Run `npm ci` without `--omit=dev`.',
@@ -49,21 +68,6 @@ if (tsc === undefined) {
   process.exit(1);
 }
 
-const compiled = spawnSync(process.execPath, [tsc, '-p', path.join(root, 'tsconfig.build.json')], { stdio: 'inherit' });
-if (compiled.status !== 0) process.exit(compiled.status ?? 1);
-
-const bundler = path.join(root, 'reports/client/bundle.mjs');
-if (existsSync(bundler)) {
-  const { bundleReportClient } = await import(pathToFileURL(bundler).href);
-  await bundleReportClient(root);
-}
-const { bundleForHosts } = await import('./bundle-for-hosts.mjs');
-await bundleForHosts(root);
-const { bundleCommand } = await import('./bundle-command.mjs');
-const { listPackedFiles } = await import('./list-packed-files.mjs');
-listPackedFiles(root, await bundleCommand(root));
-
-if (existsSync(command)) {
-  chmodSync(command, 0o755);
-  linkCommand();
-}
+await buildUnlessCurrent(root, build);
+chmodSync(command, 0o755);
+linkCommand();

@@ -2,9 +2,6 @@
  * Bundles the command, the package's exports and the worker threads, because Node.js needs most of a second to load a
  * thousand small files. They are bundled together. So an error that a user's target throws has the same class as in the
  * command.
- *
- * The compiled files stay in `dist/`, since benchmarks and type declarations use them. Only the entry points are
- * replaced.
  */
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -36,12 +33,13 @@ function inOwnPlace(text, file, root) {
   );
 }
 
-const sources = (root) => ({
+/** `unmoved`: a source file whose place in `dist/` the bundle takes, so that its `import.meta` is right already. */
+const sources = (root, unmoved) => ({
   name: 'sources',
   setup(builder) {
     builder.onLoad({ filter: /\.ts$/ }, ({ path: file }) => {
-      const text = readFileSync(file, 'utf8');
-      return { contents: inOwnPlace(withDirectImports(text, file), file, root), loader: 'ts' };
+      const text = withDirectImports(readFileSync(file, 'utf8'), file);
+      return { contents: file === unmoved ? text : inOwnPlace(text, file, root), loader: 'ts' };
     });
   },
 });
@@ -117,6 +115,20 @@ function refusePackages({ outputs }) {
       }
     }
   }
+}
+
+/**
+ * Bundles one module with all that it imports. It finds workers and other files in `dist/`, as the command does.
+ *
+ * @param {string} root
+ * @param {string} entry such as `bench/proxy.ts`
+ * @returns {Promise<string>} the file that it wrote, such as `dist/bench/proxy.js`
+ */
+export async function bundleModule(root, entry) {
+  const outfile = `dist/${entry.replace(/\.ts$/, '.js')}`;
+  const plugins = [sources(root, path.join(root, entry))];
+  await build({ ...options(root), entryPoints: [entry], outfile, minifySyntax: true, plugins });
+  return outfile;
 }
 
 /** Resolves with the files that it wrote. */

@@ -32,6 +32,7 @@ const bundles = [
   { entry: 'drivers/relay/agent/main.ts', file: 'dist/drivers/relay/agent.cjs' },
 ];
 
+/** Resolves with the files that it wrote. */
 export async function bundleForHosts(root) {
   for (const { entry, file } of bundles) {
     const { warnings } = await build({
@@ -48,4 +49,5 @@ export async function bundleForHosts(root) {
     // Each warning is about code that works when it runs from its own folder, but not in the bundle.
     if (warnings.length > 0) throw new Error(`${entry} cannot be bundled: see the warnings above`);
   }
+  return bundles.map(({ file }) => file);
 }

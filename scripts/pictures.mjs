@@ -6,6 +6,7 @@ import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { createJiti } from 'jiti';
 import { proxiesPicture } from './pictures/proxies.mjs';
 import { paint, plain, terminalPicture } from './pictures/terminal.mjs';
 
@@ -64,8 +65,9 @@ function excerpt(run, ...parts) {
 
 /** The terminal leaves this table out when the endings need the room, and `--verbose` adds all that wasn't tried. */
 async function tableOf(run) {
+  const jiti = createJiti(import.meta.url);
   const [{ showEndings }, { cellsOf, tablesOf }, { tableParagraphs }] = await Promise.all(
-    ['endings', 'table', 'table-text'].map((name) => import(path.join(root, `dist/reports/exploration/${name}.js`))),
+    ['endings', 'table', 'table-text'].map((name) => jiti.import(`../reports/exploration/${name}.ts`)),
   );
   const exploration = explorationOf(run);
   const cells = cellsOf(exploration, showEndings(exploration));

@@ -8,7 +8,7 @@ import path from 'node:path';
 
 const basePort = Number(process.env.BASE_PORT ?? 7100);
 const dataDirectory = process.env.DATA_DIRECTORY ?? mkdtempSync(path.join(tmpdir(), 'seamproof-pipeline-'));
-const entry = path.resolve(import.meta.dirname, '../dist/target-pipeline/main.js');
+const entry = path.resolve(import.meta.dirname, '../dist/target-pipeline/bundle.cjs');
 
 const topology = [
   { role: 'replica', count: 3, offset: 1 },

@@ -30,13 +30,16 @@ export async function buildReportClient() {
   };
 }
 
+/** Resolves with the files that it wrote. */
 export async function bundleReportClient(root) {
   const { script, runsScript, style } = await buildReportClient();
-  const directory = path.join(root, 'dist/reports/client');
-  await mkdir(directory, { recursive: true });
-  await Promise.all([
-    writeFile(path.join(directory, 'report-client.js'), script),
-    writeFile(path.join(directory, 'runs-client.js'), runsScript),
-    writeFile(path.join(directory, 'report-client.css'), style),
-  ]);
+  const directory = 'dist/reports/client';
+  const files = {
+    [`${directory}/report-client.js`]: script,
+    [`${directory}/runs-client.js`]: runsScript,
+    [`${directory}/report-client.css`]: style,
+  };
+  await mkdir(path.join(root, directory), { recursive: true });
+  await Promise.all(Object.entries(files).map(([file, text]) => writeFile(path.join(root, file), text)));
+  return Object.keys(files);
 }

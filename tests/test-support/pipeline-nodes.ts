@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePorts } from '../../core/util/ports.ts';
 
-const entry = path.resolve(import.meta.dirname, '../../dist/target-pipeline/main.js');
+const entry = path.resolve(import.meta.dirname, '../../dist/target-pipeline/bundle.cjs');
 
 export interface NodeProcess {
   readonly name: string;

@@ -1,4 +1,5 @@
 /** Runs the built command `harness check` on histories of transactions. */
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -88,7 +89,10 @@ it('with --fail-fast, the thread that follows a run tells of the anomaly', async
     ]),
   ];
   writeFileSync(historyFile, lines.join(''));
-  const built = pathToFileURL(path.resolve(import.meta.dirname, '../../dist/harness/run/load/fail-fast.js'));
+  // Node.js 20 can't start its worker thread from source.
+  const root = path.resolve(import.meta.dirname, '../..');
+  execFileSync(process.execPath, [path.join(root, 'scripts/build-module.mjs'), 'harness/run/load/fail-fast.ts']);
+  const built = pathToFileURL(path.join(root, 'dist/harness/run/load/fail-fast.js'));
   const { watchForViolation } = (await import(built.href)) as typeof import('../../harness/run/load/fail-fast.ts');
   // Checks are further apart the longer they take, so a later transaction may be the one that brings it up.
   let index = 4;
