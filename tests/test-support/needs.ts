@@ -5,6 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { note } from './notes.ts';
 
 /**
@@ -34,7 +35,7 @@ export function hasPythonModule(module: string, pipPackage = module): boolean {
   return found || lacking(`tests with ${pipPackage}`, `pip install ${pipPackage}`);
 }
 
-const shared = path.resolve(import.meta.dirname, '../../../shared');
+const shared = fileURLToPath(new URL('../../../shared', import.meta.url));
 
 /** Inputs with known answers. They are not part of this project, but lie beside it. */
 export const sharedData = {
