@@ -58,13 +58,21 @@ export function describeOutcome({ outcome, caughtBy = '', detectedMs, whyUnknown
   }
 }
 
+/** A checker that said unknown could not judge the run, which says nothing about whether it would find the bug. */
+function describeSurvivals(survived: number, runs: readonly ScoredRun[]): string {
+  const unjudged = runs.filter(({ outcome, whyUnknown }) => outcome === 'survived' && whyUnknown !== undefined).length;
+  if (unjudged === 0) return `missed it in ${survived}`;
+  if (unjudged === survived) return `said unknown in ${unjudged}`;
+  return `missed it in ${survived - unjudged}, with ${unjudged} more unknown`;
+}
+
 function describeTotal({ killed, survived, clean, unknown, falseAlarms, runs }: Score): string {
   const ofBugs = runs.filter(({ bug }) => bug !== undefined).length;
   return [
     ...(ofBugs === 0
       ? []
       : [
-          `the expected checker found the bug in ${killed} of ${plural(ofBugs, 'run')} (killed) and missed it in ${survived} (survived)`,
+          `the expected checker found the bug in ${killed} of ${plural(ofBugs, 'run')} (killed) and ${describeSurvivals(survived, runs)} (survived)`,
         ]),
     ...(ofBugs === runs.length
       ? []
