@@ -1,7 +1,7 @@
 import type { Arrivals } from '../core/contracts/arrivals.ts';
 import type { Driver, MachinePart } from '../core/contracts/driver.ts';
 import type { Ability } from '../core/contracts/found.ts';
-import type { FaultPlane } from '../core/contracts/links.ts';
+import type { FaultAction, FaultPlane } from '../core/contracts/links.ts';
 import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
 import type { NodeFaultSwitch } from './node-fault-switch.ts';
 
@@ -173,6 +173,8 @@ export interface Nemesis {
    * proxies. Absent: never.
    */
   actsOnCalls?(options: PlannedFault['options']): boolean;
+  /** The protocol of a link must allow one of these actions on single requests. Absent: any link will do. */
+  readonly needsOneOf?: readonly FaultAction['does'][];
   /** What else it asks of the driver, so that a run is refused where that is forbidden. Absent: nothing. */
   uses?(options: PlannedFault['options']): Ability;
   /**

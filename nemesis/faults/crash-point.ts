@@ -37,6 +37,7 @@ export const crashPoint: Nemesis = {
   actsOnCalls: () => true,
   requires: membersToSelect,
   uses: ({ does }) => (does === 'pause' ? does : 'kill'),
+  needsOneOf: ['hold'],
   colour: '#d6336c',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 1500,
   inject,

@@ -38,6 +38,7 @@ export const duplicate: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
+  needsOneOf: ['repeat'],
   colour: '#059669',
   typicalDurationMs: () => 2500,
   inject,

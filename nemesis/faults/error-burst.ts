@@ -36,6 +36,7 @@ export const errorBurst: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
+  needsOneOf: ['answer', 'fail'],
   colour: '#65a30d',
   typicalDurationMs: (_target, given) => millisecondsOf(given, 'durationMs', options.durationMs) + 500,
   inject,

@@ -28,6 +28,7 @@ export const lostRequest: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
+  needsOneOf: ['refuse'],
   colour: '#0e7490',
   typicalDurationMs: (_target, given) => 2000 + silenceMsOf(given),
   inject,

@@ -51,6 +51,7 @@ export const lostResponse: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
+  needsOneOf: ['lose-response'],
   colour: '#0891b2',
   typicalDurationMs: (_target, given) => 4000 + silenceMsOf(given),
   inject,

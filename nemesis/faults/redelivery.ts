@@ -29,6 +29,7 @@ export const redelivery: Nemesis = {
   options,
   actsOnCalls: () => true,
   requires: membersToSelect,
+  needsOneOf: ['redeliver'],
   colour: '#047857',
   typicalDurationMs: () => 4000,
   inject,

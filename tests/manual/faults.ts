@@ -1,7 +1,6 @@
 /** The page on faults. Its table of drivers comes from the functions that refuse a run before it starts. */
 import type { MachinePart } from '../../core/contracts/driver.ts';
 import type { Ability } from '../../core/contracts/found.ts';
-import type { FaultAction } from '../../core/contracts/links.ts';
 import { neededRights } from '../../drivers/kubernetes/rights.ts';
 import { type ResolvedConfig, UsageError } from '../../harness/config/index.ts';
 import { registry } from '../../harness/registry.ts';
@@ -14,14 +13,7 @@ import { code, codes, link, paragraphs, prose, table } from './markdown.ts';
 const { nemeses, protocols } = registry;
 
 /** Each with the actions of which it needs one. */
-const aimed: Readonly<Record<string, readonly FaultAction['does'][]>> = {
-  'lost-response': ['lose-response'],
-  'lost-request': ['refuse'],
-  'crash-point': ['hold'],
-  'error-burst': ['answer', 'fail'],
-  duplicate: ['repeat'],
-  redelivery: ['redeliver'],
-};
+const aimed = Object.fromEntries(nemeses.flatMap(({ name, needsOneOf }) => (needsOneOf ? [[name, needsOneOf]] : [])));
 
 const neededOnMachine: Readonly<Record<MachinePart, string>> = {
   network: 'own networks',

@@ -1,13 +1,22 @@
 import type { Catalogue } from '../../config/index.ts';
 import type { Registry } from '../../run/index.ts';
+import { portsByName } from '../../targets/index.ts';
 
 /**
  * Leaves out nemeses that can't break the reference pipeline where all its nodes share this machine, or that need what
  * it doesn't have.
  */
-export function withFittingNemeses(catalogue: Catalogue, { nemeses, targets: [reference] }: Registry): Catalogue {
+export function withFittingNemeses(
+  catalogue: Catalogue,
+  { nemeses, protocols, targets: [reference] }: Registry,
+): Catalogue {
+  const ports = Object.values(reference?.ports ?? {}).flatMap((ofRole) => Object.values(portsByName(ofRole)));
+  // The pipeline's own services speak HTTP, and declare no ports.
+  const spoken = new Set(['http1', ...ports.map(({ protocol }) => protocol)]);
+  const allowed = new Set(protocols.filter(({ name }) => spoken.has(name)).flatMap(({ actions }) => actions));
   const fitting = nemeses.filter(
-    ({ breaks, needsNodeFaults, requires }) =>
+    ({ breaks, needsNodeFaults, needsOneOf, requires }) =>
+      (needsOneOf?.some((action) => allowed.has(action)) ?? true) &&
       (breaks === undefined || needsNodeFaults === true) &&
       (requires?.({}) ?? []).every((property) => reference !== undefined && Object.hasOwn(reference, property)),
   );

@@ -20,3 +20,15 @@ it('every run of the score injects at least one fault, except with the nemesis n
   expect(new Set(withoutFault.map(({ flags }) => flags['nemesis']))).toEqual(new Set(['none']));
   expect(plan.length).toBeGreaterThan(catalogue.bugs.length + catalogue.nemeses.length);
 });
+
+it.each([
+  ['HTTP alone', {}, false],
+  ['a database', { db: { port: 5432, protocol: 'postgres' } }, false],
+  ['a broker', { broker: { port: 5672, protocol: 'amqp' } }, true],
+])('keeps only faults that a protocol of the pipeline allows: %s', async (_, ports, hasRedelivery) => {
+  const targets = registry.targets.map((target) => ({ ...target, ports }));
+  const { nemeses } = withFittingNemeses(await loadCatalogue(registry, []), { ...registry, targets });
+  const names = nemeses.map(({ name }) => name);
+  expect(names.includes('redelivery')).toBe(hasRedelivery);
+  expect(names).toEqual(expect.arrayContaining(['kill', 'duplicate', 'error-burst', 'lost-response']));
+});
