@@ -3,7 +3,7 @@
  * how many requests an order takes at the default rate. Other builds, given by their `dist/harness/cli/main.js`, are
  * measured in turns with this one.
  *
- * Try it: npm run bench:pipeline
+ * Try it: npm run bench:pipeline [-- --rounds 1 --time 120 --load full]
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,13 +13,12 @@ import { parseArgs } from 'node:util';
 import type { TrafficRecord } from '../core/evidence/index.ts';
 import type { Operation } from '../core/history/index.ts';
 
-const loadSeconds = 20;
 /**
  * The beginning of the load is not counted: the nodes still compile their code, and write each SKU for the first time.
  */
 const warmUpSeconds = 5;
 const loads = {
-  'default rate': [],
+  'default rate': ['--rate', '30'],
   // More operations are due than the clients can begin. Some wait for the end of their order, so unfinished orders
   // can't pile up.
   'full load': ['--rate', '500', '--concurrency', '20'],
@@ -31,19 +30,27 @@ interface Figures {
 }
 
 const { values, positionals } = parseArgs({
-  options: { rounds: { type: 'string', default: '3' } },
+  options: {
+    rounds: { type: 'string', default: '3' },
+    time: { type: 'string', default: '20' },
+    load: { type: 'string', default: '' },
+  },
   allowPositionals: true,
 });
 const rounds = Number(values.rounds);
 if (!Number.isInteger(rounds) || rounds < 1)
   throw new Error(`--rounds is ${values.rounds}; expected a whole number from 1`);
+const loadSeconds = Number(values.time);
+if (!(loadSeconds > warmUpSeconds))
+  throw new Error(`--time is ${values.time}; expected more than ${warmUpSeconds} seconds`);
 const commands = [
   path.join(import.meta.dirname, '../harness/cli/main.js'),
   ...positionals.map((file) => path.resolve(file)),
 ];
-const rows = Object.entries(loads).flatMap(([load, flags]) =>
-  commands.map((command) => ({ load, flags, command, all: [] as Figures[] })),
-);
+const rows = Object.entries(loads)
+  .filter(([load]) => load.startsWith(values.load))
+  .flatMap(([load, flags]) => commands.map((command) => ({ load, flags, command, all: [] as Figures[] })));
+if (rows.length === 0) throw new Error(`--load is ${values.load}; expected default or full`);
 
 for (let round = 1; round <= rounds; round += 1) {
   for (const { command, flags, all } of rows) all.push(measure(command, [...flags, '--seed', String(round)]));

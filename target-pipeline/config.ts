@@ -79,7 +79,7 @@ const schema = z.object({
   PAYMENT_QUEUE: positiveInt(64),
   PAYMENT_WORK_MS: positiveInt(5),
   DECLINE_ABOVE_CENTS: positiveInt(2 ** 30),
-  RETENTION_MS: positiveInt(120_000),
+  RETENTION_MS: positiveInt(10_000),
   COMPACT_BYTES: positiveInt(16 * 1024 * 1024),
   BUG: z.string().optional(),
   /** Secret that authorises requests to `/faults`, which inject faults into this node's clock and disk. */

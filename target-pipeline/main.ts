@@ -3,7 +3,7 @@
  * Starts one node of the pipeline. Environment variables configure it (see `config.ts`). On SIGTERM or SIGINT it
  * finishes its work and stops.
  *
- *     NODE_NAME=replica-1 ROLE=replica PORT=7001 DATA_DIR=/tmp/replica-1 node dist/target-pipeline/main.js
+ *     NODE_NAME=replica-1 ROLE=replica PORT=7001 DATA_DIR=/tmp/replica-1 node dist/target-pipeline/bundle.cjs
  */
 import { bugs } from './bugs/index.ts';
 import { components, QuorumError } from './components.ts';

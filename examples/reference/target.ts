@@ -65,7 +65,7 @@ const options: NonNullable<TargetDefinition['options']> = {
     description: 'Time one charge or refund takes at the acquirer, milliseconds',
     under: { 'retry-storm': 60 },
   },
-  retentionMs: { default: 120_000, description: 'How long finished reservations are kept at least, milliseconds' },
+  retentionMs: { default: 10_000, description: 'How long finished reservations are kept at least, milliseconds' },
 };
 const environmentNames: Readonly<Record<string, string>> = {
   paymentConcurrency: 'PAYMENT_CONCURRENCY',

@@ -6,6 +6,7 @@ import { createDefaultRetryingClient } from '../resilience/index.ts';
 import type { Runtime } from '../runtime/index.ts';
 import { createEffects } from '../saga/index.ts';
 import { createRouter, json } from '../services/http.ts';
+import { createAdmission } from '../services/order/admission.ts';
 import { Leadership } from '../services/order/leadership.ts';
 import { ledgerRoutes } from '../services/order/ledger.ts';
 import { orderRoutes } from '../services/order/orders.ts';
@@ -49,7 +50,10 @@ export function createOrder(runtime: Runtime, config: NodeConfig, components: Co
       catalogue: config.CATALOGUE,
       orderUrls: config.ORDER_URLS,
       requestTimeoutMs: config.REQUEST_TIMEOUT_MS,
-      unfinishedMax: config.UNFINISHED_ORDERS_MAX,
+      admit: createAdmission(runtime, registers, {
+        unfinishedMax: config.UNFINISHED_ORDERS_MAX,
+        leaseMs: config.LEASE_MS,
+      }),
     }),
     ...registerRoutes(registers, config.REQUEST_TIMEOUT_MS),
     ...ledgerRoutes({ registers, stock, catalogue: config.CATALOGUE, timeoutMs: config.REQUEST_TIMEOUT_MS }),

@@ -67,9 +67,9 @@ export class Orchestrator {
     });
   }
 
-  /** Number of sagas in progress. */
+  /** Number of orders that are being stored, or whose sagas are in progress. */
   inProgress(): number {
-    return this.#active.size;
+    return this.#tickets.inUse;
   }
 
   /**

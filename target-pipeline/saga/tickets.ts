@@ -20,6 +20,10 @@ export class Tickets {
   readonly #inUse = new Map<string, { readonly number: number; readonly holders: Set<unknown> }>();
   #next = inherited;
 
+  get inUse(): number {
+    return this.#inUse.size;
+  }
+
   /** The order keeps one ticket until each of its holders has released it. Holding twice is the same as once. */
   hold(orderId: string, holder: unknown): void {
     const ticket = this.#inUse.get(orderId) ?? { number: this.#nextNumber(), holders: new Set() };

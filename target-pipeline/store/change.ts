@@ -5,7 +5,7 @@
  * every attempt writes an id of its own into the envelope. A retry that finds such an id there knows that the change
  * was made, and which attempt made it.
  */
-import type { Histogram, Runtime } from '../runtime/port.ts';
+import type { Runtime } from '../runtime/port.ts';
 import { type Ballot, newerBallot, nextBallot } from './ballot.ts';
 import { type Attempt, type LastWrite, tokensAfter } from './last-write.ts';
 import type { ProposerRules } from './proposer-rules.ts';
@@ -56,7 +56,8 @@ export interface ChangeParts<T> {
   /** The newest known ballot of each key. A change starts above it, so that its first prepare is not refused. */
   readonly knownBallots: Recent<Ballot>;
   readonly lastWrites: Recent<LastWrite>;
-  readonly writeSeconds: Histogram;
+  /** Called when a quorum has promised a ballot or accepted a value, with the time that this took. */
+  readonly onQuorum: (phase: 'prepare' | 'accept', tookMs: number) => void;
 }
 
 interface Plan<T> {
@@ -191,24 +192,25 @@ export class Change<T> {
   }
 
   async #prepare(ballot: Ballot): Promise<{ kind: 'promised'; current: Accepted; settled: boolean } | Fenced | Retry> {
-    const { key, node, quorum, rules } = this.#parts;
+    const { key, node, quorum, rules, onQuorum } = this.#parts;
+    const startedAtMs = this.#runtime.clock.monotonicMs();
     const results = await this.#requestAll(
       (peer, deadlineMs) => peer.prepare({ key, ballot, from: node, ...this.#fenceField() }, deadlineMs),
       'promised',
       quorum.read,
     );
     const promised = responsesOf(results).filter((response) => response.kind === 'promised');
-    if (promised.length >= quorum.read)
-      return {
-        kind: 'promised',
-        current: rules.current(promised, quorum),
-        settled: settledValue(promised, quorum) !== undefined,
-      };
-    return this.#refusal(results, 'prepared', quorum.read);
+    if (promised.length < quorum.read) return this.#refusal(results, 'prepared', quorum.read);
+    onQuorum('prepare', this.#runtime.clock.monotonicMs() - startedAtMs);
+    return {
+      kind: 'promised',
+      current: rules.current(promised, quorum),
+      settled: settledValue(promised, quorum) !== undefined,
+    };
   }
 
   async #accept(ballot: Ballot, envelope: Envelope): Promise<{ kind: 'accepted' } | Fenced | Retry> {
-    const { key, node, quorum, writeSeconds } = this.#parts;
+    const { key, node, quorum, onQuorum } = this.#parts;
     const startedAtMs = this.#runtime.clock.monotonicMs();
     const request = { key, ballot, envelope, from: node, ...this.#fenceField() };
     const results = await this.#requestAll(
@@ -218,7 +220,7 @@ export class Change<T> {
     );
     if (responsesOf(results).filter((response) => response.kind === 'accepted').length < quorum.write)
       return this.#refusal(results, 'accepted', quorum.write);
-    writeSeconds.observe((this.#runtime.clock.monotonicMs() - startedAtMs) / 1000);
+    onQuorum('accept', this.#runtime.clock.monotonicMs() - startedAtMs);
     this.#learn(ballot);
     return { kind: 'accepted' };
   }

@@ -31,6 +31,7 @@ const patientReadRounds = 3;
 const knownBallotsMax = 20_000;
 /** How many keys' last writes are remembered, with their values. The next change of a forgotten key needs a prepare. */
 const lastWritesMax = 2000;
+const weightOfLastWrite = 0.1;
 
 export class Registers {
   readonly #runtime: Runtime;
@@ -44,6 +45,7 @@ export class Registers {
   readonly #lastChanges = new Map<string, Promise<unknown>>();
   readonly #knownBallots = new Recent<Ballot>(knownBallotsMax);
   readonly #lastWrites = new Recent<LastWrite>(lastWritesMax);
+  #recentWriteMs = 0;
 
   constructor(runtime: Runtime, options: RegistersOptions) {
     this.#runtime = runtime;
@@ -66,6 +68,11 @@ export class Registers {
     return this.#options.quorum;
   }
 
+  /** How long a quorum takes for a prepare or an accept, as an exponentially weighted moving average. */
+  get recentWriteMs(): number {
+    return this.#recentWriteMs;
+  }
+
   /**
    * Atomically applies `decide` to the current value. `decide` must be pure, because it may be called several times.
    */
@@ -83,7 +90,10 @@ export class Registers {
       deadlineAtMs: this.#runtime.clock.monotonicMs() + deadlineMs,
       knownBallots: this.#knownBallots,
       lastWrites: this.#lastWrites,
-      writeSeconds: this.#writeSeconds,
+      onQuorum: (phase, tookMs) => {
+        if (phase === 'accept') this.#writeSeconds.observe(tookMs / 1000);
+        this.#recentWriteMs += weightOfLastWrite * (tookMs - this.#recentWriteMs);
+      },
     });
     const outcome = previous.then(() => change.run());
     const settledOutcome = outcome.catch(() => undefined);

@@ -11,7 +11,6 @@ import {
   fingerprint as fingerprintOf,
   remainingMs,
   requestDeadline,
-  shedResponse,
 } from '../../resilience/index.ts';
 import { defined } from '../../runtime/defined.ts';
 import { type IncomingRequest, type OutgoingResponse, type Runtime, TransportError } from '../../runtime/port.ts';
@@ -19,6 +18,7 @@ import { isOpen, newOrder, type Orchestrator, type OrderRecord, orderKey, transi
 import type { Registers } from '../../store/index.ts';
 import { json, ProblemError, parseBody, type Route, requireIdempotencyKey, resultOf } from '../http.ts';
 import { keyReused } from '../payment/service.ts';
+import { type Admit, limitReads } from './admission.ts';
 import type { CustomerRules } from './customer-rules.ts';
 import type { Leadership } from './leadership.ts';
 import type { ReadOrder } from './reading.ts';
@@ -35,8 +35,7 @@ export interface OrdersOptions {
   readonly orderUrls: ReadonlyMap<string, string>;
   /** The longest time that a request may take, in milliseconds. */
   readonly requestTimeoutMs: number;
-  /** New orders are refused while this many are unfinished, so that the backlog stays bounded. */
-  readonly unfinishedMax: number;
+  readonly admit: Admit;
 }
 
 const quantityMax = 1000;
@@ -63,7 +62,6 @@ const returnedHeaders = ['content-type', 'location', 'idempotent-replayed', 'ret
 /** The leader must finish a forwarded request this much earlier than the forwarding node stops waiting. */
 const forwardMarginMs = 200;
 const changeTimeoutMs = 2500;
-const retryAfterSeconds = 1;
 
 type Leading = { readonly term: Term; readonly orchestrator: Orchestrator };
 
@@ -73,12 +71,11 @@ export function orderView(record: OrderRecord): object {
 }
 
 export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly Route[] {
-  const { registers, clock, leadership, customerRules } = options;
+  const { registers, clock, leadership, customerRules, admit } = options;
   const dedupeHits = runtime.metrics.counter('dedupe_hits_total', 'Repeated requests that had no second effect.', [
     'service',
   ]);
   dedupeHits.inc({ service: 'order' }, 0);
-  const shed = runtime.metrics.counter('requests_shed_total', 'Requests shed before any work began.', ['reason']);
 
   /**
    * Runs `handle` if this node is the leader. Otherwise forwards the request to the leader, which does not forward it
@@ -139,10 +136,7 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       });
     }
     return byLeader(request, async (leading) => {
-      if (leading.orchestrator.inProgress() >= options.unfinishedMax) {
-        shed.inc({ reason: 'queue-full' });
-        return shedResponse('queue-full', retryAfterSeconds);
-      }
+      admit('order', leading.orchestrator.inProgress());
       const deadline = requestDeadline(request.headers, runtime.clock, options.requestTimeoutMs);
       // The id is derived from the key. So one change of one register both claims the key and creates the order.
       const orderId = fingerprintOf({ key }).slice(0, 20);
@@ -203,6 +197,7 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
     requireIdempotencyKey(request);
     const orderId = orderIdOf(params);
     return byLeader(request, async ({ term, orchestrator }) => {
+      admit('cancellation', orchestrator.inProgress());
       const deadline = requestDeadline(request.headers, runtime.clock, options.requestTimeoutMs);
       const cancelled = leadership.watch(orderId, (record) => record.status === 'CANCELLED');
       try {
@@ -267,12 +262,12 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
     {
       method: 'GET',
       path: '/orders/:orderId',
-      async handle(_request, params) {
+      handle: limitReads(runtime, options.requestTimeoutMs, async (_request, params) => {
         const orderId = orderIdOf(params);
         const record = resultOf(await options.readOrder(registers, orderId, options.requestTimeoutMs));
         if (record === null) throw noSuchOrder(orderId);
         return json(200, orderView(record));
-      },
+      }),
     },
   ];
 }
