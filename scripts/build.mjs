@@ -61,11 +61,11 @@ const { npm_command: npmCommand, npm_lifecycle_event: event } = process.env;
 if (npmCommand === 'exec' && event === 'prepare' && existsSync(command)) process.exit(0);
 
 if (!hasBuildTools()) {
-  if (existsSync(command)) process.exit(0);
   console.error(
     'seamproof: cannot build, because the development dependencies are missing. Run `npm ci` without `--omit=dev`.',
   );
-  process.exit(1);
+  // `npm ci --omit=dev` beside a finished build must still succeed.
+  process.exit(existsSync(command) ? 0 : 1);
 }
 
 await buildUnlessCurrent(root, build);
