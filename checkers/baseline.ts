@@ -5,13 +5,23 @@
 import type { RunEvidence } from '../core/evidence/index.ts';
 import { counted } from '../core/util/counted.ts';
 import { wasServed } from './availability.ts';
-import { pairCalls } from './evidence/index.ts';
+import { pairCalls, type RecordedCall } from './evidence/index.ts';
 import { intendedAt, momentUnder } from './latency.ts';
 
 /** With fewer operations, one slow response could decide. */
 const leastOperations = 10;
 /** A target that is merely overloaded serves more than this. */
 const leastServed = 0.5;
+
+function dueIn(history: RunEvidence['history'], from: number, to: number): readonly RecordedCall[] {
+  return pairCalls(history).filter((call) => intendedAt(call) >= from && intendedAt(call) < to);
+}
+
+/** Of the operations that were due in this time; 1 if there were none. An open operation has not been served. */
+export function servedShareIn(history: RunEvidence['history'], from: number, to: number): number {
+  const due = dueIn(history, from, to);
+  return due.length === 0 ? 1 : due.filter(wasServed).length / due.length;
+}
 
 /** Why the clean window before the faults shows nothing normal. `undefined`: it does, or there is none. */
 export function doubtOfBaseline({
@@ -21,7 +31,7 @@ export function doubtOfBaseline({
 }: Pick<RunEvidence, 'history' | 'windows' | 'faults'>): string | undefined {
   const window = windows.find(({ name }) => name === 'clean-before');
   if (window === undefined) return undefined;
-  const due = pairCalls(history).filter((call) => intendedAt(call) >= window.from && intendedAt(call) < window.to);
+  const due = dueIn(history, window.from, window.to);
   // Operations that the first fault found open have not failed before it. They can't be left out either: a target that
   // hangs from the start has no others.
   if (due.length < leastOperations || due.filter(wasServed).length / due.length > leastServed) return undefined;

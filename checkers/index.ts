@@ -1,5 +1,5 @@
 /** Checkers are pure functions: they get the evidence of a run, which includes its history, and return a verdict. */
-export { doubtOfBaseline } from './baseline.ts';
+export { doubtOfBaseline, servedShareIn } from './baseline.ts';
 export type { Checker, CheckLimits } from './checker.ts';
 export { composeVerdict } from './compose.ts';
 export type * from './linearizable/index.ts';
@@ -17,3 +17,4 @@ export {
 export type { Call, Model, ModelName } from './models/index.ts';
 export { modelNamed, models } from './models/index.ts';
 export { kindsAwaited, recovery } from './recovery/index.ts';
+export { starvationIn } from './starvation.ts';

@@ -15,6 +15,8 @@ export interface Starvation {
   readonly forMs: number;
   /** What was measured, as a part of a sentence. */
   readonly reason: string;
+  /** The part of `reason` that says where the CPU time went. */
+  readonly causes: string;
 }
 
 /** The starvation within a span of the run; `undefined` if there was none, or if nothing was measured. */
@@ -35,8 +37,8 @@ export function starvationIn(
     ...cause('others', (percent) => `processes outside the run took ${percent} % of the CPUs`),
     ...cause('steal', (percent) => `the hypervisor withheld ${percent} % of the CPUs`),
     ...cause('stalled', (percent) => `the harness stood still for ${percent} % of that time`),
-  ];
-  return { forMs, reason: `the machine starved the run for ${(forMs / 1000).toFixed(0)} s (${causes.join(', ')})` };
+  ].join(', ');
+  return { forMs, causes, reason: `the machine starved the run for ${(forMs / 1000).toFixed(0)} s (${causes})` };
 }
 
 function isStarved({ others, steal, waited, stalled }: CpuSample): boolean {

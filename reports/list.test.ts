@@ -29,6 +29,20 @@ const lost = smallResult({
 });
 
 describe('the end of a run in the terminal', () => {
+  it('names a busy machine before what the checkers could not tell', () => {
+    const input = smallInput({ fencing: smallResult({ verdict: 'unknown', summary: 'No stale write arrived.' }) });
+    const busyMachine = 'this machine was too busy; try --rate 15';
+    const text = end({
+      ...input,
+      run: { ...input.run, busyMachine, remarks: [busyMachine, 'the final reads failed'] },
+    });
+    expect(text.match(/(?<=^ {2}\? )(?!UNKNOWN).*/gm)).toEqual([
+      'This machine was too busy; try --rate 15.',
+      'The final reads failed.',
+      'fencing: No stale write arrived.',
+    ]);
+  });
+
   it('says what was violated, when, and during which fault; then the verdict, the report and the command', () => {
     const text = end(
       smallInput(

@@ -19,6 +19,8 @@ export interface ArrivalOptions {
    * low rate Poisson arrivals hardly ever do. Absent: never.
    */
   readonly burstEverySeconds?: number | undefined;
+  /** Asked for each gap between two arrivals: by which factor it is longer. Absent: 1. */
+  readonly slowdown?: () => number;
 }
 
 const defaultBacklogLimit = 1000;
@@ -44,6 +46,7 @@ export function delay(intervalMs: number, generator: Generator, options: Arrival
 
 interface Schedule {
   readonly intervalNs: number;
+  readonly slowdown: () => number;
   readonly backlogLimit: number;
   readonly burstEverySeconds: number | undefined;
   /** The time of the first call of `op`, from which seconds are counted. */
@@ -62,7 +65,7 @@ interface Schedule {
 function scheduleOf(name: string, intervalMs: number, random: Random | undefined, options: ArrivalOptions): Schedule {
   // An interval of zero would mean infinitely many arrivals at once.
   if (!(intervalMs > 0)) throw new RangeError(`${name}: expected an interval above 0 ms, got ${intervalMs}`);
-  const { burstEverySeconds } = options;
+  const { burstEverySeconds, slowdown = () => 1 } = options;
   // A burst has to wait for processes even when the target is quick.
   const burstSize = burstEverySeconds === undefined ? 0 : Math.ceil(1000 / intervalMs);
   const backlogLimit = options.backlogLimit ?? defaultBacklogLimit + burstSize;
@@ -70,6 +73,7 @@ function scheduleOf(name: string, intervalMs: number, random: Random | undefined
   const intervalNs = intervalMs * nsPerMs;
   return {
     intervalNs,
+    slowdown,
     backlogLimit,
     burstEverySeconds,
     random,
@@ -91,7 +95,7 @@ function advance(before: Schedule, time: number): { readonly schedule: Schedule;
   const schedule = before.beganAt === undefined ? { ...before, beganAt: time } : before;
   if (schedule.nextAt !== undefined && dueAt(schedule, schedule.nextAt) > time) return { schedule, missed: 0 };
   const random = schedule.random?.clone();
-  const gap = (): number => random?.exponential(schedule.intervalNs) ?? schedule.intervalNs;
+  const gap = (): number => (random?.exponential(schedule.intervalNs) ?? schedule.intervalNs) * schedule.slowdown();
   let { waiting } = schedule;
   let nextAt = schedule.nextAt ?? (random === undefined ? time : time + gap());
   let missed = 0;

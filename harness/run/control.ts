@@ -23,10 +23,10 @@ export async function exerciseControl(run: Run): Promise<void> {
   const directory = path.join(run.directory, runFiles.control);
   mkdirSync(directory);
   run.observer.note(`control: repeating the load and the faults with the bug ${bug}`);
-  const rate = seen.ratePerSecond ?? config.rate;
+  const rate = seen.ratePerSecond ?? seen.fitted?.ratePerSecond ?? config.rate;
   const control = openRun(
     // Without checkers, nothing waits for its recovery.
-    { ...run, config: { ...config, bug, checkers: [], ...defined({ rate }) } },
+    { ...run, fitsLoad: false, config: { ...config, bug, checkers: [], ...defined({ rate }) } },
     // Nothing checks how the control's orders end. Without a limit on retries they may never end, so the control
     // doesn't wait long.
     {

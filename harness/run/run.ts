@@ -65,6 +65,15 @@ export interface RunPlace {
   readonly ports?: PublishedPorts;
 }
 
+/** A default rate that the warm-up has lowered. */
+export interface FittedLoad {
+  readonly ratePerSecond: number;
+  /** How long the repeated warm-ups took. The plan and the end of the load come that much later. */
+  readonly addedMs: number;
+  /** `false`: the lowest rate was still too high. */
+  readonly isServed: boolean;
+}
+
 /**
  * Results of the phases. Each phase writes only its own properties. After an interruption, later phases have written
  * nothing.
@@ -78,7 +87,8 @@ export interface Seen {
   keySuffix: string;
   /** Operations a second, when the run calculated them from a measurement before the load. */
   ratePerSecond: number | undefined;
-  /** How much longer than planned the load lasted. */
+  fitted?: FittedLoad;
+  /** How much longer than planned the load lasted, because of faults. */
   extendedMs?: number;
   /** The final state of the target, read once it was quiet. */
   ledger: object | undefined;
@@ -86,6 +96,7 @@ export interface Seen {
   recovery: RunEvidence['recovery'];
   journeys?: RunEvidence['journeys'];
   cpu?: RunEvidence['cpu'];
+  cpuUnderLoad?: RunEvidence['cpu'];
   /** What the driver could not clean up, one text for each process, container or change. */
   leftovers: readonly string[];
 }

@@ -5,6 +5,7 @@
 
 import type { Arrivals } from '../../core/contracts/arrivals.ts';
 import type { Operation } from '../../core/history/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import type { OperationMeaning, RunClientsOptions } from '../client/index.ts';
 import {
   createRandom,
@@ -52,6 +53,8 @@ export interface LoadOptions {
   readonly extend?: () => number;
   /** Operations a second; ignored when `arrivals` is `closed`. */
   readonly rate?: number | undefined;
+  /** Asked for each arrival: the rate that has replaced `rate`, if any. */
+  readonly loweredRate?: () => number | undefined;
   readonly concurrency?: number | undefined;
   readonly opDeadlineMs?: number | undefined;
   /** Default: `poisson`. */
@@ -125,7 +128,7 @@ function loadOf(
 ): Load {
   const { seed, keySuffix, target, arrivals = 'poisson', rate = defaults.ratePerSecond, backlogLimit } = options;
   const intervalMs = 1000 / rate;
-  const backlog = backlogLimit === undefined ? {} : { backlogLimit };
+  const pace = { ...defined({ backlogLimit }), slowdown: () => rate / (options.loweredRate?.() ?? rate) };
   const { generator, resume } = resumable(operations(seed, keySuffix, target));
   const scheduled = (): Generator => {
     switch (arrivals) {
@@ -133,11 +136,11 @@ function loadOf(
       case 'bursts':
       case 'mixed':
         return stagger(intervalMs, generator, createRandom(seed, `workload/${name}/arrivals`), {
-          ...backlog,
+          ...pace,
           burstEverySeconds: burstEverySeconds[arrivals],
         });
       case 'paced':
-        return delay(intervalMs, generator, backlog);
+        return delay(intervalMs, generator, pace);
       case 'closed':
         return generator;
     }

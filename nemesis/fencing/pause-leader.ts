@@ -33,6 +33,9 @@ const halfway = { objects: 3, firstMs: 1000, othersMs: 400 };
  */
 const underWayMs = 400;
 
+/** At a low rate, the leader may have nothing to write for this long. A pause without a held write proves nothing. */
+const lullMs = 3000;
+
 /** How long to wait for a leader. On a busy machine elections can fail and have to be repeated. */
 const electionLimitMs = ({ leaseMs }: TargetProbe): number => leaseMs * 4 + 10_000;
 
@@ -105,6 +108,9 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   let paused = false;
   try {
     const holds = (count: number): true | undefined => enoughHeld(hold, context.target.replicas, leaseKey, count);
+    const hasWritten = (): true | undefined =>
+      hold.held.length > 0 || objects.size >= halfway.objects ? true : undefined;
+    await waitFor(context, hasWritten, lullMs, signal);
     const first = await waitFor(context, () => hold.held[0], halfway.firstMs, signal);
     const heldSince = first?.receivedAt ?? context.now();
     if (first !== undefined)

@@ -57,6 +57,7 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     case 'invalid':
       return { ...common, headline: firstSentence(shortenIds(verdict.summary)) };
     case 'unknown': {
+      if (input.run.busyMachine !== undefined) return { ...common, headline: upperFirst(input.run.busyMachine) };
       const open = results.find(([, result]) => result.verdict === 'unknown')?.[1];
       return { ...common, headline: firstSentence(shortenIds(open?.summary ?? verdict.summary)) };
     }
@@ -84,10 +85,11 @@ function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
   // The run's own remark on its baseline says the same, and also why checkers compared nothing.
   const hasRemark = run.remarks.some((remark) => remark.startsWith('before the first fault'));
   const baseline = hasRemark ? undefined : unservedBeforeFaults(evidence);
-  const remarks = run.remarks.map((remark) => `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`);
+  const remarks = run.remarks.filter((remark) => remark !== run.busyMachine).map(remarkSentence);
   // Without a final state or a baseline several checkers can't decide. The reason must come before these consequences.
   const isCause = (remark: string): boolean => /^(?:The final reads failed|Before the first fault)/.test(remark);
   return [
+    ...(run.busyMachine === undefined ? [] : [remarkSentence(run.busyMachine)]),
     ...remarks.filter(isCause),
     ...undecided,
     ...(baseline === undefined
@@ -95,6 +97,10 @@ function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
       : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
     ...remarks.filter((remark) => !isCause(remark)),
   ];
+}
+
+function remarkSentence(remark: string): string {
+  return `${upperFirst(shortenIds(remark)).replace(/\.+$/, '')}.`;
 }
 
 function sentence({ summary }: CheckResult): string {

@@ -70,6 +70,7 @@ export const compareCommand: Command = {
     if (elsewhere !== undefined) return elsewhere;
     const printProgress = (text: string): void => (settings.quiet ? undefined : io.stderr(`${text}\n`));
     const { runCounted } = await import('../../run/several/counted-run.ts');
+    const { prepare } = await import('../../run/prepare/index.ts');
 
     const runs: ComparedRun[] = [];
     let exitCode: number = exitCodes.valid.code;
@@ -84,7 +85,9 @@ export const compareCommand: Command = {
       const config = configs.get(compared);
       if (config === undefined) throw new Error(`${compared.label} has no configuration`);
       printProgress(`[${index + 1}/${plan.length}] ${compared.label}, seed ${config.seed} …`);
-      const result = await runCounted({ ...config, reporters: ['html'] }, context.registry, io);
+      // With a given plan, the warm-up keeps the rate. Runs under different loads could not be compared.
+      const { plan: faults } = await prepare(config, context.registry);
+      const result = await runCounted({ ...config, reporters: ['html'] }, context.registry, io, faults);
       if (result.exitCode === exitCodes.leftovers.code) exitCode = result.exitCode;
       if (io.signal.aborted) break;
       printProgress(`    ${result.verdict ?? `no verdict: ${result.summary}`}`);

@@ -7,6 +7,7 @@ import type { Calibration, NemesisContext, PlannedFault } from '../../../nemesis
 import { abilitiesOf } from '../../../nemesis/index.ts';
 import { createRandom } from '../../generator/index.ts';
 import type { Deployment } from '../deploy/index.ts';
+import type { Fit } from '../load/fit.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
 import type { FaultLimits } from './fault-deadline.ts';
@@ -39,13 +40,15 @@ export async function inject(
   learn: Learn,
   signal: AbortSignal,
   calibration?: Calibration,
+  fitLoad?: Fit,
 ): Promise<readonly FaultRecord[]> {
   const { plan, clock, limits, observer, remarks, recorder } = run;
   const beganAt = clock.now();
-  const until = (atMs: number, stop: AbortSignal): Promise<void> =>
-    clock.sleep(atMs - (clock.now() - beganAt) / 1e6, stop);
+  const plannedNowMs = (): number => (clock.now() - beganAt) / 1e6 - (run.seen.fitted?.addedMs ?? 0);
+  const until = (atMs: number, stop: AbortSignal): Promise<void> => clock.sleep(atMs - plannedNowMs(), stop);
   const pick = learn();
   run.enter('warm-up');
+  await fitLoad?.(signal);
   await until(plan.warmUpMs, signal);
   run.enter('clean-before');
   const faultsAtMs = plan.warmUpMs + plan.cleanBeforeMs;
@@ -66,8 +69,7 @@ export async function inject(
         stop,
       );
     },
-    hasTimeFor: (fault) =>
-      (clock.now() - beganAt) / 1e6 + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
+    hasTimeFor: (fault) => plannedNowMs() + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
     limitsOf: (fault) => limitsOf(run, usualMs(run, fault) * unusualFactor + unusualMs),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
     onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),

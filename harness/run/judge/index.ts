@@ -2,15 +2,19 @@
 import { type CheckLimits, composeVerdict, doubtOfBaseline } from '../../../checkers/index.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { RunVerdict } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../config/index.ts';
 import { type JudgedThreshold, judgeThresholds } from '../../thresholds/index.ts';
 import { courseChecker, mindingMistakes } from '../remarks.ts';
 import type { Run } from '../run.ts';
+import { blameMachine } from './busy-machine.ts';
 
 export interface Judgement {
   readonly verdict: RunVerdict;
   readonly thresholds: readonly JudgedThreshold[];
   readonly exitCode: number;
+  /** The remark that names the machine as the likely cause, if the run went badly on a busy one. */
+  readonly busyMachine?: string;
 }
 
 export const checkLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 2 * 1024 ** 3 };
@@ -31,5 +35,6 @@ export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement>
     ...(thresholds.some(({ crossed }) => crossed) ? [exitCodes.threshold.code] : []),
     ...(seen.leftovers.length > 0 ? [exitCodes.leftovers.code] : []),
   ]);
-  return { verdict, thresholds, exitCode };
+  const wentBadly = verdict.verdict === 'unknown' || doubt !== undefined || thresholds.some(({ crossed }) => crossed);
+  return { verdict, thresholds, exitCode, ...defined({ busyMachine: wentBadly ? blameMachine(run) : undefined }) };
 }

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { type ReporterEntry, type ReportInput, reportAborted, runReporters } from '../../../reports/index.ts';
@@ -20,7 +21,17 @@ export interface RunResult {
   readonly report: ReportInput;
 }
 
-export async function report(run: Run, evidence: RunEvidence, judgement: Judgement, io: RunIo): Promise<RunResult> {
+export async function report(
+  finished: Run,
+  evidence: RunEvidence,
+  judgement: Judgement,
+  io: RunIo,
+): Promise<RunResult> {
+  // A lowered rate is stored as if it had been given, so that every way of repeating the run uses it.
+  const run = {
+    ...finished,
+    config: { ...finished.config, ...defined({ rate: finished.seen.fitted?.ratePerSecond }) },
+  };
   const input: ReportInput = { verdict: judgement.verdict, evidence, run: summarize(run, judgement) };
   run.observer.stop();
   return writeReports(run, input, io, run.seen.leftovers);

@@ -12,12 +12,13 @@ import type { Judgement } from './index.ts';
 
 const loadWindows: ReadonlySet<string> = new Set(['warm-up', 'clean-before', 'faults', 'clean-after']);
 
-export function summarize(run: Run, { thresholds, exitCode }: Judgement): RunSummary {
+export function summarize(run: Run, { thresholds, exitCode, busyMachine }: Judgement): RunSummary {
   return {
     ...identify(run),
     stats: statsOf(run),
     thresholds,
-    remarks: run.remarks.all.map(({ text }) => text),
+    remarks: [...(busyMachine === undefined ? [] : [busyMachine]), ...run.remarks.all.map(({ text }) => text)],
+    ...defined({ busyMachine }),
     exitCode,
   };
 }
@@ -56,7 +57,7 @@ function statsOf({ config, windows, recorder, seen }: Run): RunSummary['stats'] 
   const { from = 0, to = 0 } = seen.recovery?.overtime ?? {};
   return countOperations(
     recorder.operations,
-    Math.min((config.timeMs + (seen.extendedMs ?? 0)) * 1e6, loadedNs) + to - from,
+    Math.min((config.timeMs + (seen.fitted?.addedMs ?? 0) + (seen.extendedMs ?? 0)) * 1e6, loadedNs) + to - from,
     seen.stats?.missed ?? 0,
   );
 }

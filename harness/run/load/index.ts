@@ -15,7 +15,9 @@ import type { Run } from '../run.ts';
 import { runFiles } from '../stored/files.ts';
 import { calibrateLoad } from './calibration.ts';
 import { openClient, runOnce } from './client.ts';
+import { watchCpuUnderLoad } from './cpu-watch.ts';
 import { watchForViolation } from './fail-fast.ts';
+import { prepareToFit } from './fit.ts';
 import { overtime } from './overtime.ts';
 
 /** For operations that keep their own deadlines and records. */
@@ -27,8 +29,10 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   if (mayContainEarlierData(config)) seen.keySuffix = `-${randomUUID().slice(0, 8)}`;
   const learn = await prepareToLearn(run, deployment, background);
   const calibrated = await calibrateLoad(run, deployment);
+  const fitLoad = run.fitsLoad === true && calibrated === undefined ? await prepareToFit(run) : undefined;
   const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
+  watchCpuUnderLoad(run);
   const loading = new AbortController();
   const endLoad = (): void => loading.abort(new Error('the load has ended'));
   signal.addEventListener('abort', endLoad, { once: true });
@@ -46,7 +50,8 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     target,
     keySuffix: seen.keySuffix,
     timeMs: config.timeMs,
-    extend: () => extendForFaults(run),
+    extend: extensionsOf(run),
+    loweredRate: () => seen.fitted?.ratePerSecond,
   });
   const clients = runClients({
     ...scheduled,
@@ -63,7 +68,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     signal: loading.signal,
   });
   let failure: { readonly error: unknown } | undefined;
-  const injected = inject(run, deployment, learn, injecting.signal, calibrated?.calibration).then(
+  const injected = inject(run, deployment, learn, injecting.signal, calibrated?.calibration, fitLoad).then(
     (faults) => {
       seen.faults = faults;
     },
@@ -85,6 +90,16 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   }
   if (failure !== undefined) throw failure.error;
   run.evidence.throwIfLost();
+}
+
+/** The load first gets back the time that repeated warm-ups took. */
+function extensionsOf(run: Run): () => number {
+  let givenBackMs = 0;
+  return () => {
+    const owedMs = (run.seen.fitted?.addedMs ?? 0) - givenBackMs;
+    givenBackMs += owedMs;
+    return owedMs > 0 ? owedMs : extendForFaults(run);
+  };
 }
 
 const extensionStepMs = 100;

@@ -45,6 +45,9 @@ export async function overtime(
     seen.recovery = { withinMs, overtime: { from, to, isUsedUp } };
     return isUsedUp || awaited.size === 0;
   };
-  const ratePerSecond = Math.min(ratePerSecondMax, config.rate ?? run.workload.defaults.ratePerSecond);
+  const ratePerSecond = Math.min(
+    ratePerSecondMax,
+    run.seen.fitted?.ratePerSecond ?? config.rate ?? run.workload.defaults.ratePerSecond,
+  );
   return until(isOver, delay(1000 / ratePerSecond, operations));
 }

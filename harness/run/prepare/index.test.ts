@@ -28,6 +28,19 @@ it('uses the requests of a target, or the API of the reference pipeline when the
   expect(Object.keys((await prepare('registers', '')).workload.functions)).toEqual(['read', 'write', 'cas']);
 });
 
+it('lets the warm-up lower only the default rate of the reference pipeline', async () => {
+  const config = { ...resolveForTest(), nemeses: [{ name: 'none', options: {} }] };
+  const { fitsLoad, plan } = await prepareRun(config, registry);
+  expect(fitsLoad).toBe(true);
+  const kept = await Promise.all([
+    prepareRun({ ...config, rate: 30 }, registry),
+    prepareRun({ ...config, bug: 'no-jitter' }, registry),
+    prepareRun(config, registry, plan),
+    prepare('registers', readAndWrite),
+  ]);
+  expect(kept.map((one) => one.fitsLoad)).toEqual([false, false, false, false]);
+});
+
 it.each([
   ['registers', 'requests: { read: () => ({}) }', 'its `requests` have no write', undefined],
   ['orders', readAndWrite, 'its `requests` have no place-order, read-order', '--workload registers'],

@@ -2,7 +2,7 @@
 
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { callsFor, missingLibraries } from '../../client/index.ts';
-import { defaults, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { defaults, isTargetFile, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { allJourneys } from '../../journeys/workload.ts';
 import { asFound, findTarget, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
 import { limitedTo, missingIn, type Workload } from '../../workloads/index.ts';
@@ -18,8 +18,8 @@ import { refuseUnreachableStandIns } from './stand-ins.ts';
 export type { PreparedRun } from './prepared-run.ts';
 
 /**
- * `given` replaces the faults of the configuration. Throws a `UsageError` when the run is impossible, or could prove
- * nothing.
+ * `given` replaces the faults of the configuration, and keeps the rate as it is. Throws a `UsageError` when the run is
+ * impossible, or could prove nothing.
  */
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
   const registry = await withDefinitions(packaged, config);
@@ -43,10 +43,19 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     secrets: secretsOf(config, target),
     workload,
     plan,
+    fitsLoad: given === undefined && hasOurDefaultLoad(config),
     breaks: partsToBreak(plan.faults, config, target, registry),
   };
   if (config.control) controlBugOf(prepared);
   return prepared;
+}
+
+/**
+ * A schedule repeats an earlier run, so it keeps that run's load. With a seeded bug, the bug may be why operations
+ * fail, and a lower rate could hide it.
+ */
+function hasOurDefaultLoad({ target, rate, schedule, bug }: ResolvedConfig): boolean {
+  return !isTargetFile(target) && rate === undefined && schedule === undefined && bug === undefined;
 }
 
 /** Where a function returns the nodes, only now is it known which roles there are. */

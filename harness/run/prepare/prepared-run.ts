@@ -19,6 +19,8 @@ export interface PreparedRun {
   readonly secrets: Secrets;
   readonly workload: Workload;
   readonly plan: SchedulePlan;
+  /** The warm-up may lower the rate. */
+  readonly fitsLoad?: boolean;
   /** The command that repeats the run, if that is not `harness test`. */
   readonly again?: string;
   /**
