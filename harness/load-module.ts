@@ -1,8 +1,5 @@
 /** Loads a user's TypeScript or JavaScript file and returns its default export. */
 import { types } from 'node:util';
-import * as configModule from './exports/config.ts';
-import * as rootModule from './exports/index.ts';
-import * as targetModule from './exports/target.ts';
 
 /** Rejects with the error that the file throws. */
 export async function loadDefaultExport(file: string): Promise<unknown> {
@@ -22,7 +19,11 @@ async function load(file: string): Promise<unknown> {
     fsCache: false,
     moduleCache: false,
     interopDefault: false,
-    virtualModules: { seamproof: rootModule, 'seamproof/config': configModule, 'seamproof/target': targetModule },
+    virtualModules: {
+      seamproof: await import('./exports/index.ts'),
+      'seamproof/config': await import('./exports/config.ts'),
+      'seamproof/target': await import('./exports/target.ts'),
+    },
   });
   return jiti.import(file);
 }

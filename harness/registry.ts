@@ -57,7 +57,7 @@ import type { ReporterEntry, Rules } from '../reports/index.ts';
 import { createClient } from './client/http1/index.ts';
 import { usualRequests } from './client/http1/usual-requests.ts';
 import { everyChecker } from './exports/every-checker.ts';
-import { failPick } from './run/inject/picks/fail.ts';
+import { failPick, pickableFailures } from './run/inject/picks/fail.ts';
 import type { Registry } from './run/registry.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
 import { ordersFields } from './targets/orders/index.ts';
@@ -147,6 +147,7 @@ export const registry: Registry = {
   targetFields: { ...fencingFields, ...ordersFields, ...retriesFields },
   findIneffective: [ineffectiveRetries],
   conventions,
+  pickableFailures: pickableFailures.map(({ name }) => name),
   protocol: tcp,
   createClient,
   // Connections are recognised in this order. Kafka's first bytes are the least distinct, so it is the last reader.

@@ -55,7 +55,7 @@ export async function configOf(args: Arguments, context: RegistryContext): Promi
     catalogue: await loadCatalogue(registry, context.known.catalogue.bugs),
     drawSeed: () => randomInt(2 ** 32),
     readText: (file) => decodeText(readFileSync(path.resolve(context.workingDirectory, file))),
-    readSchedule: (file) => scheduleSettings(readSchedule(file, registry.nemeses)),
+    readSchedule: (file) => scheduleSettings(readSchedule(file, registry)),
   });
 }
 

@@ -16,7 +16,7 @@ export async function runRepeatedly(
   { io, registry }: CommandContext,
   plan?: SchedulePlan,
 ): Promise<number> {
-  const { runTest } = await import('../run/index.ts');
+  const { runTest } = await import('../run/run-test.ts');
   if (config.repeat === 1) return exitCodeAfter((await runTest(config, registry, io, plan)).exitCode, io.signal);
   const [{ repeatRun }, { runCounted }] = await Promise.all([
     import('../run/several/repeat.ts'),

@@ -12,6 +12,7 @@ import type { RunObserver } from './io.ts';
 import { controlBugOf, controlsOf } from './prepare/control-bug.ts';
 import { openRun, type Run } from './run.ts';
 import { runFiles } from './stored/files.ts';
+import { underLoad } from './under-load.ts';
 
 /**
  * Adds the control to `run.seen`, and its figures to the faults of the run. Its files go into a subdirectory of the
@@ -36,7 +37,7 @@ export async function exerciseControl(run: Run): Promise<void> {
       limits: { ...limits, patience: limits.patienceWhenInterrupted },
     },
   );
-  await exercise(control);
+  await exercise(control, underLoad);
   const evidence = await gather(control);
   const { faults, traffic } = evidence;
   writeFileSync(path.join(directory, runFiles.faults), `${JSON.stringify(run.secrets.stored(faults), undefined, 2)}\n`);

@@ -38,6 +38,7 @@ import {
   startsOnlyOnce,
 } from './test-support/index.ts';
 import { startRunClock } from './time.ts';
+import { underLoad } from './under-load.ts';
 
 const none: Nemesis = {
   name: 'none',
@@ -127,7 +128,7 @@ function start(
   };
   const result = (async (): Promise<Results> => {
     const run = openRun(prepared, place);
-    await exercise(run);
+    await exercise(run, underLoad);
     const { seen, recorder, windows, remarks } = run;
     return {
       ...seen,

@@ -4,23 +4,14 @@
  */
 import { messageOf } from '../../core/util/message-of.ts';
 import { type Deployment, deploy } from './deploy/index.ts';
-import { load } from './load/index.ts';
 import { remarkOnLinks, remarkOnLoad } from './load/remarks.ts';
 import type { Run } from './run.ts';
-import { settle } from './settle/index.ts';
 
 /** What a run does with its target once that is ready. */
 export type Use = (run: Run, deployment: Deployment) => Promise<void>;
 
-async function underLoad(run: Run, deployment: Deployment): Promise<void> {
-  const { journeys } = run.workload;
-  if (journeys !== undefined) return (await import('./journeys/index.ts')).exerciseJourneys(run, deployment, journeys);
-  await load(run, deployment);
-  await settle(run, deployment);
-}
-
 /** Writes its results to `run.seen`. */
-export async function exercise(run: Run, use: Use = underLoad): Promise<void> {
+export async function exercise(run: Run, use: Use): Promise<void> {
   try {
     await use(run, await deploy(run));
   } catch (error) {

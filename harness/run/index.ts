@@ -6,4 +6,3 @@ export type { RunResult } from './judge/report.ts';
 export { prepare } from './prepare/index.ts';
 export { flagsWithoutEffect, partsWithoutEffect } from './prepare/without-effect.ts';
 export type { Registry } from './registry.ts';
-export { runTest } from './run-test.ts';

@@ -14,6 +14,8 @@ import type { Known } from '../targets/index.ts';
 
 export interface Registry extends Known {
   readonly nemeses: readonly Nemesis[];
+  /** The names of the failures that a fault may pick for a request. */
+  readonly pickableFailures: readonly string[];
   readonly checkers: readonly Checker[];
   /** The protocol of links whose target names no other. */
   readonly protocol: LinkProtocol;

@@ -18,6 +18,7 @@ import { isLongRun, runFiles } from './stored/files.ts';
 import { createRunDirectory } from './stored/run-directory.ts';
 import { writeSchedule } from './stored/schedule-file.ts';
 import { startRunClock } from './time.ts';
+import { underLoad } from './under-load.ts';
 
 /**
  * `given` replaces the faults that the configuration asks for. Throws an `InfrastructureError` when the target can't be
@@ -33,7 +34,7 @@ export async function runTest(
 }
 
 /** The same for a run that is prepared. `use` replaces its load. */
-export async function carryOut(prepared: PreparedRun, io: RunIo, use?: Use): Promise<RunResult> {
+export async function carryOut(prepared: PreparedRun, io: RunIo, use: Use = underLoad): Promise<RunResult> {
   const { config } = prepared;
   limitGarbage(config, 15);
   const run = begin(prepared, io);

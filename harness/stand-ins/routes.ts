@@ -1,5 +1,6 @@
 /** Finds the handler of a request. */
 import { unescape as decode } from 'node:querystring';
+import { matchRoute } from '../../core/util/match-route.ts';
 import type { StandIn, StandInHandler } from './definition.ts';
 
 export interface RouteMatch {
@@ -22,22 +23,10 @@ export function routerOf(routes: StandIn['routes']): Router {
   const find: Router = (method, pathname) => {
     const segments = `${method} ${pathname}`.split('/').map((segment) => decode(segment));
     for (const { route, handler, pattern } of sorted) {
-      const params = match(pattern, segments);
+      const params = matchRoute(pattern, segments);
       if (params !== undefined) return { route, handler, params };
     }
     return method === 'HEAD' ? find('GET', pathname) : undefined;
   };
   return find;
-}
-
-export function match(pattern: readonly string[], segments: readonly string[]): RouteMatch['params'] | undefined {
-  const params: Record<string, string> = {};
-  for (const [at, wanted] of pattern.entries()) {
-    const segment = segments[at];
-    if (segment === undefined) return undefined;
-    if (wanted === '*') return params;
-    if (wanted.startsWith(':') && segment !== '') params[wanted.slice(1)] = segment;
-    else if (wanted !== segment) return undefined;
-  }
-  return pattern.length === segments.length ? params : undefined;
 }

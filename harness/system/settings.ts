@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { UserConfig } from '../config/index.ts';
-import { ofCommand, ofLoad, type RunOptions, type StartOptions } from './types.ts';
+import { ofLoad } from '../config/load-settings.ts';
+import { ofCommand, type RunOptions, type StartOptions } from './types.ts';
 
 /** The harness checks the values, as it does for flags. */
 export function settingsOf(caller: string, options: RunOptions, without: readonly string[] = []): UserConfig {

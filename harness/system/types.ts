@@ -1,6 +1,8 @@
 /** A started system, as tests see it. See docs/guides/vitest.md. */
+
 import type { Mail } from '../../core/evidence/mails.ts';
 import type { UserConfig } from '../config/index.ts';
+import { ofLoad } from '../config/load-settings.ts';
 import type {
   Duration,
   Journey,
@@ -23,24 +25,6 @@ type Open<Name> = string extends Name ? string & {} : Name;
 export type RoleOf<Target> = Open<Named<Target>[0]> | `${Named<Target>[0]}-${number}`;
 export type StandInOf<Target> = Open<Named<Target>[1]>;
 
-/** Settings that only a load has. */
-export const ofLoad = [
-  'workload',
-  'nemesis',
-  'nemesisTargets',
-  'nemesisInterval',
-  'schedule',
-  'time',
-  'rate',
-  'concurrency',
-  'arrivals',
-  'recoverWithin',
-  'failFast',
-  'control',
-  'thresholds',
-  'allowUnknown',
-  'checkers',
-] as const;
 /** Settings that only the command has. */
 export const ofCommand = ['repeat', 'keepGoing', 'json'] as const;
 

@@ -6,7 +6,6 @@ import type { Remote } from '../../../core/util/channel.ts';
 import { deferred } from '../../../core/util/deferred.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { type GraphqlRequest, graphqlIn, masked } from '../../../proxy/index.ts';
-import type { Stores } from '../../stores/index.ts';
 import { isRead } from '../is-read.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
 import type { Activity } from '../quiet/index.ts';
@@ -21,7 +20,7 @@ export interface HostOptions {
   readonly performer: Remote<Performer>;
   readonly idPrefix: string;
   readonly routes: Routes;
-  readonly stores: Stores;
+  readonly stores: { query(query: StoreQuery): Promise<unknown>; close(): Promise<void> };
   readonly activity: Activity;
   readonly recorder: Pick<Recorder, 'append'>;
   readonly now: () => number;

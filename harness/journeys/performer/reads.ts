@@ -1,7 +1,7 @@
 /** What checks and tests read of the system. */
 
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
-import { match } from '../../stand-ins/routes.ts';
+import { matchRoute } from '../../../core/util/match-route.ts';
 import type { ServiceAddress, StandInEffect, StoreReads } from '../definition.ts';
 import type { StoreQuery, Surroundings } from '../messages.ts';
 
@@ -36,7 +36,7 @@ export function effectFilter({ standIns }: Surroundings, name: string, route?: s
       `there is no stand-in ${name}; \`standIns\` of the target has ${[...standIns.keys()].join(', ') || 'none'}`,
     );
   const covers = (pattern: string, request: string): boolean =>
-    match(pattern.split('/'), request.split('/')) !== undefined;
+    matchRoute(pattern.split('/'), request.split('/')) !== undefined;
   if (route !== undefined && !routes.some((one) => covers(one, route) || covers(route, one)))
     throw new Error(`${name} has no route ${route}, only ${routes.join(', ')}`);
   return ({ standIn, isEffect, method, path }) =>

@@ -15,6 +15,7 @@ export {
   type FirstLane,
   type Journal,
   type LanePart,
+  logIn,
   type OtherLanes,
   openJournal,
   publish,

@@ -4,8 +4,8 @@ import { AimedFault, type Failure, type Occurrences } from '../../../nemesis/aim
 import { longestDurationMs } from '../../config/duration.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
+import { contextFor, limitsOf } from './context.ts';
 import { runOne } from './fault-runner.ts';
-import { contextFor, limitsOf } from './index.ts';
 
 export interface ArmedFault {
   readonly id: string;

@@ -2,19 +2,17 @@
 
 import { randomPair } from '../../../core/evidence/facts.ts';
 import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
-import { defined } from '../../../core/util/defined.ts';
-import type { Calibration, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
+import type { Calibration, PlannedFault } from '../../../nemesis/index.ts';
 import { abilitiesOf } from '../../../nemesis/index.ts';
 import { createRandom } from '../../generator/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Fit } from '../load/fit.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
-import type { FaultLimits } from './fault-deadline.ts';
+import { contextFor, limitsOf } from './context.ts';
 import { runFaults } from './fault-runner.ts';
 import type { Learn } from './picks/index.ts';
 import { awaitRareChange } from './rare-change.ts';
-import { probeOf } from './target-probe.ts';
 
 /**
  * A fault takes longer when the target is slow. It hangs if it takes more than `unusualFactor` × its usual time +
@@ -22,14 +20,6 @@ import { probeOf } from './target-probe.ts';
  */
 const unusualFactor = 3;
 const unusualMs = 60_000;
-/** More time than any driver or node needs to heal a fault. */
-const giveUpMs = 45_000;
-
-/** Where the harness doesn't restart nodes itself, a fault can't end before they are back. */
-export function limitsOf({ driver }: Run, limitMs: number): FaultLimits {
-  const waitMs = driver.restartsNodes?.longestMs ?? 0;
-  return { limitMs: limitMs + waitMs, graceMs: giveUpMs + waitMs };
-}
 
 /**
  * Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects.
@@ -98,30 +88,4 @@ function usualMs({ registry, config, driver }: Run, { nemesis, options }: Planne
   const entry = entryNamed(registry.nemeses, 'nemesis', nemesis);
   const backOffMs = abilitiesOf(entry, options).includes('kill') ? (driver.restartsNodes?.expectedMs ?? 0) : 0;
   return entry.typicalDurationMs({ leaseMs: config.leaseMs }, options) + backOffMs;
-}
-
-export function contextFor(
-  run: Run,
-  fault: Pick<PlannedFault, 'id'>,
-  deployment: Deployment,
-  calibration?: Calibration,
-): NemesisContext {
-  const { driver, links, clock, observer, config, target, limits, deploymentOptions } = run;
-  const random = createRandom(config.seed, `nemesis/${fault.id}`);
-  return {
-    driver,
-    plane: links,
-    target: probeOf({
-      target,
-      deployment,
-      leaseMs: config.leaseMs,
-      healthyMs: limits.healthyMs,
-      faultKey: deploymentOptions.faultKey,
-      ...defined({ calibration }),
-    }),
-    now: clock.now,
-    sleep: clock.sleep,
-    random: () => random.float(),
-    note: (message) => observer.note(`${fault.id}: ${message}`),
-  };
 }

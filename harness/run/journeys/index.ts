@@ -2,7 +2,6 @@
 
 import type { Recorder } from '../../../core/history/index.ts';
 import { longestDurationMs } from '../../config/duration.ts';
-import type { StepOutcome } from '../../journeys/definition.ts';
 import { errorsResult } from '../../journeys/host/expected-errors.ts';
 import type { Performance } from '../../journeys/host/performance.ts';
 import { isRead } from '../../journeys/is-read.ts';
@@ -10,11 +9,11 @@ import type { JourneyOutline } from '../../journeys/messages.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { load, type OwnClients } from '../load/index.ts';
 import type { Run } from '../run.ts';
+import { isBrokenStep, pastBrokenPools } from '../stage/broken-steps.ts';
 import { type Check, checksOf, evidenceOf, settleChecks, totalsOf } from '../stage/checks.ts';
 import { stageInThread } from '../stage/in-thread.ts';
 import type { Stage } from '../stage/index.ts';
 import { lastRound } from '../stage/last-round.ts';
-import type { Clock } from '../stage/settle.ts';
 
 /** Writes `run.seen.journeys`. */
 export async function exerciseJourneys(
@@ -82,30 +81,6 @@ async function dryRun(
     return 'every step that writes is refused without faults';
   return (await hold(totalsOf(outlines))) ? stage.standIns.mistakes[0] : "`checkAll` doesn't hold without faults";
 }
-
-/** More connections than most pools keep idle. */
-const brokenMax = 30;
-
-/**
- * Attaching has reset the connections between nodes, and a pool may notice that only by failing a request with each.
- * `isWhole`: no broken connection can be left.
- */
-export async function pastBrokenPools<Made extends { readonly steps: readonly StepOutcome[] }>(
-  { config, clock, signal }: Pick<Run, 'config' | 'signal'> & { readonly clock: Clock },
-  perform: (isWhole: boolean) => Promise<Made>,
-): Promise<Made> {
-  for (let left = config.attach === undefined ? 0 : brokenMax; ; left -= 1) {
-    const made = await perform(left === 0);
-    if (left === 0 || made.steps.every(({ outcome }) => outcome !== 'no answer')) return made;
-    await clock.sleep(100, signal);
-  }
-}
-
-/** A journey may expect a refusal, but not that a route for writes is missing. Its check would hold for that reason. */
-export const hasNoRoute = ({ name, status }: StepOutcome): boolean =>
-  status === 405 || (status === 404 && /^POST (?!.*:id)/.test(name));
-
-export const isBrokenStep = (step: StepOutcome): boolean => step.outcome === 'no answer' || hasNoRoute(step);
 
 function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance): string | undefined {
   if (record.thrown !== undefined) return `${record.name} fails without faults`;

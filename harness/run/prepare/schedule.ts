@@ -25,14 +25,14 @@ import { readSchedule } from '../stored/schedule-file.ts';
 export function scheduled(
   config: ResolvedConfig,
   target: Target,
-  { nemeses, protocols }: Pick<Registry, 'nemeses' | 'protocols'>,
+  { nemeses, protocols, pickableFailures }: Pick<Registry, 'nemeses' | 'protocols' | 'pickableFailures'>,
   given?: SchedulePlan,
 ): SchedulePlan {
   const plan =
     given ??
     (config.schedule === undefined
       ? planFor({ config, nemeses, target })
-      : readSchedule(config.schedule, nemeses).plan);
+      : readSchedule(config.schedule, { nemeses, pickableFailures }).plan);
   refuseUnknownNodes(plan.faults, target, config);
   refuseWithoutParts(plan.faults, target, config, { nemeses, protocols });
   if (config.attach !== undefined) refuseOutOfReach(plan.faults, target, config, nemeses);

@@ -3,9 +3,10 @@ import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../explore/oracle/judge.ts';
 import { explorationOf } from '../../explore/verdict/exploration.ts';
 import type { Entry } from '../../explore/verdict/log.ts';
+import { logOf } from '../explore/record/earlier-logs.ts';
 import { plainShop } from '../explore/test-support/blueprints.ts';
 import { exploreSimulated } from '../explore/test-support/index.ts';
-import { logOf, migratedExploration } from './earlier-explorations.ts';
+import { migratedExploration } from './earlier-explorations.ts';
 
 /** As the first release of `explore` has stored a shard. */
 const stored = (...whys: (string | undefined)[]): Exploration => ({

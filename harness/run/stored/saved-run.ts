@@ -227,7 +227,7 @@ export async function readRunSetup(
       directory,
       config,
       registry,
-      plan: readSchedule(file(runFiles.schedule), registry.nemeses).plan,
+      plan: readSchedule(file(runFiles.schedule), registry).plan,
       verdict: (await readJson(file(runFiles.verdict))) as RunVerdict,
       faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
     };

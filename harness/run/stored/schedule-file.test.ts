@@ -24,7 +24,7 @@ describe('a schedule', () => {
   it('is read back as it was written', () => {
     writeSchedule(file, { seed: 7, plan });
     expect(plan.faults.length).toBeGreaterThanOrEqual(4);
-    expect(readSchedule(file, nemeses)).toEqual({ seed: 7, plan });
+    expect(readSchedule(file, { nemeses, pickableFailures: ['lost-response'] })).toEqual({ seed: 7, plan });
   });
 
   it('contains the length of the load and the names of its nemeses', () => {
@@ -58,7 +58,7 @@ describe('a schedule', () => {
     ],
   ])('%s is refused, with the reason', (_, text, reason) => {
     writeFileSync(file, text);
-    expect(() => readSchedule(file, nemeses)).toThrow(
+    expect(() => readSchedule(file, { nemeses, pickableFailures: ['lost-response'] })).toThrow(
       expect.objectContaining({
         problem: expect.objectContaining({ code: 'schedule-unreadable', happened: expect.stringMatching(reason) }),
       }),
@@ -66,7 +66,7 @@ describe('a schedule', () => {
   });
 
   it('that does not exist has an error of its own', () => {
-    expect(() => readSchedule(file, nemeses)).toThrow(
+    expect(() => readSchedule(file, { nemeses, pickableFailures: ['lost-response'] })).toThrow(
       expect.objectContaining({ problem: expect.objectContaining({ code: 'schedule-not-found' }) }),
     );
   });

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
 import { type ScheduleSettings, UsageError } from '../../config/index.ts';
-import { pickableFailures } from '../inject/picks/fail.ts';
+import type { Registry } from '../registry.ts';
 
 export interface SavedSchedule {
   readonly seed: number;
@@ -19,7 +19,7 @@ const faultSchema = z.strictObject({
   number: z.int().min(0).exactOptional(),
   pick: z
     .strictObject({
-      failure: z.enum(pickableFailures.map(({ name }) => name)),
+      failure: z.string(),
       from: z.string().min(1),
       to: z.string().min(1),
       request: z.string(),
@@ -46,7 +46,7 @@ export function writeSchedule(file: string, schedule: SavedSchedule): void {
 }
 
 /** Throws a `UsageError` when the file doesn't exist, or when it contains no valid schedule. */
-export function readSchedule(file: string, known: readonly Nemesis[]): SavedSchedule {
+export function readSchedule(file: string, known: Pick<Registry, 'nemeses' | 'pickableFailures'>): SavedSchedule {
   const text = textOf(file);
   let read: z.infer<typeof scheduleSchema>;
   try {
@@ -57,7 +57,7 @@ export function readSchedule(file: string, known: readonly Nemesis[]): SavedSche
     throw refusal(file, reason, { cause });
   }
   const { schemaVersion: _, seed, ...plan } = read;
-  const problem = problemOf(plan, known);
+  const problem = problemOf(plan, known.nemeses) ?? unknownPickIn(plan, known.pickableFailures);
   if (problem !== undefined) throw refusal(file, problem);
   return { seed, plan };
 }
@@ -70,6 +70,11 @@ export function scheduleSettings({ seed, plan }: SavedSchedule): ScheduleSetting
 
 export function lengthMs({ warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs }: SchedulePlan): number {
   return Math.max(1, Math.round(warmUpMs + cleanBeforeMs + faultsMs + cleanAfterMs));
+}
+
+function unknownPickIn({ faults }: SchedulePlan, failures: readonly string[]): string | undefined {
+  const fault = faults.find(({ pick }) => pick !== undefined && !failures.includes(pick.failure));
+  return fault && `pick.failure of ${fault.id} is ${fault.pick?.failure}, which is none of ${failures.join(', ')}`;
 }
 
 function textOf(file: string): string {

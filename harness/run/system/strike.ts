@@ -6,8 +6,8 @@ import type { Nemesis, PlannedFault, TargetProbe } from '../../../nemesis/index.
 import { waitFor } from '../../../nemesis/wait.ts';
 import { longestDurationMs } from '../../config/duration.ts';
 import type { Deployment } from '../deploy/index.ts';
+import { contextFor, limitsOf } from '../inject/context.ts';
 import { runOne } from '../inject/fault-runner.ts';
-import { contextFor, limitsOf } from '../inject/index.ts';
 import type { Run } from '../run.ts';
 
 export type Strike = Pick<Nemesis, 'name' | 'inject'>;

@@ -10,7 +10,7 @@ import type { CheckResult } from '../../../core/history/index.ts';
 import { readStory, runReporters, storyText } from '../../../reports/index.ts';
 import { exitCodeForVerdict } from '../../config/index.ts';
 import type { Problem } from '../../system/messages.ts';
-import { collectLog } from '../deploy/logs.ts';
+import { flush } from '../gather/flush.ts';
 import { gather } from '../gather/index.ts';
 import { checkLimits } from '../judge/index.ts';
 import { summarize } from '../judge/summary.ts';
@@ -92,8 +92,4 @@ export async function reportTest(
   const file = path.resolve(runDirectory, `test-${number}.html`);
   await rename(path.join(runDirectory, 'report.html'), file);
   return file;
-}
-
-export async function flush({ traffic, signals, driver, seen }: Run): Promise<void> {
-  await Promise.all([traffic.flush(), signals.flush(), ...seen.nodes.map(({ name }) => collectLog(driver, name))]);
 }

@@ -3,7 +3,7 @@
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withNames } from '../../../explore/index.ts';
 import type { ToldStep } from '../../../journeys/host/performance.ts';
-import { isBrokenStep } from '../../journeys/index.ts';
+import { isBrokenStep } from '../../stage/broken-steps.ts';
 import { learningCalmMs } from '../../stage/patience.ts';
 import type { Reads, Visit } from '../sources/index.ts';
 import { type ChangeLog, Halt, type Instance } from '../system/index.ts';

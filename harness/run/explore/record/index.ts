@@ -2,6 +2,7 @@
 
 export { currentCommit } from './commit.ts';
 export { journeyOf } from './describe.ts';
+export { logIn } from './earlier-logs.ts';
 export { type Journal, openJournal, readEarlier, readJournal } from './journal.ts';
 export { claim, claimOf, type FirstLane, folderOfLane, type LanePart, type OtherLanes, seenFrom } from './lanes.ts';
 export { type LessonStore, lessonStoreOf } from './lessons.ts';

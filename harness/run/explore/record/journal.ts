@@ -8,10 +8,10 @@ import { readJsonLines } from '../../../../core/history/index.ts';
 import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
 import { type Earlier, type ExploreSettings, exploreOptionsSchema, type Log } from '../../../explore/index.ts';
 import { secretsOf } from '../../secrets.ts';
-import { logIn } from '../../stored/earlier-explorations.ts';
 import { runFiles } from '../../stored/files.ts';
 import { locatedConfig, storedConfig } from '../../stored/project-paths.ts';
 import { maskedSettings, realSettings } from '../../stored/unmasked.ts';
+import { logIn } from './earlier-logs.ts';
 
 const head = z.object({
   config: resolvedConfigSchema,

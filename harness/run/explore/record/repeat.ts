@@ -1,9 +1,9 @@
 /** Writes the command and the test that repeat an exploration, or one trial of it. */
 import { inspect } from 'node:util';
 import { defaults, flagOf, type ResolvedConfig } from '../../../config/index.ts';
+import { ofLoad } from '../../../config/load-settings.ts';
 import { commandOf, partsOf, quoted } from '../../../config/replay-command.ts';
 import { type ExploreOptions, usualAcceptFile } from '../../../explore/index.ts';
-import { ofLoad } from '../../../system/types.ts';
 import { withRelativePaths } from '../../stored/project-paths.ts';
 
 function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {

@@ -8,13 +8,13 @@ import { withDeadline } from '../../../../core/util/deadline.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import type { Deployment } from '../../deploy/index.ts';
+import { flush } from '../../gather/flush.ts';
 import { gather } from '../../gather/index.ts';
 import { trafficFilter } from '../../gather/traffic.ts';
 import { checkLimits } from '../../judge/index.ts';
 import type { Run } from '../../run.ts';
 import { pendingWorkIn } from '../../settle/index.ts';
 import type { Stage } from '../../stage/index.ts';
-import { flush } from '../../system/verdicts.ts';
 
 const readingsMax = 5;
 const violationsMax = 3;

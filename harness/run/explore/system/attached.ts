@@ -3,8 +3,8 @@
 import path from 'node:path';
 import { type ResolvedConfig, UsageError } from '../../../config/index.ts';
 import type { ExploreSettings } from '../../../explore/index.ts';
-import { pastBrokenPools } from '../../journeys/index.ts';
 import type { RunPlace } from '../../run.ts';
+import { pastBrokenPools } from '../../stage/broken-steps.ts';
 import { runFiles } from '../../stored/files.ts';
 import { execute, type JourneySource } from '../sources/index.ts';
 import { Halt } from './halt.ts';
