@@ -10,9 +10,9 @@ const data = '^core/(?!contracts/)';
 
 /** A folder or file that is named after a domain or a protocol. */
 const domain =
-  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/client/)(?:amqp|http1|nats|http2|kafka|mongodb|mysql|postgres|redis|smtp|tcp))(?:/|\\.ts$)';
+  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/load/client/)(?:amqp|http1|nats|http2|kafka|mongodb|mysql|postgres|redis|smtp|tcp))(?:/|\\.ts$)';
 /** They put the rings together: the list of everything, and what the package exports. */
-const joints = ['^harness/registry\\.ts$', '^harness/exports/'];
+const joints = ['^harness/registry\\.ts$', '^harness/api/exports/', '^checkers/every-checker\\.ts$'];
 
 /** Files under `from` may, of our own, import only what matches one of `allowed`. */
 const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
@@ -105,7 +105,7 @@ module.exports = {
       comment:
         'harness/cli, harness/run and the registry put everything together; what they put together does not know them.',
       severity: 'error',
-      from: { path: '^harness/', pathNot: ['^harness/(cli|run)/', '^harness/registry\\.ts$', aTest] },
+      from: { path: '^harness/', pathNot: ['^harness/(cli|run|test|explore/live|api/session)/', '^harness/registry\\.ts$', aTest] },
       to: { path: '^harness/(cli|run)/' },
     },
     {
@@ -133,12 +133,12 @@ module.exports = {
     },
     onlyFrom('examples-use-what-is-exported', 'An example describes its system as a user would.', '^examples/', [
       '^examples/',
-      '^harness/exports/',
+      '^harness/api/exports/',
       '^core/util/deadline\\.ts$',
       '^dist/',
     ]),
-    ...layered('harness/explore', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
-    ...layered('harness/run/explore', ['sources', 'system', 'learn', 'record', 'attempt', 'trials']),
+    ...layered('harness/explore/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
+    ...layered('harness/explore/live', ['sources', 'system', 'learn', 'record', 'attempt', 'trials']),
     {
       name: 'no-cycles',
       comment:
@@ -163,7 +163,7 @@ module.exports = {
       from: {
         path: '^(core|checkers|drivers|harness|nemesis|proxy|reports|target-pipeline)/',
         // Vitest is a peer of the file that extends it.
-        pathNot: [aTest, '^reports/client/', '^harness/exports/vitest\\.ts$'],
+        pathNot: [aTest, '^reports/client/', '^harness/api/exports/vitest\\.ts$'],
       },
       to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['type-only'] },
     },

@@ -3,8 +3,10 @@
  * know all domains.
  */
 
+import { everyChecker } from '../checkers/every-checker.ts';
 import { withControlFigures } from '../checkers/retries/control.ts';
 import { fencingFields } from '../core/contracts/fencing.ts';
+import { ordersFields } from '../core/contracts/orders.ts';
 import { ineffectiveRetries, retriesFields, retriesOf } from '../core/contracts/retries.ts';
 import { fencingPart } from '../core/evidence/fencing.ts';
 import { ordersPart } from '../core/evidence/orders.ts';
@@ -54,24 +56,22 @@ import { smtp } from '../proxy/protocols/smtp/index.ts';
 import { tcp } from '../proxy/protocols/tcp/index.ts';
 import type { Proof } from '../reports/html/proofs/proof.ts';
 import type { ReporterEntry, Rules } from '../reports/index.ts';
-import { createClient } from './client/http1/index.ts';
-import { usualRequests } from './client/http1/usual-requests.ts';
-import { everyChecker } from './exports/every-checker.ts';
-import { failPick, pickableFailures } from './run/inject/picks/fail.ts';
+import { createClient } from './load/client/http1/index.ts';
+import { usualRequests } from './load/client/http1/usual-requests.ts';
+import { append, wr } from './load/workloads/append.ts';
+import { bank as bankWorkload } from './load/workloads/bank.ts';
+import { counter as counterWorkload } from './load/workloads/counter.ts';
+import { lock as lockWorkload } from './load/workloads/lock.ts';
+import { log as logWorkload } from './load/workloads/log.ts';
+import { orders } from './load/workloads/orders/orders.ts';
+import { stock } from './load/workloads/orders/stock.ts';
+import { queue as queueWorkload } from './load/workloads/queue.ts';
+import { registers, uniqueRegisters } from './load/workloads/registers.ts';
+import { set as setWorkload } from './load/workloads/set.ts';
+import { uniqueIds as uniqueIdsWorkload } from './load/workloads/unique-ids.ts';
 import type { Registry } from './run/registry.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
-import { ordersFields } from './targets/orders/index.ts';
-import { append, wr } from './workloads/append.ts';
-import { bank as bankWorkload } from './workloads/bank.ts';
-import { counter as counterWorkload } from './workloads/counter.ts';
-import { lock as lockWorkload } from './workloads/lock.ts';
-import { log as logWorkload } from './workloads/log.ts';
-import { orders } from './workloads/orders/orders.ts';
-import { stock } from './workloads/orders/stock.ts';
-import { queue as queueWorkload } from './workloads/queue.ts';
-import { registers, uniqueRegisters } from './workloads/registers.ts';
-import { set as setWorkload } from './workloads/set.ts';
-import { uniqueIds as uniqueIdsWorkload } from './workloads/unique-ids.ts';
+import { failPick, pickableFailures } from './test/inject/picks/fail.ts';
 
 /** Loaded only when asked for, since drawing charts costs a second of start-up that most commands need not pay. */
 const reporters: readonly ReporterEntry[] = [

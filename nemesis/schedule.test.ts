@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { defined } from '../core/util/defined.ts';
-import { createRandom } from '../harness/generator/index.ts';
+import { createRandom } from '../harness/load/generator/index.ts';
 import { registry } from '../harness/registry.ts';
 import { planSchedule, type SchedulePlan } from './index.ts';
 

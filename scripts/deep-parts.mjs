@@ -14,7 +14,7 @@ const patterns = {
   'explore/protocols': /explore-(mail|grpc|graphql)/,
   'explore/harm': /explore-(files|objects|provider|read-back)/,
   'explore/kinds': /tests\/explore-(kinds|stripe)/,
-  'explore/broken-shops': /explore\/(broken|renamed|split)-shops/,
+  'explore/broken-shops': /explore\/live\/(broken|renamed|split)-shops/,
   'explore/simulations': /^harness\/.*explore\//,
   'explore/command': /^tests\/explore(-lanes|-packed|-pasted)?\./,
   'explore/tests': /explore/,

@@ -25,7 +25,7 @@ export default {
   orders: { scarce: [] },
 };`;
 
-const checker = `import { defineChecker } from ${JSON.stringify(path.resolve(import.meta.dirname, '../dist/harness/exports/index.js'))};
+const checker = `import { defineChecker } from ${JSON.stringify(path.resolve(import.meta.dirname, '../dist/harness/api/exports/index.js'))};
 export default defineChecker({ name: 'mine', question: 'Is it late?', check: () => ({ examined: 1, violations: [{ summary: 'It is.' }] }) });`;
 
 it('calls setup and teardown beside requests, notes what has no effect, and judges the run again with --use', async () => {

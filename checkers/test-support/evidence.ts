@@ -3,7 +3,7 @@
 import type { LogRecord, RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import type { Ledger } from '../../harness/exports/ledger.ts';
+import type { Ledger } from '../../harness/api/exports/ledger.ts';
 import type { CheckLimits } from '../checker.ts';
 
 export const noLimits: CheckLimits = { timeMs: Number.POSITIVE_INFINITY, memoryBytes: Number.POSITIVE_INFINITY };

@@ -4,7 +4,7 @@
  */
 
 import type { LedgerOrder, LedgerPayment, LedgerStock, OrderStatus } from '../../core/evidence/orders.ts';
-import type { Ledger } from '../../harness/exports/ledger.ts';
+import type { Ledger } from '../../harness/api/exports/ledger.ts';
 import type { GoldenEvidence } from './evidence.ts';
 import { type CallRecord, evidenceOf, historyOf, ledgerOf } from './evidence.ts';
 

@@ -1,7 +1,7 @@
 /** Reads the final state of the reference pipeline, and finds unfinished work in it. */
 import { isDeepStrictEqual } from 'node:util';
-import type { LedgerOrder, LedgerPayment, LedgerStock, ReplicaCell } from '../../harness/exports/history.ts';
-import type { Addresses, DeploymentOptions, Ledger } from '../../harness/exports/target.ts';
+import type { LedgerOrder, LedgerPayment, LedgerStock, ReplicaCell } from '../../harness/api/exports/history.ts';
+import type { Addresses, DeploymentOptions, Ledger } from '../../harness/api/exports/target.ts';
 import { getJson } from './http.ts';
 
 /** Names and addresses of the nodes of a role. */

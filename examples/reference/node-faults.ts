@@ -4,7 +4,7 @@
  */
 import { request } from 'undici';
 import { withDeadline } from '../../core/util/deadline.ts';
-import type { Addresses, TargetDefinition } from '../../harness/exports/target.ts';
+import type { Addresses, TargetDefinition } from '../../harness/api/exports/target.ts';
 
 type NodeFaultSwitch = ReturnType<NonNullable<TargetDefinition['nodeFaults']>>;
 type NodeFaultState = Awaited<ReturnType<NodeFaultSwitch['state']>>;

@@ -1,7 +1,7 @@
 /** Converts the operations of workloads to requests of the reference pipeline's API. */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import type { Requests } from '../../harness/exports/target.ts';
+import type { Requests } from '../../harness/api/exports/target.ts';
 
 const register = z.object({ value: z.json() });
 

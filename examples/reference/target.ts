@@ -3,7 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { request } from 'undici';
 import { withDeadline } from '../../core/util/deadline.ts';
-import { pipelineSettings } from '../../harness/exports/config.ts';
+import { pipelineSettings } from '../../harness/api/exports/config.ts';
 import {
   type Addresses,
   type DeploymentOptions,
@@ -14,7 +14,7 @@ import {
   type TargetDefinition,
   type TargetNode,
   type TrafficRecord,
-} from '../../harness/exports/target.ts';
+} from '../../harness/api/exports/target.ts';
 import { getJson } from './http.ts';
 import { finalReads, nodesOfRole, unrest } from './ledger.ts';
 import { referenceNodeFaults } from './node-faults.ts';

@@ -50,7 +50,7 @@ async function taskOf(
 ): Promise<{ readonly task: CheckRequest['task']; readonly checker?: Checker }> {
   if (options.checker === undefined)
     return { task: (await concernsTransactions(file, options)) ? transactionTask(options) : { kind: 'model' } };
-  const { everyChecker } = await import('../exports/every-checker.ts');
+  const { everyChecker } = await import('../../checkers/every-checker.ts');
   const checker = typeof options.checker === 'string' ? checkerNamed(options.checker, everyChecker) : options.checker;
   const { name, question } = checker;
   return { task: { kind: 'checker', name, question, isOwn: !everyChecker.includes(checker) }, checker };

@@ -1,4 +1,6 @@
 /** Checks a history with a checker of runs. The rules for guesses, order and missing lines are those of a model. */
+
+import { everyChecker } from '../../checkers/every-checker.ts';
 import { type Checker, pairPositions } from '../../checkers/index.ts';
 import {
   type EventList,
@@ -9,7 +11,6 @@ import {
 } from '../../core/formats/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import { everyChecker } from '../exports/every-checker.ts';
 import { checkerOutcomes, type Judge, judgeRefusals, judgeTies } from './checker-interpretations.ts';
 import { withTornLine } from './cut-off.ts';
 import { checkInterpretations } from './interpretations.ts';

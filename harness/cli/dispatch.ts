@@ -40,7 +40,7 @@ export async function dispatch(
   const [first = ''] = words;
   const isHelp = words.some((word) => word === '--help' || word === '-h') || first === 'help';
   if (!isHelp && (first === '--version' || first === '-v')) {
-    const { packageVersion } = await import('../package-version.ts');
+    const { packageVersion } = await import('../config/package-version.ts');
     io.stdout(`${packageVersion()}\n`);
     return exitCodes.valid.code;
   }

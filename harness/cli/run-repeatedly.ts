@@ -5,8 +5,8 @@
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../config/index.ts';
-import type { CountedRun, CountedRunWithReport } from '../run/several/counted-run.ts';
-import type { Repetition } from '../run/several/repeat.ts';
+import type { CountedRun, CountedRunWithReport } from '../test/several/counted-run.ts';
+import type { Repetition } from '../test/several/repeat.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 
@@ -16,11 +16,11 @@ export async function runRepeatedly(
   { io, registry }: CommandContext,
   plan?: SchedulePlan,
 ): Promise<number> {
-  const { runTest } = await import('../run/run-test.ts');
+  const { runTest } = await import('../test/run-test.ts');
   if (config.repeat === 1) return exitCodeAfter((await runTest(config, registry, io, plan)).exitCode, io.signal);
   const [{ repeatRun }, { runCounted }] = await Promise.all([
-    import('../run/several/repeat.ts'),
-    import('../run/several/counted-run.ts'),
+    import('../test/several/repeat.ts'),
+    import('../test/several/counted-run.ts'),
   ]);
   const repetition = await repeatRun({
     times: config.repeat,

@@ -4,7 +4,6 @@
  */
 
 import { defined } from '../../core/util/defined.ts';
-import { parseThreshold } from '../thresholds/index.ts';
 import { resolveAttach } from './attach.ts';
 import type { Catalogue, CatalogueEntry, TargetEntry } from './catalogue.ts';
 import { defaults } from './defaults.ts';
@@ -17,6 +16,7 @@ import type { SettingKey, SettingValues } from './settings.ts';
 import { type ConfigSources, type ReadSettings, readSettings } from './sources.ts';
 import { suggest } from './suggest.ts';
 import { resolveTargetOptions } from './target-options.ts';
+import { parseThreshold } from './thresholds/index.ts';
 import { UsageError } from './usage-error.ts';
 
 /** The argument of `resolveConfig`. */

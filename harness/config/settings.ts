@@ -5,8 +5,8 @@
  */
 import { z } from 'zod';
 import { arrivalPatterns } from '../../core/contracts/arrivals.ts';
-import { thresholdSyntax } from '../thresholds/index.ts';
 import { duration, list, onOff, path, positiveNumber, text, wholeNumber } from './setting-kinds.ts';
+import { thresholdSyntax } from './thresholds/index.ts';
 
 /** The headings under which the help lists settings. */
 export const settingGroups = [

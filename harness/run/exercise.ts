@@ -3,8 +3,8 @@
  * that it started.
  */
 import { messageOf } from '../../core/util/message-of.ts';
+import { remarkOnLinks, remarkOnLoad } from './clients/remarks.ts';
 import { type Deployment, deploy } from './deploy/index.ts';
-import { remarkOnLinks, remarkOnLoad } from './load/remarks.ts';
 import type { Run } from './run.ts';
 
 /** What a run does with its target once that is ready. */

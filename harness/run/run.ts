@@ -18,14 +18,13 @@ import {
   type RunDriver,
 } from '../../drivers/index.ts';
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
-import type { ClientStats } from '../client/index.ts';
+import type { ClientStats } from '../load/client/index.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
+import { clientBytesOf } from './clients/bypass.ts';
 import type { PublishedPorts } from './deploy/shared-ports.ts';
 import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
 import { guard } from './guard.ts';
 import type { RunObserver } from './io.ts';
-import { clientBytesOf } from './load/bypass.ts';
-import { collectUnreadLinks, type UnreadLinks } from './load/unread-links.ts';
 import type { PreparedRun } from './prepare/index.ts';
 import { entryNamed } from './registry.ts';
 import { createRemarks, type Remarks } from './remarks.ts';
@@ -33,6 +32,7 @@ import { storedOperation, storedRequest } from './secrets.ts';
 import type { Patience } from './settle/quiesce.ts';
 import { largeFileName, runFiles } from './stored/files.ts';
 import { createWindows, type RunClock, type Stalls, type Windows, watchStalls } from './time.ts';
+import { collectUnreadLinks, type UnreadLinks } from './unread-links.ts';
 
 export interface RunLimits {
   /** How long nodes have to become ready, after deployment and after a fault. */

@@ -3,12 +3,12 @@
 import { z } from 'zod';
 import { levels } from '../../checkers/isolation/levels.ts';
 import { pipelineSettings } from '../config/index.ts';
-import { durationSchema } from '../journeys/problem-in.ts';
-import { standInsSchema } from '../stand-ins/definition.ts';
-import type { Workload } from '../workloads/index.ts';
+import { durationSchema } from '../load/journeys/problem-in.ts';
+import type { Workload } from '../load/workloads/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';
 import { type Ports, portsByName, portsSchema } from './ports.ts';
+import { standInsSchema } from './stand-ins/definition.ts';
 
 const fn = z.custom<(...args: never) => unknown>((value) => typeof value === 'function', 'expected a function');
 const text = z.string().min(1);

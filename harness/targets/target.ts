@@ -9,12 +9,12 @@ import type { ComposeProject } from '../../core/contracts/project.ts';
 import type { LogRecord, TrafficRecord } from '../../core/evidence/index.ts';
 import type { NodeFaultSwitch } from '../../nemesis/index.ts';
 import type { Classify, HeaderNames } from '../../proxy/index.ts';
-import type { ClientProperties } from '../client/index.ts';
 import type { PipelineSetting } from '../config/index.ts';
-import type { Duration } from '../journeys/definition.ts';
-import type { StandIn } from '../stand-ins/definition.ts';
+import type { ClientProperties } from '../load/client/index.ts';
+import type { Duration } from '../load/journeys/definition.ts';
 import type { Ports } from './ports.ts';
 import type { Services } from './services.ts';
+import type { StandIn } from './stand-ins/definition.ts';
 
 /** One process, container or pod of the target, such as `store-1` of the role `store`. */
 export interface TargetNode {

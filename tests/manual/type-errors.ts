@@ -1,7 +1,7 @@
 /** Type-checks the `ts` blocks of pages. CONTRIBUTING.md says how a block may leave things out. */
 import path from 'node:path';
 import ts from 'typescript';
-import * as exported from '../../harness/exports/index.ts';
+import * as exported from '../../harness/api/exports/index.ts';
 import { blocksIn, type CodeBlock } from './markdown.ts';
 import { programWith, root } from './program.ts';
 

@@ -1,14 +1,14 @@
 /** The explorer's reader of a real store, beside a connection that stands for the application. */
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { changesBetween } from '../../harness/explore/effects/changes.ts';
-import { Masks } from '../../harness/explore/effects/masks.ts';
-import type { Change } from '../../harness/explore/model/change.ts';
-import { lineOf } from '../../harness/explore/model/lines.ts';
-import { rememberingAgeing } from '../../harness/stores/ageing.ts';
-import { openStores } from '../../harness/stores/index.ts';
-import type { OtherLogin, StoreKind } from '../../harness/stores/kind.ts';
-import { postgres } from '../../harness/stores/postgres/index.ts';
+import { changesBetween } from '../../harness/explore/logic/effects/changes.ts';
+import { Masks } from '../../harness/explore/logic/effects/masks.ts';
+import type { Change } from '../../harness/explore/logic/model/change.ts';
+import { lineOf } from '../../harness/explore/logic/model/lines.ts';
+import { rememberingAgeing } from '../../harness/targets/stores/ageing.ts';
+import { openStores } from '../../harness/targets/stores/index.ts';
+import type { OtherLogin, StoreKind } from '../../harness/targets/stores/kind.ts';
+import { postgres } from '../../harness/targets/stores/postgres/index.ts';
 import { createDatabase, freePort, postgresDirectory, serveDatabase, type Variant } from './postgresql.ts';
 
 export const textsOf = (changes: readonly Change[]): string[] =>

@@ -1,6 +1,6 @@
 /** Operations of each workload, as a client brings them, and what they must return. */
 import { expect } from 'vitest';
-import type { OwnClient } from '../../harness/client/index.ts';
+import type { OwnClient } from '../../harness/load/client/index.ts';
 import { registry } from '../../harness/registry.ts';
 
 /** Workload, operation, value, result as the workload reads it. Each workload has a key of its own. */

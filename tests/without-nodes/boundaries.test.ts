@@ -34,11 +34,11 @@ const forbidden = [
   ['general-code-knows-no-domain', 'checkers/set/index.ts', 'checkers/orders/ids.ts'],
   ['domains-stand-apart', 'nemesis/retries/storm.ts', 'core/evidence/fencing.ts'],
   ['examples-use-what-is-exported', 'examples/shop.ts', 'harness/targets/target.ts'],
-  ['only-the-top-composes', 'harness/client/pool.ts', 'harness/cli/progress.ts'],
+  ['only-the-top-composes', 'harness/load/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
   ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],
-  ['explorer-imports-run-one-way', 'harness/explore/plan/seams.ts', 'harness/explore/oracle/index.ts'],
-  ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'harness/explore/model/effect.ts'],
+  ['explorer-imports-run-one-way', 'harness/explore/logic/plan/seams.ts', 'harness/explore/logic/oracle/index.ts'],
+  ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'harness/explore/logic/model/effect.ts'],
 ] as const;
 
 describe('import boundaries', () => {

@@ -6,11 +6,11 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
+import type * as Library from '../../harness/api/exports/checkers.ts';
 import { eventsOf } from '../../harness/check/test-support/check-text.ts';
-import type * as Library from '../../harness/exports/checkers.ts';
 import { runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
-const built = pathToFileURL(path.resolve(import.meta.dirname, '../../dist/harness/exports/checkers.js')).href;
+const built = pathToFileURL(path.resolve(import.meta.dirname, '../../dist/harness/api/exports/checkers.js')).href;
 const { checkFile, checkers } = (await import(built)) as typeof Library;
 
 const directory = temporaryDirectory();

@@ -1,6 +1,6 @@
 import { expect, describe as group, it } from 'vitest';
-import type { Diagnosis } from '../../doctor/index.ts';
-import { examineNode } from '../../doctor/machine.ts';
+import type { Diagnosis } from '../doctor/index.ts';
+import { examineNode } from '../doctor/machine.ts';
 import { describe } from './doctor.ts';
 
 const diagnosis: Diagnosis = {

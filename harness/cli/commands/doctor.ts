@@ -1,9 +1,9 @@
 /** `harness doctor` checks what this machine can run. If something can't run, it says why and what to do. */
 import { table } from '../../../core/util/table.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
-import type { Diagnosis, Finding } from '../../doctor/index.ts';
 import type { Command } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
+import type { Diagnosis, Finding } from '../doctor/index.ts';
 
 const hostFlags = new Set([
   'nodes',
@@ -38,7 +38,7 @@ export const doctorCommand: Command = {
     },
   ],
   run: async (args, context) => {
-    const { diagnose } = await import('../../doctor/index.ts');
+    const { diagnose } = await import('../doctor/index.ts');
     const { nemeses } = context.registry;
     const config = await configOf({}, { ...context, environment: {} });
     const configFor = (driver: string, flags: ReadonlySet<string>): Promise<ResolvedConfig> =>

@@ -3,12 +3,12 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { callsFor } from '../../client/index.ts';
 import { testCatalogue } from '../../config/test-support/index.ts';
+import { callsFor } from '../../load/client/index.ts';
+import { missingIn } from '../../load/workloads/index.ts';
+import { registers } from '../../load/workloads/registers.ts';
 import { registry } from '../../registry.ts';
 import { findTarget } from '../../targets/index.ts';
-import { missingIn } from '../../workloads/index.ts';
-import { registers } from '../../workloads/registers.ts';
 import type { LightContext } from '../command.ts';
 import { initCommand } from './init.ts';
 

@@ -4,6 +4,8 @@ import path from 'node:path';
 import { formatDuration, plural } from '../../../reports/index.ts';
 import { defaults, durationSyntax, exitCodes, parseDurationMs, replayCommand, UsageError } from '../../config/index.ts';
 import { secretsOf } from '../../run/secrets.ts';
+import { withRelativePaths } from '../../run/stored/project-paths.ts';
+import { lengthMs } from '../../run/stored/schedule-file.ts';
 import {
   type Candidate,
   candidateConfig,
@@ -13,9 +15,7 @@ import {
   saveShrunk,
   shrink,
   shrunkDirectory,
-} from '../../run/several/shrink/index.ts';
-import { withRelativePaths } from '../../run/stored/project-paths.ts';
-import { lengthMs } from '../../run/stored/schedule-file.ts';
+} from '../../test/several/shrink/index.ts';
 import type { Command } from '../command.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
@@ -92,7 +92,7 @@ export const shrinkCommand: Command = {
     const elsewhere = await runInOwnNetworks([subject.config], context);
     if (elsewhere !== undefined) return elsewhere;
     const runsDirectory = typeof args['runs-directory'] === 'string' ? args['runs-directory'] : defaults.runsDirectory;
-    const { runCounted } = await import('../../run/several/counted-run.ts');
+    const { runCounted } = await import('../../test/several/counted-run.ts');
     const printProgress = (text: string): void => (args['quiet'] === true ? undefined : io.stderr(`${text}\n`));
 
     const startedAtMs = performance.now();

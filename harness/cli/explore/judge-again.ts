@@ -3,8 +3,15 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { counted } from '../../../core/util/counted.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { canRejudge, explorationOf, knownFileOf, readRulings, recordKnown, rejudge } from '../../explore/index.ts';
-import { commandFor, publish, readJournal } from '../../run/explore/index.ts';
+import { commandFor, publish, readJournal } from '../../explore/live/index.ts';
+import {
+  canRejudge,
+  explorationOf,
+  knownFileOf,
+  readRulings,
+  recordKnown,
+  rejudge,
+} from '../../explore/logic/index.ts';
 import { runFiles } from '../../run/stored/files.ts';
 import { readRun } from '../../run/stored/saved-run.ts';
 import { carryOverSettings } from '../../run/stored/unmasked.ts';

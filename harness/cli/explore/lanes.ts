@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url';
 import { entranceFor, isInside } from '../../../drivers/networks/enter.ts';
 import { watchFiles } from '../../../drivers/view/changed-files.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
-import type { ExploreSettings } from '../../explore/index.ts';
 import {
   type FirstLane,
   type Journal,
@@ -16,7 +15,8 @@ import {
   type OtherLanes,
   openJournal,
   readJournal,
-} from '../../run/explore/index.ts';
+} from '../../explore/live/index.ts';
+import type { ExploreSettings } from '../../explore/logic/index.ts';
 import { runLimits } from '../../run/run.ts';
 import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';

@@ -4,6 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
+import { readJournal } from '../../explore/live/index.ts';
 import {
   type ExploreOptions,
   type ExploreSettings,
@@ -12,8 +13,7 @@ import {
   readRulings,
   usualAcceptFile,
   whyOutdated,
-} from '../../explore/index.ts';
-import { readJournal } from '../../run/explore/index.ts';
+} from '../../explore/logic/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { shardOf } from '../shard.ts';

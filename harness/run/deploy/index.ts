@@ -1,10 +1,10 @@
 /** Deploys the target, or finds it when it already runs, and waits until every node is ready. */
 import type { Ability, Attaching } from '../../../core/contracts/found.ts';
 import { abilitiesOf } from '../../../nemesis/index.ts';
-import { startScraping } from '../../signals/index.ts';
 import { optionValuesOf, type ServiceLife } from '../../targets/index.ts';
 import { entryNamed } from '../registry.ts';
 import type { Run } from '../run.ts';
+import { startScraping } from '../signals/index.ts';
 import { isLongRun } from '../stored/files.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
 import { refuseEarlierViolations } from './earlier-state.ts';

@@ -5,7 +5,7 @@ import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { OutcomeCounts, RunSummary } from '../../../reports/index.ts';
 import { isTargetFile, replayCommand, targetName } from '../../config/index.ts';
-import { packageVersion } from '../../package-version.ts';
+import { packageVersion } from '../../config/package-version.ts';
 import type { Run } from '../run.ts';
 import { withRelativePaths } from '../stored/project-paths.ts';
 import type { Judgement } from './index.ts';

@@ -1,11 +1,11 @@
 /** Looks up everything that a configuration names, and checks that it works together, before anything is deployed. */
 
 import type { SchedulePlan } from '../../../nemesis/index.ts';
-import { callsFor, missingLibraries } from '../../client/index.ts';
 import { defaults, isTargetFile, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { allJourneys } from '../../journeys/workload.ts';
+import { callsFor, missingLibraries } from '../../load/client/index.ts';
+import { allJourneys } from '../../load/journeys/workload.ts';
+import { limitedTo, missingIn, type Workload } from '../../load/workloads/index.ts';
 import { asFound, findTarget, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
-import { limitedTo, missingIn, type Workload } from '../../workloads/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { secretsOf } from '../secrets.ts';

@@ -3,8 +3,8 @@ import type { Secrets } from '../../../core/secrets/index.ts';
 import type { MachinePart } from '../../../drivers/index.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
+import type { Workload } from '../../load/workloads/index.ts';
 import type { Target } from '../../targets/index.ts';
-import type { Workload } from '../../workloads/index.ts';
 import type { Registry } from '../registry.ts';
 
 /** A configuration with everything that it names: the target, the workload and the planned faults. */

@@ -4,8 +4,8 @@
  */
 import { defaultHeaderNames } from '../../../core/contracts/headers.ts';
 import { membersOf } from '../../../core/contracts/loose-part.ts';
-import { callsFor } from '../../client/index.ts';
 import { type ResolvedConfig, suggest } from '../../config/index.ts';
+import { callsFor } from '../../load/client/index.ts';
 import type { PreparedRun } from './prepared-run.ts';
 
 /** One sentence for each part of a user's target, without a full stop. */

@@ -5,12 +5,12 @@
 
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { noStats, runClients, sumOfStats } from '../../client/index.ts';
-import { concat, type Generator, timeLimit } from '../../generator/index.ts';
-import { untilDone } from '../../workloads/index.ts';
+import { noStats, runClients, sumOfStats } from '../../load/client/index.ts';
+import { concat, type Generator, timeLimit } from '../../load/generator/index.ts';
+import { untilDone } from '../../load/workloads/index.ts';
+import { openClient, runOnce } from '../clients/client.ts';
+import { readsToRepeat } from '../clients/doubtful-reads.ts';
 import type { Deployment } from '../deploy/index.ts';
-import { openClient, runOnce } from '../load/client.ts';
-import { readsToRepeat } from '../load/doubtful-reads.ts';
 import type { Run } from '../run.ts';
 
 const timeMs = 30_000;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Activity } from '../../journeys/quiet/index.ts';
+import type { Activity } from '../../load/journeys/quiet/index.ts';
 import { Settler } from './settle.ts';
 
 /**

@@ -1,7 +1,7 @@
 /** The outside services that a compose project seems to call, by the variables of its services. */
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { isOutsideName } from '../../stand-ins/definition.ts';
+import { isOutsideName } from '../stand-ins/definition.ts';
 import { hostOf } from './hosts.ts';
 import type { Service } from './services.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ClientOperation } from '../../client/index.ts';
+import type { ClientOperation } from '../../load/client/index.ts';
 import type { ShopRecords } from './records.ts';
 import { type ShopDescription, shop } from './shop.ts';
 

@@ -1,0 +1,55 @@
+/** The harness as functions, for any test runner. Every target imports this file, so it loads the rest when asked. */
+
+import path from 'node:path';
+import { flagOf } from '../../config/setting-names.ts';
+import type { Harness } from './launch.ts';
+import type { Elsewhere, RunReport } from './messages.ts';
+import { throwIfWrong } from './problem.ts';
+import { settingsOf, settingsToStart } from './settings.ts';
+import {
+  type ExploreOptions,
+  notForExplore,
+  ofExplore,
+  type RunOptions,
+  type StartOptions,
+  type System,
+} from './types.ts';
+
+/** Starts a target, and resolves once it is ready and set up. A relative path begins at the working directory. */
+export async function start<Target = unknown>(
+  target: string | URL,
+  options: StartOptions = {},
+): Promise<System<Target>> {
+  const settings = settingsToStart('start', target, options);
+  const { connect } = await import('./connection.ts');
+  const { harness, systemFor, stop } = await connect(settings, `node ${path.relative('.', process.argv[1] ?? '')}`);
+  return {
+    ...systemFor(() => false),
+    endTest: async () => throwIfWrong(await harness('endTest', undefined)),
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+/** `harness test`, with the keys of `harness.config.ts`. Resolves whatever the verdict is; rejects if there is none. */
+export async function run(options: RunOptions = {}): Promise<RunReport> {
+  const settings = settingsOf('run', options);
+  return await reportOf((harness) => harness('run', settings));
+}
+
+/** `harness explore`. Resolves like `run`. */
+export async function explore(options: ExploreOptions = {}): Promise<RunReport> {
+  const isOwn = (key: string): boolean => ofExplore.some((own) => own === key);
+  const given = Object.entries(options);
+  const flags = Object.fromEntries(given.flatMap(([key, value]) => (isOwn(key) ? [[flagOf(key), value]] : [])));
+  const rest = Object.fromEntries(given.filter(([key]) => !isOwn(key)));
+  const settings = settingsOf('explore', rest, notForExplore);
+  return await reportOf((harness) => harness('explore', settings, flags));
+}
+
+async function reportOf(begin: (harness: Harness) => Promise<RunReport | Elsewhere>): Promise<RunReport> {
+  const { launch } = await import('./launch.ts');
+  const { result, close } = await launch<RunReport>(begin);
+  await close();
+  return result;
+}

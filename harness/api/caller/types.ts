@@ -1,0 +1,205 @@
+/** A started system, as tests see it. See docs/guides/vitest.md. */
+
+import type { Mail } from '../../../core/evidence/mails.ts';
+import type { UserConfig } from '../../config/index.ts';
+import { ofLoad } from '../../config/load-settings.ts';
+import type {
+  Duration,
+  Journey,
+  JourneyOutcome,
+  ServiceAddress,
+  StandInEffect,
+  StoreReads,
+} from '../../load/journeys/definition.ts';
+
+/** Only for the compiler: the names that a target states. */
+export interface Naming<Role extends string, Outside extends string> {
+  readonly '~names'?: { readonly role: Role; readonly standIn: Outside };
+}
+
+type Named<Target> = Target extends Naming<infer Role, infer Outside> ? [Role, Outside] : [string, string];
+/** Any string, but with completions for the other members of a union. */
+type Open<Name> = string extends Name ? string & {} : Name;
+
+/** A role, or one of its nodes. */
+export type RoleOf<Target> = Open<Named<Target>[0]> | `${Named<Target>[0]}-${number}`;
+export type StandInOf<Target> = Open<Named<Target>[1]>;
+
+/** Settings that only the command has. */
+export const ofCommand = ['repeat', 'keepGoing', 'json'] as const;
+
+/** Settings that mean nothing to an exploration. */
+export const notForExplore = [
+  ...ofLoad.filter((key) => key !== 'failFast' && key !== 'allowUnknown'),
+  'seed',
+  'repeat',
+  'keepGoing',
+] as const;
+
+/** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
+export const ofExplore = [
+  'command',
+  'budget',
+  'only',
+  'skip',
+  'lanes',
+  'since',
+  'shard',
+  'ageing',
+  'allowWrites',
+  'reset',
+  'killStores',
+  'compareLibraries',
+  'readBack',
+  'test',
+  'crashPoints',
+  'acceptFile',
+] as const satisfies readonly (keyof ExploreOptions)[];
+
+/** The flags of `harness explore`. */
+export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
+  /** A program and its arguments, as the journey. */
+  readonly command?: readonly string[];
+  /** Makes one journey of the command for each of these names, which it gets as `{test}` or `$SEAMPROOF_TEST`. */
+  readonly test?: string | readonly string[];
+  /** How long trials begin. Default: until the reduced failures have been tried. */
+  readonly budget?: Duration;
+  /** Only trials with this in their name; `*` stands for any text. */
+  readonly only?: string | readonly string[];
+  /** No trials with this in their name. */
+  readonly skip?: string | readonly string[];
+  /** Whole copies of the system that run side by side. Default: as many as fit, up to 4. */
+  readonly lanes?: number;
+  /** The directory of an earlier exploration. What is new or has changed since is tried first. */
+  readonly since?: string;
+  /** One part of the trials, such as `'2/4'`. */
+  readonly shard?: `${number}/${number}`;
+  /** Sets timestamps back, so that recovery jobs come sooner. Default: on. */
+  readonly ageing?: boolean;
+  /** Sets timestamps back also in databases that the run didn't start, as with `attach`. */
+  readonly allowWrites?: boolean;
+  /** With `attach`: a shell command that gives the system fresh data, after a trial has spoilt it. */
+  readonly reset?: string;
+  /** Also kills stores and brokers that the run didn't start, which may lose their data. */
+  readonly killStores?: boolean;
+  /** Compares all data of well-known job queues, and not only the state of their jobs. */
+  readonly compareLibraries?: boolean;
+  /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
+  readonly readBack?: string;
+  /** On Kubernetes: also the trials that kill. */
+  readonly crashPoints?: boolean;
+  /** The file of accepted endings. Default: `explore.accepted.yaml`. */
+  readonly acceptFile?: string;
+}
+
+/** The settings of `run`, as in `harness.config.ts`. */
+export type RunOptions = Omit<UserConfig, 'target' | (typeof ofCommand)[number]> & { readonly target?: string | URL };
+/** The settings of `start`: those of a run, without load and scheduled faults. */
+export type StartOptions = Omit<RunOptions, 'target' | (typeof ofLoad)[number]>;
+
+/** A fault that a test has armed. */
+export interface Fault {
+  /** Resolves once it has hit a request. Rejects if none comes within the horizon. */
+  reached(): Promise<void>;
+  /** Rejects if it hit nothing. */
+  heal(): Promise<void>;
+}
+
+/** A request or response that the proxy holds back, so that a test can force a race. */
+export interface HeldRequest extends Fault {
+  /** Waits until the request is held, lets it go on, and resolves once it has its response, or after 2 s. */
+  release(): Promise<void>;
+}
+
+export interface LossOptions {
+  /** What the caller gets instead. Default: `reset`. */
+  readonly how?: 'reset' | 'close' | 'silence';
+}
+
+export interface CrashOptions {
+  /** Default: a killed or deployed node starts again at once, and a paused one goes on after 2 s. */
+  readonly for?: Duration;
+  /** All nodes of its role; in a deploy, one after the other. */
+  readonly wholeRole?: boolean;
+}
+
+/** What can happen to the request that `Link.on` has chosen. Each resolves once the fault is armed. */
+export interface RequestFailures {
+  /** The callee never gets the request. */
+  loseRequest(options?: LossOptions): Promise<Fault>;
+  /** The request takes effect, but the caller never gets the response. */
+  loseResponse(options?: LossOptions): Promise<Fault>;
+  /** HTTP: 503, or `status`; only 502 and 504 come after the effect. Elsewhere the protocol's own transient error. */
+  answerWithError(status?: number): Promise<Fault>;
+  /** PostgreSQL and MySQL: the server's error for a deadlock, at a write or a locking read. */
+  deadlock(): Promise<Fault>;
+  /** HTTP, gRPC, or the acknowledgement of a broker's delivery. */
+  deliverTwice(): Promise<Fault>;
+  /** Keeps the request, or its response, at the proxy. */
+  hold(options?: {
+    readonly what?: 'request' | 'response';
+    readonly until?: 'released' | 'caller-gives-up';
+  }): Promise<HeldRequest>;
+  /** After the effect of the request, and before its response. */
+  thenKill(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  thenPause(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  /**
+   * The node gets its stop signal, and the response if it then idles for 300 ms. Once it has ended, it starts again.
+   */
+  thenDeploy(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  /** Before the request arrives. */
+  killBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  pauseBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+  deployBefore(node: 'caller' | 'callee', options?: CrashOptions): Promise<Fault>;
+}
+
+/** The path from a caller to a callee, on which a test arms faults. */
+export interface Link {
+  /** `name`: how the request's name begins, with `*` for any text. Default: the first that comes, once. */
+  on(name: string | RegExp, which?: { readonly nth?: number; readonly times?: number | 'all' }): RequestFailures;
+  /** Every attempt fails until it is healed. */
+  down(): Promise<Fault>;
+  /** Closes its idle connections now, as a load balancer does at a time-out. Rejects if there is none. */
+  closeIdle(): Promise<void>;
+}
+
+/** The options of `system.race`. */
+export interface RaceOptions extends Pick<ExploreOptions, 'acceptFile'> {
+  /** One schedule, such as `ann after api>db SELECT bookings`. */
+  readonly only?: string;
+  /** For so long, schedules with two preemptions are tried too. */
+  readonly budget?: Duration;
+}
+
+/** A started system, as one test sees it. */
+export interface SystemUnderTest<Target = unknown> extends StoreReads {
+  readonly runDirectory: string;
+  /** A URL on loopback that leads through the proxies. Default: the role that clients call. */
+  url(role?: RoleOf<Target>): string;
+  address(role: RoleOf<Target>): ServiceAddress;
+  /** Chooses where the next fault happens: `system.link('api', 'db').on('COMMIT').loseResponse()`. */
+  link(from: RoleOf<Target> | StandInOf<Target> | 'client', to: RoleOf<Target> | StandInOf<Target>): Link;
+  /** Stops the nodes of a role gracefully and starts them again, one after the other. Resolves once all are ready. */
+  restart(role: RoleOf<Target>): Promise<void>;
+  /** Runs the journey, then does what `settled` does, then asks its `check`. Rejects unless all is valid. */
+  perform<Result>(journey: Journey<Result>): Promise<JourneyOutcome<Result>>;
+  /**
+   * Plays the schedules of the journey's `t.race`, or else its double clicks, as `harness explore` does. Rejects unless
+   * each ends like a serial order. Resolves with the names of the schedules.
+   */
+  race(journey: Journey, options?: RaceOptions): Promise<readonly string[]>;
+  /** Lets the faults hit, heals them, and waits until the system is quiet. Rejects if a fault hit nothing. */
+  settled(): Promise<void>;
+  /** All since the test began. */
+  effects(standIn: StandInOf<Target>, request?: string): Promise<StandInEffect[]>;
+  /** All since the test began. */
+  mails(): Promise<Mail[]>;
+}
+
+/** What `start` resolves with. The caller must stop it. */
+export interface System<Target = unknown> extends SystemUnderTest<Target>, AsyncDisposable {
+  /** For `afterEach`: ends the journeys and faults of a test. Rejects if a fault hit nothing. */
+  endTest(): Promise<void>;
+  /** Asks the checks once more and each `checkAll`, and stops all nodes. Rejects for what no test has reported. */
+  stop(): Promise<void>;
+}

@@ -1,0 +1,43 @@
+/** Failures that come between two customers. The next one may fail, but then the system must serve them as before. */
+
+import type { Effect, PlannedFailure } from '../../logic/index.ts';
+import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
+
+/** The trial says nothing about the services, and nor would any other on this instance. */
+export class DataLost extends Halt {}
+
+/** `final`: what the journey leaves without faults. Resolves with why it had no effect. */
+export async function disturb(
+  instance: Instance,
+  changeLog: Pick<ChangeLog<unknown>, 'read'>,
+  { kind, seam }: PlannedFailure,
+  final: readonly Effect[],
+): Promise<string | undefined> {
+  const { plane, nodes, settler } = instance.system;
+  if (kind.failure.name === 'close-idle') {
+    const closed = plane.closeIdle(({ from }) => instance.nodesOf(instance.roleOf(from)) > 0);
+    settler.activity.markChanged();
+    await instance.settle();
+    return closed === 0 ? 'no connection stays open between two customers' : undefined;
+  }
+  if (kind.failure.name !== 'restart') return undefined;
+  const removed = async (): Promise<readonly string[]> =>
+    (await changeLog.read()).filter(({ is, kind: of }) => is === 'removed' && of === 'rows').map(({ table }) => table);
+  const before = await removed();
+  for (const { name } of nodes.filter(({ role }) => role === seam.to)) {
+    await instance.system.stop(name);
+    await instance.settle();
+  }
+  if (!instance.isWhole) return undefined;
+  const after = await removed();
+  // A service may prune some tables meanwhile, but hardly all in which the journey leaves rows.
+  const kept = final.filter(
+    ({ is, kind: of, table }) => is === 'added' && of === 'rows' && table.startsWith(`${seam.to}/`),
+  );
+  if (after.length > before.length && kept.every(({ table }) => after.includes(table)))
+    throw new DataLost(
+      'needs-reset',
+      `${seam.to} has lost data at a graceful restart, as on a tmpfs; the services are not to blame`,
+    );
+  return undefined;
+}

@@ -1,0 +1,30 @@
+/** Writes into the log what has changed after its attempt. */
+import { defined } from '../../../../core/util/defined.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { isOutside, linesOf } from '../../logic/index.ts';
+import { anyJourneyId, type LateChange } from '../system/index.ts';
+import type { Attempt, AttemptContext } from './types.ts';
+
+export function recordLate({ masks, recorder }: AttemptContext, all: readonly LateChange<Attempt | undefined>[]): void {
+  for (const { change, owner, at } of all) {
+    const [line] = linesOf(masks.effectsOf([change]));
+    // The orders of a double click stop in the middle of a journey, which a sweeper may well tidy up.
+    if (line === undefined || owner?.schedule?.race.repeated !== undefined) continue;
+    const { table, cells } = change;
+    const attempt = owner?.trial && {
+      trial: owner.trial.name,
+      retries: owner.retries,
+      beganMs: owner.beganMs ?? 0,
+      isDoubleClick: owner.trial.schedule?.race.repeated !== undefined,
+    };
+    recorder.add({
+      is: 'late',
+      seenMs: msOf(at),
+      change: line.replace(anyJourneyId, '*'),
+      table,
+      name: change.is === 'changed' && cells.size === 1 ? `${table}.${[...cells.keys()].join()}` : table,
+      isOutside: isOutside(change),
+      ...defined({ journey: owner?.learned.name, owner: attempt }),
+    });
+  }
+}

@@ -1,0 +1,117 @@
+/** One look at the state during an attempt, as the oracle takes it. */
+import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
+import type { Busy } from '../../../load/journeys/quiet/index.ts';
+import {
+  type Change,
+  isAmong,
+  isSentTwice,
+  leaveSenderInDoubt,
+  type Observation,
+  tableOfCall,
+  tableOfEffect,
+} from '../../logic/index.ts';
+import type { Visit } from '../sources/index.ts';
+import { type Crash, killedBy, type LateChange } from '../system/index.ts';
+import { sameNumbersIn } from './races/numbers.ts';
+import type { Raced } from './races/visit.ts';
+import { aboutTables } from './tables.ts';
+import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
+
+export interface Reading extends Pick<Outcome, 'changes' | 'late'> {
+  /** Suspected bookkeeping in which earlier trials have changed something since. That disturbs nothing. */
+  readonly lateSuspects: readonly string[];
+  readonly check: CheckOutcome | undefined;
+}
+
+export async function read(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Reading> {
+  const changed = await readChanges(context, attempt, visit);
+  const isAsked = visit.mistake === undefined && ordersOf(context, attempt)?.hasCheck !== false;
+  return { ...changed, check: isAsked ? await context.instance.seams.without(() => visit.check?.()) : undefined };
+}
+
+export async function readChanges(
+  context: AttemptContext,
+  attempt: Attempt,
+  visit: Visit,
+): Promise<Omit<Reading, 'check'>> {
+  const { instance, changeLog, oracle } = context;
+  const { masks = context.masks, all = [] } = ordersOf(context, attempt) ?? {};
+  const usual = [...attempt.learned.states.flat(), ...all.flatMap(({ effects }) => effects)];
+  const changes: Change[] = [];
+  const late: LateChange<Attempt>[] = [];
+  const lateSuspects: string[] = [];
+  for (const change of await changeLog.read(visit.ids)) {
+    const owner = changeLog.ownerOf(change);
+    const effects = owner === undefined ? [] : masks.effectsOf([change]);
+    // A journey may well change what the one before it has left.
+    if (owner === undefined || (change.is !== 'added' && effects.some((effect) => isAmong(effect, usual))))
+      changes.push(change);
+    else if (oracle.withoutSuspects(effects).length > 0) late.push({ change, owner, at: instance.system.clock.now() });
+    else lateSuspects.push(...oracle.suspectsIn(effects));
+  }
+  return { changes, late, lateSuspects };
+}
+
+export function seenIn(
+  context: AttemptContext,
+  attempt: Attempt,
+  { visit, played }: Raced,
+  { changes, check }: Reading,
+  busy: Busy | undefined,
+): Observation {
+  const { instance, rulings } = context;
+  const { learned, trial: { planned = [], overlap } = {} } = attempt;
+  const race = scheduleOf(attempt)?.race;
+  const orders = ordersOf(context, attempt);
+  const rolesThat = (ended: Crash['how']): readonly string[] => [
+    ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
+  ];
+  return {
+    journey: learned.name,
+    steps: visit.steps,
+    effects: (orders ?? context).masks.effectsOf(changes),
+    ...(race &&
+      orders && {
+        race: {
+          actors: race.actors,
+          isRepeat: isSentTwice(race),
+          told: played?.told ?? [null, null],
+          orders: orders.all,
+        },
+      }),
+    ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
+    ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
+    leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
+    ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
+    failedCheck: check?.is === 'failed' ? check.message : undefined,
+    busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
+    died: rolesThat('died'),
+    crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
+    forgetful: planned
+      .map(killedBy)
+      .find((role) => (instance.system.state.survives.get(role ?? '') ?? 'a kill') !== 'a kill'),
+    unanswered: unansweredStep(attempt, visit),
+    mayRepeatMail:
+      instance.crashes.length > 0 ||
+      (overlap?.counts === 'poll'
+        ? // Only a worker that has given up waiting doesn't know what it has done.
+          instance.seams.seen.some(({ record }) => record?.outcome !== 'completed')
+        : leaveSenderInDoubt(planned, learned.seams)),
+    failedCalls: planned.flatMap(({ kind, seam }) => {
+      if (kind.isUnaimed) return [];
+      const table = tableOfCall(seam.to, seam.view?.path ?? '');
+      const named = instance.system.standIns.calls.findLast(
+        (one) => one.countsAs && tableOfCall(one.standIn, one.path) === table,
+      );
+      return named === undefined ? table : tableOfEffect(named);
+    }),
+  };
+}
+
+/** A node may take longer to start again, and an outage may last longer, than the customer keeps trying. */
+function unansweredStep({ trial, retries }: Attempt, { steps, mayRetry }: Visit): string | undefined {
+  const mayOutlastRetries = trial?.planned.some(({ kind }) => kind.isLong ?? kind.failure.name === 'crash-point');
+  if (!retries || !mayRetry || mayOutlastRetries) return undefined;
+  // GraphQL reports its errors with 200.
+  return steps.find(({ outcome, status = 500 }) => outcome === 'no answer' && (status >= 500 || status < 300))?.name;
+}

@@ -1,0 +1,277 @@
+/** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
+import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
+import { learningCalmMs } from '../../../../run/stage/patience.ts';
+import {
+  type Answers,
+  answerOf,
+  type Change,
+  isSentTwice,
+  type Masks,
+  minus,
+  type Order,
+  type Race,
+  type Side,
+  seamOfActor,
+  serialSchedulesOf,
+  stepInWords,
+  type Trace,
+  traceIn,
+  withNames,
+  withoutPolls,
+} from '../../../logic/index.ts';
+import {
+  awaitCalm,
+  awaitCheck,
+  forgetLastRun,
+  Lateness,
+  type Learned,
+  type Learning,
+  pauseMsOf,
+  problemOf,
+} from '../../learn/index.ts';
+import type { Visit } from '../../sources/index.ts';
+import { Halt, isUnrepeatable } from '../../system/index.ts';
+import { recordLate } from '../late.ts';
+import { readChanges } from '../look.ts';
+import type { Attempt, AttemptContext } from '../types.ts';
+import { numberedIn } from './numbers.ts';
+import type { Orders } from './serial-orders.ts';
+import { rememberingRoute } from './stand-in-memory.ts';
+import { visitInRace } from './visit.ts';
+
+interface OrderRun {
+  readonly visit: Visit;
+  readonly told: Answers;
+  readonly changes: readonly Change[];
+  /** After the set-up. */
+  readonly before: readonly Change[];
+  readonly calls: readonly StandInCall[];
+  readonly trace: Trace;
+  readonly holds: boolean;
+}
+
+/** A check that looks at everything has failed, and would fail in all later trials. */
+export class CheckBrokenForGood extends Halt {}
+
+export class RaceLearner {
+  readonly #context: AttemptContext;
+
+  constructor(context: AttemptContext) {
+    this.#context = context;
+  }
+
+  /** Adds the journeys with `t.race`, or why they were dropped. `orders` gets theirs. */
+  async addTo(
+    learning: Learning,
+    isWanted: (journey: string) => boolean,
+    orders: Map<Race, Orders>,
+  ): Promise<Learning> {
+    const journeys = [...learning.journeys];
+    const doubts = [...learning.doubts];
+    const questions = [...learning.questions];
+    for (const [name, actors] of [...learning.racing].filter(([journey]) => isWanted(journey))) {
+      try {
+        const { own, ...learned } = await this.#journey(name, actors);
+        orders.set(learned.race, own);
+        journeys.push(learned);
+        for (const what of own.varying)
+          questions.push({
+            name: what,
+            text: `${what} varies among the serial runs of ${name}, so it is not compared`,
+          });
+      } catch (error) {
+        if (!isUnrepeatable(error)) throw error;
+        doubts.push(`the race of ${name} can't be judged: ${error.message}`);
+        if (!(await forgetLastRun(this.#context))) throw new Halt('not-repeatable', doubts.join('; '));
+      }
+    }
+    return { ...learning, journeys, doubts, questions };
+  }
+
+  async #journey(
+    name: string,
+    actors: Race['actors'],
+  ): Promise<Learned & { readonly race: Race; readonly own: Orders }> {
+    const none: Trace = { requests: [], durationMs: 0, gapMs: 0 };
+    const blank: Learned = {
+      name,
+      seams: [],
+      unsteady: [],
+      steps: [],
+      states: [],
+      path: [],
+      hasCheck: false,
+      repeatable: [],
+      pauseMs: 0,
+      runMs: 1000,
+    };
+    const unknown: Race = { journey: name, actors, traces: [none, none] };
+    const lateness = new Lateness();
+    const warmUp = await this.#run(blank, unknown, [0, 1], lateness);
+    const learned = { ...blank, pauseMs: pauseMsOf(lateness), hasCheck: warmUp.visit.check !== undefined };
+    const { orders, serial } = await this.#orders(learned, unknown);
+    this.#refuseRemembering(warmUp, serial[0]?.[0] as OrderRun);
+    const race = { ...unknown, traces: serial.map(steadyTraceOf) as [Trace, Trace] };
+    if (race.traces.some(({ requests }) => requests.length === 0))
+      throw new Halt(
+        'not-repeatable',
+        'an actor makes the services send no request that the proxies can read; is it inside `withoutFaults`?',
+      );
+    const seams = ([0, 1] as const).flatMap((side) =>
+      race.traces[side].requests.map((one) => seamOfActor(race, side, one)),
+    );
+    const states = orders.all.slice(0, 1).map(({ effects }) => effects);
+    return { ...learned, race, own: orders, seams, states, steps: withoutPolls(warmUp.visit.steps) };
+  }
+
+  /** For a request that is sent twice. */
+  async repeat(learned: Learned, race: Race): Promise<Orders> {
+    return (await this.#orders(learned, race)).orders;
+  }
+
+  async #orders(learned: Learned, race: Race): Promise<{ orders: Orders; serial: readonly (readonly OrderRun[])[] }> {
+    const masks = this.#context.masks.fork();
+    const isRepeat = race.repeated !== undefined;
+    const run = (order: readonly Side[]): Promise<OrderRun> => this.#run(learned, race, order);
+    const changesOf = (runs: readonly OrderRun[]): readonly (readonly Change[])[] => runs.map(({ changes }) => changes);
+    const serial: OrderRun[][] = [];
+    for (const { order } of serialSchedulesOf(race)) {
+      const first = await run(order);
+      if (order[0] === 0) this.#refuseDependent(race, first);
+      const runs = [first, await run(order)];
+      // The masks of a journey mostly fit its double click. New ones need three runs.
+      if (!isRepeat || masks.differ(changesOf(runs))) {
+        runs.push(await run(order));
+        masks.learn(changesOf(runs));
+      }
+      serial.push(runs);
+    }
+    for (const runs of serial) this.#refuseVarying(learned.name, runs, masks);
+    const varying = serial.flatMap((runs) => masks.suspect(changesOf(runs)));
+    const alone = isSentTwice(race) ? [await run([0])] : [await run([0]), await run([1])];
+    const own = [...serial.map(([first]) => first as OrderRun), ...alone].map(({ told, changes }) => ({
+      told,
+      effects: masks.effectsOf(changes),
+    }));
+    const mirrored = own.map(({ told: [a, b], effects }): Order => ({ told: [b, a], effects }));
+    const nobody: Order = { told: [null, null], effects: masks.effectsOf(alone[0]?.before ?? []) };
+    const all = [...own, ...(isSentTwice(race) ? mirrored : []), nobody];
+    const hasCheck = [...serial.flat(), ...alone].every(({ holds }) => holds);
+    const changesNothing = ({ effects }: Order): boolean =>
+      minus(effects, nobody.effects).length + minus(nobody.effects, effects).length === 0;
+    if (own.every(changesNothing))
+      throw this.#refusal(`its serial runs change nothing: ${toldInWords(all[0]?.told)}`, isRepeat);
+    const [setUp = '', other] = new Set([...serial.flat(), ...alone].map(({ visit }) => answerOf(visit.steps)));
+    if (isRepeat && other !== undefined) throw this.#refusal('it comes at another step of the journey each time', true);
+    // A restore sets counters back, and what a double click numbers twice is doubled anyway.
+    const numbered = numberedIn(race.second?.by === 'another customer' ? changesOf(serial.flat()) : []);
+    return { orders: { all, masks, varying, numbered, setUp, hasCheck }, serial };
+  }
+
+  /** The customer has got an empty answer to the first step, and the second may have needed more. */
+  #refuseDependent({ repeated, second }: Race, { told }: OrderRun): void {
+    const isAsEver = [repeated, second?.step].every((seam, side) => told[side]?.[0]?.status === seam?.record?.status);
+    if (second !== undefined && !isAsEver)
+      throw new Halt('not-repeatable', `one after the other, they get ${toldInWords(told)}`);
+  }
+
+  #refuseVarying(name: string, runs: readonly OrderRun[], masks: Masks): void {
+    const [first] = runs as [OrderRun];
+    const odd = runs.find(({ told }) => told.map(answerOf).join() !== first.told.map(answerOf).join());
+    if (odd !== undefined)
+      throw this.#refusal(
+        `its serial runs differ: first ${toldInWords(first.told)}, then ${toldInWords(odd.told)}`,
+        false,
+      );
+    if (masks.differ(runs.map(({ changes }) => changes.filter(({ kind }) => kind === 'call' || kind === 'mail'))))
+      throw new Halt('not-repeatable', `the serial runs of ${name} differ in their outside calls`);
+  }
+
+  #refuseRemembering(first: OrderRun, second: OrderRun): void {
+    const route = rememberingRoute(first.calls, second.calls);
+    if (route === undefined || this.#context.sameStart.obstacle !== undefined) return;
+    throw new Halt(
+      'not-repeatable',
+      `the handler of ${route} remembers a run that a restore has undone, and so prevents effects; let the stand-in's \`idempotency\` recognise repeated requests, or let it tell orders apart by a t.id()`,
+    );
+  }
+
+  #refusal(text: string, isRepeat: boolean): Halt {
+    const { obstacle } = this.#context.sameStart;
+    const advice =
+      obstacle === undefined || isRepeat
+        ? ''
+        : `; the stores are not restored, since ${obstacle}, so the journey must make what is raced for, with fresh ids`;
+    return new Halt('not-repeatable', text + advice);
+  }
+
+  async #run(learned: Learned, race: Race, order: readonly Side[], lateness?: Lateness): Promise<OrderRun> {
+    const run = (): Promise<OrderRun> =>
+      this.#play({ learned, retries: false, schedule: { race, order, points: [] } }, lateness);
+    return race.repeated === undefined ? this.#context.sameStart.around(run) : run();
+  }
+
+  async #play(
+    attempt: Attempt & Required<Pick<Attempt, 'schedule'>>,
+    lateness: Lateness | undefined,
+  ): Promise<OrderRun> {
+    const context = this.#context;
+    const { instance, changeLog, masks } = context;
+    const { learned, schedule } = attempt;
+    const isRepeat = schedule.race.repeated !== undefined;
+    const { standIns } = instance.system;
+    const [earlierCalls, earlierMistakes] = [standIns.calls.length, standIns.mistakes.length];
+    let before: readonly Change[] = [];
+    const look = async (): Promise<void> => {
+      if (schedule.order.length === 1) before = await changeLog.read();
+    };
+    const { visit, played, missed } = await visitInRace(instance, learned, schedule, look);
+    const isWhole = !isRepeat && schedule.order.length === 2;
+    const busy = isWhole ? undefined : await instance.settle();
+    const problem = isWhole
+      ? await problemOf(instance, visit, 'plain')
+      : (standIns.mistakes[earlierMistakes] ?? busy?.text ?? missed ?? visit.mistake);
+    await lateness?.untilComplete(instance.system.settler, async () => masks.compared(await changeLog.read()));
+    await awaitCalm(instance, Math.max(isRepeat ? 0 : learningCalmMs.warm, learned.pauseMs));
+    const { changes, late } = await readChanges(context, attempt, visit);
+    recordLate(context, late);
+    changeLog.close(lateness ? undefined : { owner: attempt, changes, ids: visit.ids });
+    if (problem !== undefined || played === undefined)
+      throw new Halt('not-repeatable', `it fails one after the other: ${problem ?? missed}`);
+    const isOwn = ({ table, key }: Change): boolean =>
+      !late.some(({ change }) => change.table === table && change.key === key);
+    const holds = !isRepeat || (await this.#holds(visit));
+    const trace = traceIn(instance.seams.seen, ...played.first);
+    const calls = standIns.calls.slice(earlierCalls);
+    return {
+      visit,
+      changes,
+      calls,
+      trace,
+      holds,
+      told: played.told,
+      before: withNames(before.filter(isOwn), visit.ids),
+    };
+  }
+
+  async #holds(visit: Visit): Promise<boolean> {
+    const { instance, source } = this.#context;
+    if (!source.checksEverything)
+      return ((await instance.seams.without(() => visit.check?.()))?.is ?? 'held') === 'held';
+    const problem = await awaitCheck(instance, visit);
+    if (problem !== undefined) throw new CheckBrokenForGood('not-repeatable', `one after the other, ${problem}`);
+    return true;
+  }
+}
+
+const toldInWords = (told: Answers | undefined): string =>
+  (told ?? []).flatMap((steps) => steps?.slice(-1).map(stepInWords) ?? []).join(' and ');
+
+/** Without the requests that only some runs have. */
+function steadyTraceOf(runs: readonly OrderRun[]): Trace {
+  const { trace } = runs.at(-1) as OrderRun;
+  const requests = trace.requests.filter(({ key, occurrence }) =>
+    runs.every((run) => run.trace.requests.some((one) => one.key === key && one.occurrence === occurrence)),
+  );
+  return { ...trace, requests };
+}

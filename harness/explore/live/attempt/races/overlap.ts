@@ -1,0 +1,130 @@
+/** The first half of an attempt in which one write waits for a worker. See `explore/races/overlaps.ts`. */
+import type { RequestView } from '../../../../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
+import { deferred } from '../../../../../core/util/deferred.ts';
+import { msOf } from '../../../../../core/util/nanoseconds.ts';
+import { clients } from '../../../../../nemesis/index.ts';
+import { delayMs, pollMs, raceMs, requestWaitMs } from '../../../../run/stage/patience.ts';
+import { type Overlap, traceIn } from '../../../logic/index.ts';
+import type { Learned } from '../../learn/index.ts';
+import type { Instance } from '../../system/index.ts';
+import type { Injected } from '../inject.ts';
+import { Story } from './story.ts';
+
+export async function visitWithOverlap(instance: Instance, learned: Learned, overlap: Overlap): Promise<Injected> {
+  const { plane, settler, clock, signal } = instance.system;
+  const { background } = settler.activity;
+  const { held, nth, awaited, counts, actors, withinMs = delayMs } = overlap;
+  const signature = background.signatureOf(awaited);
+  const story = new Story(actors, instance);
+  const release = deferred();
+  const now = {
+    alike: 0,
+    hasCome: false,
+    hasEnded: false,
+    activeAt: 0,
+    hit: undefined as RequestView | undefined,
+    releasedAt: Number.POSITIVE_INFINITY,
+  };
+  const isHeld = (request: RequestView): boolean => {
+    const seam = instance.seams.seamOf(request);
+    const isAlike =
+      seam?.from === held.from && seam.to === held.to && seam.name === held.name && request.shape === held.view?.shape;
+    return isAlike && ++now.alike === nth;
+  };
+  const note = (record: TrafficRecord): void => {
+    const isFruitful =
+      background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
+    if (
+      (record.from === clients && !(counts === 'meanwhile' && isFruitful)) ||
+      (background.includes(record) && !isFruitful)
+    )
+      return;
+    const isDuringHold =
+      now.hit !== undefined && record.receivedAt !== now.hit.receivedAt && record.endedAt < now.releasedAt;
+    now.hasCome ||= isFruitful && (counts === 'work' || isDuringHold);
+    now.activeAt = clock.now();
+    const isOfHolder = counts === 'meanwhile' ? now.hit !== undefined : instance.roleOf(record.from) === held.from;
+    const isOfOther = isDuringHold || (counts === 'work' && (isFruitful || !isOfHolder));
+    if (isOfOther || isOfHolder) story.did(isOfOther ? 1 : 0, record, record);
+  };
+  const stops = [
+    plane.onTraffic(note),
+    plane.addRule({
+      id: 'overlap',
+      decide(request) {
+        if (now.hit !== undefined && counts === 'poll' && !now.hasCome && background.signatureOf(request) === signature)
+          Object.assign(now, { hasCome: true, activeAt: clock.now() });
+        if (!isHeld(request)) {
+          const { from, to } = instance.seams.seamOf(request) ?? {};
+          // Work that came before this write is an earlier step's.
+          if (now.hit === undefined && from === held.from && to === overlap.via && request.mayWrite)
+            now.hasCome = false;
+          return undefined;
+        }
+        Object.assign(now, { hit: request, activeAt: clock.now() });
+        instance.polls.isSuspended = true;
+        story.waits(0);
+        return { label: 'held', does: 'hold', until: release.promise };
+      },
+    }),
+  ];
+  const hold = async (): Promise<void> => {
+    const isWaiting = (): boolean => now.hit === undefined;
+    await settler.waitWhile(() => isWaiting() && !now.hasEnded, Number.POSITIVE_INFINITY, signal);
+    await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(held.atMs), learned.pauseMs), signal);
+    if (now.hit === undefined) return;
+    if (counts === 'work again') disconnect(instance, now.hit.edge.from, instance.roleOf(awaited.to));
+    const { gapMs } = traceIn(learned.seams, awaited.endedAt, learned.seams.at(-1)?.record?.endedAt ?? 0);
+    const since = (at: number): number => msOf(clock.now() - at);
+    const hitAt = now.hit.receivedAt;
+    while (!now.hasCome && since(hitAt) < Math.min(delayMs, withinMs + raceMs.silence(0)))
+      await clock.sleep(pollMs, signal);
+    while (now.hasCome && since(now.activeAt) < raceMs.silence(gapMs) && since(hitAt) < delayMs)
+      await clock.sleep(pollMs, signal);
+  };
+  const letGo = (): void => {
+    now.releasedAt = clock.now();
+    instance.polls.isSuspended = false;
+    story.goesOn(0);
+    release.resolve();
+  };
+  instance.seams.begin();
+  try {
+    const visiting = instance
+      .visit(learned.name, { retries: false })
+      .finally(() => Object.assign(now, { hasEnded: true }));
+    const [visit, hasMet] = await Promise.all([
+      visiting,
+      hold()
+        .then(() => now.hasCome)
+        .finally(letGo),
+    ]);
+    settler.activity.markChanged();
+    if (now.hit !== undefined) await settler.activity.untilQuiet(raceMs.calm, signal);
+    story.ends(0, visit.steps);
+    return {
+      visit: { ...visit, mayRetry: false },
+      story,
+      ...(now.hit === undefined && { missed: `${held.request} did not come` }),
+      ...(now.hit !== undefined &&
+        !hasMet && {
+          apart: `they never overlapped, since no ${counts === 'poll' ? 'other poll' : counts === 'meanwhile' ? awaited.name : 'delivery'} came meanwhile`,
+        }),
+    };
+  } finally {
+    for (const stop of stops) stop();
+  }
+}
+
+/** The broker delivers again what was not acknowledged on a connection that has ended. */
+function disconnect({ system, roleOf }: Instance, consumer: string, broker: string): void {
+  const stop = system.plane.breakConnections({
+    direction: 'request',
+    afterBytes: 0,
+    oneWay: false,
+    chooses: ({ edge, isNew }) => !isNew && edge.from === consumer && roleOf(edge.to) === broker,
+    broke: () => undefined,
+  });
+  stop();
+}

@@ -1,0 +1,115 @@
+/**
+ * Sends the customer's reads again, once the stores have been judged. A read may fill a cache, or complete the very
+ * write that the fault has lost. So the stores are not judged again, and reading back can only raise a finding.
+ */
+
+import { lookPauseMs, noteAfterMs } from '../../../run/stage/patience.ts';
+import type { Assessment, Observation } from '../../logic/index.ts';
+import { namesOf, type Readings, type UsualReads } from '../learn/index.ts';
+import type { Reads } from '../sources/index.ts';
+import type { LateChange } from '../system/index.ts';
+import type { Attempt, AttemptContext, Outcome } from './types.ts';
+
+export interface WithReads extends Outcome {
+  /** Absent: nothing was read back, or it shows nothing that the stores don't. */
+  readonly oddReadings?: Readings;
+}
+
+/** The first read may start a refresh of the cache, and each connection of a pool may be broken. */
+const triesLeast = { usual: 3, failing: 12 };
+
+export async function readBack(context: AttemptContext, attempt: Attempt, outcome: Outcome): Promise<WithReads> {
+  const { activity } = context.instance.system.settler;
+  const { visit, seen, compared, missed, mistake } = outcome;
+  const usual = attempt.learned.reads?.usual;
+  if (usual === undefined || visit.reads === undefined || seen.busy !== undefined) return outcome;
+  const isJudged = (missed ?? mistake) === undefined && compared.told !== 'another answer';
+  const hasReads = isJudged && usual.requestsOf(visit.reads).size > 0;
+  if (!hasReads) return outcome;
+  const { changesWhileReading } = activity;
+  const readings = await readUntilLasting(context, attempt, outcome, usual, visit.reads);
+  const hasCausedWork = activity.changesWhileReading > changesWhileReading;
+  if (hasCausedWork) activity.markChanged();
+  const mayHaveChanged = hasCausedWork || usual.changed.size > 0;
+  const late = mayHaveChanged ? await changesAfter(context, usual, { ...attempt, beganMs: outcome.beganMs }) : [];
+  const assessed = assessWith(context, outcome, usual, readings);
+  return {
+    ...withAssessment(outcome, assessed),
+    late: [...outcome.late, ...late],
+    ...(isNews(assessed, outcome) && { oddReadings: readings }),
+  };
+}
+
+export interface Assessed extends Assessment {
+  readonly seen: Observation;
+}
+
+export function assessWith(
+  { oracle }: AttemptContext,
+  outcome: Outcome,
+  usual: UsualReads,
+  readings: Readings,
+): Assessed {
+  const seen = { ...outcome.seen, readBack: { reads: usual.compare(readings), hasAged: outcome.hasAged } };
+  return { ...oracle.assess(seen), seen };
+}
+
+export const withAssessment = (outcome: Outcome, { finding, seen, oddReads = [] }: Assessed): Outcome => ({
+  ...outcome,
+  finding,
+  seen,
+  oddReads,
+});
+
+/** Harm counts also behind a finding of the stores, which an accept file may take away later. */
+const isNews = ({ oddReads = [] }: Assessment, ofStores: Outcome): boolean =>
+  oddReads.some(({ is }) => is !== 'other' || ofStores.finding === undefined);
+
+/** An index may lag. So what is odd must last for a horizon, as in the stores. */
+async function readUntilLasting(
+  context: AttemptContext,
+  { mode }: Attempt,
+  outcome: Outcome,
+  usual: UsualReads,
+  reads: Reads,
+): Promise<Readings> {
+  const { instance, lasting } = context;
+  const { settler, clock, signal } = instance.system;
+  const wait = settler.beginWait();
+  for (let tries = 1; ; tries += 1) {
+    const { seen, calmMs, isOverdue } = await wait.look(() => instance.seams.without(() => usual.read(reads)));
+    const assessed = assessWith(context, outcome, usual, seen);
+    if (!isNews(assessed, outcome)) return seen;
+    const key = JSON.stringify(assessed.oddReads);
+    const isKnown = mode === undefined && lasting.has(key);
+    const leftMs = Math.min(settler.horizonMs, isKnown ? noteAfterMs : settler.horizonMs) - calmMs;
+    const isFailing = assessed.oddReads?.some(({ is }) => is === 'failing');
+    if ((leftMs <= 0 || isOverdue) && tries >= triesLeast[isFailing ? 'failing' : 'usual']) {
+      lasting.add(key);
+      return seen;
+    }
+    // The pauses grow, so that no rate limit is met.
+    await clock.sleep(Math.min(lookPauseMs.first * 2 ** tries, Math.max(leftMs, lookPauseMs.max)), signal);
+  }
+}
+
+/** What the reads have changed is nobody's effect. Anything else that has changed meanwhile is late. */
+async function changesAfter(
+  { instance, changeLog, masks, oracle }: AttemptContext,
+  usual: UsualReads,
+  attempt: Attempt,
+): Promise<readonly LateChange<Attempt>[]> {
+  const { settler, clock } = instance.system;
+  await settler.activity.outlastEchoes();
+  await instance.settle();
+  const changes = await changeLog.read();
+  changeLog.close();
+  return changes
+    .filter((change) =>
+      oracle
+        .withoutSuspects(masks.effectsOf([change]))
+        .flatMap(namesOf)
+        .some((name) => !usual.changed.has(name)),
+    )
+    .map((change) => ({ change, owner: changeLog.ownerOf(change) ?? attempt, at: clock.now() }));
+}

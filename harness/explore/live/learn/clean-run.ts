@@ -1,0 +1,184 @@
+/** One run of a journey without faults, until its work is done. */
+
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import { isBrokenStep } from '../../../run/stage/broken-steps.ts';
+import { learningCalmMs } from '../../../run/stage/patience.ts';
+import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withNames } from '../../logic/index.ts';
+import type { Reads, Visit } from '../sources/index.ts';
+import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
+import type { Lateness } from './lateness.ts';
+import { lookAfterEachWrite } from './path.ts';
+
+export interface LearningContext {
+  readonly instance: Instance;
+  readonly changeLog: ChangeLog<unknown>;
+  readonly masks: Masks;
+  /** Gets the visit of each warm-up, as soon as that has ended. */
+  onFirstVisit?(visit: Visit): void;
+}
+
+/**
+ * `paced`: with a pause before each step, which leaves no abandoned order behind, as a stop would. `traced`: paced, and
+ * with a look after each write.
+ */
+export type RunMode = 'cold' | 'plain' | 'paced' | 'traced';
+
+export interface CleanRun {
+  readonly visit: Visit;
+  readonly ms: number;
+  /** Something changed after the system had become quiet. */
+  readonly wentOn: boolean;
+  readonly seams: readonly SeenSeam[];
+  readonly changes: readonly Change[];
+  /** Before each step, if it was paced. */
+  readonly earlier: readonly (readonly Change[])[];
+  readonly readsBefore: readonly (Reads | undefined)[];
+  /** After each write, if it was traced. */
+  readonly path: readonly { readonly changes: readonly Change[]; readonly isOfOneTransaction: boolean }[];
+}
+
+/** Is awaited before the step with this position, once the system is quiet. `changes`: of the run so far. */
+export type Pause = (at: number, reads: Reads, changes: readonly Change[]) => Promise<void>;
+
+interface Extras {
+  readonly onPause?: Pause | undefined;
+  /** While this holds of the seams so far, the run goes on, for a horizon at most. */
+  readonly awaits?: (seams: readonly SeenSeam[]) => boolean;
+}
+
+const coldTriesMax = 4;
+
+export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
+  hasOverlap
+    ? '; its steps overlap by chance, so put them into t.race({ ann: …, bob: … }), which schedules and judges them'
+    : '';
+
+const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
+
+export async function runClean(
+  context: LearningContext,
+  name: string,
+  mode: RunMode,
+  lateness?: Lateness,
+  { onPause, awaits = () => false }: Extras = {},
+): Promise<CleanRun> {
+  const { instance, changeLog, masks } = context;
+  const { settler, signal, clock } = instance.system;
+  const beganAt = clock.now();
+  const earlier: (readonly Change[])[] = [];
+  const path: CleanRun['path'][number][] = [];
+  let lastStep = '';
+  let pausing = Promise.resolve();
+  const readsBefore: (Reads | undefined)[] = [];
+  const pause = async (readsSoFar?: () => Promise<Reads>): Promise<void> => {
+    await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
+    const changes = await changeLog.read();
+    const reads = await readsSoFar?.();
+    if (reads !== undefined) await onPause?.(earlier.length, reads, changes);
+    earlier.push(changes);
+    readsBefore.push(reads);
+  };
+  const beforeStep = (step: string, readsSoFar?: () => Promise<Reads>): Promise<void> => {
+    if (!repeatsRead(step, lastStep)) pausing = pausing.then(() => pause(readsSoFar));
+    lastStep = step;
+    return pausing;
+  };
+  const isPaced = mode === 'paced' || mode === 'traced';
+  const look = async (isOfOneTransaction: boolean): Promise<void> =>
+    void path.push({ changes: await changeLog.read(), isOfOneTransaction });
+  const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
+  instance.seams.begin();
+  instance.names.run = mode === 'cold' ? 'warm-up' : 'without faults';
+  let visit: Visit;
+  let wentOn: boolean;
+  try {
+    visit = await instance.visit(name, { retries: true, isFaultFree: true, ...(isPaced && { beforeStep }) });
+    // A server may listen long before it has loaded the application.
+    for (let left = coldTriesMax - 1; mode === 'cold' && left > 0 && visit.steps.some(isTimedOut); left -= 1) {
+      await instance.settle();
+      visit = await instance.visit(name, { retries: true, isFaultFree: true });
+    }
+    if (mode === 'cold') context.onFirstVisit?.(visit);
+    const problem = await problemOf(instance, visit, mode);
+    if (problem !== undefined)
+      throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
+    await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
+    await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
+    const { changedAt } = settler.activity;
+    const mayPause = mode === 'cold' || (lateness !== undefined && lateness.goesOnAfterQuiet !== false);
+    await awaitCalm(instance, mayPause ? learningCalmMs.cold : learningCalmMs.warm);
+    wentOn = settler.activity.changedAt !== changedAt;
+    if (lateness !== undefined && mode !== 'cold') lateness.goesOnAfterQuiet ||= wentOn;
+  } finally {
+    instance.names.run = undefined;
+    await stopLooking?.();
+  }
+  const changes = await changeLog.read(visit.ids);
+  changeLog.close();
+  const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
+  return {
+    visit,
+    wentOn,
+    ms: msOf(clock.now() - beganAt),
+    seams: instance.seams.seen,
+    changes,
+    earlier: earlier.map(named),
+    readsBefore,
+    path: path.map((one) => ({ ...one, changes: named(one.changes) })),
+  };
+}
+
+export async function problemOf(instance: Instance, visit: Visit, mode: RunMode): Promise<string | undefined> {
+  const unsettled = await instance.settle();
+  // A heartbeat or a long poll may begin with the first customer. The horizon after the warm-ups learns it.
+  const busy = mode === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
+  const hasFailed = visit.mistake !== undefined || visit.steps.some(isBrokenStep);
+  // What follows a step that was not ok often fails only for that reason.
+  const odd = hasFailed ? visit.steps.find(({ outcome }) => outcome !== 'ok') : undefined;
+  const broken = visit.steps.find(isBrokenStep);
+  const later = broken === undefined || broken === odd ? '' : `, and later ${stepInWords(broken)}`;
+  const advice = odd && isTimedOut(odd) ? '; if it is only slow, raise --op-deadline' : '';
+  const why = [visit.firstError, visit.mistake && `then ${visit.mistake}`].filter(Boolean).join('; ');
+  const dead = instance.crashes.filter(({ how }) => how === 'died').map(({ node }) => node);
+  return (
+    instance.system.standIns.mistakes[0] ??
+    (odd && `${stepInWords(odd)}${later}${why && `: ${why}`}${advice}`) ??
+    visit.mistake ??
+    (busy && `the system never became quiet: ${busy.text}`) ??
+    (dead.length > 0 ? `${dead.join(', ')} ended` : undefined) ??
+    // The warm-up of a journey with a race ends before that.
+    (mode === 'cold' && visit.actors ? undefined : await awaitCheck(instance, visit))
+  );
+}
+
+/** Resolves with what is wrong if the journey's check doesn't come to hold. */
+export async function awaitCheck(instance: Instance, visit: Visit): Promise<string | undefined> {
+  for (const wait = instance.system.settler.beginWait(); ; await instance.settle()) {
+    const { seen, isHorizonOver, isOverdue } = await wait.look(() =>
+      instance.seams.without(async () => visit.check?.()),
+    );
+    if (seen === undefined || seen.is === 'held') return undefined;
+    if (seen.is === 'error' || isHorizonOver || isOverdue) return `its check says: ${seen.message}`;
+    await wait.pause();
+  }
+}
+
+export async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
+  const { clock, settler } = instance.system;
+  let seen = -1;
+  for (let left = learningCalmMs.rounds; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
+    seen = settler.activity.changedAt;
+    await clock.sleep(calmMs - msOf(clock.now() - seen));
+    if ((await instance.settle()) !== undefined) return;
+  }
+}
+
+/** What a failed run has left must not count as the next one's. Resolves with whether the system is fit to go on. */
+export async function forgetLastRun({ instance, changeLog }: LearningContext): Promise<boolean> {
+  if (instance.system.standIns.mistakes.length + instance.crashes.length > 0 || (await instance.settle())) return false;
+  await awaitCalm(instance, learningCalmMs.cold);
+  await changeLog.read();
+  changeLog.close();
+  return true;
+}

@@ -1,0 +1,95 @@
+/**
+ * Learns what the reads of a journey show in its states. It comes after all other runs of the journey, because reads
+ * have effects. Each earlier state gets customers of its own: one that had read in an earlier state would have filled a
+ * cache. They finish their journeys, since an abandoned order would wake a sweeper later.
+ */
+
+import { isRead } from '../../../load/journeys/is-read.ts';
+import { type Change, withoutPolls } from '../../logic/index.ts';
+import type { Reads } from '../sources/index.ts';
+import { isUnrepeatable } from '../system/index.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, type Pause, runClean } from './clean-run.ts';
+import type { Lateness } from './lateness.ts';
+import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
+import { UsualReads } from './usual-reads.ts';
+import type { FaultFreeRuns } from './variation.ts';
+
+export interface LearnedReads {
+  readonly usual: UsualReads;
+  /**
+   * Tables and columns that mere reads change. The first are not compared, and a difference in the others is a
+   * question.
+   */
+  readonly bookkeeping: readonly string[];
+  readonly suspected: readonly string[];
+  /** Columns that have changed within a horizon after a read. They are not compared, and each is a question. */
+  readonly late?: readonly string[];
+}
+
+interface Runs extends FaultFreeRuns {
+  readonly paced: readonly CleanRun[];
+  readonly lateness: Lateness;
+}
+
+/** Each costs two runs. */
+const earlierStatesMax = 4;
+
+/** `undefined`: the journey has no reads that could be sent again, or nothing else. */
+export async function learnReads(context: LearningContext, runs: Runs): Promise<LearnedReads | undefined> {
+  const { name, warmUp, plain, paced, lateness } = runs;
+  const steps = withoutPolls(plain[0].visit.steps);
+  const writes = steps.flatMap((step, at) => (isRead(step.name) ? [] : at));
+  const customers = [warmUp, ...plain, ...paced].flatMap(({ visit }) =>
+    visit.reads ? { visit, reads: visit.reads } : [],
+  );
+  if (customers.length === 0 || writes.length === 0) return undefined;
+  const all = customers.map(({ reads }) => reads);
+  const usual = new UsualReads(all, steps.length + 1, (table) => context.masks.leavesOut(table));
+  const effects = await learnReadEffects(context, usual, customers.slice(-2), paced[0]);
+  if (usual.names.length === 0) return { usual, ...effects };
+
+  // The warm-up is older than a horizon, so what changes with time is masked.
+  await changesBy(context, async () => {
+    for (const reads of all) usual.learn(await usual.read(reads));
+  });
+  const runWith = (onPause?: Pause): Promise<CleanRun | undefined> =>
+    runClean(context, name, onPause ? 'paced' : 'plain', lateness, { onPause }).catch(async (error: unknown) => {
+      if (isUnrepeatable(error) && (await forgetLastRun(context))) return undefined;
+      throw error;
+    });
+  for (const write of writes.slice(-earlierStatesMax).reverse()) {
+    // A step that only reads leaves the state as it is.
+    const first = (writes.findLast((at) => at < write) ?? -1) + 1;
+    const states = Array.from({ length: write - first + 1 }, (_, at) => first + at);
+    const soFar = paced[0]?.readsBefore[write];
+    if (soFar !== undefined && usual.requestsOf(soFar).size === 0) break;
+    const onPause: Pause = async (at, reads, before) => {
+      if (at === write) await readInPause(context, usual, reads, states, before);
+    };
+    await runWith(onPause);
+    await runWith(onPause);
+  }
+  // The others were read at one moment, and so have all seen the same of what customers share.
+  const last = (await runWith())?.visit.reads;
+  if (last !== undefined) await changesBy(context, async () => usual.learn(await usual.read(last)));
+  const late = runs.hasLateWork && last !== undefined ? await learnLateCounts(context) : [];
+  return { usual, ...effects, late };
+}
+
+async function readInPause(
+  { instance, changeLog }: LearningContext,
+  usual: UsualReads,
+  reads: Reads,
+  states: readonly number[],
+  before: readonly Change[],
+): Promise<void> {
+  const { settler, signal } = instance.system;
+  const readings = await instance.seams.without(() => usual.read(reads));
+  for (const state of states) usual.learn(readings, state);
+  settler.activity.markChanged();
+  await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
+  const textOf = ({ table, key, cells }: Change): string => JSON.stringify([table, key, ...cells]);
+  const known = new Set(before.map(textOf));
+  const changes = (await changeLog.read()).filter((change) => !known.has(textOf(change)));
+  for (const name of changes.flatMap(namesOf)) usual.changed.add(name);
+}

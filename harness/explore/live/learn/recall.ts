@@ -1,0 +1,105 @@
+/**
+ * Takes over what another lane or an earlier exploration has learned. That needs evidence: after a warm-up, a run of
+ * each journey without faults must have the same responses, requests, effects and reads. No result of a trial is kept,
+ * since a changed `catch` block leaves all of that as it was.
+ */
+import { minus, type SeenSeam, seamName } from '../../logic/index.ts';
+import { isUnrepeatable } from '../system/index.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
+import { Lateness } from './lateness.ts';
+import { type Learned, type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
+import { changesBy } from './read-effects.ts';
+import { UsualReads } from './usual-reads.ts';
+import { toldIn } from './variation.ts';
+
+export interface Recalled {
+  readonly lessons: Lessons;
+  /** The directory of an earlier exploration. Absent: they are those of the first lane. */
+  readonly from?: string;
+}
+
+/** The second customer of an instance may still fill a cache, or open a connection. */
+const runsMax = 3;
+
+/** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
+export async function recall(context: LearningContext, lessons: Lessons): Promise<Learning | string> {
+  const { instance, changeLog, masks } = context;
+  instance.names.adopt(lessons.names);
+  const undo = [
+    masks.adopt(lessons.masks),
+    changeLog.idle.adopt(lessons.idle),
+    instance.system.settler.activity.background.adopt(lessons.background),
+  ];
+  const journeys = await agreeing(context, lessons).catch(async (error: unknown) => {
+    if (isUnrepeatable(error) && (await forgetLastRun(context))) return error.message;
+    throw error;
+  });
+  if (typeof journeys !== 'string') return learningOf(lessons, journeys);
+  for (const one of undo) one();
+  return journeys;
+}
+
+async function agreeing(context: LearningContext, lessons: Lessons): Promise<readonly Learned[] | string> {
+  for (const name of lessons.racing.keys()) await runClean(context, name, 'cold');
+  const journeys: Learned[] = [];
+  for (const lesson of lessons.journeys) {
+    const { name } = lesson.learned;
+    const lateness = Lateness.of(lesson.lateness, context.masks);
+    await runClean(context, name, 'cold', lateness);
+    // A count that is flushed on a timer is not compared, so nothing else waits for its write.
+    const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson) !== undefined;
+    let learned: Learned | string = '';
+    for (let left = runsMax; left > 0 && typeof learned === 'string'; left -= 1) {
+      const run = await runClean(context, name, 'plain', lateness, { awaits });
+      learned = differenceOf(context, lesson, run) ?? (await withReads(context, lesson, run));
+    }
+    if (typeof learned === 'string') return `${name} ${learned}`;
+    journeys.push(learned);
+  }
+  return journeys;
+}
+
+/** Apart, since two workers may send their statements of one name in either order. */
+const textsOf = (seam: SeenSeam): readonly string[] => [
+  seamName(seam),
+  `${seamName({ ...seam, request: seam.name })}\n${seam.view?.shape ?? ''}`,
+];
+
+function goneFrom(seams: readonly SeenSeam[], lesson: Lesson): SeenSeam | undefined {
+  const seen = new Set(seams.flatMap(textsOf));
+  return lesson.learned.seams.find((seam) => !textsOf(seam).every((text) => seen.has(text)));
+}
+
+/** Completes a sentence about the journey. */
+function differenceOf({ masks }: LearningContext, lesson: Lesson, run: CleanRun): string | undefined {
+  const { learned, told } = lesson;
+  const { check, failedExit } = run.visit;
+  if (toldIn(run) !== told) return `now goes ${toldIn(run)}`;
+  if ((check !== undefined) !== learned.hasCheck) return 'has gained or lost its check';
+  if (failedExit?.name !== learned.failedExit?.name) return 'ends with another code';
+  const gone = goneFrom(run.seams, lesson);
+  if (gone !== undefined) return `no longer sends ${seamName(gone)} as it did`;
+  const known = new Set([...learned.seams, ...learned.unsteady].map(seamName));
+  const added = run.seams.find((seam) => !known.has(seamName(seam)));
+  if (added !== undefined) return `now sends ${seamName(added)}`;
+  const [effects, usual] = [masks.effectsOf(run.changes), learned.states.at(-1) ?? []];
+  const [other] = [...minus(effects, usual), ...minus(usual, effects)];
+  return other && `has other effects in ${other.table}`;
+}
+
+/** Resolves with what differs if they show something else now. */
+async function withReads(context: LearningContext, lesson: Lesson, { visit }: CleanRun): Promise<Learned | string> {
+  const { learned, reads } = lesson;
+  const customer = visit.reads;
+  if (reads === undefined) return learned;
+  if (customer === undefined) return 'has no reads';
+  const usual = UsualReads.of(reads.usual, customer);
+  let odd: string | undefined;
+  // What follows a read is learned anew on each instance.
+  await changesBy(context, async () => {
+    const all = usual.compare(await usual.read(customer));
+    odd = usual.names.find((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
+    await visit.check?.();
+  });
+  return odd === undefined ? { ...learned, reads: { ...reads, usual } } : `gets another response to ${odd}`;
+}

@@ -1,0 +1,53 @@
+import { expect, it } from 'vitest';
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { migratedExploration } from '../../../run/stored/earlier-explorations.ts';
+import { readRulings } from '../../logic/oracle/judge.ts';
+import { explorationOf } from '../../logic/verdict/exploration.ts';
+import type { Entry } from '../../logic/verdict/log.ts';
+import { plainShop } from '../test-support/blueprints.ts';
+import { exploreSimulated } from '../test-support/index.ts';
+import { logOf } from './earlier-logs.ts';
+
+/** As the first release of `explore` has stored a shard. */
+const stored = (...whys: (string | undefined)[]): Exploration => ({
+  ...{
+    horizonMs: 0,
+    trialsMs: 0,
+    acceptFile: '',
+    failures: [],
+    journeys: [],
+    endings: [],
+    masks: [],
+    doubts: [],
+    notices: [],
+  },
+  trials: whys.map((why, at) => ({
+    ...{ name: `trial ${at}`, journey: 'order', failures: [], endings: [], tries: 0, reached: 0 },
+    ...(why === undefined ? { status: 'made', isRequired: true } : { status: 'skipped', isRequired: false, why }),
+  })),
+});
+const other = 'it belongs to another shard';
+
+it('tells why the trials of an earlier exploration were left out', () => {
+  const { trials } = migratedExploration(stored('left out by --skip', other, 'only with --budget', undefined));
+  expect(trials.map(({ leftOutBy }) => leftOutBy)).toEqual(['flag', 'shard', undefined, undefined]);
+});
+
+it('still demands a trial that none of the earlier shards has made', () => {
+  const shards = [migratedExploration(stored(other, other)), migratedExploration(stored(undefined, other))] as const;
+  const joined: Entry = { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] };
+  expect(explorationOf([...shards.flatMap((shard) => logOf(shard, [])), joined]).trials).toMatchObject([
+    { status: 'made' },
+    { status: 'skipped', isRequired: true },
+  ]);
+});
+
+it.each([false, true])(
+  'makes of a stored exploration a log that has found the same (fail-fast: %s)',
+  async (failFast) => {
+    const shop = { ...plainShop, handOver: 'saga', mistake: 'fresh key', noise: ['crash', 'pooled column'] } as const;
+    const found = explorationOf((await exploreSimulated(shop, { failFast, rulings: readRulings('') })).log);
+    expect(found.endings).not.toEqual([]);
+    expect(explorationOf(logOf(found, []))).toEqual(found);
+  },
+);

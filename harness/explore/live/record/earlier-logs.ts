@@ -1,0 +1,68 @@
+/** Brings the log of an earlier version up to date. The file stays as it is. */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { migratedExploration } from '../../../run/stored/earlier-explorations.ts';
+import { runFiles } from '../../../run/stored/files.ts';
+import type { Entry, Fact, Log } from '../../logic/index.ts';
+
+/**
+ * `lines`: those of `trials.jsonl` after its settings. Before they were a log, each was a trial, and what the run had
+ * found stood only in `exploration.json`. A run that was killed lacks that.
+ */
+export function logIn(directory: string, lines: readonly object[]): Log {
+  if (lines.some((line) => 'is' in line)) return lines as Log;
+  const latest = new Map((lines as readonly Trial[]).map((trial) => [trial.name, trial]));
+  const held = [...latest.values()].filter((one) => one.status === 'made' && one.endings.length === 0 && !one.crashes);
+  const file = path.join(directory, runFiles.exploration);
+  if (!existsSync(file)) return [{ is: 'began', atMs: 0, settings: { horizonMs: 0, acceptFile: '' }, held }];
+  return logOf(migratedExploration(JSON.parse(readFileSync(file, 'utf8')) as Exploration), held);
+}
+
+/** A log that has found the same, and in which nothing is due. */
+export function logOf(stored: Exploration, held: readonly Trial[]): Log {
+  const { horizonMs, acceptFile, shards, ignored, rejected, commit, lanes, journeys, masks, trials } = stored;
+  const { doubts, notices, questions = [], withdrawn = [], needs = [], notCompared, unused, phasesMs } = stored;
+  const facts: readonly Fact[] = [
+    {
+      is: 'began',
+      settings: { horizonMs, acceptFile, ...defined({ shards, ignored, rejected, commit, lanes }) },
+      held,
+    },
+    { is: 'learned', journeys, masks },
+    { is: 'planned', trials: trials.map((trial) => ({ trial })) },
+    ...observationsIn(stored),
+    ...crashesIn(stored),
+    ...withdrawn.map((text) => ({ is: 'sighted', id: text, text }) as const),
+    ...doubts.map((text) => ({ is: 'doubt', text }) as const),
+    ...notices.map((text) => ({ is: 'notice', text }) as const),
+    ...questions.map((question) => ({ is: 'question', ...question }) as const),
+    { is: 'judged again', needs },
+    { is: 'closed', ...defined({ notCompared }) },
+    { is: 'ended', ...defined({ unused, phasesMs }) },
+  ];
+  const end: Entry = { is: 'end of trials', atMs: stored.trialsMs, ...(stored.isCutShort && { isLast: true }) };
+  return [...facts.map((fact) => ({ ...fact, atMs: 0 })), end];
+}
+
+/** Only the first trial of an ending has stored what it saw, so that stands for the others. */
+function observationsIn({ endings, trials }: Exploration): readonly Fact[] {
+  const ofEndings = endings.flatMap(({ isConfirmed, ...ending }, beganMs): readonly Fact[] => {
+    const of = { trial: ending.trial, retries: ending.retries, beganMs };
+    const names = trials.flatMap((trial) => (trial.endings.includes(ending.id) ? trial.name : []));
+    const observed = [...new Set([ending.trial, ...names])].map(
+      (trial) => ({ is: 'observed', ...of, trial, suspects: [], ending }) as const,
+    );
+    if (isConfirmed === undefined) return observed;
+    return [...observed, { is: 'checked', check: { is: 'confirmation', of }, ...(isConfirmed && { again: beganMs }) }];
+  });
+  const ofSuspects = trials.flatMap(({ name, suspects }): readonly Fact[] =>
+    suspects === undefined ? [] : [{ is: 'observed', trial: name, retries: false, beganMs: -1, suspects }],
+  );
+  return [...ofEndings, ...ofSuspects];
+}
+
+/** Their trials name them already. */
+const crashesIn = ({ crashes = [] }: Exploration): readonly Fact[] =>
+  crashes.map((crash) => ({ is: 'crashed', crash, node: crash.role, lifeMs: 0, visits: {} }));

@@ -1,0 +1,70 @@
+/** `trials.jsonl`: the settings of an exploration, then its log, an entry on each line. */
+
+import { appendFileSync, realpathSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { z } from 'zod';
+import { readJsonLines } from '../../../../core/history/index.ts';
+import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
+import { secretsOf } from '../../../run/secrets.ts';
+import { runFiles } from '../../../run/stored/files.ts';
+import { locatedConfig, storedConfig } from '../../../run/stored/project-paths.ts';
+import { maskedSettings, realSettings } from '../../../run/stored/unmasked.ts';
+import { type Earlier, type ExploreSettings, exploreOptionsSchema, type Log } from '../../logic/index.ts';
+import { logIn } from './earlier-logs.ts';
+
+const head = z.object({
+  config: resolvedConfigSchema,
+  workingDirectory: z.string().optional(),
+  options: exploreOptionsSchema,
+});
+
+/** Returns the function that adds entries. */
+export function openJournal(
+  directory: string,
+  { config, options }: Omit<ExploreSettings, 'done'>,
+  secrets = secretsOf(config),
+): (entries: Log) => void {
+  const append = (values: readonly object[]): void =>
+    appendFileSync(path.join(directory, runFiles.trials), values.map((value) => `${JSON.stringify(value)}\n`).join(''));
+  append([maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets)]);
+  return (entries) => append(secrets.shown(entries));
+}
+
+export interface Journal extends Omit<ExploreSettings, 'done'> {
+  readonly log: Log;
+}
+
+/** The settings stay masked unless they are to be `resumed`. */
+export async function readJournal(directory: string, purpose?: 'resumed'): Promise<Journal> {
+  try {
+    const { values } = await readJsonLines(path.join(directory, runFiles.trials), (value) => value as object);
+    const masked = head.parse(values[0]);
+    const { options, ...stored } = purpose === 'resumed' ? realSettings(directory, masked) : masked;
+    return { config: locatedConfig(stored, realpathSync(directory)), options, log: logIn(directory, values.slice(1)) };
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
+    const expected = `a run of \`harness explore\`, which has ${runFiles.trials}`;
+    throw new UsageError({ code: 'run-not-found', happened: `${directory} holds no exploration`, expected }, { cause });
+  }
+}
+
+const earlier = z.object({
+  journeys: z.array(z.looseObject({ name: z.string(), seams: z.array(z.looseObject({ request: z.string() })) })),
+  trials: z.array(z.looseObject({ name: z.string(), endings: z.array(z.string()) })),
+});
+
+/** For `--since`. It needs only this one file, so that a CI cache stays small. */
+export async function readEarlier(directory: string): Promise<Earlier> {
+  try {
+    return earlier.parse(
+      JSON.parse(await readFile(path.join(directory, runFiles.exploration), 'utf8')),
+    ) as unknown as Earlier;
+  } catch (cause) {
+    const expected = `a run of \`harness explore\`, which has ${runFiles.exploration}`;
+    throw new UsageError(
+      { code: 'run-not-found', happened: `--since ${directory} holds no exploration`, expected },
+      { cause },
+    );
+  }
+}

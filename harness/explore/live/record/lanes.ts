@@ -1,0 +1,82 @@
+/**
+ * Lanes are whole copies of the system, each explored by a process of its own. They take over what the first has
+ * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is
+ * left, and the order of the trials is kept.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { PreparedRun } from '../../../run/prepare/index.ts';
+import { digestOf, type ExploreSettings, entriesOf, type Log, labelOf, type PlannedTrial } from '../../logic/index.ts';
+import type { Recorder } from './recorder.ts';
+
+/** What the first lane knows of the others. */
+export interface OtherLanes {
+  /** They start even if the services change files of the project. */
+  readonly areAskedFor: boolean;
+  /** Is called before its system starts. */
+  begin(first: FirstLane): Promise<void>;
+  /** Is called before it learns. */
+  started(): void;
+  /** Is called once the trials are planned, with how long they would take in one lane. */
+  planned(expectedMs: number): void;
+  /** With the first. */
+  readonly count: number;
+  /** How many findings they have confirmed. */
+  readonly findings: number;
+  /** One of them has ended as invalid. */
+  readonly haveFound: boolean;
+  readonly leftovers: readonly string[];
+  soFar(): Promise<readonly LanePart[]>;
+  /** Resolves with what they have explored. `atOnce`: they are stopped. */
+  join(atOnce: boolean): Promise<readonly LanePart[]>;
+}
+
+export interface LanePart {
+  readonly log: Log;
+  /** After the first lane. */
+  readonly beganAfterMs: number;
+}
+
+export interface FirstLane {
+  readonly settings: Omit<ExploreSettings, 'done'>;
+  readonly recorder: Recorder;
+  readonly prepared: PreparedRun;
+  readonly directory: string;
+  /** The published ports that were called so far. */
+  readonly usedPorts: ReadonlySet<number>;
+  /** The folder of the claims, or `undefined` once it is clear that no other lane starts. */
+  shareAt(claims: string | undefined): void;
+  note(text: string): void;
+}
+
+/** Where a further lane keeps its run: beside the claims, in the run of the first. */
+export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
+  claims && lane && path.join(claims, '..', `lane-${lane.index}`);
+
+const trialsBeganMs = (log: Log): number => entriesOf(log, 'planned')[0]?.atMs ?? 0;
+
+/** With the times of its findings counted from the first trial of the first lane. */
+export function seenFrom(first: Log, { log, beganAfterMs }: LanePart): Log {
+  const lagMs = beganAfterMs + trialsBeganMs(log) - trialsBeganMs(first);
+  return log.map((entry) =>
+    entry.is === 'observed' && entry.ending
+      ? { ...entry, ending: { ...entry.ending, foundAfterMs: entry.ending.foundAfterMs + lagMs } }
+      : entry,
+  );
+}
+
+/** The schedules of a race go together, because they share what is learned of it. */
+export const claimOf = ({ name, journey, schedule }: PlannedTrial): string =>
+  schedule === undefined ? name : `${journey}: race ${labelOf(schedule.race)}`;
+
+/** Returns whether it is this lane's. */
+export function claim(claims: string, lane: number, what: string): boolean {
+  const file = path.join(claims, digestOf(what));
+  try {
+    writeFileSync(file, String(lane), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    return readFileSync(file, 'utf8') === String(lane);
+  }
+}

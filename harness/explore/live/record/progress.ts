@@ -1,0 +1,68 @@
+/** What the terminal shows of an exploration under way. */
+import { verdictOfEnding } from '../../../../core/evidence/exploration.ts';
+import { formatDuration } from '../../../../reports/index.ts';
+import {
+  type Entry,
+  type ExploreOptions,
+  entriesOf,
+  estimateIn,
+  explorationOf,
+  type Log,
+  standingIn,
+  toSendBack,
+  waitingIn,
+} from '../../logic/index.ts';
+
+export function progressOf(
+  log: Log,
+  { budgetMs }: ExploreOptions,
+  elapsedMs: number,
+  lanes: number,
+): readonly string[] {
+  if (entriesOf(log, 'planned').length === 0) return [];
+  const { total, done, more, leftMs } = estimateIn(log);
+  const isOver = entriesOf(log, 'end of trials').length > 0;
+  const ownMs = budgetMs === undefined ? leftMs / lanes : budgetMs - elapsedMs;
+  return [
+    `${done} of ${total} trials${more > 0 ? `, and ${more} more` : ''}`,
+    `${explorationOf(log).endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length} found`,
+    ...(isOver || ownMs <= 0 ? [] : [`about ${roughly(ownMs)} left`]),
+  ];
+}
+
+export const roughly = (ms: number): string =>
+  ms < 90_000 ? `${5 * Math.ceil(ms / 5000)} s` : formatDuration(60_000 * Math.ceil(ms / 60_000));
+
+/** For `--verbose`. `undefined`: this entry has concluded no trial. */
+export function resultAfter(entry: Entry, log: Log): string | undefined {
+  const isOwn = entry.is === 'tried' || (entry.is === 'untried' && entry.as.status === 'not reached');
+  if (!isOwn || waitingIn(log).includes(entry.trial)) return undefined;
+  const trial = explorationOf(log).trials.find(({ name }) => name === entry.trial);
+  return trial && `${trial.name}: ${trial.why ?? (trial.endings.join(', ') || 'held')}`;
+}
+
+/** `undefined`: this entry has confirmed no finding. */
+export function confirmedBy(entry: Entry, log: Log): string | undefined {
+  if (entry.is !== 'checked' || entry.check.is !== 'confirmation' || toSendBack(log) !== undefined) return undefined;
+  const { beganMs } = entry.check.of;
+  const id = standingIn(log).find((one) => one.beganMs === beganMs)?.ending.id;
+  const { endings, trials } = explorationOf(log);
+  const ending = endings.find((one) => one.id === id && verdictOfEnding(one) === 'invalid');
+  const failures = trials.find(({ name }) => name === ending?.trial)?.failures.map(({ inWords }) => inWords) ?? [];
+  return ending && `found, confirmed: when ${failures.join(', and ')}, ${ending.summary}`;
+}
+
+/** To write a report takes a moment, so it is done for each confirmation, and otherwise once in this time. */
+const reportEveryMs = 30_000;
+
+/** `ofOthers`: how many findings the other lanes have confirmed. */
+export function reportsDue(): (log: Log, ofOthers: number) => boolean {
+  let written = { atMs: 0, findings: 0 };
+  return (log, ofOthers) => {
+    const atMs = log.at(-1)?.atMs ?? 0;
+    const findings = ofOthers + entriesOf(log, 'checked').filter(({ check }) => check.is === 'confirmation').length;
+    if (findings === written.findings && atMs - written.atMs < reportEveryMs) return false;
+    written = { atMs, findings };
+    return true;
+  };
+}

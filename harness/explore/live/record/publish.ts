@@ -1,0 +1,60 @@
+/** Judges an exploration and stores it as a run, so that all reporters, `harness report` and `serve` know it. */
+
+import { writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { endings } from '../../../../checkers/endings/index.ts';
+import { composeVerdict } from '../../../../checkers/index.ts';
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { noEvidence } from '../../../../core/evidence/run.ts';
+import { type ReportInput, runReporters } from '../../../../reports/index.ts';
+import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../../config/index.ts';
+import type { RunIo } from '../../../run/io.ts';
+import { checkLimits } from '../../../run/judge/index.ts';
+import { type RunResult, writeReports } from '../../../run/judge/report.ts';
+import { countOperations, type Identity, identify } from '../../../run/judge/summary.ts';
+import { maskedResults, secretsOf } from '../../../run/secrets.ts';
+import { runFiles } from '../../../run/stored/files.ts';
+import { knownFileOf, readKnown, withoutKnown } from '../../logic/index.ts';
+
+export async function publish(
+  run: Identity,
+  exploration: Exploration,
+  io: RunIo,
+  leftovers: readonly string[] = [],
+): Promise<RunResult> {
+  writeFileSync(path.join(run.directory, runFiles.history), '');
+  return writeReports(run, await resultsOf(run, exploration, leftovers), io, leftovers);
+}
+
+/** For people and `--since`. The run doesn't count as finished. */
+export async function publishSoFar(run: Identity, exploration: Exploration, io: RunIo): Promise<void> {
+  const { config, registry, directory: runDirectory, secrets = secretsOf(config) } = run;
+  const doubt = `it is under way, or was killed; then go on with: harness explore --resume ${runDirectory}`;
+  const soFar = { ...exploration, doubts: [doubt, ...exploration.doubts], needs: [] };
+  const input = maskedResults(await resultsOf(run, soFar, []), secrets);
+  await writeFile(path.join(runDirectory, runFiles.exploration), `${JSON.stringify(input.evidence.exploration)}\n`);
+  const pages = config.reporters.filter((name) => name === 'html' || name === 'markdown');
+  const { colour, stdout, stderr } = io;
+  await runReporters(registry.reporters, pages, input, { runDirectory, colour, stdout, stderr });
+}
+
+async function resultsOf(run: Identity, found: Exploration, leftovers: readonly string[]): Promise<ReportInput> {
+  const { config } = run;
+  const exploration = readKnown(knownFileOf(found.acceptFile)).mark(found);
+  const evidence = { ...noEvidence, workload: config.workload, exploration };
+  const verdict = await composeVerdict(evidence, [endings], checkLimits);
+  const ofNew = await composeVerdict({ ...evidence, exploration: withoutKnown(exploration) }, [endings], checkLimits);
+  const exitCode = worstExitCode([
+    exitCodeForVerdict(ofNew.verdict, config),
+    ...leftovers.map(() => exitCodes.leftovers.code),
+  ]);
+  const summary = {
+    ...identify(run),
+    stats: countOperations([], 0, 0),
+    thresholds: [],
+    remarks: exploration.notices,
+    exitCode,
+  };
+  return { verdict, evidence, run: summary };
+}

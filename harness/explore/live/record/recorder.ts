@@ -1,0 +1,102 @@
+/** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
+import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
+import type { Remark } from '../../../run/remarks.ts';
+import {
+  digestOf,
+  type Entry,
+  entriesOf,
+  type Fact,
+  type Finding,
+  type Log,
+  type PlannedTrial,
+  withoutSentBack,
+} from '../../logic/index.ts';
+import type { Crash } from '../system/index.ts';
+import { stackIn } from './stack.ts';
+import { Timesheet } from './timesheet.ts';
+
+export interface RecorderOptions {
+  nowMs(): number;
+  note(text: string): void;
+  onEntry(entry: Entry, log: Log): void;
+}
+
+export class Recorder {
+  readonly timesheet: Timesheet;
+  readonly #options: RecorderOptions;
+  #log: Entry[] = [];
+  readonly #announced = new Set<string>();
+
+  constructor(options: RecorderOptions) {
+    this.#options = options;
+    this.timesheet = new Timesheet(options.nowMs);
+  }
+
+  /** Without what was sent back. */
+  get log(): Log {
+    return this.#log;
+  }
+
+  get nowMs(): number {
+    return this.#options.nowMs();
+  }
+
+  add(fact: Fact): void {
+    const entry = { ...fact, atMs: this.nowMs };
+    this.#log.push(entry);
+    if (fact.is === 'sent back' || fact.is === 'late') this.#log = [...withoutSentBack(this.#log)];
+    this.#options.onEntry(entry, this.#log);
+  }
+
+  doubt(text: string, causes?: Fact<'doubt'>['causes']): void {
+    this.add({ is: 'doubt', text, ...(causes && { causes }) });
+  }
+
+  doubtAtOnce(text: string): void {
+    this.announce({ name: text, text });
+    this.doubt(text);
+  }
+
+  notice(text: string): void {
+    // A precaution has the same notice for hundreds of trials.
+    if (!entriesOf(this.#log, 'notice').some((one) => one.text === text)) this.add({ is: 'notice', text });
+  }
+
+  remark(remarks: readonly Remark[]): void {
+    for (const { text, preventsValid } of remarks) this.add({ is: preventsValid ? 'doubt' : 'notice', text });
+  }
+
+  ask(questions: readonly Question[]): void {
+    for (const question of questions) {
+      this.announce(question);
+      this.add({ is: 'question', ...question });
+    }
+  }
+
+  /** Shows it at once, although it may yet settle itself. */
+  announce({ name, text }: Question): void {
+    if (!this.#announced.has(name)) this.#options.note(text);
+    this.#announced.add(name);
+  }
+
+  /** Shows a new ending. Returns how long after the first trial it was first shown. */
+  sight(finding: Finding, trial: PlannedTrial): number {
+    if (finding.ruling?.is === 'accepted') return 0;
+    const earlier = entriesOf(this.#log, 'sighted').find(({ id }) => id === finding.id);
+    if (earlier === undefined) {
+      const text = `when ${trial.failures.map(({ inWords }) => inWords).join(', and ')}, ${finding.summary}`;
+      this.add({ is: 'sighted', id: finding.id, text });
+      this.#options.note(`${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: ${text}`);
+    }
+    return (earlier?.atMs ?? this.nowMs) - (entriesOf(this.#log, 'planned')[0]?.atMs ?? 0);
+  }
+
+  /** Crashes with the same error in the same place have the same id. */
+  async crash({ node, role, exit, output, lifeMs, journeys }: Crash, trial: string | undefined): Promise<void> {
+    const stack = stackIn((await output) ?? []);
+    const id = digestOf([role, ...stack.slice(0, 2)].join('\n').replace(/\d+/g, ''));
+    const visits = Object.fromEntries([...groupBy(journeys, String)].map(([name, { length }]) => [name, length]));
+    this.add({ is: 'crashed', crash: { id, role, exit, stack }, ...(trial && { trial }), node, lifeMs, visits });
+  }
+}

@@ -1,0 +1,61 @@
+/** Writes the command and the test that repeat an exploration, or one trial of it. */
+import { inspect } from 'node:util';
+import { defaults, flagOf, type ResolvedConfig } from '../../../config/index.ts';
+import { ofLoad } from '../../../config/load-settings.ts';
+import { commandOf, partsOf, quoted } from '../../../config/replay-command.ts';
+import { withRelativePaths } from '../../../run/stored/project-paths.ts';
+import { type ExploreOptions, usualAcceptFile } from '../../logic/index.ts';
+
+function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {
+  const without: readonly string[] = [...ofLoad, 'seed', ...(hasNoTargetFile ? ['target'] : [])];
+  return partsOf(withRelativePaths(config), []).filter(([key, value]) => value !== undefined && !without.includes(key));
+}
+
+/**
+ * The options that shape each trial, under their names in `explore()`, unless they have their defaults. That is all
+ * which don't choose trials, so a new option is repeated without a change here.
+ */
+function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, string | boolean | readonly string[]>> {
+  const { command, hasNoTargetFile, budgetMs, only, skip, shard, lane, claims, since, ages, acceptFile, ...others } =
+    options;
+  return {
+    ...(acceptFile !== usualAcceptFile && { acceptFile }),
+    ...(!ages && { ageing: false }),
+    ...Object.fromEntries(Object.entries(others).filter(([, value]) => value !== undefined && value !== false)),
+  };
+}
+
+export function commandFor(config: ResolvedConfig, options: ExploreOptions, trial?: string): string {
+  const { command, only, skip, budgetMs, shard } = options;
+  const chosen = [
+    ...only.flatMap((pattern) => ['--only', pattern]),
+    ...skip.flatMap((pattern) => ['--skip', pattern]),
+    ...(config.failFast ? ['--fail-fast'] : []),
+    ...(budgetMs === undefined ? [] : ['--budget', `${budgetMs / 1000}s`]),
+    ...(shard === undefined ? [] : ['--shard', `${shard.index}/${shard.of}`]),
+  ];
+  const words = [
+    ...Object.entries(shapingOptionsOf(options)).flatMap(([key, value]) =>
+      typeof value === 'boolean'
+        ? `--${value ? '' : 'no-'}${flagOf(key)}`
+        : [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),
+    ),
+    ...(trial === undefined ? chosen : ['--only', trial]),
+    ...(command === undefined ? [] : ['--', ...command]),
+  ];
+  return [commandOf('explore', settingsOf(config, options)), ...words.map(quoted)].join(' ');
+}
+
+export function testFor(config: ResolvedConfig, options: ExploreOptions, journey: string, only: string): string {
+  const code = (value: unknown): string => inspect(value, { breakLength: Number.POSITIVE_INFINITY });
+  const { command, hasNoTargetFile } = options;
+  const { target = defaults.target, ...settings } = Object.fromEntries(settingsOf(config, options));
+  const own = { ...settings, ...shapingOptionsOf(options), only };
+  if (!hasNoTargetFile) return `seamproof(${code(target)}).explore(${code(command ?? journey)}, ${code(own)});`;
+  return [
+    `test(${code(only)}, { timeout: 300_000 }, async () => {`,
+    `  const { verdict, summary } = await explore(${code({ command, ...own })});`,
+    "  expect(verdict, summary).toBe('valid');",
+    '});',
+  ].join('\n');
+}

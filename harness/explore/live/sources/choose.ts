@@ -1,0 +1,67 @@
+/** Chooses what is explored. */
+import { UsageError } from '../../../config/index.ts';
+import { allJourneys } from '../../../load/journeys/workload.ts';
+import { withDefinitions } from '../../../run/own-definitions.ts';
+import { type PreparedRun, prepare, scriptedWorkloadOf } from '../../../run/prepare/index.ts';
+import type { Registry } from '../../../run/registry.ts';
+import { findTarget } from '../../../targets/index.ts';
+import type { ExploreOptions, ExploreSettings } from '../../logic/index.ts';
+import { codeSource } from './code.ts';
+import { commandSource, commandsIn } from './command/index.ts';
+import { scriptSource } from './script.ts';
+import type { JourneySource } from './source.ts';
+
+/** Throws a `UsageError` before anything starts. */
+export async function prepareSource(
+  { config, options }: ExploreSettings,
+  packaged: Registry,
+): Promise<{ prepared: PreparedRun; source: JourneySource }> {
+  const whole = await sourceOf({ config, options }, packaged);
+  // Under a name that no definition can have.
+  const workload = { ...whole.workload, name: '(explore)', journeys: [] };
+  const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
+  const prepared = await prepare({ ...config, workload: workload.name }, registry);
+  const source = { ...whole, journeys: chosenFrom(whole.journeys, options) };
+  return {
+    source,
+    prepared: {
+      ...prepared,
+      awaitsSilent: true,
+      workload: whole.workload,
+      config: { ...prepared.config, workload: whole.workload.name },
+    },
+  };
+}
+
+async function sourceOf(
+  { config, options }: Omit<ExploreSettings, 'done'>,
+  packaged: Registry,
+): Promise<JourneySource> {
+  if (options.command !== undefined)
+    return commandSource(await commandsIn(options.command, options), options.readBack?.split(' ') ?? []);
+  const registry = await withDefinitions(packaged, config);
+  const workload = registry.workloads.find(({ name }) => name === allJourneys);
+  if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
+  const target = await findTarget(config.target, registry);
+  const scripted = scriptedWorkloadOf(target, registry);
+  if (scripted?.scripts !== undefined) return scriptSource(scripted, scripted.scripts, target);
+  throw new UsageError({
+    code: 'unsupported-workload',
+    happened: 'the target has no journey to explore',
+    expected:
+      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
+  });
+}
+
+/** If every `--only` begins with a journey, the others need not even be learned. */
+function chosenFrom(journeys: readonly string[], { only }: ExploreOptions): readonly string[] {
+  const named = only.map((pattern) => /^([\w-]+):(?: |$)/.exec(pattern)?.[1]);
+  const unknown = named.find((name) => name !== undefined && !journeys.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError({
+      code: 'unknown-name',
+      happened: `there is no journey ${unknown}`,
+      expected: `one of these: ${journeys.join(', ')}`,
+    });
+  return named.length === 0 || named.includes(undefined) ? journeys : journeys.filter((name) => named.includes(name));
+}

@@ -1,0 +1,78 @@
+/** Explores the journeys that `defineJourney` has made. */
+import { type CheckOutcome, idLengths } from '../../../../core/evidence/journeys.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { type Performance, toldIn } from '../../../load/journeys/host/performance.ts';
+import type { JourneyOutline } from '../../../load/journeys/messages.ts';
+import type { Workload } from '../../../load/workloads/index.ts';
+import { askAll, type Check, checksOf, totalsOf } from '../../../run/stage/checks.ts';
+import { stageInThread } from '../../../run/stage/in-thread.ts';
+import { type Reads, readsOf } from './reads.ts';
+import type { JourneySource } from './source.ts';
+
+export function codeSource(
+  workload: Workload,
+  outlines: readonly JourneyOutline[],
+  stageOf = stageInThread,
+): JourneySource {
+  return {
+    workload,
+    journeys: outlines.map(({ name }) => name),
+    checksEverything: outlines.some(({ hasCheckAll }) => hasCheckAll),
+    async open(run, deployment) {
+      const stage = await stageOf(run, deployment);
+      const readsIn = async ({ record, reads = [], steps }: Performance): Promise<Reads> =>
+        readsOf(stage, reads, steps, await stage.performer('idsOf', record.key).catch(() => new Map()));
+      return {
+        stage,
+        isSparing: () => stage.host.isSparing,
+        async visit(name, { beforeStep, ...customer }) {
+          const outline = outlines.find((one) => one.name === name) as JourneyOutline;
+          const journey = await stage.host.perform(outline, {
+            race: () => Promise.resolve(),
+            ...customer,
+            ...(beforeStep && { beforeStep: (step, soFar) => beforeStep(step, () => readsIn(soFar)) }),
+            keepsReads: true,
+            isFaultFree: () => customer.isFaultFree === true,
+          });
+          const { key, words, thrown } = journey.record;
+          const checks = [...checksOf([journey]), ...totalsOf(outlines)];
+          const ask = async (some: readonly Check[]): Promise<CheckOutcome> => {
+            if (thrown !== undefined) return together([thrown]);
+            await askAll(run, stage, some);
+            return together(some.map(({ outcome }) => outcome));
+          };
+          const reads = await readsIn(journey);
+          return {
+            reads,
+            steps: toldIn(journey),
+            mayRetry: journey.mayRetry === true,
+            repeatable: [...journey.repeatable],
+            subject: { title: name, journey: key, words },
+            // A service may store the headers of a request.
+            ids: new Map([...reads.ids, ['journey-header', key.padEnd(idLengths.id, '0')]]),
+            ...defined({
+              actors: journey.actors && ([...journey.actors.keys()] as [string, string]),
+              hasOverlap: journey.hasOverlap,
+              firstError: journey.record.ok
+                ? undefined
+                : run.recorder.operations.find((one) => one.key === key && one.error)?.error?.message,
+              mistake: thrown?.is === 'error' ? thrown.message : stage.doubts[0],
+              check: checks.length > 0 || thrown !== undefined ? () => ask(checks) : undefined,
+              recheck: outline.hasCheck ? () => ask(checksOf([journey])) : undefined,
+            }),
+          };
+        },
+      };
+    },
+  };
+}
+
+/** All that have failed, each with the values that it compared. An error before them hides them. */
+function together(outcomes: readonly CheckOutcome[]): CheckOutcome {
+  const first = outcomes.find(({ is }) => is !== 'held') ?? { is: 'held' };
+  if (first.is !== 'failed') return first;
+  const messages = outcomes.flatMap((one) =>
+    one.is === 'failed' ? `${one.message}${one.values === undefined ? '' : ` (${one.values})`}` : [],
+  );
+  return { ...first, message: [...new Set(messages)].join('; and ') };
+}

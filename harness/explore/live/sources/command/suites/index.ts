@@ -1,0 +1,100 @@
+/** Makes each test of a suite a journey. A further runner is a file here, and a word in `runners`. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { defined } from '../../../../../../core/util/defined.ts';
+import { messageOf } from '../../../../../../core/util/message-of.ts';
+import { UsageError } from '../../../../../config/index.ts';
+import type { ExploreOptions } from '../../../../logic/index.ts';
+import { playwright } from './playwright.ts';
+import { pytest } from './pytest.ts';
+import type { ListedTest, Program, TestRunner } from './runner.ts';
+
+const runners: readonly TestRunner[] = [playwright, pytest];
+
+export interface Command extends Program {
+  /** Of its journey. */
+  readonly name: string;
+  /** It is left out if it writes nothing. */
+  readonly isOfSuite?: true;
+  /** Absent: it may run several tests. */
+  readonly isOneTest?: true;
+  readonly notice?: string;
+}
+
+const placeholder = '{test}';
+/** Each is learned by seven runs or more. */
+const testsMax = 200;
+const nameLengthMax = 60;
+
+export async function commandsIn(
+  argv: readonly string[],
+  { test = [], only }: Pick<ExploreOptions, 'test' | 'only'>,
+  known = runners,
+): Promise<readonly Command[]> {
+  const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
+  const whole: Command = { name: path.parse(script).name.replace(/[^\w-]/g, '-') || 'command', argv };
+  if (test.length > 0) return named([...new Set(test)].map((title) => testNamed(title, argv)));
+  const runner = known.find((one) => one.runs(argv));
+  if (runner === undefined) return [whole];
+  const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-suite-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  const tests = await runner.list(argv, folder).catch(messageOf);
+  if (typeof tests === 'string')
+    return [
+      {
+        ...whole,
+        notice: `all tests are one journey, since the command has not listed them (${tests}); --test can name them`,
+      },
+    ];
+  const commands = named(tests);
+  const [first = whole, second] = commands;
+  if (second === undefined)
+    return [{ ...whole, argv: first.argv, ...defined({ variables: first.variables, isOneTest: first.isOneTest }) }];
+  // The command that repeats a trial of the whole suite goes on working.
+  const isWhole = only.some((pattern) => pattern.startsWith(`${whole.name}: `));
+  if (isWhole && !commands.some(({ name }) => name === whole.name)) return [whole];
+  if (tests.length > testsMax)
+    throw new UsageError({
+      code: 'invalid-arguments',
+      happened: `the suite has ${tests.length} tests, and explore takes at most ${testsMax}`,
+      advice: 'let the command choose those that matter, by their files or their tags',
+    });
+  return commands;
+}
+
+function testNamed(title: string, argv: readonly string[]): ListedTest {
+  if (
+    !argv.some((word) => word.includes('SEAMPROOF_TEST') || word.includes(placeholder)) &&
+    !/\.\w+$/.test(argv[0] ?? '')
+  )
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: `the command doesn't use the name that --test gives`,
+      advice: `put ${placeholder} where it belongs: harness explore --test checkout --test refund -- npx jest -t ${placeholder}`,
+    });
+  return {
+    title,
+    place: '',
+    argv: argv.map((word) => word.replaceAll(placeholder, () => title)),
+    variables: { SEAMPROOF_TEST: title },
+  };
+}
+
+const slugOf = (text: string): string =>
+  text.normalize('NFKD').replace(/\p{M}/gu, '').match(/\w+/g)?.join('-').slice(0, nameLengthMax) ?? 'test';
+
+/** By their titles. Equal ones get their place too, and then a number. */
+export function named(tests: readonly ListedTest[]): readonly Command[] {
+  const isShared = (title: string): boolean => tests.filter((one) => slugOf(one.title) === slugOf(title)).length > 1;
+  const names = tests.map(({ title, place }) =>
+    place && isShared(title) ? `${slugOf(place)}-${slugOf(title)}` : slugOf(title),
+  );
+  const taken = new Set<string>();
+  return tests.map(({ title: _, place: __, ...program }, at) => {
+    let name = names[at] ?? '';
+    for (let number = 2; taken.has(name); number += 1) name = `${names[at]}-${number}`;
+    taken.add(name);
+    return { ...program, name, isOfSuite: true, isOneTest: true };
+  });
+}

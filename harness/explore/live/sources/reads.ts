@@ -1,0 +1,40 @@
+/** What a customer has read, or has named to be read back, and the way to send that again. */
+
+import type { StepOutcome } from '../../../load/journeys/definition.ts';
+import type { KeptRead } from '../../../load/journeys/host/kept-reads.ts';
+import type { HttpRequest, HttpResponse } from '../../../load/journeys/messages.ts';
+import type { Stage } from '../../../run/stage/index.ts';
+import { withoutCodes } from '../../logic/index.ts';
+
+export interface Reads {
+  /** By name, with its occurrence from the second on: `GET /orders/:id #2`. */
+  readonly requests: ReadonlyMap<string, HttpRequest>;
+  /** See `Visit`. */
+  readonly ids: ReadonlyMap<string, string>;
+  /** Past all faults. `undefined`: it got no response. */
+  send(request: HttpRequest): Promise<Pick<HttpResponse, 'status' | 'body'> | undefined>;
+}
+
+export function readsOf(
+  { host, standIns }: Stage,
+  kept: readonly KeptRead[],
+  steps: readonly StepOutcome[],
+  ids: Reads['ids'],
+): Reads {
+  // A script may go on after a step without an answer, and then asks for an id that it never got.
+  const unanswered = steps.findIndex(({ outcome }) => outcome === 'no answer');
+  const meant = kept.filter(({ afterSteps }) => unanswered === -1 || afterSteps <= unanswered);
+  const isToStandIn = ({ url }: HttpRequest): boolean =>
+    URL.canParse(url) && standIns.names.includes(new URL(url).hostname);
+  const distinct = new Map(meant.map((read) => [JSON.stringify(read.request), read]));
+  const counts = new Map<string, number>();
+  const requests = new Map<string, HttpRequest>();
+  for (const read of distinct.values()) {
+    if (isToStandIn(read.request)) continue;
+    const name = withoutCodes(read.name);
+    const count = (counts.get(name) ?? 0) + 1;
+    counts.set(name, count);
+    requests.set(count === 1 ? name : `${name} #${count}`, read.request);
+  }
+  return { requests, ids, send: async (request) => (await host.read('', request, 0)).response };
+}

@@ -1,0 +1,74 @@
+/** What can be explored: journeys in code, a command, or the customers that a workload brings. */
+import type { Question } from '../../../../core/evidence/exploration.ts';
+import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
+import type { Actor } from '../../../load/journeys/host/index.ts';
+import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { Workload } from '../../../load/workloads/index.ts';
+import type { Deployment } from '../../../run/deploy/index.ts';
+import type { Run } from '../../../run/run.ts';
+import type { Stage } from '../../../run/stage/index.ts';
+import type { Reads } from './reads.ts';
+
+/** How the customer of one trial behaves. */
+export interface Customer {
+  /** Otherwise it gives up at the first step without an answer. */
+  readonly retries: boolean;
+  /** It meets no fault and no race, so the errors of GraphQL that it gets are ones that the journey expects. */
+  readonly isFaultFree?: boolean;
+  /** Is awaited before each step is sent. `readsSoFar` is absent where `Visit.reads` is. */
+  beforeStep?(name: string, readsSoFar?: () => Promise<Reads>): Promise<void>;
+  /** Is called after each attempt without an answer. */
+  onNoAnswer?(): void;
+  /** Directs `t.race`. Absent: the journey ends before it. */
+  race?(actors: readonly [Actor, Actor]): Promise<unknown>;
+  /** Is awaited when the steps that only prepare are over, while `isSparing` still holds. */
+  afterSpared(): Promise<unknown>;
+}
+
+export interface Visit {
+  readonly steps: readonly ToldStep[];
+  /** Of its `t.race`. */
+  readonly actors?: readonly [string, string];
+  /** Some of its steps ran at once, outside a race. */
+  readonly hasOverlap?: true;
+  /** The step that got no answer was one that may be repeated. */
+  readonly mayRetry: boolean;
+  /** The names of all that may. */
+  readonly repeatable?: readonly string[];
+  readonly subject: Omit<Subject, 'alone'>;
+  /** Values that are new in each visit, by the names that endings show for them. */
+  readonly ids: ReadonlyMap<string, string>;
+  /** Absent: this kind of journey can't be read back. */
+  readonly reads?: Reads;
+  /** The journey's own code went wrong, so nothing can be concluded. */
+  readonly mistake?: string;
+  /** It is one of several tests, of which some may only read. */
+  readonly isOfSuite?: true;
+  /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
+  readonly failedExit?: Question;
+  /** What its first step that was not ok got. */
+  readonly firstError?: string;
+  /** Asks once. Absent: nothing but the state judges it. */
+  check?(): Promise<CheckOutcome>;
+  /** The part of `check` that is about this visit alone, for the end of the exploration. */
+  recheck?(): Promise<CheckOutcome>;
+}
+
+export interface OpenSource {
+  readonly stage: Stage;
+  /** Failures wait, and requests are no seams. */
+  isSparing(): boolean;
+  visit(journey: string, customer: Customer): Promise<Visit>;
+}
+
+export interface JourneySource {
+  readonly journeys: readonly string[];
+  /** For the runs. It must have `journeys`, if only an empty list, so that the proxies look for ids. */
+  readonly workload: Workload;
+  /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */
+  readonly checksEverything: boolean;
+  /** What the user must know of how the journeys were found. */
+  readonly notices?: readonly string[];
+  /** Is called for each instance of the system, once that is ready. */
+  open(run: Run, deployment: Deployment): Promise<OpenSource>;
+}

@@ -1,0 +1,112 @@
+/**
+ * Keeps the trials of one instance apart without a reset. Each begins at the snapshot with which the last one ended, so
+ * no change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
+ */
+
+import type { Snapshot } from '../../../targets/stores/state.ts';
+import { type Change, changesBetween, withNames } from '../../logic/index.ts';
+import type { Visit } from '../sources/index.ts';
+import { Halt } from './halt.ts';
+import { type IdleChanges, rowOf } from './idle-changes.ts';
+import type { Instance } from './instance.ts';
+
+export interface LateChange<Owner> {
+  readonly change: Change;
+  readonly owner: Owner;
+  /** When it was seen. */
+  readonly at: number;
+}
+
+/** From the beginning of one read to the end of the next. */
+export interface Interval {
+  readonly from: number;
+  readonly to: number;
+  changes(): readonly Change[];
+}
+
+const idleMs = 1000;
+const rereads = 20;
+const rereadMs = 250;
+
+export class ChangeLog<Owner> {
+  readonly idle: IdleChanges;
+  /** Is called after each read. */
+  onInterval: ((interval: Interval) => void) | undefined;
+  readonly #instance: Instance;
+  /** By row, and by id. */
+  readonly #rows = new Map<string, Owner>();
+  readonly #ids = new Map<string, Owner>();
+  #before: Snapshot = { tables: [], unread: [] };
+  #latest = this.#before;
+  #latestFrom = 0;
+
+  constructor(instance: Instance, idle: IdleChanges) {
+    this.idle = idle;
+    this.#instance = instance;
+  }
+
+  /** Watches the idle state. Resolves with what can't be read. */
+  async open(): Promise<Snapshot['unread']> {
+    this.#before = this.#latest = await this.#instance.snapshot();
+    if (this.#instance.system.state.stores.length === 0) return this.#before.unread;
+    await this.#instance.system.clock.sleep(idleMs);
+    for (const change of await this.read())
+      if (change.is === 'changed') this.idle.learn(change, 'it changes with no customer');
+    this.close();
+    return this.#before.unread;
+  }
+
+  /** With large tables that have changed since `open`. */
+  get unread(): Snapshot['unread'] {
+    return this.#latest.unread;
+  }
+
+  /** Everything since the last `close`. */
+  async read(ids: Visit['ids'] = new Map()): Promise<readonly Change[]> {
+    for (let left = rereads; ; left -= 1) {
+      const from = this.#instance.system.clock.now();
+      const snapshot = await this.#instance.snapshot();
+      const lost = snapshot.unread.find(
+        ({ name, isTooLarge }) => !isTooLarge && !this.#before.unread.some((known) => known.name === name),
+      );
+      if (lost === undefined) {
+        this.#advance(snapshot, from);
+        break;
+      }
+      if (left === 0) throw new Halt('unreadable', `${lost.name} can no longer be read: ${lost.reason}`);
+      await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
+    }
+    return withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
+  }
+
+  #advance(snapshot: Snapshot, from: number): void {
+    const previous = this.#latest;
+    this.onInterval?.({
+      from: this.#latestFrom,
+      to: this.#instance.system.clock.now(),
+      changes: () => changesBetween(previous, snapshot),
+    });
+    this.#latest = snapshot;
+    this.#latestFrom = from;
+  }
+
+  /** Its own ids have been replaced by their names, so any id in it is an earlier visit's. */
+  ownerOf(change: Change): Owner | undefined {
+    if (change.is !== 'added') return this.#rows.get(rowOf(change));
+    const text = [...change.cells.values()].join(' ');
+    return [...this.#ids].find(([id]) => text.includes(id))?.[1];
+  }
+
+  /** For changes that came with no customer. */
+  asLate(changes: readonly Change[]): readonly LateChange<Owner | undefined>[] {
+    return changes.map((change) => ({ change, owner: this.ownerOf(change), at: this.#instance.system.clock.now() }));
+  }
+
+  /** Without an owner, the rows that were added belong to everybody, like a counter that the first visit creates. */
+  close(owned?: { readonly owner: Owner; readonly changes: readonly Change[]; readonly ids: Visit['ids'] }): void {
+    this.#before = this.#latest;
+    if (owned === undefined) return;
+    for (const change of owned.changes) if (change.is === 'added') this.#rows.set(rowOf(change), owned.owner);
+    for (const id of owned.ids.values()) this.#ids.set(id, owned.owner);
+  }
+}

@@ -1,0 +1,115 @@
+/** Starts the real system for an exploration: a run of its own, in a folder of its own. */
+
+import { mkdirSync } from 'node:fs';
+import { deferred } from '../../../../core/util/deferred.ts';
+import { readStory } from '../../../../reports/index.ts';
+import type { Deployment } from '../../../run/deploy/index.ts';
+import { collectLog, lastLogLines } from '../../../run/deploy/logs.ts';
+import { withTwinsAsReplicas } from '../../../run/deploy/twins.ts';
+import { exercise } from '../../../run/exercise.ts';
+import { openAimedFaults } from '../../../run/faults/aimed-faults.ts';
+import { flush } from '../../../run/gather/flush.ts';
+import type { PreparedRun } from '../../../run/prepare/index.ts';
+import type { Remark } from '../../../run/remarks.ts';
+import { openRun, type Run, type RunPlace } from '../../../run/run.ts';
+import type { JourneySource } from '../sources/index.ts';
+import { reteller } from './retell.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
+import { openState, type StoreAccess } from './state.ts';
+
+export async function deploySystem(
+  prepared: PreparedRun,
+  place: RunPlace,
+  source: JourneySource,
+  access: StoreAccess,
+): Promise<RunningSystem> {
+  mkdirSync(place.directory);
+  const run = openRun(prepared, place);
+  const ready = deferred<Connected>();
+  const closing = deferred();
+  const ended = exercise(run, async (_run, deployment) => {
+    ready.resolve(await connect(run, deployment, source, access));
+    await closing.promise;
+  });
+  return {
+    ...(await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))])),
+    startedAt: run.openedAt,
+    async close() {
+      closing.resolve();
+      await ended;
+      // The explorer hears of these through `ends`, and makes them endings of their trials.
+      return { remarks: run.remarks.all.filter(({ kind }) => kind !== 'node-died'), leftovers: run.seen.leftovers };
+    },
+  };
+}
+
+/** An error may print its fields behind its stack. */
+const stackLines = 150;
+
+type Connected = Omit<RunningSystem, 'startedAt' | 'close'>;
+
+/** Makes a system of nodes that are ready. */
+export async function connect(
+  run: Run,
+  deployment: Deployment,
+  source: JourneySource,
+  access: StoreAccess,
+): Promise<Connected> {
+  const { clock, signal, driver } = run;
+  let ends: NodeEnd[] = [];
+  driver.onExit((node, { expected, exit }) => {
+    const how = expected ? 'killed' : deployment.comesBack(node) ? 'crashed' : 'died';
+    const lastLines = async (): Promise<readonly string[]> => {
+      await collectLog(driver, node);
+      return lastLogLines(run.directory, node, stackLines).map(({ line }) => line);
+    };
+    ends.push({ node, exit, how, at: clock.now(), ...(!expected && { output: lastLines() }) });
+  });
+  const { stage, isSparing, visit } = await source.open(run, deployment);
+  const state = await openState(run, deployment, stage, access);
+  const nodes = withTwinsAsReplicas(run, deployment.nodes);
+  // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
+  ends = ends.filter((end) => nodes.some(({ name }) => name === end.node));
+  // Only the final reads judge such a system, and they tell of pending work themselves.
+  if (state.stores.length === 0 && run.workload.scripts !== undefined)
+    stage.activity.background.pollers.forgetSlowOnes();
+  // One that only listens may also be a worker with a port for its metrics, which was not waited for.
+  const isSilent = (node: string, kind: Remark['kind']): boolean =>
+    kind === 'node-only-listens' ? !run.links.wasCalled(node) : kind === 'node-silent' && !run.links.hasCalled(node);
+  signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
+  return {
+    clock,
+    signal,
+    nodes,
+    ends,
+    state,
+    isSparing,
+    visit,
+    settler: stage.settler,
+    standIns: stage.standIns,
+    plane: run.links,
+    arm: openAimedFaults(run, deployment, isSparing).arm,
+    isAttached: run.config.attach !== undefined,
+    restartsSlowly: driver.restartsNodes !== undefined,
+    kill: (node) => driver.kill(node),
+    stop: (node) => driver.stop(node),
+    silentNodes: () =>
+      run.remarks.all.flatMap(({ kind, node = '' }) =>
+        nodes.some(({ name }) => name === node) && isSilent(node, kind) ? node : [],
+      ),
+    calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
+    async storyOf(subject) {
+      await flush(run);
+      const retell = reteller(
+        stage.activity.background,
+        (node) => nodes.find(({ name }) => name === node)?.role ?? node,
+      );
+      const { directory: runDirectory, recorder } = run;
+      const { startedAtIso } = clock;
+      return readStory(
+        { ...run.seen, runDirectory, history: recorder.operations, startedAtIso, retell, mask: run.secrets.shown },
+        subject,
+      );
+    },
+  };
+}

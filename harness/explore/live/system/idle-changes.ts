@@ -1,0 +1,93 @@
+/** What a system changes with no customer: heartbeats, statistics, the registration of a worker that has started. */
+import { idLengths } from '../../../../core/evidence/journeys.ts';
+import { addAll, type Collections } from '../../../../core/util/add-all.ts';
+import type { Change } from '../../logic/index.ts';
+
+export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
+
+/** Also by its name, as in `$order`. */
+export const carriesId = ({ key, cells }: Change): boolean =>
+  [key, ...cells.values()].some((text) => text.search(anyJourneyId) !== -1 || /\$[a-z]/i.test(text));
+
+export const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
+
+/** The elements of an array are one column, since a history grows by one each time. */
+export const columnOf = (path: string): string => path.replace(/(?<=\.)\d+(?=\.|$)/g, '*');
+
+/** Without the words that have digits, such as a pid or a port. */
+const formOf = ({ table, cells }: Change): string => `${table} ${[...cells].join(' ').replace(/[^\s,]*\d\S*/g, '*')}`;
+
+type IdleLessons = Collections<'reasons' | 'cells' | 'columns' | 'tables' | 'rows' | 'forms'>;
+
+export class IdleChanges {
+  /** By `table` or `table.column`: why it is not compared. */
+  readonly reasons = new Map<string, string>();
+  /** By row and column. */
+  readonly #cells = new Set<string>();
+  /** In all rows, by table and column. */
+  readonly #columns = new Set<string>();
+  /** Rows come and go there by themselves. Those are remembered, for their later changes. */
+  readonly #tables = new Set<string>();
+  readonly #rows = new Set<string>();
+  /** The same for rows of one form only, as a start adds them. */
+  readonly #forms = new Set<string>();
+
+  /** As plain data. */
+  get lessons(): IdleLessons {
+    return structuredClone(this.#known);
+  }
+
+  /** Returns the function that undoes this. */
+  adopt(lessons: IdleLessons): () => void {
+    return addAll(this.#known, lessons);
+  }
+
+  get #known(): IdleLessons {
+    const { reasons } = this;
+    return {
+      reasons,
+      cells: this.#cells,
+      columns: this.#columns,
+      tables: this.#tables,
+      rows: this.#rows,
+      forms: this.#forms,
+    };
+  }
+
+  /** `at a start`: each start has another row, but of the same form. Returns the names of what is now left out. */
+  learn(change: Change, why: string, when: 'over time' | 'at a start' = 'over time'): readonly string[] {
+    const { table, is, cells, kind } = change;
+    // A file that grows is never compared.
+    if (kind === 'file' && is === 'changed') return [];
+    const columns = is === 'changed' ? [...new Set([...cells.keys()].map(columnOf))] : [];
+    if (is !== 'changed') {
+      if (when === 'over time') this.#tables.add(table);
+      else this.#forms.add(formOf(change));
+      this.#rows.add(rowOf(change));
+    }
+    for (const column of columns)
+      if (when === 'over time') this.#cells.add(`${rowOf(change)}\n${column}`);
+      else this.#columns.add(`${table}\n${column}`);
+    const names = is === 'changed' ? columns.map((column) => `${table}.${column.replace(/\.\*.*/, '')}`) : [table];
+    for (const name of names) this.reasons.set(name, this.reasons.get(name) ?? why);
+    return names;
+  }
+
+  /** A row with a journey's id is always compared. */
+  without(changes: readonly Change[]): readonly Change[] {
+    return changes.flatMap((change) => {
+      const { table, is } = change;
+      const row = rowOf(change);
+      const comesAndGoes =
+        is !== 'changed' && (this.#tables.has(table) || (this.#forms.size > 0 && this.#forms.has(formOf(change))));
+      if ((comesAndGoes || this.#rows.has(row)) && !carriesId(change)) {
+        this.#rows.add(row);
+        return [];
+      }
+      const isIdle = (column: string): boolean =>
+        this.#cells.has(`${row}\n${column}`) || (is === 'changed' && this.#columns.has(`${table}\n${column}`));
+      const cells = new Map([...change.cells].filter(([path]) => !isIdle(columnOf(path))));
+      return is === 'changed' && cells.size === 0 && change.epochs === undefined ? [] : { ...change, cells };
+    });
+  }
+}

@@ -1,0 +1,127 @@
+/**
+ * One start of the system under exploration, with what the explorer keeps track of there. A reset is a new instance.
+ */
+import { maxOf } from '../../../../core/util/extremes.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { s3RequestIn } from '../../../../proxy/index.ts';
+import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { Busy, Waiting } from '../../../load/journeys/quiet/index.ts';
+import type { Snapshot } from '../../../targets/stores/state.ts';
+import { RequestNames, SeamWatch, tablesOfCalls } from '../../logic/index.ts';
+import type { Customer, Visit } from '../sources/index.ts';
+import { PollTurns } from './poll-turns.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
+
+/** A node has ended by itself. */
+export interface Crash extends NodeEnd {
+  readonly role: string;
+  /** How long it had run, and the journeys that were made in that time: once for each attempt of a step. */
+  readonly lifeMs: number;
+  readonly journeys: readonly string[];
+}
+
+export class Instance {
+  readonly system: RunningSystem;
+  readonly seams: SeamWatch;
+  readonly polls: PollTurns;
+  readonly names = new RequestNames();
+  /** The mistakes of stand-ins that came up in optional trials, such as a route that only a race needs. */
+  readonly optionalMistakes = new Set<string>();
+  readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
+  /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
+  readonly #ends = { healed: 0, taken: 0 };
+  #isWhole = true;
+
+  constructor(system: RunningSystem) {
+    const { plane, settler, clock, isSparing } = system;
+    this.system = system;
+    const { background } = settler.activity;
+    this.seams = new SeamWatch({
+      plane,
+      background,
+      now: clock.now,
+      roleOf: this.roleOf,
+      isSparing,
+      steady: this.names.steady,
+    });
+    this.polls = new PollTurns(system);
+  }
+
+  readonly roleOf = (node: string): string => this.system.nodes.find(({ name }) => name === node)?.role ?? node;
+
+  readonly nodesOf = (role: string): number => this.system.nodes.filter((node) => node.role === role).length;
+
+  /** `false`: a node was not ready in time. That may be a slow machine, so it proves nothing. */
+  get isWhole(): boolean {
+    return this.#isWhole;
+  }
+
+  /** Those that have not been taken yet. */
+  get crashes(): readonly Crash[] {
+    const { ends, startedAt } = this.system;
+    return ends.slice(this.#ends.taken).flatMap((end) => {
+      if (end.how === 'killed') return [];
+      const since = ends.findLast(({ node, at }) => node === end.node && at < end.at)?.at ?? startedAt;
+      const journeys = this.#visits.flatMap(({ journey, from, to, attempts }) =>
+        to >= since && from <= end.at ? Array<string>(attempts).fill(journey) : [],
+      );
+      return { ...end, role: this.roleOf(end.node), lifeMs: msOf(end.at - since), journeys };
+    });
+  }
+
+  /** For a trial that `valid` doesn't need: a stand-in that can't serve it costs only that trial. */
+  async optionally<Result>(work: () => Promise<Result>): Promise<Result> {
+    const { mistakes } = this.system.standIns;
+    const earlier = mistakes.length;
+    return work().finally(() => {
+      for (const text of mistakes.slice(earlier)) this.optionalMistakes.add(text);
+    });
+  }
+
+  /** Since they were last taken. */
+  takeEnds(): { readonly ends: readonly NodeEnd[]; readonly crashes: readonly Crash[] } {
+    const taken = { ends: this.system.ends.slice(this.#ends.taken), crashes: this.crashes };
+    this.#ends.taken = this.system.ends.length;
+    return taken;
+  }
+
+  async visit(journey: string, customer: Omit<Customer, 'afterSpared'>): Promise<Visit> {
+    const { clock } = this.system;
+    const made = { journey, from: clock.now(), to: Number.POSITIVE_INFINITY, attempts: 1 };
+    this.#visits.push(made);
+    const visit = await this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
+    made.to = clock.now();
+    made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
+    return { ...visit, steps: visit.steps.map((step) => this.#withSteadyNames(step)) };
+  }
+
+  #withSteadyNames(step: ToldStep): ToldStep {
+    const { steady } = this.names;
+    return { ...step, name: steady(step.name), ...(step.result !== undefined && { result: steady(step.result) }) };
+  }
+
+  /** With the effects at stand-ins. Those of S3 are there already, as objects. */
+  async snapshot(): Promise<Snapshot> {
+    const { tables, ...rest } = await this.system.state.read();
+    const { standIns, state } = this.system;
+    const calls = standIns.keptCalls.filter(
+      (call) => state.readsAsCalls?.(call.standIn) || s3RequestIn(call, call.standIn) === undefined,
+    );
+    return { ...rest, tables: [...tables, ...tablesOfCalls(calls)] };
+  }
+
+  /** Starts nodes that are down. Resolves once the system is quiet, or with what keeps it from that. */
+  async settle(waiting?: Waiting): Promise<Busy | undefined> {
+    const { settler, ends, signal } = this.system;
+    // To ask an engine or a cluster about each node would take longer than most trials.
+    if (this.#ends.healed < ends.length) {
+      this.#ends.healed = ends.length;
+      const { isWhole, remarks } = await settler.heal('the faults');
+      this.#isWhole = isWhole;
+      if (!isWhole) return { kind: 'node-down', text: remarks.at(-1)?.text ?? 'a node is down' };
+    }
+    const busy = await settler.untilQuiet(signal, waiting);
+    signal.throwIfAborted();
+    return busy;
+  }
+}

@@ -1,0 +1,65 @@
+/**
+ * Keeps workers from racing by chance. Two that poll in step would take one job in some runs, and the harness would
+ * learn that as normal, or blame it on a failure. So a poll waits for the one before it, and for the write by which
+ * that takes its job. The trial `race-workers` then lets them meet on purpose.
+ */
+import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
+import { isDurable } from '../../logic/index.ts';
+import type { RunningSystem } from './running-system.ts';
+
+/** A turn ends once its worker has been silent for so long, because it may have been killed, and at the latest. */
+const turnMs = { silent: 300, most: 1200 };
+
+export class PollTurns {
+  isSuspended = false;
+  readonly stop: () => void;
+
+  constructor({ plane, settler, clock }: RunningSystem) {
+    const { background } = settler.activity;
+    /** By signature, by the arrival of the poll, and by the node that has found work. */
+    const last = new Map<string, Deferred>();
+    const open = new Map<number, Deferred>();
+    const claiming = new Map<string, { readonly turn: Deferred; readonly store: string }>();
+    const activeAt = new Map<string, number>();
+    const limit = async (worker: string): Promise<void> => {
+      for (let leftMs = turnMs.most; leftMs > 0; leftMs -= turnMs.silent) {
+        const before = activeAt.get(worker);
+        await clock.sleep(turnMs.silent);
+        if (activeAt.get(worker) === before || !claiming.has(worker)) return;
+      }
+    };
+    const removeRule = plane.addRule({
+      id: 'poll-turns',
+      decide: (request) => {
+        if (this.isSuspended || request.mayWrite === true || !background.isPoll(request)) return undefined;
+        const signature = background.signatureOf(request);
+        const before = last.get(signature);
+        const turn = deferred();
+        last.set(signature, turn);
+        open.set(request.receivedAt, turn);
+        void (before?.promise ?? Promise.resolve())
+          .then(() => limit(request.edge.from))
+          .then(turn.resolve, turn.resolve);
+        void turn.promise.then(() => {
+          open.delete(request.receivedAt);
+          if (claiming.get(request.edge.from)?.turn === turn) claiming.delete(request.edge.from);
+          if (last.get(signature) === turn) last.delete(signature);
+        });
+        return before && { label: 'in-turn', does: 'hold', until: before.promise };
+      },
+    });
+    const stopListening = plane.onTraffic((record) => {
+      const turn = open.get(record.receivedAt);
+      const claim = claiming.get(record.from);
+      activeAt.set(record.from, record.endedAt);
+      // It may send its mail first, and note that afterwards.
+      if (turn === undefined) return void (isDurable(record) && claim?.store === record.to && claim.turn.resolve());
+      if (background.periodOfFruitful(record) === undefined) turn.resolve();
+      else claiming.set(record.from, { turn, store: record.to });
+    });
+    this.stop = () => {
+      removeRule();
+      stopListening();
+    };
+  }
+}

@@ -1,0 +1,59 @@
+/** All that the explorer needs of a system. `deployed.ts` makes it of real nodes, and tests simulate it. */
+
+import type { StandIns } from '../../../../core/contracts/stand-ins.ts';
+import type { Subject } from '../../../../core/evidence/journeys.ts';
+import type { ProxyPlane } from '../../../../proxy/index.ts';
+import type { AimedFaults } from '../../../run/faults/aimed-faults.ts';
+import type { Remark } from '../../../run/remarks.ts';
+import type { Clock, Settler } from '../../../run/stage/settle.ts';
+import type { StateReader } from '../../../targets/stores/state.ts';
+import type { OpenSource } from '../sources/index.ts';
+
+export interface NodeEnd {
+  readonly node: string;
+  readonly at: number;
+  /** The exit code, or the name of a signal. */
+  readonly exit: string;
+  /** `crashed`: by itself, and its restart policy starts it again. `died`: by itself, and for good. */
+  readonly how: 'killed' | 'crashed' | 'died';
+  /** Its last lines, if it has ended by itself. */
+  readonly output?: Promise<readonly string[]>;
+}
+
+export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, Pick<AimedFaults, 'arm'> {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly settler: Settler;
+  readonly plane: Pick<
+    ProxyPlane,
+    'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle' | 'cut' | 'isConnected'
+  >;
+  readonly nodes: readonly { readonly name: string; readonly role: string }[];
+  readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save' | 'mistakes' | 'pendingWork'>;
+  readonly state: StateReader;
+  /** When its nodes began to start. */
+  readonly startedAt: number;
+  /** Since it was ready. The list grows. */
+  readonly ends: readonly NodeEnd[];
+  /** It ran before the exploration, and may have data of its own. */
+  readonly isAttached: boolean;
+  /** Something else starts a killed node again, and takes longer each time. */
+  readonly restartsSlowly: boolean;
+  /** The next wait for quiet starts it again. */
+  kill(node: string): Promise<unknown>;
+  /** The same by its stop signal. */
+  stop(node: string): Promise<unknown>;
+  /** Nodes that have shown no sign of life: no port, no health check, no connection. */
+  silentNodes(): readonly string[];
+  /** Hosts that nodes have called past the proxies. */
+  calledOutside(): Promise<readonly { readonly from: string; readonly to: string }[]>;
+  /** A `SubjectStory` of the reports. */
+  storyOf(subject: Subject): Promise<object>;
+  close(): Promise<Closed>;
+}
+
+export interface Closed {
+  readonly remarks: readonly Remark[];
+  /** What could not be cleaned up. */
+  readonly leftovers: readonly string[];
+}

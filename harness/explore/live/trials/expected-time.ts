@@ -1,0 +1,46 @@
+/** How long a trial may take if it holds, before any was made. */
+
+import { delayMs, everyAttemptMs } from '../../../run/stage/patience.ts';
+import type { Estimate, ExploreOptions, PlannedTrial } from '../../logic/index.ts';
+import type { Learned } from '../learn/index.ts';
+import { roughly } from '../record/index.ts';
+
+export interface Pace {
+  /** Of the whole system. */
+  readonly startMs: number;
+  readonly horizonMs: number;
+}
+
+/** A node starts again without migrations, and without waiting for the others. */
+const restartShare = 0.4;
+/** A race has two customers, and its serial orders are learned. */
+const runsOfRace = 2;
+
+export function expectedMsOf(
+  { planned }: PlannedTrial,
+  { runMs, repeatable }: Learned,
+  { startMs, horizonMs }: Pace,
+): number {
+  const [first] = planned;
+  if (first === undefined) return runsOfRace * runMs;
+  const { failure, lasts, isLong, isRepeated } = first.kind;
+  const waits = [
+    failure.name === 'crash-point' || failure.name === 'restart' ? restartShare * startMs : 0,
+    failure.name === 'hold' || failure.name === 'lag' ? delayMs : 0,
+    isRepeated ? 2 * runMs : 0,
+    isLong ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
+  ];
+  // About every other failure leaves the customer without an answer, and is made again with one who retries.
+  return (repeatable.length > 0 ? 1.5 : 1) * waits.reduce((all, ms) => all + ms, runMs);
+}
+
+const longMs = 10 * 60_000;
+
+/** What the user is told before the first trial. */
+export function planInWords({ total, done, leftMs }: Estimate, { budgetMs }: ExploreOptions): readonly string[] {
+  if (total - done < 2) return [];
+  const plan = `${total - done} trials, about ${roughly(leftMs)} in one lane if all hold, and longer for each finding`;
+  const advice =
+    'the most harmful come first, so --budget 10m finds most, and Ctrl-C keeps what is confirmed; --resume goes on from there, and --lanes or --shard share the work';
+  return leftMs > longMs && budgetMs === undefined ? [plan, advice] : [plan];
+}

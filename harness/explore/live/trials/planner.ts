@@ -1,0 +1,139 @@
+/** Writes into the log which trials are possible, which of them are to be made, and in what order. */
+import type { Secrets } from '../../../../core/secrets/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import {
+  automaticRaces,
+  type ExploreOptions,
+  isNamed,
+  isSuspectedTable,
+  type Planned,
+  type PlannedTrial,
+  type Precaution,
+  Ranking,
+  raceInWords,
+  type SampleGroup,
+  type SeenSeam,
+  type Selection,
+  schedulesOf,
+  select,
+  trialsAt,
+  withPartsOfNames,
+} from '../../logic/index.ts';
+import type { AttemptContext } from '../attempt/index.ts';
+import type { Learned } from '../learn/index.ts';
+import type { Recorder } from '../record/index.ts';
+
+/** All single failures and races that the seams of a journey allow. */
+export function trialsOf(
+  { name, seams, race, repeatable, states }: Learned,
+  { instance: { nodesOf }, rulings, source }: AttemptContext,
+): readonly PlannedTrial[] {
+  const effects = states.at(-1) ?? [];
+  const shared = effects.flatMap(({ is, table }) => (is === 'changed' ? table : []));
+  if (race !== undefined) return schedulesOf(race, undefined, shared);
+  const isBookkeeping = (object: string, { to }: SeenSeam): boolean =>
+    [object, `${to}/${object}`].some(rulings.isIgnored) || (isSuspectedTable(object) && !rulings.isNamed(object));
+  const ranking = new Ranking(seams, { repeatable, isBookkeeping });
+  return [
+    ...trialsAt(name, seams, nodesOf, { ranking }),
+    ...automaticRaces({ name, seams, effects, isBookkeeping }, nodesOf, ranking, source.checksEverything),
+  ];
+}
+
+export class Planner {
+  /** All that are possible, by name. */
+  readonly planned = new Map<string, PlannedTrial>();
+  precautions: readonly Precaution[] = [];
+  expectedMsOf: (trial: PlannedTrial) => number = () => 0;
+  readonly #groups = new Map<SampleGroup, number>();
+  readonly #recorder: Recorder;
+  readonly #options: ExploreOptions & { readonly secrets?: Secrets };
+
+  constructor(recorder: Recorder, options: ExploreOptions & { readonly secrets?: Secrets }) {
+    this.#recorder = recorder;
+    this.#options = options;
+  }
+
+  /** A trial has the name that reports show, because `--only`, `--resume` and shards find it by that. */
+  #masked<Names>(names: Names): Names {
+    return this.#options.secrets?.storedValues(names) ?? names;
+  }
+
+  #choice(...unplanned: readonly PlannedTrial[]): ExploreOptions {
+    const { only, skip } = this.#options;
+    return withPartsOfNames({ ...this.#options, ...this.#masked({ only, skip }) }, [
+      ...unplanned,
+      ...this.planned.values(),
+    ]);
+  }
+
+  /** Would the flags let it be made, in any shard, if it were planned? */
+  readonly isChosen = (trial: PlannedTrial): boolean => {
+    const named = { ...trial, name: this.#masked(trial.name) };
+    return select(named, { ...this.#choice(named), shard: undefined }, []).isRequired;
+  };
+
+  /** `isUrgent`: these go before the others of their round. Returns their names. */
+  add(trials: readonly PlannedTrial[], isUrgent?: (trial: PlannedTrial) => boolean): readonly string[] {
+    const named = trials
+      .map(({ group, ...given }): PlannedTrial => {
+        const trial = { ...given, ...this.#masked(defined({ name: given.name, alias: given.alias })) };
+        // No neighbour stands for what has changed.
+        return group === undefined || isUrgent?.(trial) ? trial : { ...trial, group };
+      })
+      .filter(({ name }) => !this.planned.has(name));
+    for (const trial of named) this.planned.set(trial.name, trial);
+    const options = this.#choice();
+    // What must come first of all stays there.
+    const urgent = named.filter((trial) => trial.rank < 0 || (trial.isReduced && isUrgent?.(trial)));
+    const plans = [...new Set([...urgent, ...named])].flatMap((trial) => {
+      const selection = select(trial, options, this.precautions);
+      // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
+      if (selection.why !== undefined && select(trial, options, []).why === undefined)
+        for (const { covers, notice } of this.precautions)
+          for (const failure of trial.planned.filter(covers)) this.#recorder.notice(notice(failure));
+      return trial.failures.length === 1 || selection.why === undefined ? this.#planOf(trial, selection, options) : [];
+    });
+    if (plans.length > 0) this.#recorder.add({ is: 'planned', trials: plans });
+    return urgent.flatMap((trial) => (isUrgent?.(trial) ? trial.name : []));
+  }
+
+  #planOf(trial: PlannedTrial, selection: Selection, { budgetMs, only }: ExploreOptions): Planned {
+    const { name, alias, journey, failures, isOptional, isReduced, group, schedule } = trial;
+    const seam = trial.planned[0]?.seam;
+    const isAskedFor = only.includes(name) || only.includes(alias ?? name);
+    const isSampled = group !== undefined && selection.why === undefined && !isAskedFor;
+    if (isSampled && !this.#groups.has(group)) this.#groups.set(group, this.#groups.size);
+    const unmade = { status: 'skipped', endings: [], tries: 0, reached: 0 } as const;
+    return {
+      trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
+      isReduced,
+      ...(mayOverlap(trial) && { mayOverlap: true }),
+      ...(selection.why === undefined && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
+      ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
+      ...(isSampled && budgetMs !== undefined && { fillsBudget: true }),
+      ...defined({ race: schedule && raceInWords(schedule.race), doubt: seam?.doubt }),
+    };
+  }
+
+  /** A text that matches nothing would let a test pass that tries nothing. `isLast`: no pairs are to come. */
+  remarkOnChoice(isLast: boolean): void {
+    const { only, skip, budgetMs } = this.#choice();
+    const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
+    const isIdle = (pattern: string): boolean =>
+      (isLast || (budgetMs === undefined && !pattern.includes(' + '))) &&
+      ![...this.planned.values()].some((trial) => isNamed(trial, pattern));
+    for (const pattern of given.only.filter((_, at) => isIdle(only[at] ?? '')))
+      this.#recorder.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);
+    for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
+      this.#recorder.notice(`--skip "${pattern}" matches no trial`);
+  }
+}
+
+/** A fault that lasts, or that holds a request, would reach other work too. */
+function mayOverlap({ planned: [first, second] }: PlannedTrial): boolean {
+  if (first === undefined || second !== undefined || first.seam.view === undefined) return false;
+  const { failure, lasts, isUnaimed } = first.kind;
+  const isSilent = 'how' in failure && failure.how === 'silence';
+  return !['crash-point', 'hold'].includes(failure.name) && !isSilent && lasts === undefined && !isUnaimed;
+}

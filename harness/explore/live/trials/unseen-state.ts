@@ -1,0 +1,26 @@
+/** State that the traffic gives away, and that neither the harness nor the journey looks at. */
+import { clients } from '../../../../nemesis/index.ts';
+import { isRead } from '../../../load/journeys/is-read.ts';
+import type { StateReader } from '../../../targets/stores/state.ts';
+import { minus, stepOf } from '../../logic/index.ts';
+import type { Learned } from '../learn/index.ts';
+
+export function noticeOnUnseenState(learned: Learned, state: Pick<StateReader, 'notCompared'>): string | undefined {
+  const { name, hasCheck, reads } = learned;
+  if (hasCheck || (reads?.usual.names.length ?? 0) > 0) return undefined;
+  const cached = (state.notCompared?.() ?? []).flatMap((one) => (one.isCache ? `what is cached in ${one.name}` : []));
+  const unseen = [...keptInMemory(learned), ...cached];
+  if (unseen.length === 0) return undefined;
+  return `in ${name}, nothing reads ${unseen.join(', or ')}; name a read that shows it, with t.readBack or --read-back`;
+}
+
+/** A write that succeeds without a request to anybody, and changes nothing that is read. */
+function keptInMemory({ steps, states, seams }: Learned): readonly string[] {
+  return steps.flatMap(({ name, outcome }, at) => {
+    const step = seams.find((seam) => seam.from === clients && seam.name === name);
+    if (step === undefined || outcome !== 'ok' || isRead(name)) return [];
+    const isPassedOn = seams.some((seam) => seam !== step && stepOf(seam, seams) === step);
+    const hasEffect = minus(states[at + 1] ?? [], states[at] ?? []).length > 0;
+    return isPassedOn || hasEffect ? [] : `what ${step.to} keeps of ${name}`;
+  });
+}

@@ -1,0 +1,181 @@
+/** The difference between two snapshots, with the values taken out that are new in every journey. */
+import { isDeepStrictEqual } from 'node:util';
+import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
+import { mailMethod } from '../../../../core/evidence/mails.ts';
+import { masked } from '../../../../proxy/index.ts';
+import { withoutAgeing } from '../../../targets/stores/ageing.ts';
+import { differingRows, type Row, type Snapshot, type Table } from '../../../targets/stores/state.ts';
+import { anyTime, isTypedTime } from '../../../targets/stores/times.ts';
+import type { Change } from '../model/index.ts';
+import { cursorsAmong } from './cursors.ts';
+import { epochOf } from './epochs.ts';
+import { tablesOfMails } from './mails.ts';
+import { differenceOf } from './numbers.ts';
+import { hasSlid, offsetOf, type Period, stepBetween, timeOf } from './offsets.ts';
+import { byColumn, type RowDifference, type Values } from './row-difference.ts';
+
+const depthMax = 4;
+const fresh =
+  /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|s0[\da-f]{14}|[\da-f]{24,}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/gi;
+
+export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
+  const old = byId(before);
+  const now = byId(after);
+  const toMs = after.atMs ?? Date.now();
+  const period = { fromMs: before.atMs ?? toMs, toMs };
+  const unread = new Set(
+    [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
+  );
+  const differences = [...new Map([...old, ...now])]
+    .filter(([, { name }]) => !unread.has(name))
+    .flatMap(([id, table]) => {
+      const [was, is] = differingRows(old.get(id), now.get(id));
+      return differencesOf(table, was, is, (key, earlier, row) =>
+        valuesOf(withoutAgeing(before, table.name, key, earlier), withoutAgeing(after, table.name, key, row)),
+      );
+    });
+  const cursorsOf = cursorsAmong(differences);
+  return differences
+    .map((difference): Change => {
+      const { table, key, is, values } = difference;
+      const cursors = cursorsOf(difference);
+      const epochs = byColumn(values, (value, column) => epochOf(value, column, period));
+      return {
+        table: table.name,
+        kind: table.kind,
+        key,
+        is,
+        cells: byColumn(values, (value, column) => cellOf(value, column, period)),
+        ...(cursors.size > 0 && { cursors }),
+        ...(epochs.size > 0 && { epochs }),
+      };
+    })
+    .filter(({ is, cells, epochs }) => is !== 'changed' || cells.size > 0 || epochs !== undefined);
+}
+
+/** A stream of Redis is there twice: as the store has it, and as the traffic shows it. */
+function byId({ tables }: Snapshot): ReadonlyMap<string, Table> {
+  const named = new Map<string, Table>();
+  for (const table of tables) {
+    const id = `${table.kind} ${table.name}`;
+    const other = named.get(id);
+    named.set(id, other === undefined ? table : { ...table, rows: new Map([...other.rows, ...table.rows]) });
+  }
+  return named;
+}
+
+function differencesOf(
+  table: Table,
+  was: Table['rows'],
+  is: Table['rows'],
+  valuesAt: (key: string, earlier: Row, row: Row) => RowDifference['values'],
+): readonly RowDifference[] {
+  const { kind, isKeyless } = table;
+  if (kind === 'topic')
+    return [...is.keys()].some((key) => !was.has(key)) ? [{ table, key: '', is: 'added', values: new Map() }] : [];
+  // Keys of a cache go by themselves.
+  const gone = new Map(kind === 'cache' ? [] : [...was].filter(([key]) => !is.has(key)));
+  const differences: RowDifference[] = [];
+  for (const [key, row] of is) {
+    const earlier = was.get(key) ?? (isKeyless ? takeEarlierForm(gone, row) : undefined);
+    if (earlier === undefined) differences.push({ table, key, is: 'added', values: valuesAt(key, {}, row) });
+    else if (!isDeepStrictEqual(earlier, row))
+      differences.push({ table, key, is: 'changed', values: valuesAt(key, earlier, row) });
+  }
+  for (const [key, row] of gone) differences.push({ table, key, is: 'removed', values: valuesAt(key, {}, row) });
+  return differences;
+}
+
+/**
+ * Without a key, a balance that has moved looks like one row less and one more. They differ only in numbers and times.
+ */
+function takeEarlierForm(gone: Map<string, Row>, row: Row): Row | undefined {
+  const differing = (other: Row): readonly string[] =>
+    Object.keys(row).filter((column) => !isDeepStrictEqual(row[column], other[column]));
+  const hasMoved = (was: unknown, is: unknown): boolean =>
+    differenceOf(was, is) !== undefined || (isTypedTime(was) && isTypedTime(is));
+  const [nearest] = [...gone]
+    .filter(([, other]) => differing(other).every((column) => hasMoved(other[column], row[column])))
+    .sort(([, a], [, b]) => differing(a).length - differing(b).length);
+  if (nearest !== undefined) gone.delete(nearest[0]);
+  return nearest?.[1];
+}
+
+function valuesOf(before: Row, after: Row): RowDifference['values'] {
+  const old = new Map(leavesOf(before, '', 0));
+  const now = new Map(leavesOf(after, '', 0));
+  const values = new Map<string, Values>();
+  for (const column of new Set([...now.keys(), ...old.keys()])) {
+    const was = old.get(column);
+    const is = now.get(column) ?? null;
+    if (was !== is) values.set(column, { was, is });
+  }
+  return values;
+}
+
+/** `undefined`: no change that counts. */
+function cellOf({ was, is }: Values, column: string, period: Period): string | undefined {
+  const step = stepBetween(was, is, column, period);
+  if (step !== undefined) return step;
+  const old = timeOf(was, column, period);
+  const now = timeOf(is, column, period);
+  if (now === undefined) return differenceOf(was, is) ?? String(is).replace(fresh, '*');
+  if (old === undefined || !hasSlid(old, now, period)) return offsetOf(now, period);
+  // Accept files know a time in text that was touched as `*`.
+  return isTypedTime(is) || Number.isFinite(Number(is)) ? undefined : anyTime;
+}
+
+/** Without nulls. JSON in a string is opened, or one id in it would mask all of it. */
+function leavesOf(given: unknown, path: string, depth: number): readonly [string, unknown][] {
+  const value = typeof given === 'string' && /^[[{]/.test(given) ? (parsed(given) ?? given) : given;
+  if (value === null || value === undefined) return [];
+  if (typeof value !== 'object') return [[path, value]];
+  if (depth === depthMax) return [[path, JSON.stringify(value, (_, inner) => (isTypedTime(inner) ? anyTime : inner))]];
+  return Object.entries(value).flatMap(([name, inner]) =>
+    leavesOf(inner, `${path}${path && '.'}${name.replace(fresh, '*').replace(/[\s=]/g, '_')}`, depth + 1),
+  );
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+export const tableOfCall = (standIn: string, path: string): string =>
+  standIn + masked(path.split('?')[0] ?? '', '/').text;
+
+export const tableOfEffect = ({ standIn, path, countsAs }: StandInCall): string =>
+  countsAs === undefined ? tableOfCall(standIn, path) : `${standIn}/${countsAs.name}`;
+
+/** The effects at stand-ins, as one table for each path, and the mails. */
+export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
+  const tables = new Map<string, Map<string, Row>>();
+  for (const call of calls) {
+    const { isEffect, countsAs, method, path, headers, body, id } = call;
+    if (!isEffect || method === mailMethod) continue;
+    const name = tableOfEffect(call);
+    const isForm = headers['content-type']?.includes('urlencoded') === true;
+    const content = isForm ? Object.fromEntries(new URLSearchParams(body)) : parsed(body);
+    const row = countsAs?.values ?? {
+      ...(method === 'POST' ? {} : { method }),
+      ...(typeof content === 'object' ? content : { body }),
+    };
+    // To repeat these is right, by RFC 9110.
+    const key = !countsAs && (method === 'PUT' || method === 'DELETE') ? `${method} ${path} ${body}` : id;
+    tables.set(name, (tables.get(name) ?? new Map<string, Row>()).set(key, { ...row }));
+  }
+  return [...[...tables].map(([name, rows]): Table => ({ name, kind: 'call', rows })), ...tablesOfMails(calls)];
+}
+
+/** `ids`: values by their names. */
+export function withNames(changes: readonly Change[], ids: ReadonlyMap<string, string>): readonly Change[] {
+  const named = (text: string): string =>
+    [...ids].reduce((now, [name, id]) => now.replaceAll(id, () => `$${name}`), text);
+  return changes.map((change) => ({
+    ...change,
+    cells: new Map([...change.cells].map(([column, value]) => [named(column), named(value)])),
+  }));
+}

@@ -1,0 +1,229 @@
+/**
+ * Turns changes into effects that can be compared. A mask can blind the judge, so a column is masked only if it differs
+ * in *all* fault-free runs, and only its digits if that is enough.
+ */
+
+import { addAll, type Collections } from '../../../../core/util/add-all.ts';
+import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
+import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
+import { References } from './cursors.ts';
+import { quantitiesIn, withQuantities } from './epochs.ts';
+import { SteadyFiles } from './files.ts';
+import { IdKeys } from './id-keys.ts';
+
+const valueLengthMax = 40;
+
+const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
+
+type MaskLessons = Collections<
+  'masks' | 'written' | 'touched' | 'suspected' | 'quantities' | 'followed' | 'layouts' | 'objects' | 'libraries'
+>;
+
+export class Masks {
+  /** By `table.column`. */
+  readonly #masks = new Map<string, 'digits' | 'all'>();
+  readonly #written = new Set<string>();
+  /** The same with the tables of which nothing that a run changes is compared. */
+  readonly #touched = new Set<string>();
+  /** Tables and columns that vary without faults, or can't be tied to a customer. */
+  readonly #suspected = new Set<string>();
+  /** The columns whose numbers only look like times. */
+  readonly #quantities = new Set<string>();
+  readonly #references = new References();
+  readonly #files = new SteadyFiles();
+  readonly #keys = new IdKeys();
+  /** Those whose bookkeeping was left out. */
+  readonly libraries = new Set<string>();
+  /** By the accept file, or because a person is asked about it. */
+  readonly isIgnored: (name: string) => boolean;
+  readonly #comparesLibraries: boolean;
+  readonly isNamed: (name: string) => boolean;
+
+  constructor(isIgnored: Rulings['isIgnored'], comparesLibraries = false, isNamed: Rulings['isNamed'] = () => false) {
+    this.isNamed = isNamed;
+    this.#comparesLibraries = comparesLibraries;
+    this.isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
+  }
+
+  get names(): readonly string[] {
+    return [...this.#masks.keys()].sort();
+  }
+
+  /** As plain data. */
+  get lessons(): MaskLessons {
+    return structuredClone(this.#known);
+  }
+
+  /** Returns the function that undoes this, and all that was learned since. */
+  adopt(lessons: MaskLessons): () => void {
+    return addAll(this.#known, lessons);
+  }
+
+  get #known(): MaskLessons {
+    return {
+      masks: this.#masks,
+      written: this.#written,
+      touched: this.#touched,
+      suspected: this.#suspected,
+      quantities: this.#quantities,
+      followed: this.#references.followed,
+      layouts: this.#files.layouts,
+      objects: this.#keys.objects,
+      libraries: this.libraries,
+    };
+  }
+
+  /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
+  fork(): Masks {
+    const copy = new Masks(this.isIgnored, this.#comparesLibraries, this.isNamed);
+    copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set() });
+    return copy;
+  }
+
+  /** Does any fault-free run write this table? */
+  isWritten(table: string): boolean {
+    return this.#written.has(table);
+  }
+
+  /**
+   * Is nothing of this table compared, or only what a library's jobs need, or does a run change only ignored columns?
+   */
+  leavesOut(table: string): boolean {
+    return this.isIgnored(table) || this.isOfLibrary(table) || (this.#touched.has(table) && !this.isWritten(table));
+  }
+
+  isOfLibrary(name: string): boolean {
+    return !this.#comparesLibraries && libraryOf(name) !== undefined;
+  }
+
+  /** `runs`: what the same journey has changed in the end. */
+  learn(runs: readonly (readonly Change[])[]): void {
+    for (const name of quantitiesIn(runs)) this.#quantities.add(name);
+    this.#references.learn(runs);
+    this.#files.learn(runs);
+    this.#keys.learn(runs);
+    this.#learn(runs, (values) => values);
+  }
+
+  /** `runs`: all that it has changed at some moment. Two runs can differ by chance, so they overrule nothing. */
+  learnPassing(runs: readonly (readonly Change[])[]): void {
+    this.#references.learnPassing(runs.flat());
+    const known = new Set(this.#written);
+    const isNew = ({ table }: Change, column: string): boolean => !known.has(`${table}.${column}`);
+    const news = runs.map((all) =>
+      all.map((change) => withColumns(this.#withNumbersRead(change), (column) => isNew(change, column))),
+    );
+    this.#learn(news, (values) => [...new Set(values)]);
+  }
+
+  /** `changes`: of an attempt whose ending was expected. */
+  learnExpected(changes: readonly Change[]): void {
+    this.#references.learnExpected(changes);
+  }
+
+  #learn(runs: readonly (readonly Change[])[], counted: (values: string[]) => string[]): void {
+    const columns = new Map<string, string[][]>();
+    for (const [at, changes] of runs.entries()) {
+      for (const { table } of changes) this.#touched.add(table);
+      for (const { table, cells } of this.compared(changes)) {
+        this.#written.add(table);
+        for (const [column, value] of cells) {
+          const byRun = columns.get(`${table}.${column}`) ?? runs.map((): string[] => []);
+          byRun[at]?.push(value);
+          columns.set(`${table}.${column}`, byRun);
+        }
+      }
+    }
+    for (const [name, byRun] of columns) {
+      this.#written.add(name);
+      const variants = (shown: (value: string) => string): number =>
+        new Set(byRun.map((values) => counted(values.map(shown)).sort().join('\n'))).size;
+      if (variants(String) < runs.length || byRun.some((values) => values.length === 0)) continue;
+      this.#masks.set(name, variants(withoutDigits) === 1 ? (this.#masks.get(name) ?? 'digits') : 'all');
+    }
+  }
+
+  /**
+   * Leaves out what still differs among these runs of one journey: columns if that is enough, otherwise their table.
+   * Returns their names. That may be bookkeeping or two workers that race, so a person must be asked.
+   */
+  suspect(runs: readonly (readonly Change[])[]): readonly string[] {
+    const names = [...new Set(this.compared(runs.flat()).map(({ table }) => table))].flatMap((table) => {
+      const ofTable = runs.map((changes) =>
+        changes.filter((change) => change.table === table).map((change) => this.#withNumbersRead(change)),
+      );
+      const variesIn = (isKept: (column: string) => boolean): boolean =>
+        this.differ(ofTable.map((changes) => changes.map((change) => withColumns(change, isKept))));
+      if (!variesIn(() => true)) return [];
+      const columns = new Set(ofTable.flat().flatMap(({ cells }) => [...cells.keys()]));
+      const varying = [...columns].filter((column) => variesIn((other) => other === column));
+      return variesIn((column) => !varying.includes(column)) ? table : varying.map((column) => `${table}.${column}`);
+    });
+    this.leaveOut(names);
+    return names;
+  }
+
+  /** Takes tables and `table.column`, about which a person is asked. */
+  leaveOut(names: readonly string[]): void {
+    for (const name of names) this.#suspected.add(name);
+  }
+
+  /** Do these runs have different effects? */
+  differ(runs: readonly (readonly Change[])[]): boolean {
+    const [first = [], ...others] = runs.map((changes) => this.effectsOf(changes));
+    return others.some((other) => !areSameState(first, other));
+  }
+
+  /** Without what is ignored, suspected, or the bookkeeping of a library. */
+  compared(changes: readonly Change[]): readonly Change[] {
+    return this.#files.among(changes).flatMap((raw) => {
+      const given = this.#withNumbersRead(raw);
+      const library = this.#comparesLibraries ? undefined : libraryOfRow(given);
+      if (library !== undefined) this.libraries.add(library);
+      const change = library === undefined ? given : withoutLibraryData(given, this.isNamed);
+      if (this.isIgnored(given.table) || change === undefined) return [];
+      const kept = withColumns(change, (column) => !this.isIgnored(`${change.table}.${column}`));
+      return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
+    });
+  }
+
+  /** Has nothing but `cells` then, so that a column which is taken out of those stays out. */
+  #withNumbersRead(change: Change): Change {
+    if (change.cursors === undefined && change.epochs === undefined) return this.#keys.masked(change);
+    const { table, kind, key, is } = change;
+    const cells = this.#references.withoutGaps(withQuantities(change, this.#quantities), this.isNamed);
+    return this.#keys.masked({ table, kind, key, is, cells });
+  }
+
+  /** Without keys, which may be secrets such as the token of a session. */
+  effectsOf(changes: readonly Change[]): readonly Effect[] {
+    return this.keyedEffectsOf(changes).map(({ table, kind, is, cells }) => ({ table, kind, is, cells }));
+  }
+
+  keyedEffectsOf(changes: readonly Change[]): readonly (Effect & Pick<Change, 'key'>)[] {
+    const newKeys = new Set(changes.flatMap(({ is, key }) => (is === 'added' ? simpleKeyIn(key) : [])));
+    const effects = this.compared(changes).map((change) => {
+      const cells = [...change.cells]
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([column, value]) => [column, this.#shown(change.table, column, value, newKeys)] as const);
+      return { ...change, cells: new Map(cells) };
+    });
+    return effects.filter((effect, at) => effect.kind !== 'topic' || !isAmong(effect, effects.slice(0, at)));
+  }
+
+  /** `newKeys`: of the rows that were added with it. A value that equals one is that row's id. */
+  #shown(table: string, column: string, given: string, newKeys: ReadonlySet<string>): string {
+    const name = `${table}.${column}`;
+    const isId = newKeys.has(given) || namesId(column);
+    const isGuessed = !this.#written.has(name) && (isId || /\s/.test(given) || given.length > valueLengthMax);
+    const mask = this.#masks.get(name);
+    if (mask === 'all' || isGuessed) return '*';
+    const value = (mask === 'digits' ? withoutDigits(given) : given).replace(/\s/g, '_');
+    return value.length > valueLengthMax
+      ? `${value.slice(0, valueLengthMax - 8)}…${digestOf(value).slice(0, 6)}`
+      : value;
+  }
+}
+
+/** The value of a key of one column. */
+const simpleKeyIn = (key: string): readonly string[] => /^\["([^"]+)"\]$/.exec(key)?.slice(1) ?? [];

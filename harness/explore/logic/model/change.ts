@@ -1,0 +1,34 @@
+/** The difference of one row between two snapshots. */
+import type { Table } from '../../../targets/stores/state.ts';
+
+export interface Change {
+  readonly table: string;
+  readonly kind: Table['kind'];
+  readonly key: string;
+  readonly is: 'added' | 'changed' | 'removed';
+  /**
+   * By column, with dots for what is nested. Of a changed row only those that differ, numbers as differences, and times
+   * as offsets.
+   */
+  readonly cells: ReadonlyMap<string, string>;
+  /** The whole numbers that have grown, by column. They may be references. */
+  readonly cursors?: ReadonlyMap<string, Cursor>;
+  /** The numbers that `cells` takes for times, by column. They may be quantities, so `cells` may be empty. */
+  readonly epochs?: ReadonlyMap<string, Epoch>;
+}
+
+export interface Cursor {
+  /** Its table, row and column. */
+  readonly place: string;
+  /** By each `table.column` in which a new row has its new value: how many new values it has passed there. */
+  readonly passed: ReadonlyMap<string, { readonly count: number; readonly isKey: boolean }>;
+}
+
+export interface Epoch {
+  /** Its cell, if it is a quantity. */
+  readonly asQuantity: string;
+  /** If it is a time, how far that lay ahead of the clock when it was written: at least, and at most. */
+  readonly leadMs: readonly [number, number];
+  /** A whole minute, or a step of a time. Such a time may well be the same in some runs. */
+  readonly isRound: boolean;
+}

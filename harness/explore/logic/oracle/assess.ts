@@ -1,0 +1,148 @@
+/**
+ * From what an attempt has seen to its finding. A run does this at each look, and `rejudge.ts` does it again from the
+ * stored run once the accept file has changed.
+ */
+import { ignoreKeyOf } from '../../../../core/evidence/exploration.ts';
+import { type Effect, type Form, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '../model/index.ts';
+import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
+import { assessRace } from './assess-race.ts';
+import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
+import { compensationIn } from './compensation.ts';
+import { danglingIn } from './dangling.ts';
+import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
+import { judge } from './judge.ts';
+import { formsOn, pathWithout } from './path.ts';
+import { raisedBy } from './raise.ts';
+import { type OddRead, oddReadsIn } from './read-back.ts';
+
+const distanceOf = ({ differences: { missing, extra } }: Comparison): number => missing.length + extra.length;
+
+export class Oracle {
+  readonly #baselines: ReadonlyMap<string, Baseline>;
+  readonly #rulings: Rulings;
+  /** The tables in which a step of some journey leaves a change. */
+  readonly #usual: ReadonlySet<string>;
+  /** By journey and by what is left out. */
+  readonly #reduced = new Map<string, Baseline>();
+
+  /** `baselines`: by journey. */
+  constructor(baselines: ReadonlyMap<string, Baseline>, rulings: Rulings) {
+    this.#rulings = rulings;
+    this.#baselines = new Map([...baselines].map(([name, one]) => [name, baselineWithout(one, rulings.isIgnored)]));
+    this.#usual = new Set([...baselines.values()].flatMap(({ states }) => states.flat().map(({ table }) => table)));
+  }
+
+  /** What an entry of the accept file names is compared, whatever its name suggests. */
+  suspectsIn(effects: readonly Effect[]): readonly string[] {
+    return suspectsIn(effects).filter((name) => !this.#rulings.isNamed(name));
+  }
+
+  withoutSuspects(effects: readonly Effect[]): readonly Effect[] {
+    const names = this.suspectsIn(effects);
+    return leavingOut(effects, (name) => names.includes(name));
+  }
+
+  assess(given: Observation): Assessment {
+    if (given.race !== undefined) return assessRace(given, given.race, this.#rulings, (all) => this.suspectsIn(all));
+    const seen = { ...given, effects: leavingOut(given.effects, this.#rulings.isIgnored) };
+    const whole = this.#compare(seen, []);
+    const { states, path } = this.#baselines.get(seen.journey) as Baseline;
+    const ofReads = (seen.changedByReads ?? []).filter(
+      (name) => !this.#rulings.isNamed(name) && !this.#rulings.isIgnored(name),
+    );
+    const suspected =
+      distanceOf(whole) === 0 ? [] : [...this.suspectsIn([...seen.effects, ...states.flat()]), ...ofReads];
+    // A table whose rows point at objects has records, also if it is called `versions`.
+    const pointing = danglingIn(whole.differences).map(({ table }) => table);
+    const names = suspected.filter((name) => !pointing.includes(name));
+    const judged = names.length === 0 ? whole : this.#compare(seen, names);
+    const { compared, differences } = judged;
+    // The path lacks the rows of the steps that only prepare.
+    const forms = [...formsOn(path), ...states.flat()];
+    const mayRetry = this.#isRetrying(seen.effects, whole.differences, differences, forms, names);
+    const facts = { ...seen, ...compared, ...differences, isRetrying: mayRetry, race: undefined };
+    const judgeWith = (oddReads: readonly OddRead[], shown: Comparison): Finding | undefined => {
+      const judgement = judge({ ...facts, oddReads }, this.#rulings.isOverruled);
+      return judgement && findingOf(seen, shown, judgement, this.#rulings);
+    };
+    const oddReads = oddReadsIn(seen, judged, this.#baselineOf(seen.journey, names).states, this.#rulings);
+    const hasRetryRow = mayRetry && whole.differences.extra.some(isNewRecord);
+    // After a refund, a read is right to show the state before the purchase.
+    const isTakenBack = oddReads.length > 0 && compensationIn(facts).some(({ kind }) => kind === 'call');
+    const finding = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow || isTakenBack, judgeWith);
+    const others = (name: string): readonly string[] => names.filter((other) => other !== name);
+    const isWider = distanceOf(whole) !== distanceOf(judged);
+    const differing = names.filter(
+      (name) =>
+        hasUnusualValue(name, whole.differences) ||
+        (isWider && distanceOf(this.#compare(seen, others(name))) > distanceOf(judged)),
+    );
+    return { compared, finding, oddReads, suspects: isWider && differing.length === 0 ? names : differing };
+  }
+
+  /** Does something show that work which is missing will be tried again? `suspects`: what `judged` leaves out. */
+  #isRetrying(
+    effects: readonly Effect[],
+    whole: Differences,
+    judged: Differences,
+    forms: readonly Form[],
+    suspects: readonly string[],
+  ): boolean {
+    if (whole.extra.some(({ table, is }) => is === 'added' && holdsRetries(table))) return true;
+    // Without its count of tries, a job that waits for the next one looks as if it had never begun.
+    const isUncounted = (effect: Effect): boolean =>
+      this.#rulings.ignored.some((key) =>
+        [effect.table, ignoreKeyOf(effect.table)].some(
+          (head) => key.startsWith(`${head}.`) && countsTries(key.slice(head.length)),
+        ),
+      ) && judged.path.some(({ forms }) => forms.length > 1 && isAmong(effect, forms.slice(0, 1)));
+    return (
+      judged.extra.length > 0 && (judged.extra.some(isUncounted) || hasCountedTry(effects, judged, forms, suspects))
+    );
+  }
+
+  #baselineOf(journey: string, leftOut: readonly string[]): Baseline {
+    const isLeftOut = (name: string): boolean => leftOut.includes(name);
+    const key = [journey, ...leftOut].join(' ');
+    const baseline = this.#reduced.get(key) ?? baselineWithout(this.#baselines.get(journey) as Baseline, isLeftOut);
+    this.#reduced.set(key, baseline);
+    return baseline;
+  }
+
+  #compare({ journey, steps, effects }: Observation, leftOut: readonly string[]): Comparison {
+    const kept = leftOut.length === 0 ? effects : leavingOut(effects, (name) => leftOut.includes(name));
+    return compare(steps, kept, this.#baselineOf(journey, leftOut), {
+      isWritten: (table) => this.#usual.has(table),
+      isNamed: this.#rulings.isNamed,
+    });
+  }
+}
+
+const baselineWithout = ({ steps, states, path }: Baseline, isLeftOut: IsLeftOut): Baseline => ({
+  steps,
+  states: states.map((state) => leavingOut(state, isLeftOut)),
+  path: pathWithout(path, isLeftOut),
+});
+
+/** In a row that differs in other columns too, a suspected one adds nothing to the distance. */
+function hasUnusualValue(name: string, { unfamiliar, missing, path }: Differences): boolean {
+  return unfamiliar.some(({ table, cells }) => {
+    const column = name.startsWith(`${table}.`) ? name.slice(table.length + 1) : '';
+    const usual = [...missing, ...formsOn(path)].filter((form) => form.table === table && form.cells.size > 0);
+    return usual.length > 0 && usual.every((form) => form.cells.get(column) !== cells.get(column));
+  });
+}
+
+/** A row that is still on its way has counted a try, or noted an error, in a way that no fault-free form has. */
+function hasCountedTry(
+  effects: readonly Effect[],
+  { extra, unfamiliar }: Differences,
+  forms: readonly Form[],
+  suspects: readonly string[],
+): boolean {
+  const isNoise = (name: string): boolean => suspects.includes(name) && !countsTries(name.slice(name.indexOf('.')));
+  const usual = leavingOut(forms, isNoise);
+  const familiar = extra.filter((one) => !unfamiliar.includes(one));
+  const unusual = leavingOut(effects, isNoise).filter((effect) => !isAmong(effect, usual));
+  return leavingOut(unusual, (name) => suspects.includes(name)).some((rest) => isAmong(rest, familiar));
+}

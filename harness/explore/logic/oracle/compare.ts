@@ -1,0 +1,202 @@
+/**
+ * Compares an ending with the nearest state of the fault-free runs that fits what the customer was told. A 5xx tells
+ * nothing: after k steps and then no answer, both the state after k steps and that after k + 1 are right.
+ */
+import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { maxOf } from '../../../../core/util/extremes.ts';
+import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import {
+  columnsBetween,
+  countOf,
+  type Effect,
+  isAmong,
+  isNewRecord,
+  isOutside,
+  linesOf,
+  minus,
+  pairsOf,
+  stepInWords,
+  tablesOf,
+  withoutPolls,
+} from '../model/index.ts';
+import { isErrorType } from '../policy/index.ts';
+import { formsOn, type Path } from './path.ts';
+
+export interface Baseline {
+  /** Without repeated reads. */
+  readonly steps: readonly ToldStep[];
+  /** The effects after 0, 1, … steps. */
+  readonly states: readonly (readonly Effect[])[];
+  readonly path: Path;
+}
+
+/** As it is stored and shown. */
+export type EndingLines = Pick<Ending, 'told' | 'steps' | 'same' | 'without' | 'with' | 'ignorable'>;
+
+/** The same for the judge. */
+export interface Differences {
+  readonly effects: readonly Effect[];
+  /** Of the nearest fault-free state, and beyond it. */
+  readonly missing: readonly Effect[];
+  readonly extra: readonly Effect[];
+  /** Those of `extra` that are rows, and are there more often than in any fault-free state that has them. */
+  readonly doubled: readonly Effect[];
+  /** Those of `extra` that the path doesn't have. Only these can be compensation. */
+  readonly unfamiliar: readonly Effect[];
+  /**
+   * All that has come since the state before the first step that ended otherwise than without faults, and that step.
+   */
+  readonly sinceOddStep: readonly Effect[];
+  readonly oddStep: ToldStep | undefined;
+  /** In its place, without faults. */
+  readonly usualStep?: ToldStep | undefined;
+  readonly path: Path;
+  /** The statuses were the usual ones, but a body was not. */
+  readonly saysOtherwise: boolean;
+  /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
+  readonly endsInErrorType?: boolean;
+  /** How often a fault-free state has it at most. */
+  usualCount(effect: Effect): number;
+}
+
+export interface Tables {
+  /** Does a step of some journey leave a change in it, without faults? */
+  isWritten(table: string): boolean;
+  /** Does an entry of the accept file speak of it? */
+  isNamed(table: string): boolean;
+}
+
+export interface Comparison {
+  readonly compared: EndingLines;
+  readonly differences: Differences;
+}
+
+/** A cache may lose a key at any time. Beside another key of its table, the missing one shows what differs. */
+function missingOf(state: readonly Effect[], effects: readonly Effect[], { isNamed }: Tables): readonly Effect[] {
+  const differing = tablesOf(minus(effects, state));
+  return minus(state, effects).filter(
+    ({ kind, is, table }) => kind !== 'cache' || is !== 'added' || differing.includes(table) || isNamed(table),
+  );
+}
+
+export function compare(
+  given: readonly ToldStep[],
+  effects: readonly Effect[],
+  baseline: Baseline,
+  tables: Tables,
+): Comparison {
+  const { isWritten } = tables;
+  const steps = withoutPolls(given);
+  const { states, path } = baseline;
+  const {
+    told,
+    allowed,
+    oddStep,
+    usualStep,
+    saysOtherwise = false,
+    endsInErrorType = false,
+  } = whatWasTold(steps, baseline);
+  // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
+  const distance = (state: readonly Effect[]): number =>
+    missingOf(state, effects, tables).length + 2 * minus(effects, state).length;
+  const begun = allowed.filter(
+    (state) =>
+      distance(state) === 0 || tablesOf(effects).every((table) => !isWritten(table) || tablesOf(state).includes(table)),
+  );
+  const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
+    distance(state) <= distance(best) ? state : best,
+  );
+  const missing = missingOf(nearest, effects, tables);
+  const extra = minus(effects, nearest);
+  const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
+  const doubled = extra.filter((one) => isNewRecord(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
+  const unfamiliar = extra.filter((one) => usual(one) === 0 && !isAmong(one, formsOn(path)));
+  const compared: EndingLines = {
+    told,
+    steps: steps.map(stepInWords),
+    same: linesOf(minus(effects, extra)),
+    without: linesOf(missing, extra),
+    with: linesOf(extra, missing),
+    ignorable: [
+      ...tablesOf(
+        [
+          ...doubled,
+          ...unfamiliar.filter(({ table }) => !isWritten(table)),
+          ...[...missing, ...extra].filter(({ kind }) => kind === 'cache'),
+        ].filter((effect) => !isOutside(effect)),
+      ),
+      ...columnsOfFailures(unfamiliar, missing, path),
+    ],
+  };
+  const sinceOddStep = oddStep === undefined ? [] : minus(effects, allowed[0] ?? []);
+  const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep };
+  return {
+    compared,
+    differences: { ...rows, path, oddStep, usualStep, saysOtherwise, endsInErrorType, usualCount: usual },
+  };
+}
+
+/** The columns in which a row differs from its fault-free form, if no fault-free run ever has a value there. */
+function columnsOfFailures(unfamiliar: readonly Effect[], missing: readonly Effect[], path: Path): readonly string[] {
+  const pairs = pairsOf(unfamiliar, missing);
+  const names = unfamiliar.flatMap((effect, at) => {
+    const usual = missing[pairs.get(at) ?? -1];
+    if (usual === undefined || isOutside(effect)) return [];
+    const forms = [usual, ...formsOn(path).filter(({ table }) => table === effect.table)];
+    const columns = columnsBetween(effect, usual);
+    const areNew = columns.every((column) => !forms.some(({ cells }) => cells.has(column)));
+    return areNew ? columns.map((column) => `${effect.table}.${column}`) : [];
+  });
+  return [...new Set(names)];
+}
+
+function whatWasTold(
+  steps: readonly ToldStep[],
+  { steps: usual, states }: Baseline,
+): Pick<Ending, 'told'> &
+  Partial<Pick<Differences, 'oddStep' | 'usualStep' | 'saysOtherwise' | 'endsInErrorType'>> & {
+    allowed: Baseline['states'];
+  } {
+  const differs = steps.findIndex(
+    ({ name, outcome, result }, at) =>
+      name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,
+  );
+  if (differs === -1 && steps.length === usual.length)
+    return {
+      told: 'success',
+      allowed: states.slice(-1),
+      saysOtherwise: steps.some(({ said }, at) => said !== usual[at]?.said),
+    };
+  const alike = differs === -1 ? steps.length : differs;
+  const told = steps[alike]?.outcome === 'no answer' ? 'no answer' : 'another answer';
+  const endsInErrorType = alike === steps.length - 1 && isErrorType(steps[alike]?.result ?? '');
+  // A journey may go on after a step without an answer.
+  return {
+    told,
+    endsInErrorType,
+    oddStep: steps[alike],
+    usualStep: usual[alike],
+    allowed: [
+      ...states.slice(alike, Math.max(alike + 1, steps.length) + 1),
+      ...withoutUnanswered(steps, { steps: usual, states }),
+    ],
+  };
+}
+
+/** The next test of a suite goes on as ever, and so has its effects without those of a step that got no answer. */
+function withoutUnanswered(
+  steps: readonly ToldStep[],
+  { steps: usual, states }: Omit<Baseline, 'path'>,
+): Baseline['states'] {
+  const isAsEver = ({ name, outcome }: ToldStep, at: number): boolean =>
+    name === usual[at]?.name && [usual[at]?.outcome, 'no answer'].includes(outcome);
+  const last = states[steps.length];
+  if (last === undefined || !steps.every(isAsEver)) return [];
+  return steps.slice(0, -1).flatMap(({ mayEndTest }, at) => {
+    const [before = [], after = []] = [states[at], states[at + 1]];
+    const own = minus(after, before);
+    // A row that the step or a later one changes further ties them together.
+    const isApart = minus(before, after).length + minus(own, last).length === 0;
+    return mayEndTest && isApart ? [minus(last, own)] : [];
+  });
+}

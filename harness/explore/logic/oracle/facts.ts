@@ -1,0 +1,75 @@
+/** What the rules are given, and what they find. */
+
+import type { Ending } from '../../../../core/evidence/exploration.ts';
+import type { Busy } from '../../../load/journeys/quiet/index.ts';
+import type { Effect } from '../model/index.ts';
+import type { Differences } from './compare.ts';
+import type { OddRead } from './read-back.ts';
+import type { NearestOrders, RaceObservation } from './serial-orders.ts';
+
+/** What the state doesn't show. */
+export interface Circumstances {
+  /** What the journey's check says. */
+  readonly failedCheck?: string | undefined;
+  /** Why the system never became quiet. */
+  readonly busy?: Busy | undefined;
+  /** What later customers without faults got, if that was not what the first ones got. */
+  readonly laterCustomers?: string | undefined;
+  /** Roles whose nodes have ended for good, and those that have crashed if the accept file forbids that. */
+  readonly died?: readonly string[];
+  readonly crashed?: readonly string[];
+  /** The step that a customer who retries could not get through. */
+  readonly unanswered?: string | undefined;
+  /** A sender of mail may not know whether it has sent one, so it is right to send it again. */
+  readonly mayRepeatMail?: boolean;
+  /** The tables of the calls that the trial has made fail. */
+  readonly failedCalls?: readonly string[];
+  /** A store that the trial has killed, and that was not told to keep its data. */
+  readonly forgetful?: string | undefined;
+  /** The tables in which idle workers look for work. */
+  readonly polled?: readonly string[];
+  /** Those in which no change has an id of this customer, or refers to one of their rows. */
+  readonly untied?: readonly string[];
+  /** The columns in which two customers have got the same number, unlike one after the other. */
+  readonly sameNumbers?: readonly string[];
+  /** Repeated alone, the trial came right after this time, which is beyond the horizon. */
+  readonly repairedAfterMs?: number;
+}
+
+interface CommonFacts extends Circumstances, Pick<Differences, 'effects' | 'missing' | 'extra'> {
+  /** A row shows that its work is being tried again. */
+  readonly isRetrying?: boolean;
+  /** The reads that show more than the stores do. */
+  readonly oddReads?: readonly OddRead[];
+}
+
+/** After a failure, the allowed endings are the fault-free run and its prefixes. */
+export interface FailureFacts extends CommonFacts, Differences, Pick<Ending, 'told' | 'steps'> {
+  readonly race?: undefined;
+}
+
+/** After a race, they are its serial orders. */
+export interface RaceFacts extends CommonFacts {
+  readonly race: RaceObservation & NearestOrders;
+}
+
+export type Facts = FailureFacts | RaceFacts;
+
+export interface Violation {
+  /** A clause. */
+  readonly summary: string;
+  /** Those that are there too often, or missing. */
+  readonly effects?: readonly Effect[];
+  /** The column that is wrong, of the first of them. */
+  readonly columns?: readonly string[];
+  /** Further rows and calls, which may make up for it. */
+  readonly mayCompensate?: readonly Effect[];
+  /** No timer can put it right, so a trial doesn't wait for one. */
+  readonly isFinal?: true;
+}
+
+/** A text is the summary. Several are the worst first, and each may have an excuse of its own. */
+export type Found = string | Violation | readonly Violation[] | false | undefined;
+
+export const withCheck = ({ failedCheck }: Circumstances, summary: string): string =>
+  failedCheck === undefined ? summary : `${failedCheck}: ${summary}`;

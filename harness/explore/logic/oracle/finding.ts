@@ -1,0 +1,89 @@
+/** An ending that is not expected, as one attempt has met it. */
+
+import { type Ending, endingKinds } from '../../../../core/evidence/exploration.ts';
+import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import { asShown, digestOf, type Effect, isOutside } from '../model/index.ts';
+import type { Rulings } from '../policy/index.ts';
+import { briefly } from './brief.ts';
+import type { Comparison, EndingLines } from './compare.ts';
+import type { Circumstances } from './facts.ts';
+import type { Judgement } from './judge.ts';
+import type { OddRead, ReadsBack } from './read-back.ts';
+import type { RaceObservation } from './serial-orders.ts';
+
+/** What the judge is given: plain data, which is stored with an ending. */
+export interface Observation extends Circumstances {
+  readonly journey: string;
+  readonly steps: readonly ToldStep[];
+  readonly effects: readonly Effect[];
+  /** Then its orders take the place of the journey's baseline. */
+  readonly race?: RaceObservation;
+  /** The tables that the readers of stores have left out on purpose. */
+  readonly leftOut?: readonly string[];
+  /** Tables and columns that a mere read changes too. */
+  readonly changedByReads?: readonly string[];
+  readonly readBack?: ReadsBack;
+}
+
+export interface Finding extends EndingLines, Judgement, Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace'> {
+  readonly hasFailedCheck: boolean;
+  readonly brief: NonNullable<Ending['brief']>;
+  readonly seen: Observation;
+}
+
+export interface Assessment {
+  readonly compared: EndingLines;
+  /** Absent: the ending is expected, but for `suspects`. */
+  readonly finding: Finding | undefined;
+  /** The suspected bookkeeping in which it differs. */
+  readonly suspects: readonly string[];
+  /** Also those that don't name the ending. */
+  readonly oddReads?: readonly OddRead[];
+}
+
+export function findingOf(
+  seen: Observation,
+  { compared, differences }: Comparison,
+  judgement: Judgement,
+  rulings: Rulings,
+): Finding {
+  const { journey, failedCheck, laterCustomers } = seen;
+  const hasFailedCheck = failedCheck !== undefined && laterCustomers === undefined;
+  // Ids and counts in a summary would make every ending a new one.
+  const words = endingKinds[judgement.kind].differsBySummary ? judgement.summary.replace(/\S*\d\S*/g, '') : '';
+  // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
+  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap(
+    (one) => one ?? [],
+  );
+  const named = [journey, compared.told, judgement.kind, compared.without, compared.with, words, hasFailedCheck];
+  const id = digestOf(JSON.stringify([...named, ...hidden]));
+  const { extra, unfamiliar, doubled, missing, effects } = differences;
+  const without = asShown(missing, extra);
+  const more = asShown(extra, missing);
+  const passing = asShown(
+    extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one)),
+    missing,
+  );
+  const brief = {
+    without: briefly(without, more),
+    with: briefly(more, without, 'extra'),
+    stoppedAt: briefly(passing, without),
+    outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
+  };
+  const found = {
+    ...compared,
+    ...judgement,
+    id,
+    journey,
+    hasFailedCheck,
+    brief,
+    seen,
+    ...(seen.race && { isOfRace: true as const }),
+  };
+  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found, seen.leftOut);
+  return { ...found, ...(ruling && { ruling }) };
+}
+
+/** Neither expected nor accepted. */
+export const isOpen = (finding: Finding | undefined): finding is Finding =>
+  finding !== undefined && finding.ruling?.is !== 'accepted';

@@ -1,0 +1,73 @@
+/** Asks the rules in their order, and the excuses about what each finds. */
+
+import { breaksPromise, type Ending, harms } from '../../../../core/evidence/exploration.ts';
+import type { Secrets } from '../../../../core/secrets/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { minOf } from '../../../../core/util/extremes.ts';
+import { isOutside } from '../model/index.ts';
+import { type Rulings, readAcceptFile } from '../policy/index.ts';
+import { excuses } from './excuses.ts';
+import type { Facts, Found, Violation } from './facts.ts';
+import { type Rule, rules } from './rules.ts';
+import { harmOf } from './summary.ts';
+
+export interface Judgement
+  extends Pick<Ending, 'kind' | 'summary' | 'isOutside' | 'harm' | 'excuses'>,
+    Pick<Violation, 'isFinal'> {}
+
+/** `undefined`: the ending is allowed. */
+export function judge(facts: Facts, isOverruled: Rulings['isOverruled']): Judgement | undefined {
+  const found = rules.flatMap((rule) =>
+    violationsOf(rule, facts).map((violation) => {
+      const applying = excuses.filter((one) => one.rules.includes(rule.id) && one.applies(violation, facts));
+      return { rule, violation, applying: applying.filter(({ id }) => !isOverruled(id)) };
+    }),
+  );
+  // Of the worst violation that has any.
+  let excused: Ending['excuses'];
+  for (const { rule, violation, applying } of found) {
+    const [excuse] = applying;
+    if (excuse === undefined && breaksPromise(rule) && violation.effects !== undefined) {
+      // Of two broken promises, the ending is named after that which does more harm.
+      const broken = found.filter((one) => breaksPromise(one.rule) && one.applying.length === 0);
+      const worst = broken.reduce((one, other) => (harmIn(other.violation) < harmIn(one.violation) ? other : one));
+      return judgementOf(worst.rule.kind, worst.violation, excused);
+    }
+    if (excuse === undefined) return judgementOf(rule.kind, violation, excused);
+    if (breaksPromise(rule)) excused ??= applying.map(({ id, because }) => ({ id, kind: rule.kind, because }));
+    const summary = excuse.summaryOf?.(violation, facts);
+    if (summary !== undefined) return judgementOf('review', { ...violation, summary }, excused);
+  }
+  // No excuse makes an ending allowed.
+  return found[0] && judgementOf('review', found[0].violation, excused);
+}
+
+/** Lower is worse. */
+const harmIn = ({ effects = [] }: Violation): number => minOf([harms.length, ...effects.map(harmOf)]);
+
+function violationsOf({ always, afterFailure, afterRace }: Rule, facts: Facts): readonly Violation[] {
+  const ofState = (): Found =>
+    facts.race === undefined ? afterFailure?.(facts) : !facts.race.isAllowed && afterRace?.(facts);
+  const found = always?.(facts) || ofState() || [];
+  return typeof found === 'string' ? [{ summary: found }] : [found].flat();
+}
+
+function judgementOf(kind: Ending['kind'], violation: Violation, excused: Ending['excuses']): Judgement {
+  const { summary, isFinal, effects = [] } = violation;
+  return {
+    kind,
+    summary,
+    ...(isFinal && { isFinal }),
+    ...(effects.some(isOutside) && { isOutside: true }),
+    ...defined({ harm: harms[harmIn(violation)] }),
+    ...(excused && !breaksPromise({ kind }) && { excuses: excused }),
+  };
+}
+
+/** `readAcceptFile`, which knows no excuses. Throws a `UsageError` for one that doesn't exist. */
+export const readRulings = (file: string, secrets?: Secrets): Rulings =>
+  readAcceptFile(
+    file,
+    excuses.map(({ id }) => id),
+    secrets,
+  );

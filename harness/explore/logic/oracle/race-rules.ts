@@ -1,0 +1,141 @@
+/**
+ * What the rules look for after a race. The promise is serializability: steps that overlap end as they would in series.
+ */
+
+import { maxOf, minOf } from '../../../../core/util/extremes.ts';
+import {
+  answerInWords,
+  areAlike,
+  areSameState,
+  columnsBetween,
+  type Effect,
+  isAmong,
+  isMasked,
+  isNewRecord,
+  isOutside,
+  isRecord,
+  pairsOf,
+  tablesOf,
+} from '../model/index.ts';
+import { briefLineOf } from './brief.ts';
+import { type Found, type RaceFacts, type Violation, withCheck } from './facts.ts';
+import { onlyLacksColumns } from './path.ts';
+import {
+  type Answers,
+  distanceFrom,
+  hasFailed,
+  isAlone,
+  isRefused,
+  isSerial,
+  type Order,
+  sides,
+  winnersIn,
+} from './serial-orders.ts';
+import { differenceIn, listed, times, worstFirst } from './summary.ts';
+
+const countIn = (effects: readonly Effect[], table: string): number =>
+  effects.filter((one) => one.table === table && isNewRecord(one)).length;
+const mostIn = (orders: readonly Order[], table: string): number =>
+  maxOf(orders.map((one) => countIn(one.effects, table)));
+const lastAnswer = (steps: Answers[0]): string => answerInWords(steps?.at(-1) ?? { outcome: 'no answer' });
+const isNumber = (value = ''): boolean => /^[+-]?\d+(?:\.\d+)?$/.test(value);
+
+const surplusOf = ({ extra, effects, race }: RaceFacts): readonly Effect[] =>
+  extra.filter((one) => isNewRecord(one) && countIn(effects, one.table) > mostIn(race.orders, one.table));
+
+/** A service may keep the promise in spirit, with a further row of a form that no order has, such as a refund. */
+function violation(facts: RaceFacts, summary: string, rest: Omit<Violation, 'summary'>): Violation {
+  const usual = facts.race.orders.flatMap(({ effects }) => effects);
+  const mayCompensate = surplusOf(facts).filter((row) => !isAmong(row, usual) && !onlyLacksColumns(row, usual));
+  return { ...rest, summary: withCheck(facts, summary), mayCompensate };
+}
+
+export function twoWinners(facts: RaceFacts): Found {
+  const { race, extra } = facts;
+  const { told, alike, orders, isRepeat } = race;
+  const serial = orders.filter(isSerial);
+  const isRivalry = serial.every((order) => winnersIn(order.told, race).length < 2);
+  if (winnersIn(told, race).length < 2 || !isRivalry) return undefined;
+  const losers = serial.flatMap((order) =>
+    sides.flatMap((side) => (winnersIn(order.told, race).includes(side) ? [] : [order.told[side]])),
+  );
+  const [one, other] = orders.filter(isAlone) as [Order, Order];
+  // With the state of an order, there is harm only if one actor has overwritten what the other was promised.
+  const isOverwritten = !isRepeat && losers.every(isRefused) && distanceFrom(one, other.effects, race) > 0;
+  if (alike.length > 0 && !isOverwritten) return undefined;
+  const answers = [...new Set(told.map(lastAnswer))].join(' and ');
+  const refusal = losers[0]?.find((step) => isRefused([step]));
+  const second = refusal === undefined ? lastAnswer(losers[0] ?? null) : answerInWords(refusal);
+  const outside = tablesOf(surplusOf(facts).filter(isOutside));
+  const harm = outside.length === 0 ? '' : `, and ${listed(outside)} took effect for both`;
+  const summary = `both were told ${answers}${harm}; one after the other, the second is told ${second}`;
+  return violation(facts, summary, { effects: extra, isFinal: true });
+}
+
+export const surplusRows = (facts: RaceFacts): Found =>
+  worstFirst(surplusOf(facts)).map((row) => {
+    const count = times(countIn(facts.effects, row.table));
+    const most = times(mostIn(facts.race.orders, row.table));
+    const summary = `${briefLineOf(row)} is there ${count}; one after the other, it is there ${most}`;
+    return violation(facts, summary, { effects: [row], isFinal: true });
+  });
+
+export function rowsLostInRace(facts: RaceFacts): Found {
+  const { missing, effects, race } = facts;
+  const leastIn = (table: string): number => minOf(race.candidates.map((one) => countIn(one.effects, table)));
+  const rows = missing.filter((one) => isNewRecord(one) && countIn(effects, one.table) < leastIn(one.table));
+  const summary = `${differenceIn({ missing: rows, extra: [] })}, unlike in any order`;
+  return rows.length > 0 && violation(facts, summary, { effects: rows });
+}
+
+export function lostUpdates(facts: RaceFacts): Found {
+  const { effects, extra, missing, race } = facts;
+  if (race.told.some(hasFailed)) return undefined;
+  const found: Violation[] = [];
+  for (const [at, to] of pairsOf(extra, missing)) {
+    const row = extra[at] as Effect;
+    const usual = missing[to] as Effect;
+    for (const column of row.kind === 'rows' ? columnsBetween(row, usual) : []) {
+      const value = row.cells.get(column);
+      const expected = usual.cells.get(column);
+      const count = (among: readonly Effect[]): number =>
+        among.filter((one) => areAlike(one, row) && one.cells.get(column) === value).length;
+      const alone = race.orders.find((order) => isAlone(order) && count(order.effects) > 0);
+      const isAsInNoOrder = race.orders.filter(isSerial).every((order) => count(order.effects) < count(effects));
+      // A second click may be told apart in many ways, and a time says nothing of who has set it.
+      const isTelling = (isNumber(value) && isNumber(expected)) || !(race.isRepeat || isMasked(usual, column));
+      if (alone === undefined || !isAsInNoOrder || !isTelling) continue;
+      const who = race.isRepeat ? 'one' : race.actors[alone.told[0] === null ? 1 : 0];
+      const summary = `both have succeeded, but ${row.table}.${column} is ${value ?? 'unchanged'}, as after ${who} alone, and not ${expected ?? 'unchanged'}`;
+      found.push(violation(facts, summary, { effects: [row], columns: [column] }));
+    }
+  }
+  return found;
+}
+
+/** A key has what the reader finds without the writer. One that the writer leaves too is no copy of the rows. */
+export function staleKeys(facts: RaceFacts): Found {
+  const { missing, extra, race } = facts;
+  const before = race.orders.find(({ told }) => !told.some(Boolean))?.effects ?? [];
+  const onlyReads = ({ effects }: Order): boolean => areSameState(effects.filter(isRecord), before.filter(isRecord));
+  const leftBy = (isReader: boolean): readonly Effect[] =>
+    race.orders.filter((order) => isAlone(order) && onlyReads(order) === isReader).flatMap(({ effects }) => effects);
+  const keys = extra.filter(
+    (one) => one.kind === 'cache' && isAmong(one, leftBy(true)) && !isAmong(one, leftBy(false)),
+  );
+  const [key] = keys;
+  if (key === undefined || race.isRepeat || race.told.some(hasFailed) || missing.length > 0) return undefined;
+  return violation(facts, `${briefLineOf(key)} stays in the cache, which no order leaves, so it is stale`, {
+    effects: keys,
+  });
+}
+
+export function unlikeAnyOrder({ missing, extra, race }: RaceFacts): Found {
+  if (missing.length + extra.length === 0)
+    return `they were told ${race.told.map(lastAnswer).join(' and ')}, which no order with this state has`;
+  const isStale = missing.length === 0 && extra.every(({ kind }) => kind === 'cache');
+  const summary = isStale
+    ? `${listed(tablesOf(extra))} keeps a value that no order leaves, so it is stale`
+    : `${differenceIn({ missing, extra })}, unlike in any order`;
+  return { summary, effects: [...missing, ...extra] };
+}

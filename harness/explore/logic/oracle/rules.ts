@@ -1,0 +1,258 @@
+/**
+ * The rules that name how an ending differs from the nearest allowed one. They use evidence alone; guesses are in
+ * `excuses.ts`. The first rule that finds something without an excuse names the ending, unless a later one finds a
+ * broken promise that does more harm.
+ *
+ * `npm run docs` writes docs/reference/endings.md from this table.
+ */
+
+import type { EndingKind } from '../../../../core/evidence/exploration.ts';
+import { linesOf } from '../model/index.ts';
+import { danglingReferences } from './dangling.ts';
+import type { Facts, FailureFacts, Found, RaceFacts } from './facts.ts';
+import {
+  doubledRows,
+  doubledSteps,
+  halfDone,
+  lostRows,
+  otherAnswer,
+  otherState,
+  refusedButDone,
+  tornTransaction,
+  unfinished,
+} from './failure-rules.ts';
+import { lostWrites } from './lost-writes.ts';
+import { lostUpdates, rowsLostInRace, staleKeys, surplusRows, twoWinners, unlikeAnyOrder } from './race-rules.ts';
+import { oddReadsInWords } from './read-back.ts';
+import { differenceIn } from './summary.ts';
+
+export interface Rule {
+  readonly id: string;
+  readonly kind: EndingKind;
+  /** Whole sentences, for the manual. */
+  readonly means: string;
+  readonly example: string;
+  /** For what the state doesn't show. */
+  always?(facts: Facts): Found;
+  afterFailure?(facts: FailureFacts): Found;
+  /** Is asked only if no serial order allows the ending. */
+  afterRace?(facts: RaceFacts): Found;
+}
+
+const restless = 'the system never comes to rest';
+
+export const rules: readonly Rule[] = [
+  {
+    id: 'no-recovery',
+    kind: 'stuck',
+    means: 'Later customers without faults are refused or harmed, for longer than the horizon.',
+    example: 'The database was restarted, and the API never connects again.',
+    always: ({ laterCustomers: got }) => got && `the system does not recover: for later customers, ${got}`,
+  },
+  {
+    id: 'late-repair',
+    kind: 'repaired',
+    means: 'It was broken for longer than the horizon, and then came right.',
+    example: 'The horizon is 5 s, and a sweeper sends the missing mail after 20 s.',
+    always: (facts) =>
+      facts.repairedAfterMs !== undefined &&
+      `${facts.failedCheck ?? differenceIn(facts)}, until it is repaired after ${Math.ceil(facts.repairedAfterMs / 1000)} s; raise --horizon`,
+  },
+  // Before those that an entry may accept without naming the crash.
+  {
+    id: 'crash',
+    kind: 'crashed',
+    means: 'A service has ended by itself, and the accept file has `crashes: invalid`.',
+    example: 'A reset connection raises an error that nothing catches.',
+    always: ({ crashed = [], failedCheck }) => crashed.length > 0 && !failedCheck && `${crashed.join(', ')} crashes`,
+  },
+  {
+    id: 'doubled-row',
+    kind: 'doubled',
+    means: 'A row or an outside effect is there more often than in any fault-free state.',
+    example: 'The response to a charge is lost, and the API charges again without a key.',
+    afterFailure: doubledRows,
+  },
+  {
+    id: 'death',
+    kind: 'died',
+    means: 'A service without a restart policy has ended, and no check has failed.',
+    example: 'A worker exits when the broker closes its connection.',
+    always: ({ died = [], failedCheck }) =>
+      died.length > 0 && !failedCheck && `${died.join(', ')} ends, and has no restart policy`,
+  },
+  {
+    id: 'endless-work',
+    kind: 'stuck',
+    means: 'The services never stop working on it.',
+    example: 'A job fails on its own duplicate key, and is retried for ever.',
+    always: ({ busy, failedCheck }) =>
+      busy?.kind === 'work' && `${restless}${failedCheck === undefined ? `: ${busy.text}` : `, and ${failedCheck}`}`,
+  },
+  {
+    id: 'no-rest',
+    kind: 'review',
+    means: 'The system does not become quiet for another reason.',
+    example: 'A service that was killed is not ready again in time.',
+    always: ({ busy }) => busy && `${restless}: ${busy.text}`,
+  },
+  {
+    id: 'two-winners',
+    kind: 'two winners',
+    means: 'Both actors were told of success, as in no serial order, and the state shows it.',
+    example: 'Ann and Bob both get the last seat.',
+    afterRace: twoWinners,
+  },
+  {
+    id: 'surplus-row',
+    kind: 'doubled',
+    means: 'A table or a stand-in has more new rows than in any serial order.',
+    example: 'A double click passes the test for a used key twice, and pays twice.',
+    afterRace: surplusRows,
+  },
+  {
+    id: 'same-number',
+    kind: 'doubled',
+    means: 'Two customers at once have got the same number. One after the other, each gets the next.',
+    example: 'Both read the highest number of an invoice, and add 1.',
+    always: ({ sameNumbers = [] }) =>
+      sameNumbers.length > 0 &&
+      sameNumbers.map((name) => ({
+        summary: `two customers have got the same ${name}; one after the other, each gets the next`,
+        columns: [name],
+        isFinal: true,
+      })),
+  },
+  {
+    id: 'lost-row',
+    kind: 'lost',
+    means: 'A row or an outside effect is missing, although the customer was told of success.',
+    example: 'The API answers 201, and is killed before it publishes the event for the invoice.',
+    afterFailure: lostRows,
+    afterRace: rowsLostInRace,
+  },
+  {
+    id: 'lost-update',
+    kind: 'lost update',
+    means: 'Both actors have succeeded, and a column has the value that one alone gives it.',
+    example: 'Two deposits of 10 both read a balance of 0, and leave 10.',
+    afterRace: lostUpdates,
+  },
+  {
+    id: 'failed-check',
+    kind: 'check',
+    means: "The journey's `check` or `checkAll` fails.",
+    example: 'A check finds the invoice of another order.',
+    always: ({ failedCheck }) => failedCheck,
+  },
+  {
+    id: 'doubled-step',
+    kind: 'doubled',
+    means: 'A number or a time has made a step of its path twice.',
+    example: 'The stock has moved by -2 instead of -1.',
+    afterFailure: doubledSteps,
+  },
+  {
+    id: 'lost-write',
+    kind: 'lost',
+    means: 'A row stays in an earlier state of its path, although the customer was told of success.',
+    example: 'The order is stored, the error of the debit is swallowed, and the balance has not moved.',
+    afterFailure: lostWrites,
+  },
+  {
+    id: 'refused-but-done',
+    kind: 'refused but done',
+    means: 'A call of a stand-in failed but took effect, and the customer got a 4xx other than 408, 409 or 429.',
+    example: 'A charge times out after its effect, and the API says that the card was declined.',
+    afterFailure: refusedButDone,
+  },
+  {
+    id: 'torn-transaction',
+    kind: 'torn',
+    means: 'One new row of a transaction is there without another.',
+    example: 'After a deadlock, the API repeats only its last INSERT, and leaves a line without its order.',
+    afterFailure: tornTransaction,
+  },
+  {
+    id: 'dangling-reference',
+    kind: 'torn',
+    means: 'All rows are those of finished work, but an object or a file that one of them names is missing.',
+    example: 'The row of a release is committed, and the API is killed before it uploads the archive.',
+    afterFailure: danglingReferences,
+  },
+  {
+    id: 'failing-read',
+    kind: 'unreadable',
+    means: 'A read of the customer gets a 5xx, for longer than the horizon.',
+    example: 'An order is left without its address, and its page fails.',
+    afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'failing'),
+  },
+  {
+    id: 'stale-read',
+    kind: 'stale',
+    means: 'A read of the customer is that of an earlier state, while the rows are in a later one.',
+    example: 'The response to a COMMIT is lost, so the API keeps the unpaid order in its cache.',
+    afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'stale'),
+  },
+  {
+    id: 'stale-key',
+    kind: 'stale',
+    means: 'After a race, a key of a cache has what only the actor that reads leaves alone, and no serial order does.',
+    example: 'A writer deletes the key before its COMMIT, and a reader puts the old row back.',
+    afterRace: staleKeys,
+  },
+  {
+    id: 'half-done',
+    kind: 'half done',
+    means: 'The customer got no answer, and the work stopped on its path.',
+    example: 'The card is charged, and the order stays `pending`.',
+    afterFailure: halfDone,
+  },
+  {
+    id: 'other-answer',
+    kind: 'review',
+    means: 'The customer got another answer than without faults.',
+    example: 'The retry of an order gets 409.',
+    afterFailure: otherAnswer,
+  },
+  {
+    id: 'repeated-mail',
+    kind: 'review',
+    means: 'Nothing differs but a repeated mail, which has an excuse.',
+    example: 'A worker is killed between sending a mail and noting that.',
+    afterFailure: ({ doubled, extra, missing }) =>
+      doubled.length > 0 &&
+      doubled.every(({ kind }) => kind === 'mail') &&
+      doubled.length === extra.length + missing.length &&
+      `a mail is sent again, because its sender can't know that it arrived: ${linesOf(doubled)[0]}`,
+  },
+  {
+    id: 'unfinished',
+    kind: 'unfinished',
+    means: 'The effects are there, but a job or a passing row is left.',
+    example: 'The mail is sent, and its job stays `running`.',
+    afterFailure: unfinished,
+  },
+  {
+    id: 'other-state',
+    kind: 'review',
+    means: 'Any other difference. It may be compensation.',
+    example: 'The order is cancelled, and the charge refunded.',
+    afterFailure: otherState,
+    afterRace: unlikeAnyOrder,
+  },
+  {
+    id: 'other-read',
+    kind: 'review',
+    means: 'The stores are as expected, but a read of the customer differs in another way.',
+    example: 'A total that the API keeps in memory is twice as high.',
+    afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'other'),
+  },
+  {
+    id: 'no-answer',
+    kind: 'review',
+    means: 'A customer who retries gets no answer, although the failure is over.',
+    example: 'The first request has left a lock, on which each retry times out.',
+    always: ({ unanswered }) => unanswered && `${unanswered} still gets no answer after the failure is over`,
+  },
+];

@@ -1,0 +1,78 @@
+/**
+ * The few seams of a journey at which a slow failure is tried, such as a deploy, in place of all that are like them.
+ */
+import { clients } from '../../../../nemesis/index.ts';
+import { isDurable, type SeenSeam } from './seams.ts';
+
+/**
+ * - `after-answer`: a service's first write after the customer was told of success, unless a job has caused it.
+ * - `in-work`: the last write of the journey's last step, and the first of each job.
+ * - `last-lock`: the last statement of a transaction that can deadlock, when there is most to repeat.
+ * - `first-to-role`: the first request of a service to that role.
+ * - `first-inner`: the first request of any service.
+ * - `pooled`: on each link to a SQL server, the first statement, and the first write inside a transaction.
+ */
+export type Landmark = 'after-answer' | 'in-work' | 'last-lock' | 'first-to-role' | 'first-inner' | 'pooled';
+
+/** The drivers of other stores give a connection back by themselves. */
+const ofPools = ['postgres', 'mysql'];
+
+const isWrite = ({ record, isPoll }: SeenSeam): boolean => record?.purpose === 'work' && !isPoll && isDurable(record);
+const bringsWork = ({ isPoll, poll, record }: SeenSeam): boolean =>
+  isPoll || poll !== undefined || record?.purpose === 'delivery';
+
+const firstOfEach = (seams: readonly SeenSeam[], keyOf: (seam: SeenSeam) => unknown): readonly SeenSeam[] => [
+  ...new Map(seams.toReversed().map((seam) => [keyOf(seam), seam])).values(),
+];
+
+/** `isService`: does this role have nodes? */
+export function landmarksIn(
+  all: readonly SeenSeam[],
+  isService: (role: string) => boolean,
+): readonly (readonly [Landmark, readonly SeenSeam[]])[] {
+  const inner = all.filter(({ from, view }) => isService(from) && view !== undefined);
+  const lastSteps = all
+    .filter(({ from }) => from === clients)
+    .map((step) => inner.findLast((one) => isWrite(one) && isDuring(step, one) && !isOfJob(one, all)));
+  const jobs = firstOfEach(inner.filter(bringsWork), ({ from, name }) => `${from} ${name}`).map((claim) => {
+    const writes = inner.filter((one) => isWrite(one) && one.from === claim.from && one.atMs >= claim.atMs);
+    // What it writes to its queue is mostly the claim itself.
+    return writes.find(({ to }) => to !== (claim.poll ?? claim).to) ?? writes.find((one) => one !== claim);
+  });
+  const locking = inner.filter(({ view }) => view?.transaction !== undefined && view.offers?.includes('deadlock'));
+  const pooled = inner.filter(
+    ({ view, isPoll }) => !isPoll && ofPools.includes(view?.protocol ?? '') && view?.offers?.includes('fail'),
+  );
+  const linkOf = ({ from, to }: SeenSeam): string => `${from} ${to}`;
+  return [
+    [
+      'pooled',
+      [pooled, pooled.filter(({ record }) => record?.effect === 'pending')].flatMap((some) =>
+        firstOfEach(some, linkOf),
+      ),
+    ],
+    ['after-answer', inner.filter(({ isAfterAnswer }) => isAfterAnswer)],
+    ['in-work', [lastSteps.findLast(Boolean), ...jobs].flatMap((seam) => seam ?? [])],
+    ['last-lock', firstOfEach(locking.toReversed(), ({ view }) => view?.transaction)],
+    ['first-to-role', firstOfEach(inner, ({ to }) => to)],
+    ['first-inner', inner.slice(0, 1)],
+  ];
+}
+
+function isDuring({ record: step }: SeenSeam, { record }: SeenSeam): boolean {
+  const at = record?.receivedAt ?? 0;
+  return step !== undefined && at > (step.forwardedAt ?? step.receivedAt) && at < (step.respondedAt ?? step.endedAt);
+}
+
+const isOfJob = (seam: SeenSeam, all: readonly SeenSeam[]): boolean =>
+  all.some((one) => one.from === seam.from && one.atMs <= seam.atMs && bringsWork(one));
+
+/** The first write of each service after each answer. Only a run that pauses between its steps shows them all. */
+export function writesAfterAnswers(all: readonly SeenSeam[]): readonly SeenSeam[] {
+  const steps = all.filter(({ from }) => from === clients);
+  const late = all.filter(
+    (seam) =>
+      seam.from !== clients && isWrite(seam) && !steps.some((step) => isDuring(step, seam)) && !isOfJob(seam, all),
+  );
+  return firstOfEach(late, ({ from, atMs }) => `${from} ${steps.findLastIndex((step) => step.atMs < atMs)}`);
+}

@@ -1,0 +1,105 @@
+/** Makes trials of seams. */
+import type { Seam, Trial } from '../../../../core/evidence/exploration.ts';
+import { endsNode, type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+import { landmarksIn } from './landmarks.ts';
+import type { Overlap } from './races/overlaps.ts';
+import type { Schedule } from './races/race.ts';
+import { noHints, Ranking } from './ranking.ts';
+import { type SampleGroup, sampleGroupsIn } from './sampling.ts';
+import { type SeamTrait, traitsOf } from './seam-kinds.ts';
+import { type SeenSeam, seamName } from './seams.ts';
+
+export interface PlannedFailure {
+  readonly kind: FailureKind;
+  readonly seam: SeenSeam;
+}
+
+export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' | 'failures'> {
+  readonly planned: readonly PlannedFailure[];
+  /** A race has one of these, and nothing in `planned`. */
+  readonly schedule?: Schedule;
+  readonly overlap?: Overlap;
+  readonly isReduced: boolean;
+  /** The user has not asked for it, so `valid` doesn't need it. */
+  readonly isOptional?: true;
+  /** The trials that share it may end alike. */
+  readonly group?: SampleGroup;
+  /** Lower ones come first. */
+  readonly rank: number;
+}
+
+/** `first`: the trial whose failure has opened these seams. */
+export function trialsAt(
+  journey: string,
+  seams: readonly SeenSeam[],
+  nodesOf: NodeCount,
+  { first, ranking = new Ranking(seams, noHints) }: { readonly first?: PlannedTrial; readonly ranking?: Ranking } = {},
+): readonly PlannedTrial[] {
+  const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
+  const groupOf = sampleGroupsIn(seams);
+  return seams.flatMap((seam) => {
+    const [seamKind, ...finer] = traitsOf(seam, seams);
+    const traits = [seamKind, ...finer, ...landmarks.flatMap(([name, marked]) => (marked.includes(seam) ? name : []))];
+    const isAmong = (listed: readonly SeamTrait[] = []): boolean => traits.some((trait) => listed.includes(trait));
+    const isReduced = ({ reduced, reducedLast }: FailureKind): boolean => isAmong(reduced) || isAmong(reducedLast);
+    const possible = failureKinds.filter(
+      (kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf),
+    );
+    // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
+    const own = possible.filter(({ isUnaimed }) => !isUnaimed);
+    const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
+    return possible.map((kind): PlannedTrial => {
+      const { from, to, request } = seam;
+      const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
+      const group = first === undefined && (isReduced(kind) || kind === substitute) ? groupOf(seam, kind) : undefined;
+      const nameOf = (before: string | undefined, at: Seam): string =>
+        `${before === undefined ? `${journey}:` : `${before} +`} ${kind.name} ${seamName(at)}`;
+      const name = nameOf(first?.name, seam);
+      const alias = nameOf(first?.alias ?? first?.name, { from, to, request: aliasOf(seam, seams) });
+      return {
+        name,
+        ...(alias !== name && { alias }),
+        journey,
+        failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
+        planned: [...(first?.planned ?? []), { kind, seam }],
+        isReduced: isReduced(kind) || kind === substitute,
+        rank: ranking.rankOf(kind, seam, isAmong(kind.reducedLast)),
+        ...(group && { group }),
+        // A service may connect anew each time, and a replica may be sent nothing.
+        ...(kind.isUnaimed && kind.name !== 'restart' && { isOptional: true }),
+      };
+    });
+  });
+}
+
+function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
+  const { from, to, view, name, request } = seam;
+  if (view?.alias === undefined || name !== view.name) return request;
+  const alike = all.filter((one) => one.from === from && one.to === to && one.view?.alias === view.alias);
+  return alike[0] === seam ? view.alias : `${view.alias} #${alike.indexOf(seam) + 1}`;
+}
+
+/**
+ * What an earlier journey has too probably runs the same code, so it waits until all that is new was tried. Only kills
+ * stay together.
+ */
+export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[] {
+  const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
+  const isKill = ({ planned }: PlannedTrial): boolean => planned.some(({ kind }) => endsNode(kind));
+  const roundOf = (trial: PlannedTrial): number =>
+    (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 || isKill(trial) ? 0 : 1);
+  const isWanted = (trial: PlannedTrial): boolean => firsts.has(trial) || !trial.planned[0]?.kind.isRepeated;
+  return trials.filter(isWanted).toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
+}
+
+/** A failure after the effect needs a response. One before it can't tell a poll with work from an empty one. */
+function canHit(kind: FailureKind, seam: SeenSeam, nodesOf: NodeCount): boolean {
+  if (seam.view === undefined || kind.isUnaimed) return true;
+  const isBlind = comesAfter(kind) ? seam.view.isOneWay === true : seam.isPoll;
+  return !isBlind && (kind.isPossible?.(seam, nodesOf) ?? true);
+}
+
+function comesAfter({ failure }: FailureKind): boolean {
+  if (failure.name === 'crash-point') return failure.when === 'after';
+  return failure.name === 'lost-response' || (failure.name === 'error' && failure.status === 504);
+}

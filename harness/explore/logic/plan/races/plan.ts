@@ -1,0 +1,129 @@
+/** Makes trials of the races of a journey: those that it has without a word of the user's, and that of `t.race`. */
+import type { PlacedFailure, Seam } from '../../../../../core/evidence/exploration.ts';
+import { clients } from '../../../../../nemesis/index.ts';
+import type { Ends, NodeCount } from '../failures.ts';
+import type { PlannedTrial } from '../plan.ts';
+import { type Ranking, rankOfRound } from '../ranking.ts';
+import { isTableOf, objectsOf, type SeenSeam, seamName } from '../seams.ts';
+import { overlapKinds, overlapsIn } from './overlaps.ts';
+import { isSentTwice, labelOf, otherSide, pointsIn, type Race, type Side, type Traced } from './race.ts';
+import { type Journey, racesIn } from './rivals.ts';
+
+/** The columns of the table of trials. */
+export const raceKinds: readonly { readonly name: string; inWords(ends: Ends): string }[] = [
+  { name: 'race', inWords: ({ request }) => `a second click, or the other actor, overtakes after ${request}` },
+  ...overlapKinds,
+];
+
+/** Before the trials of failures, since a race may write to the stores, or need a reset. */
+const firstRank = -10;
+
+const endsOf = ({ from, to, request }: Seam): Ends => ({ from, to, request: `${request} (${from} → ${to})` });
+const placed = (failure: string, { from, to, request }: Seam, inWords: string): PlacedFailure => ({
+  failure,
+  seam: { from, to, request },
+  inWords,
+});
+
+/** `comeFirst`: a request that is sent twice may spoil the system for all later trials. */
+export function automaticRaces(
+  whole: Journey,
+  nodesOf: NodeCount,
+  ranking: Ranking,
+  comeFirst: boolean,
+): readonly PlannedTrial[] {
+  const { name: journey, seams } = whole;
+  const overlaps = overlapKinds.flatMap((kind) =>
+    overlapsIn(kind, seams, nodesOf).map((overlap) => ({
+      name: `${journey}: ${kind.name} ${seamName(overlap.held)}`,
+      journey,
+      failures: [placed(kind.name, overlap.held, kind.inWords(endsOf(overlap.held)))],
+      planned: [],
+      overlap,
+      isReduced: true,
+      rank: rankOfRound('overlap'),
+    })),
+  );
+  const repeats = racesIn(whole, nodesOf, comeFirst).flatMap((race) => {
+    const rank = race.second ? rankOfRound('overlap') : ranking.rankOfDoubleClick(race.repeated as SeenSeam);
+    return schedulesOf(race, comeFirst ? firstRank : rank);
+  });
+  return [...overlaps, ...repeats].map((trial) => ({ ...trial, isOptional: true }));
+}
+
+/** Counted among the requests of its actor. */
+const ownName = ({ seam, occurrence }: Pick<Traced, 'seam' | 'occurrence'>): string =>
+  occurrence === 1 ? seam.name : `${seam.name} #${occurrence}`;
+
+/** As the table shows a request of an actor of `t.race`. */
+export function seamOfActor({ actors, repeated }: Race, side: Side, { seam, occurrence }: Traced): SeenSeam {
+  return repeated ? seam : { ...seam, request: `${ownName({ seam, occurrence })} of ${actors[side]}` };
+}
+
+/** Pairs of preemptions grow with the square of this. */
+const pairedPointsMax = 12;
+
+/**
+ * A race is likeliest where an actor has read a row that was there before the journey, and is about to write it, as the
+ * other does too. At its COMMIT it has the lock already, and may keep the other from coming as far.
+ */
+function isLikeliest({ traces }: Race, side: Side, point: Traced, shared: readonly string[]): boolean {
+  const { requests } = traces[side];
+  const at = requests.findIndex(({ record }) => record === point.record);
+  const isWrite = ({ record }: Traced): boolean => record.effect !== 'none';
+  const objectsIn = (some: readonly Traced[]): readonly string[] => some.flatMap(({ seam }) => objectsOf(seam));
+  const read = objectsIn(requests.slice(0, at + 1).filter((one) => !isWrite(one)));
+  const byOther = objectsIn(traces[otherSide(side)].requests.filter(isWrite));
+  const next = requests.slice(at + 1).find(isWrite);
+  if (next === undefined || next.seam.name.startsWith('COMMIT')) return false;
+  return objectsOf(next.seam).some(
+    (one) => read.includes(one) && byOther.includes(one) && shared.some((table) => isTableOf(one, table)),
+  );
+}
+
+/** `shared`: the tables in which it changes rows that were there before. */
+export function schedulesOf(race: Race, rank = firstRank - 2, shared: readonly string[] = []): readonly PlannedTrial[] {
+  const { journey, actors, repeated, second: rival, traces } = race;
+  const nameOf = (side: Side, { seam, occurrence }: Traced): string =>
+    repeated
+      ? `${labelOf(race)} after ${seamName(seam)}`
+      : `${actors[side]} after ${seamName({ ...seam, request: ownName({ seam, occurrence }) })}`;
+  const inProse = repeated ? ['the first', 'the second'] : actors;
+  const failureOf = (side: Side, point: Traced, lead = ''): PlacedFailure => {
+    const { request } = endsOf({ ...point.seam, request: repeated ? point.seam.request : ownName(point) });
+    const inWords = `${lead}${inProse[otherSide(side)]} overtakes ${inProse[side]} after ${request}`;
+    return placed('race', seamOfActor(race, side, point), inWords);
+  };
+  const twice = `${repeated?.from === clients ? 'is clicked' : `of ${repeated?.from} arrives`} twice`;
+  const lead = repeated && `${labelOf(race)} ${isSentTwice(race) ? twice : 'come at once'}, and `;
+  const areAlike = new Set(traces.map(({ requests }) => requests.map(({ key }) => key).join())).size === 1;
+  const sides: readonly Side[] = repeated && rival?.by !== 'the same customer' ? [0] : [0, 1];
+  return sides.flatMap((side) => {
+    const other = otherSide(side);
+    const order = [side, other];
+    const seconds = pointsIn(traces[other])
+      .filter(({ isMain }) => isMain)
+      .slice(0, pairedPointsMax);
+    return pointsIn(traces[side]).flatMap((point): readonly PlannedTrial[] => {
+      const single = {
+        name: `${journey}: race ${nameOf(side, point)}`,
+        journey,
+        failures: [failureOf(side, point, lead)],
+        planned: [],
+        schedule: { race, order, points: [point] },
+        // The author of a race has asked for it, so it gets more than a double click does.
+        isReduced: point.isMain || (repeated === undefined && (side === 0 || !areAlike)),
+        rank: isLikeliest(race, side, point, shared) ? rank - 1 : point.isMain ? rank : rank + 1,
+      };
+      const pairs = (point.isMain ? seconds : []).map((second) => ({
+        ...single,
+        name: `${single.name} + race ${nameOf(other, second)}`,
+        failures: [...single.failures, failureOf(other, second)],
+        schedule: { race, order, points: [point, second] },
+        isReduced: false,
+        rank: rank + 2,
+      }));
+      return [single, ...pairs];
+    });
+  });
+}

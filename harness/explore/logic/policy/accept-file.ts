@@ -1,0 +1,228 @@
+/**
+ * The file in which people rule on endings. It holds differences from the fault-free state, and of each row only the
+ * columns that they care to name. So refactoring and new columns leave it alone.
+ */
+
+import { writeFileSync } from 'node:fs';
+import { stringify } from 'yaml';
+import { z } from 'zod';
+import { type Ending, endingKinds, ignoreKeyOf, kindsWith } from '../../../../core/evidence/exploration.ts';
+import { asWildcards, Secrets } from '../../../../core/secrets/index.ts';
+import { beginsLike } from '../../../../nemesis/index.ts';
+import { UsageError } from '../../../config/index.ts';
+import { areAlike, type Form, parseLine } from '../model/index.ts';
+import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
+import { openYaml, type YamlFile } from './yaml-file.ts';
+
+export const usualAcceptFile = 'explore.accepted.yaml';
+
+const reason = z.string('expected the reason').min(1);
+const entrySchema = z.strictObject({
+  journey: z.string().optional(),
+  told: z.enum(['success', 'no answer', 'another answer']).optional(),
+  kind: z.enum(kindsWith('needsName').toSorted()).optional(),
+  without: z.array(z.string()).optional(),
+  with: z.array(z.string()).optional(),
+  because: reason,
+});
+const fileSchema = z.strictObject({
+  ignore: z.record(z.string(), reason, 'expected lines such as "payment_errors: only a log"').nullish(),
+  accept: z.array(entrySchema).nullish(),
+  reject: z.array(entrySchema).nullish(),
+  overrule: z.record(z.string(), reason, 'expected lines such as "route-only-asks: it moves money"').nullish(),
+  outside: z.record(z.string(), reason, 'expected lines such as "payments: our fake of the provider"').nullish(),
+  crashes: z.literal('invalid', 'expected "crashes: invalid"').optional(),
+});
+
+type Entry = z.infer<typeof entrySchema>;
+type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief'>;
+
+export interface Rulings {
+  /** Takes a store, a table, or `table.column`. */
+  isIgnored(name: string): boolean;
+  /** Is all that this key of an earlier file has ignored still ignored? */
+  stillIgnores(key: string): boolean;
+  /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
+  isNamed(name: string): boolean;
+  /** Is this role a provider, whose writes are outside effects? */
+  isOutside(role: string): boolean;
+  /** Does the file speak of the requests of this server of S3 as calls, as it did before objects were read? */
+  namesCallsOf(server: string): boolean;
+  /** Takes the id of an excuse. */
+  isOverruled(excuse: string): boolean;
+  /** `leftOut`: the tables that the readers of stores have left out on purpose. */
+  rulingOn(ending: Ruled, leftOut?: readonly string[]): Ending['ruling'];
+  /** The keys under `ignore`. */
+  readonly ignored: readonly string[];
+  /** The tables and columns that entries under `reject` speak of. */
+  readonly rejected: readonly string[];
+  /** A service must not end by itself, whatever its restart policy is. */
+  readonly forbidsCrashes: boolean;
+  /** A notice for each entry that nothing has matched. */
+  unused(): readonly string[];
+}
+
+/** Stands in for a `*` that is part of a name, while `*` is the wildcard. */
+const star = '\0';
+const withStars = (key: string): string => key.replaceAll('\\*', star);
+
+/** A table of objects is one bucket. That of a call has a whole path, and other columns. */
+const ofCall = /\/|:id|\.(?:method|body)$/;
+
+/** A file that doesn't exist has no entries. An entry may have a secret in clear, or as `secrets` show it. */
+export function readAcceptFile(file: string, excuses: readonly string[], secrets = new Secrets()): Rulings {
+  const { ignore, accept, reject, overrule, outside, crashes } = open(file).content;
+  const overruled = Object.keys(overrule ?? {});
+  const unknown = overruled.find((id) => !excuses.includes(id));
+  if (unknown !== undefined) {
+    const happened = `${file} overrules ${unknown}, which is no excuse`;
+    throw new UsageError({ code: 'unknown-name', happened, expected: `one of ${excuses.join(', ')}` });
+  }
+  const idle = new Set(overruled);
+  const ignored = Object.keys(ignore ?? {});
+  const providers = Object.keys(outside ?? {});
+  const uncalled = new Set(providers);
+  const used = new Set<Entry | string>();
+  const first = <One extends Entry | string>(among: readonly One[], fits: (one: One) => boolean): One | undefined => {
+    const found = among.find(fits);
+    if (found !== undefined) used.add(found);
+    return found;
+  };
+  const patterns = new Map(ignored.map((key) => [key, asWildcards(withStars(key))]));
+  const isCovered = (name: string): boolean =>
+    first(ignored, (key) => ['.', '/'].some((next) => beginsLike(name + next, `${patterns.get(key)}${next}`))) !==
+    undefined;
+  const entries = [...(accept ?? []), ...(reject ?? [])];
+  const named = new Set(namesIn(entries));
+  return {
+    ignored,
+    rejected: [...new Set(namesIn(reject ?? []))],
+    forbidsCrashes: crashes !== undefined,
+    isOverruled(excuse) {
+      idle.delete(excuse);
+      return overruled.includes(excuse);
+    },
+    isOutside(role) {
+      uncalled.delete(role);
+      return providers.includes(role);
+    },
+    namesCallsOf: (server) =>
+      [...named, ...ignored].some(
+        (name) => name.startsWith(`${server}/`) && ofCall.test(name.slice(server.length + 1)),
+      ),
+    isNamed: (name) => named.has(name),
+    isIgnored: (name) => isCovered(name.replaceAll('*', star)),
+    stillIgnores: (key) => isCovered(withStars(key)),
+    rulingOn(ending, leftOut = []) {
+      // What was rejected may have been harmless without the rows that are left out now.
+      const rejected = first(reject ?? [], (entry) => matches(entry, ending, [], secrets));
+      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, leftOut, secrets));
+      return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
+    },
+    unused: () =>
+      [
+        ...ignored.filter((key) => !used.has(key)).map((key) => `ignore: ${key}`),
+        ...entries.filter((entry) => !used.has(entry)).map(({ because }) => `"${because}"`),
+        ...[...uncalled].map((role) => `outside: ${role}`),
+        ...[...idle].map((id) => `overrule: ${id}`),
+      ].map((what) => `nothing matched ${what} in ${file}`),
+  };
+}
+
+const namesIn = (entries: readonly Entry[]): readonly string[] =>
+  entries
+    .flatMap((entry) => [...(entry.with ?? []), ...(entry.without ?? [])])
+    .map(parseLine)
+    .flatMap(({ table, cells }) => [table, ...[...cells.keys()].map((column) => `${table}.${column}`)]);
+
+/** As in `orders paid`. Without that word, the line would match more than it says. */
+function hasStrayWord(line: string): boolean {
+  const [, ...words] = line.trim().split(/\s+/);
+  return words.some((word) => !word.includes('=') && word !== 'changed' && word !== 'removed');
+}
+
+const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
+
+function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secrets: Secrets): boolean {
+  const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;
+  const listsRows = namesIn([entry]).length > 0;
+  const hasRows = ending.with.length + ending.without.length > 0;
+  if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;
+  return (['with', 'without'] as const).every((side) => {
+    if (entry[side]?.some(hasStrayWord)) return false;
+    const given = (entry[side] ?? []).map(parseLine);
+    // A masked balance stands for the usual debit, and must not accept a second one.
+    const isUnusual = (line: string): boolean =>
+      parseLine(line).is === 'changed' && !ending.brief?.stoppedAt.includes(line);
+    const mayBeEarlier = side === 'without' || !ending.with.some(isUnusual);
+    return (
+      pairUp(given, ending[side], secrets, isLike) ||
+      (mayBeEarlier && pairUp(inTodaysForm(given, leftOut), ending[side], secrets, wasLike))
+    );
+  });
+}
+
+/** Does the value in an entry fit that in an ending's row? */
+type Likeness = (value: string, given: string, isChange: boolean) => boolean;
+
+/** One line for each pattern, and none left over: a perfect matching, by augmenting paths. */
+function pairUp(patterns: readonly Form[], lines: readonly string[], secrets: Secrets, isAlike: Likeness): boolean {
+  if (patterns.length !== lines.length) return false;
+  // An entry may have one secret in clear, and another masked.
+  const rows = lines.map((line) => [line, secrets.shown(line)].map(parseLine));
+  const hasCell = ({ cells, is }: Form, [column, given]: readonly [string, string]): boolean => {
+    const value = cells.get(column);
+    return value !== undefined && isAlike(value, given, is === 'changed');
+  };
+  const fits = (pattern: Form, row: readonly Form[]): boolean =>
+    row.some((form) => areAlike(form, pattern)) &&
+    [...pattern.cells].every((cell) => row.some((form) => hasCell(form, cell)));
+  const taken = new Map<number, Form>();
+  const place = (pattern: Form, tried: Set<number>): boolean =>
+    rows.some((row, at) => {
+      if (tried.has(at) || !fits(pattern, row)) return false;
+      const rival = taken.get(at);
+      if (rival !== undefined && !place(rival, tried.add(at))) return false;
+      taken.set(at, pattern);
+      return true;
+    });
+  return patterns.every((pattern) => place(pattern, new Set()));
+}
+
+/** `*` stands for any time, also for one that is shown as an offset. */
+const isLike: Likeness = (value, given) => value === given || (given === '*' && /^[+-]\d+[mhd]$/.test(value));
+
+const wasLike: Likeness = (...values) => isLike(...values) || wasShownAs(...values);
+
+function entryFor(ending: Ruled, because: string): Entry {
+  const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);
+  const { journey, told } = ending;
+  return {
+    journey,
+    told,
+    kind: hiddenKindOf(ending),
+    without: listed((ending.brief ?? ending).without),
+    with: listed((ending.brief ?? ending).with),
+    because,
+  };
+}
+
+export const acceptanceOf = (ending: Ruled): string =>
+  stringify({ accept: [entryFor(ending, 'say why this is right')] }, { lineWidth: 0 }).trimEnd();
+
+/** Keeps the comments of the file. */
+export function addRuling(
+  file: string,
+  ruling: { ignore: string } | { list: 'accept' | 'reject'; ending: Ruled },
+  because: string,
+): void {
+  const { document, content } = open(file);
+  const part = 'ignore' in ruling ? 'ignore' : ruling.list;
+  if (!content[part]) document.set(part, document.createNode(part === 'ignore' ? {} : []));
+  if ('ignore' in ruling) document.setIn([part, ignoreKeyOf(ruling.ignore)], because);
+  else document.addIn([part], document.createNode(entryFor(ruling.ending, because)));
+  writeFileSync(file, document.toString({ lineWidth: 0 }));
+}
+
+const open = (file: string): YamlFile<z.infer<typeof fileSchema>> =>
+  openYaml(file, fileSchema, 'YAML with `ignore`, `accept` and `reject`, as docs/reference/accept-file.md shows');

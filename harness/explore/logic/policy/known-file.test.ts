@@ -1,0 +1,110 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { endings } from '../../../../checkers/endings/index.ts';
+import type { Ending, Exploration, Trial } from '../../../../core/evidence/exploration.ts';
+import { noEvidence } from '../../../../core/evidence/run.ts';
+import { endingOf, explorationOf, trialOf } from '../../../../core/evidence/test-support/exploration.ts';
+import { temporaryDirectory } from '../../../../tests/test-support/whole-run.ts';
+import { checkLimits } from '../../../run/judge/index.ts';
+import { withoutKnown } from './known.ts';
+import { knownFileOf, readKnown, recordKnown } from './known-file.ts';
+
+const lost = (request: string, rest: Partial<Trial> = {}) =>
+  trialOf('lost-response', request, { endings: ['a'], ...rest });
+
+function doubling(trials: Trial[], ending: Partial<Ending> = {}, rest: Partial<Exploration> = {}) {
+  return explorationOf(trials, {
+    endings: [endingOf(trials[0] as Trial, { isConfirmed: true, harm: 'money', ...ending })],
+    ...rest,
+  });
+}
+
+function recorded(exploration = doubling([lost('POST /charges #2')])) {
+  const directory = temporaryDirectory();
+  onTestFinished(() => directory.remove());
+  const file = path.join(directory.path, 'explore.known.yaml');
+  recordKnown(file, exploration);
+  const mark = (later: Exploration) => readKnown(file).mark(later);
+  const verdictOf = async (one: Exploration) =>
+    (await endings.check({ ...noEvidence, workload: 'place', exploration: one }, checkLimits)).verdict;
+  return {
+    file,
+    mark,
+    verdictsOf: async (later: Exploration) => [
+      await verdictOf(mark(later)),
+      await verdictOf(withoutKnown(mark(later))),
+    ],
+  };
+}
+
+describe('a known ending', () => {
+  it.each<[string, Exploration, string]>([
+    ['comes again', doubling([lost('POST /charges #2')]), 'valid'],
+    ['comes at another number', doubling([lost('POST /charges #3')]), 'valid'],
+    ['has a new column', doubling([lost('POST /charges')], { with: ['payments fee=1 kind=capture'] }), 'valid'],
+    ['is now only to review', doubling([lost('POST /charges')], { kind: 'review' }), 'valid'],
+    ['comes at a further request too', doubling([lost('POST /charges'), lost('POST /refunds')]), 'invalid'],
+    ['moves no money, and comes at another request', doubling([lost('POST /refunds')], { harm: 'record' }), 'valid'],
+    [
+      'names no table, and comes at another request',
+      doubling([lost('POST /refunds')], { harm: 'record', with: [] }),
+      'invalid',
+    ],
+    ['reaches a further table', doubling([lost('POST /charges')], { with: ['payments', 'invoices'] }), 'invalid'],
+    ['becomes another harm', doubling([lost('POST /charges')], { kind: 'lost' }), 'invalid'],
+    ['has stopped the run', doubling([lost('POST /charges')], {}, { isCutShort: true }), 'unknown'],
+    ['comes beside a new question', doubling([lost('POST /charges', { suspects: ['audit'] })]), 'unknown'],
+  ])('that %s leaves the rest %#', async (_, later, rest) => {
+    const [whole, gated] = await recorded().verdictsOf(later);
+    expect([whole === 'valid', gated]).toEqual([false, rest]);
+  });
+
+  it('that was only to review covers no harm', async () => {
+    const { verdictsOf } = recorded(doubling([lost('POST /charges')], { kind: 'review' }));
+    expect(await verdictsOf(doubling([lost('POST /charges')]))).toEqual(['invalid', 'invalid']);
+  });
+
+  it('names the trials that are new', () =>
+    expect(recorded().mark(doubling([lost('POST /charges'), lost('POST /refunds')])).endings[0]?.newTrials).toEqual([
+      'place: lost-response api>payments POST /refunds',
+    ]));
+
+  it.each<[string, Partial<Trial>, number]>([
+    ['has held', {}, 1],
+    ['was left out', { status: 'skipped', leftOutBy: 'flag', isRequired: false }, 0],
+  ])('whose trial %s is gone: %j', (_, trial, count) =>
+    expect(recorded().mark(explorationOf([lost('POST /charges', { endings: [], ...trial })])).known?.gone).toHaveLength(
+      count,
+    ),
+  );
+});
+
+describe('the file', () => {
+  it('keeps reasons and comments when more is recorded, and has nothing twice', async () => {
+    const { file, mark, verdictsOf } = recorded();
+    writeFileSync(
+      file,
+      `# ours\n${readFileSync(file, 'utf8').replace('because: ""', 'because: https://issues.example/7')}`,
+    );
+    const later = doubling([lost('POST /charges', { suspects: ['audit'] })]);
+    expect([recordKnown(file, later), recordKnown(file, later)]).toEqual([1, 0]);
+    expect([readFileSync(file, 'utf8').startsWith('# ours'), mark(later).endings[0]?.knownBecause]).toEqual([
+      true,
+      'https://issues.example/7',
+    ]);
+    expect(await verdictsOf(later)).toEqual(['invalid', 'valid']);
+  });
+
+  it('is refused with its mistake', () => {
+    const { file } = recorded();
+    writeFileSync(file, 'endings: [{ kind: lots, trials: [], tables: [] }]');
+    expect(() => readKnown(file)).toThrow(/can't be read: endings: 0: kind/);
+  });
+
+  it('lies beside the accept file', () =>
+    expect(['explore.accepted.yaml', 'ci/shop.yml'].map(knownFileOf)).toEqual([
+      'explore.known.yaml',
+      'ci/shop.known.yaml',
+    ]));
+});

@@ -1,0 +1,147 @@
+/**
+ * Tells the endings that a team knows of, and doesn't mend today, from new ones. Unlike the accept file, this changes
+ * no verdict, only the exit code. An entry names trials without their numbers, and tables without their columns, so it
+ * outlasts a change of either.
+ */
+import {
+  type Ending,
+  type Exploration,
+  kindsWith,
+  questionsOf,
+  verdictOfEnding,
+  wouldBeInvalid,
+} from '../../../../core/evidence/exploration.ts';
+import { parseLine } from '../model/index.ts';
+
+interface Entry {
+  readonly what?: string | undefined;
+  readonly kind: string;
+  readonly trials: readonly string[];
+  readonly tables: readonly string[];
+  readonly because?: string | null | undefined;
+}
+
+const withoutNumbers = (trial: string): string => trial.replace(/ #\d+/g, '');
+const journeyOf = (trial: string): string => trial.split(':', 1).join();
+const tablesIn = (ending: Ending): readonly string[] => [
+  ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
+];
+const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): readonly string[] => [
+  ...new Set(
+    [ending.trial, ...trials.flatMap(({ name, endings }) => (endings.includes(ending.id) ? name : []))].map(
+      withoutNumbers,
+    ),
+  ),
+];
+
+export class KnownEndings {
+  readonly #file: string;
+  readonly #entries: readonly Entry[];
+  readonly #questions: readonly string[];
+
+  constructor(file: string, entries: readonly Entry[], questions: readonly string[]) {
+    this.#file = file;
+    this.#entries = entries;
+    this.#questions = questions;
+  }
+
+  /** Does this trial end in a way that is known? */
+  readonly has = (ending: Ending, trial: string): boolean => this.#entryOf(ending, trial) !== undefined;
+
+  /**
+   * Which trials lead to an ending varies with the timing, as after a kill, and so does the kind of one that is only to
+   * review. So its tables tell it. The trial counts too if it has none, or if money has moved.
+   */
+  #entryOf(ending: Ending, trial: string): Entry | undefined {
+    const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
+    const tables = tablesIn(ending);
+    const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
+    const fitting = this.#entries
+      .filter(
+        ({ kind, trials }) =>
+          (kind === ending.kind || !isHarm) && trials.some((one) => journeyOf(one) === ending.journey),
+      )
+      .filter((entry) => (tables.length > 0 && ending.harm !== 'money') || hasTrial(entry));
+    if (!tables.every((table) => fitting.some((entry) => entry.tables.includes(table)))) return undefined;
+    return fitting.find(hasTrial) ?? fitting.find((entry) => entry.tables.some((table) => tables.includes(table)));
+  }
+
+  /** Says which endings and questions are known, and which entries nothing matches any longer. */
+  mark(exploration: Exploration): Exploration {
+    if (this.#entries.length + this.#questions.length === 0) return exploration;
+    const endings = exploration.endings.map((ending): Ending => {
+      if (verdictOfEnding(ending) === 'valid') return ending;
+      const isNew = (trial: string): boolean => !this.has(ending, trial);
+      const trials = trialsOf(ending, exploration);
+      const newTrials = trials.filter(isNew);
+      if (newTrials.length === 0)
+        return { ...ending, knownBecause: this.#entryOf(ending, ending.trial)?.because ?? '' };
+      return newTrials.length < trials.length ? { ...ending, newTrials } : ending;
+    });
+    const asked = questionsOf(exploration).map(({ name }) => name);
+    const gone = this.#entries.filter((entry) => isGone(entry, exploration));
+    const isShort =
+      exploration.isCutShort && !endings.some((one) => one.knownBecause === undefined && wouldBeInvalid(one));
+    return {
+      ...exploration,
+      endings,
+      doubts: [
+        ...exploration.doubts,
+        ...(isShort ? ['some checks were left out while the findings were new, so explore again'] : []),
+      ],
+      known: {
+        file: this.#file,
+        questions: asked.filter((name) => this.#questions.includes(name)),
+        gone: gone.map(({ what, kind, trials: [trial] }) => `${what ?? kind} (${trial})`),
+      },
+    };
+  }
+
+  /** The entries and questions that would make all of this exploration known. */
+  lackFor(exploration: Exploration): { readonly entries: readonly Entry[]; readonly questions: readonly string[] } {
+    const entries = this.mark(exploration)
+      .endings.filter((one) => verdictOfEnding(one) !== 'valid' && one.knownBecause === undefined)
+      .map((ending): Entry => {
+        const { summary: what, kind } = ending;
+        return { what, kind, trials: trialsOf(ending, exploration), tables: tablesIn(ending), because: '' };
+      });
+    const questions = questionsOf(exploration).flatMap(({ name }) => (this.#questions.includes(name) ? [] : name));
+    return { entries, questions };
+  }
+}
+
+/** A trial that was not made says nothing. One that is not planned any more is gone with its request. */
+function isGone({ kind, tables, trials: names }: Entry, exploration: Exploration): boolean {
+  const { trials, endings, journeys } = exploration;
+  const own = trials.filter(
+    ({ name, leftOutBy }) => leftOutBy !== 'sample' && names.map(withoutNumbers).includes(withoutNumbers(name)),
+  );
+  const isHarm = kindsWith('breaksPromise').some((one) => one === kind);
+  const isAlike = (ending: Ending): boolean =>
+    own.some((trial) => trial.endings.includes(ending.id)) ||
+    (names.some((name) => journeyOf(name) === ending.journey) &&
+      ending.kind === kind &&
+      tables.length > 0 &&
+      tables.every((table) => tablesIn(ending).includes(table)));
+  const recurs = endings.some(
+    (one) => verdictOfEnding(one) !== 'valid' && (one.kind === kind || !isHarm) && isAlike(one),
+  );
+  const wasLearned = names.every((name) => journeys.some((journey) => journey.name === journeyOf(name)));
+  const tried = own.filter(({ leftOutBy }) => leftOutBy !== 'reduction');
+  return (
+    wasLearned && !recurs && tried.every(({ status }) => status === 'made') && (tried.length > 0 || own.length === 0)
+  );
+}
+
+/** What is left if the known endings and questions don't count. Its verdict gives the exit code. */
+export function withoutKnown(exploration: Exploration): Exploration {
+  const { known } = exploration;
+  if (known === undefined) return exploration;
+  const isNew = (name: string): boolean => !known.questions.includes(name);
+  return {
+    ...exploration,
+    endings: exploration.endings.filter(({ knownBecause }) => knownBecause === undefined),
+    questions: exploration.questions?.filter(({ name }) => isNew(name)) ?? [],
+    trials: exploration.trials.map((trial) => ({ ...trial, suspects: trial.suspects?.filter(isNew) ?? [] })),
+  };
+}

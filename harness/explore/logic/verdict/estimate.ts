@@ -1,0 +1,50 @@
+/** How far the plan of one lane is, and how long the rest may take. */
+import { groupBy } from '../../../../core/util/group-by.ts';
+import { gapMax } from '../plan/index.ts';
+import { entriesOf, type Log } from './log.ts';
+import { type TrialState, trialsIn } from './trials.ts';
+
+export interface Estimate {
+  /** The trials that are chosen without a budget. It is the same from the first trial to the last. */
+  readonly total: number;
+  /** With those that their neighbours stand for, and those of other lanes. */
+  readonly done: number;
+  /** What a budget has had time for besides. */
+  readonly more: number;
+  /** In one lane. */
+  readonly leftMs: number;
+}
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+const failureOf = ({ trial }: TrialState): string | undefined => trial.failures[0]?.failure;
+
+export function estimateIn(lane: Log): Estimate {
+  const chosen = new Set(
+    entriesOf(lane, 'planned')[0]?.trials.flatMap(({ trial, isReduced }) =>
+      trial.why === undefined && (trial.isRequired || isReduced) ? trial.name : [],
+    ),
+  );
+  const all = trialsIn(lane);
+  const planned = all.filter(({ trial }) => chosen.has(trial.name));
+  const left = planned.filter(({ nextTry }) => nextTry !== undefined);
+  const made = planned.filter(({ nextTry, tries }) => nextTry === undefined && tries.length > 0);
+  const alike = groupBy(made, failureOf);
+  // The first trials of a failure correct what was expected of it, without swamping that.
+  const msOf = (state: TrialState): number => {
+    const others = alike.get(failureOf(state)) ?? [];
+    return ((state.expectedMs ?? 0) + sum(others.map(({ trial }) => trial.ms ?? 0))) / (1 + others.length);
+  };
+  const groups = groupBy(left, (state) => state.sample?.group ?? state);
+  return {
+    total: planned.length,
+    done: planned.length - left.length,
+    more: all.filter(({ trial, tries }) => tries.length > 0 && !chosen.has(trial.name)).length,
+    leftMs: sum([...groups.values()].map((members) => sum(members.map(msOf)) * shareMadeOf(members))),
+  };
+}
+
+/** If they hold alike, these are the first, the last, and one for each gap. */
+function shareMadeOf(members: readonly TrialState[]): number {
+  const { length } = members;
+  return members[0]?.sample?.mayHoldAlike === true ? Math.min(1, (2 + Math.floor(length / gapMax)) / length) : 1;
+}

@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import type { Trial } from '../../../../core/evidence/exploration.ts';
+import type { ExploreOptions } from '../model/options.ts';
+import type { PlannedTrial } from '../plan/plan.ts';
+import { type Selection, select } from '../plan/selection.ts';
+import { explorationOf } from './exploration.ts';
+import type { Entry, Log } from './log.ts';
+
+const name = 'order: kill-caller api>db COMMIT';
+const unmade = { name, journey: 'order', failures: [], status: 'skipped', endings: [], tries: 0, reached: 0 } as const;
+const laneWith = (selection: Selection): Log => [
+  { is: 'began', atMs: 0, settings: { horizonMs: 0, acceptFile: '' }, held: [] },
+  { is: 'planned', atMs: 0, trials: [{ trial: { ...unmade, ...selection } }] },
+];
+const joined: Entry = { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] };
+
+const mergedEitherWay = (a: Selection, b: Selection): readonly Trial[] =>
+  [
+    [a, b],
+    [b, a],
+  ].flatMap((lanes) => explorationOf([...lanes.flatMap(laneWith), joined]).trials);
+
+const required = [{ isRequired: true }, { isRequired: true }];
+
+// Each shard learns the journey for itself, and requests that overlap may come in another order there.
+it('requires a trial that one shard has left to another, which did not think it due', () => {
+  const trial = { name, isReduced: false, failures: [{}] } as unknown as PlannedTrial;
+  const undue = select(trial, { only: [] } as unknown as ExploreOptions, []);
+  expect(mergedEitherWay({ isRequired: false, leftOutBy: 'shard' }, undue)).toMatchObject(required);
+  expect(mergedEitherWay(undue, undue)).toMatchObject([{ isRequired: false }, { isRequired: false }]);
+});
+
+it('requires a trial that its own shard required, whatever the others say', () => {
+  expect(mergedEitherWay({ isRequired: true }, { isRequired: false, leftOutBy: 'flag' })).toMatchObject(required);
+});

@@ -1,0 +1,150 @@
+/**
+ * What a log has found, as it is stored in `exploration.json`. `checkers/endings/` gives the verdict on that. It can be
+ * asked at any moment, and joins lanes and shards.
+ */
+import assert from 'node:assert';
+import {
+  type Ending,
+  type Exploration,
+  type ExploredJourney,
+  type Trial,
+  verdictOfEnding,
+  wouldBeInvalid,
+} from '../../../../core/evidence/exploration.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { maxOf, minOf } from '../../../../core/util/extremes.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
+import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../plan/index.ts';
+import { endingsIn } from './endings.ts';
+import { lateChangesIn } from './late-changes.ts';
+import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
+import { isCutShort } from './next.ts';
+import { type TrialState, trialsIn, wasApart } from './trials.ts';
+
+const ends = { request: 'the request', from: 'the caller', to: 'the callee' };
+
+const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] =>
+  [...groupBy(items, keyOf).values()].map(([first]) => first as Item);
+
+export function explorationOf(log: Log): Exploration {
+  const lanes = lanesIn(log);
+  const beginnings = entriesOf(log, 'began').map(({ settings }) => settings);
+  const [settings] = beginnings;
+  assert(settings !== undefined, 'a log must begin with its settings');
+  const late = lanes.map(lateChangesIn);
+  const endings = joinedEndings(lanes.map((lane, at) => endingsIn(lane, late[at]?.distrusted ?? [])));
+  const isInvalid = endings.some((ending) => verdictOfEnding(ending) === 'invalid');
+  const states = lanes.map(trialsIn);
+  const joined = entriesOf(log, 'joined').at(-1);
+  const trials = lanes.flatMap((lane, at) => (states[at] ?? []).flatMap((one) => asStored(one, lane, isInvalid)));
+  const remarks = [...log, ...late.flatMap((one) => one.remarks)];
+  const textsOf = (kind: 'doubt' | 'notice'): readonly string[] =>
+    remarks.flatMap((one) => (one.is === kind ? one.text : []));
+  const untriedRaces = states.flat().filter((one) => wasApart(one) && one.trial.isRequired);
+  const doubts = [
+    ...(joined?.gaps ?? []),
+    ...textsOf('doubt'),
+    ...untriedRaces.map(({ race, trial }) => `${race} was not tried: ${trial.why}`),
+  ];
+  const learned = entriesOf(log, 'learned');
+  const endsOfLanes = entriesOf(log, 'ended');
+  const needs = [...new Set(entriesOf(log, 'judged again').flatMap((one) => one.needs))];
+  const isShort = lanes.some(isCutShort);
+  const isUnexplained = isShort && doubts.length === 0 && !endings.some(wouldBeInvalid);
+  if (isUnexplained)
+    needs.push('the exploration was cut short by an ending that no longer counts, so go on with --resume');
+  const observed = new Set(entriesOf(log, 'observed').map(({ ending }) => ending?.id));
+  const shards = [...new Set(beginnings.flatMap((one) => one.shards?.made ?? []))].sort((a, b) => a - b);
+  return {
+    ...settings,
+    ...(settings.shards && { shards: { ...settings.shards, made: shards } }),
+    ...(settings.ignored && { ignored: [...new Set(beginnings.flatMap(({ ignored = [] }) => ignored))] }),
+    ...(lanes.length > 1 && !settings.shards && { lanes: lanes.length }),
+    journeys: joinedJourneys(learned.flatMap(({ journeys }) => journeys)),
+    masks: [...new Set(learned.flatMap(({ masks }) => masks))].sort(),
+    notCompared: firstOfEach(
+      entriesOf(log, 'closed').flatMap(({ notCompared = [] }) => notCompared),
+      ({ name }) => name,
+    ),
+    failures: [...failureKinds, ...raceKinds].map(({ name, inWords }) => ({ name, description: inWords(ends) })),
+    trials: joined === undefined ? trials : joinedTrials(trials, joined),
+    endings,
+    doubts: [...new Set(doubts)],
+    notices: [...new Set(textsOf('notice'))],
+    questions: firstOfEach(
+      remarks.flatMap((one) => (one.is === 'question' ? { name: one.name, text: one.text } : [])),
+      ({ name }) => name,
+    ),
+    crashes: firstOfEach(
+      entriesOf(log, 'crashed').map(({ crash }) => crash),
+      ({ id }) => id,
+    ),
+    withdrawn: [...new Set(entriesOf(log, 'sighted').flatMap(({ id, text }) => (observed.has(id) ? [] : text)))],
+    ...(isShort && { isCutShort: true }),
+    trialsMs: maxOf(lanes.map(trialsMsIn)),
+    ...defined({ phasesMs: endsOfLanes[0]?.phasesMs, unused: unusedByAll(endsOfLanes) }),
+    ...(needs.length > 0 && { needs }),
+  };
+}
+
+/** The names of the trials that this lane has not come to yet. */
+export const waitingIn = (lane: Log): readonly string[] =>
+  trialsIn(lane).flatMap(({ trial, nextTry }) => (nextTry === undefined ? [] : trial.name));
+
+/** Of the pairs, only those are stored that were tried or asked for. */
+function asStored({ trial, nextTry }: TrialState, lane: Log, isInvalid: boolean): readonly Trial[] {
+  if (nextTry === undefined) return [trial];
+  const { why = 'the exploration ended early', isLast } = entriesOf(lane, 'end of trials').at(-1) ?? {};
+  if (trial.failures.length > 1 && !trial.isRequired && trial.endings.length === 0) return [];
+  // Once the verdict is invalid, it needs no more trials.
+  return [{ ...trial, why, isRequired: trial.isRequired && !(isLast && isInvalid) }];
+}
+
+/** A trial that no lane or shard has made keeps the whole from being valid. */
+function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): readonly Trial[] {
+  const chosen = withPartsOfNames(choice, all);
+  return [...groupBy(all, ({ name }) => name).values()].map((same): Trial => {
+    // Each has learned for itself, so they may differ in what is due. The stricter one is right.
+    const { leftOutBy, ...one } =
+      same.find(({ tries }) => tries > 0) ??
+      same.find(({ isRequired }) => isRequired) ??
+      same.find((trial) => trial.leftOutBy !== 'shard' && trial.leftOutBy !== 'reduction') ??
+      same.find((trial) => trial.leftOutBy === 'shard') ??
+      (same[0] as Trial);
+    const isOrphan = leftOutBy === 'shard' && !one.isOptional && leftOutByName(one, chosen) === undefined;
+    return {
+      ...one,
+      endings: [...new Set(same.flatMap(({ endings }) => endings))],
+      ...(isOrphan
+        ? { isRequired: true, why: 'the shard or lane that it belongs to did not make it' }
+        : defined({ leftOutBy })),
+    };
+  });
+}
+
+/** In the order in which they were found. Each is taken from the lane that is most certain of it. */
+function joinedEndings(lanes: readonly (readonly Ending[])[]): readonly Ending[] {
+  const all = lanes.length > 1 ? lanes.flat().sort((a, b) => a.foundAfterMs - b.foundAfterMs) : lanes.flat();
+  const certaintyOf = ({ isConfirmed }: Ending): number => [undefined, false, true].indexOf(isConfirmed);
+  return [...groupBy(all, ({ id }) => id).values()].map((same) => ({
+    ...(same.toSorted((a, b) => certaintyOf(b) - certaintyOf(a))[0] as Ending),
+    foundAfterMs: minOf(same.map(({ foundAfterMs }) => foundAfterMs)),
+  }));
+}
+
+const joinedJourneys = (all: readonly ExploredJourney[]): readonly ExploredJourney[] =>
+  [...groupBy(all, ({ name }) => name).values()].map((same) => ({
+    ...(same[0] as ExploredJourney),
+    seams: firstOfEach(
+      same.flatMap(({ seams }) => seams),
+      seamName,
+    ),
+  }));
+
+const unusedByAll = ([first, ...others]: readonly Entry<'ended'>[]): readonly string[] | undefined =>
+  first?.unused?.filter((text) => others.every(({ unused }) => unused?.includes(text)));
+
+function trialsMsIn(lane: Log): number {
+  const untilMs = (entriesOf(lane, 'end of trials').at(-1) ?? lane.at(-1))?.atMs ?? 0;
+  return untilMs - (entriesOf(lane, 'planned')[0]?.atMs ?? untilMs);
+}

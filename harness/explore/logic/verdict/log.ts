@@ -1,0 +1,189 @@
+/**
+ * What an exploration has observed, in order. Entries are plain data and are never changed: `next.ts` reads from them
+ * what is due, and `exploration.ts` what was found. A log of lanes or shards is their logs, one after the other.
+ */
+import type { Crash, Ending, Exploration, Question, SpentMs, Trial } from '../../../../core/evidence/exploration.ts';
+import type { ExploreOptions } from '../model/index.ts';
+
+export interface Planned {
+  /** Without a `why`, it is to be made. */
+  readonly trial: Trial;
+  readonly isReduced?: boolean;
+  /** Its failure hits one request and ends no node, so it leaves the work of parked attempts alone. */
+  readonly mayOverlap?: true;
+  /** How long it may take if it holds. */
+  readonly expectedMs?: number;
+  /** Its neighbours may stand for it. `position` is its place among them. */
+  readonly sample?: { readonly group: number; readonly position: number; readonly mayHoldAlike: boolean };
+  /** If they do, it is made all the same, in the time that a budget has left. */
+  readonly fillsBudget?: true;
+  /** Of a schedule, as a sentence begins with it. */
+  readonly race?: string;
+  /** Why its failure may hit another request than the planned one. */
+  readonly doubt?: string;
+}
+
+/** No two attempts of a lane begin at the same time. */
+export interface AttemptOfTrial {
+  readonly trial: string;
+  readonly retries: boolean;
+  readonly beganMs: number;
+}
+
+/** Work after the trials, which `next.ts` explains. */
+export type Check =
+  | { readonly is: 'parked' | 'horizon' | 'crash control' | 'last look' }
+  | { readonly is: 'cut timers' | 'late change' | 'race control' | 'confirmation'; readonly of: AttemptOfTrial }
+  | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
+
+interface Kinds {
+  /** The first entry of each lane and shard. */
+  began: {
+    readonly settings: Pick<
+      Exploration,
+      'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected' | 'commit' | 'lanes'
+    >;
+    /** The trials that have held in the run which this one resumes. */
+    readonly held: readonly Trial[];
+  };
+  learned: Pick<Exploration, 'journeys' | 'masks'>;
+  /** In the order in which they are made. Pairs come later, as first failures open them. */
+  planned: { readonly trials: readonly Planned[] };
+  /** One of the tries of a trial is over. `trials.ts` says whether another is due. */
+  tried: Pick<AttemptOfTrial, 'trial' | 'retries'> & {
+    readonly ms: number;
+    readonly spentMs?: SpentMs;
+    /** See `Outcome` for these three. */
+    readonly missed?: string;
+    readonly mistake?: string;
+    readonly apart?: string;
+    /** Late work of an earlier trial may have caused its ending. */
+    readonly isDisturbed: boolean;
+    /** A customer who retries would have gone on. */
+    readonly mayRetry: boolean;
+    readonly isAged: boolean;
+  };
+  /** The trial is another lane's, or has turned out to be impossible. */
+  untried: {
+    readonly trial: string;
+    readonly as: Pick<Trial, 'status' | 'why' | 'leftOutBy'> & Partial<Pick<Trial, 'isRequired'>>;
+  };
+  /** An attempt has reached its seam, and nothing has disturbed it. */
+  observed: AttemptOfTrial & {
+    /** Of its last look at the stores. */
+    readonly endedMs?: number;
+    /** Since then, its horizon has run beside later attempts. */
+    readonly parkedAtMs?: number;
+    /** What parking has done for it, or would have. Absent: nothing. */
+    readonly parking?: 'saves' | 'stirs';
+    readonly suspects: readonly string[];
+    /** Absent: it was expected. It has what the oracle was given, so `rejudge.ts` can judge it again. */
+    readonly ending?: Ending;
+    /** No timer can put its ending right. */
+    readonly isFinal?: true;
+    /** It ended as soon as it looked right, so a service may still have timers for it. */
+    readonly hasTimersFromMs?: number;
+  };
+  /** The user was told of an ending, perhaps while its attempt was still waiting. */
+  sighted: { readonly id: string; readonly text: string };
+  /** A check has shown that the endings of these attempts, given by `beganMs`, did not last or were not their own. */
+  withdrawn: { readonly attempts: readonly number[] };
+  /** Something has changed that may be the work of a parked attempt. */
+  stirred: unknown;
+  /** The attempts from then until now count as never made. See `parked.ts`. */
+  'sent back': { readonly fromMs: number; readonly trials: readonly string[] };
+  /** Something has changed after the attempt that it belongs to. */
+  late: {
+    readonly seenMs: number;
+    /** As a line, without the ids of its journey. */
+    readonly change: string;
+    readonly table: string;
+    /** The table or the column, for a question. */
+    readonly name: string;
+    readonly isOutside: boolean;
+    readonly journey?: string;
+    readonly owner?: AttemptOfTrial & { readonly isDoubleClick: boolean };
+  };
+  /** A service has ended by itself, perhaps because of a fault. */
+  crashed: {
+    readonly crash: Crash;
+    readonly trial?: string;
+    readonly node: string;
+    /** How long it had run, and how many visits of each journey it had served. */
+    readonly lifeMs: number;
+    readonly visits: Readonly<Record<string, number>>;
+  };
+  /** A service has ended, for whatever reason, and its timers with it. */
+  'timers ended': { readonly endedMs: number };
+  /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is made. */
+  spoilt: { readonly why: string };
+  /** `why` some are left. `isLast`: no checks follow either. */
+  'end of trials': { readonly why?: string; readonly isLast?: true };
+  checked: {
+    readonly check: Check;
+    /** The `beganMs` of the repetition. Absent: it has missed its seam, or was disturbed. */
+    readonly again?: number;
+    /** Another lane makes it. */
+    readonly isElsewhere?: true;
+    readonly spentMs?: SpentMs;
+  };
+  /** `causes`: the trials that may have led to it, and that `--resume` must make again. */
+  doubt: { readonly text: string; readonly causes?: readonly string[] | 'any trial' };
+  notice: { readonly text: string };
+  question: Question;
+  /** The system has been stopped. */
+  closed: Pick<Exploration, 'notCompared'>;
+  /** The command has ended. A lane without this entry was killed. */
+  ended: Pick<Exploration, 'unused' | 'phasesMs'>;
+  /** The lanes or shards before it should have made all trials that these flags choose. */
+  joined: { readonly choice: Pick<ExploreOptions, 'only' | 'skip' | 'shard'>; readonly gaps: readonly string[] };
+  /** What the answers of a new accept file need besides. */
+  'judged again': { readonly needs: readonly string[] };
+}
+
+export type Fact<Kind extends keyof Kinds = keyof Kinds> = { [One in Kind]: { readonly is: One } & Kinds[One] }[Kind];
+
+/** `atMs` counts from the start of its lane. */
+export type Entry<Kind extends keyof Kinds = keyof Kinds> = Fact<Kind> & { readonly atMs: number };
+
+export type Log = readonly Entry[];
+
+export const entriesOf = <Kind extends keyof Kinds>(log: Log, kind: Kind): readonly Entry<Kind>[] =>
+  log.filter(({ is }) => is === kind) as unknown as Entry<Kind>[];
+
+export const checksOf = (log: Log, kind: Check['is']): readonly Entry<'checked'>[] =>
+  entriesOf(log, 'checked').filter(({ check }) => check.is === kind);
+
+/** The attempts that checks of this kind were about. */
+export const checkedIn = (log: Log, kind: Check['is']): readonly AttemptOfTrial[] =>
+  checksOf(log, kind).flatMap(({ check }) => ('of' in check ? check.of : []));
+
+/** Do they have the same trial, and the same kind of customer? */
+export const isRepetitionOf = (one: AttemptOfTrial, other: AttemptOfTrial): boolean =>
+  one.trial === other.trial && one.retries === other.retries;
+
+export const attemptIn = ({ trial, retries, beganMs }: AttemptOfTrial): AttemptOfTrial => ({ trial, retries, beganMs });
+
+/** The logs of its lanes and shards. Each has learned for itself, and has a clock of its own. */
+export function lanesIn(log: Log): readonly Log[] {
+  const starts = log.flatMap(({ is }, at) => (is === 'began' ? at : []));
+  return starts.map((start, at) => withoutSentBack(log.slice(start, starts[at + 1])));
+}
+
+const ofAttempts: readonly Entry['is'][] = ['tried', 'observed', 'checked', 'stirred'];
+
+export function withoutSentBack(lane: Log): Log {
+  const spans = entriesOf(lane, 'sent back');
+  const isVoid = (entry: Entry): boolean =>
+    spans.some(({ fromMs, atMs, trials }) => {
+      // The span may have a repetition, which has taken the place of an earlier attempt.
+      if ((entry.is === 'tried' || entry.is === 'observed') && entry.atMs <= atMs && trials.includes(entry.trial))
+        return true;
+      const ownerMs = entry.is === 'late' ? (entry.owner?.beganMs ?? -1) : -1;
+      if (ownerMs >= fromMs && ownerMs < atMs) return true;
+      return ofAttempts.includes(entry.is) && entry.atMs > fromMs && entry.atMs <= atMs;
+    });
+  return lane.filter((entry) => !isVoid(entry));
+}
+
+export const horizonMsIn = (lane: Log): number => entriesOf(lane, 'began')[0]?.settings.horizonMs ?? 0;

@@ -1,0 +1,204 @@
+/**
+ * What is due in one lane. The whole course of an exploration is here: the trials with their confirmations, then the
+ * checks of what they may have missed. `run/explore/trials/explorer.ts` does what this says, and appends what it saw.
+ */
+import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
+import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
+import {
+  attemptIn,
+  type Check,
+  checkedIn,
+  checksOf,
+  type Entry,
+  entriesOf,
+  type Fact,
+  horizonMsIn,
+  type Log,
+} from './log.ts';
+import { parkedIn, paysToPark, toSendBack, wasSentBack } from './parked.ts';
+import { type NextTry, type TrialState, trialsIn } from './trials.ts';
+
+export interface Policy {
+  readonly failFast: boolean;
+  readonly budgetMs?: number | undefined;
+  /** Another lane has confirmed a finding. */
+  readonly isInvalidElsewhere: boolean;
+  /** Such an ending doesn't fail the run, so it ends nothing early. */
+  readonly isKnown?: ((ending: Ending, trial: string) => boolean) | undefined;
+}
+
+export interface DueTry extends NextTry {
+  readonly is: 'try';
+  readonly trial: string;
+  /** It, and the unmade neighbours that it may stand for. A lane claims them together. */
+  readonly claims: readonly string[];
+  readonly mayPark?: boolean;
+}
+
+export type Due = DueTry | Fact<'end of trials' | 'sent back'> | Check;
+
+/** What took longer is most likely the work of a later trial, and the repetition would take as long. */
+const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
+
+/** `undefined`: the exploration is over. */
+export function next(lane: Log, policy: Policy): Due | undefined {
+  const sentBack = toSendBack(lane);
+  if (sentBack !== undefined) return sentBack;
+  const trials = trialsIn(lane);
+  const due = nextAlone(lane, trials, policy);
+  const name = due?.is === 'try' ? due.trial : due?.is === 'confirmation' ? due.of.trial : '';
+  const mayOverlap = trials.some((one) => one.trial.name === name && one.mayOverlap) && !wasSentBack(lane, name);
+  const isStopped = due === undefined || (due.is === 'end of trials' && due.isLast === true);
+  if (!mayOverlap) return parkedIn(lane).length > 0 && !isStopped ? { is: 'parked' } : due;
+  const isAmongTrials = entriesOf(lane, 'end of trials').length === 0;
+  return due?.is === 'try' ? { ...due, mayPark: isAmongTrials && paysToPark(lane) } : due;
+}
+
+function nextAlone(lane: Log, trials: readonly TrialState[], policy: Policy): Due | undefined {
+  const begun = trials.find(({ tries, nextTry }) => tries.length > 0 && nextTry !== undefined);
+  if (begun !== undefined) return tryOf(begun, trials);
+  const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
+  const standing = policy.isKnown ? standingIn(lane) : [];
+  const news = endings.filter(
+    (ending) =>
+      !policy.isKnown || standing.some((one) => one.ending.id === ending.id && !policy.isKnown?.(ending, one.trial)),
+  );
+  const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
+  const end = entriesOf(lane, 'end of trials').at(-1);
+  if (end === undefined) {
+    const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
+    if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
+    // So a user who stops the run early has confirmed findings.
+    return toConfirm(lane, trials, endings) ?? amongTrials(lane, trials, policy.budgetMs);
+  }
+  if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
+  // Such an ending is confirmed below, and the verdict is not valid either way.
+  const isBroken = news.some((ending) => ending.ruling === undefined && breaksPromise(ending));
+  return (
+    reopenedTrial(lane, trials) ??
+    (isBroken ? undefined : cutTimers(lane)) ??
+    horizon(lane) ??
+    (isBroken ? undefined : crashControl(lane)) ??
+    repair(lane) ??
+    toConfirm(lane, trials, endings) ??
+    (policy.failFast ? undefined : lastLook(lane)) ??
+    (isInvalid ? undefined : lateChange(lane))
+  );
+}
+
+/** Is work left that `valid` needs? `next` leaves it out while an ending breaks a promise, which may not last. */
+export function isCutShort(lane: Log): boolean {
+  const end = entriesOf(lane, 'end of trials').at(-1);
+  if (end === undefined || end.isLast) return end !== undefined;
+  const due =
+    reopenedTrial(lane, trialsIn(lane)) ?? cutTimers(lane) ?? horizon(lane) ?? crashControl(lane) ?? lateChange(lane);
+  return hasTried(lane) && due !== undefined;
+}
+
+const hasTried = (lane: Log): boolean =>
+  lane.some((entry) => entry.is === 'tried' || (entry.is === 'untried' && entry.as.status === 'not reached'));
+
+function amongTrials(lane: Log, trials: readonly TrialState[], budgetMs = Number.POSITIVE_INFINITY): Due {
+  const [spoilt] = entriesOf(lane, 'spoilt');
+  if (spoilt !== undefined) return { is: 'end of trials', why: spoilt.why, isLast: true };
+  const nowMs = lane.at(-1)?.atMs ?? 0;
+  // What the verdict doesn't need must not use up the budget of what it does.
+  const optionalMs = trials.reduce((sum, { trial }) => sum + (trial.isOptional ? (trial.ms ?? 0) : 0), 0);
+  const isInBudget = ({ trial, isReduced }: TrialState): boolean =>
+    wasSentBack(lane, trial.name) || nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
+  const chosen = trials.filter(isInBudget);
+  const spare = trials.find(
+    ({ spareTry, trial }) => spareTry !== undefined && (nowMs <= budgetMs || wasSentBack(lane, trial.name)),
+  );
+  const isLeft = trials.some(({ nextTry }) => nextTry !== undefined);
+  // A budget only adds to what is made without one, and that comes first.
+  return (
+    firstTry(chosen.filter(({ isReduced, trial }) => isReduced && trial.failures.length === 1)) ??
+    (spare && tryOf({ ...spare, nextTry: spare.spareTry }, [spare])) ??
+    firstTry(chosen) ?? { is: 'end of trials', ...(isLeft && { why: 'the budget was used up' }) }
+  );
+}
+
+/** The samples of a group are made together, where its first member stands. */
+function firstTry(trials: readonly TrialState[]): DueTry | undefined {
+  const due = trials.filter(({ nextTry, waitsForSample }) => nextTry !== undefined && !waitsForSample);
+  const ofGroups = new Map(due.flatMap((one) => (one.sample ? [[one.sample.group, one] as const] : [])));
+  for (const state of trials) {
+    const chosen = state.sample ? ofGroups.get(state.sample.group) : state;
+    if (chosen?.nextTry !== undefined) return tryOf(chosen, trials);
+  }
+  return undefined;
+}
+
+function tryOf({ trial, sample, nextTry }: TrialState, trials: readonly TrialState[]): DueTry {
+  const group = trials.filter((one) => sample && one.sample?.group === sample.group && one.nextTry !== undefined);
+  const claims = [...new Set([trial.name, ...group.map((one) => one.trial.name)])];
+  return { is: 'try', trial: trial.name, claims, ...(nextTry as NextTry) };
+}
+
+/** Samples stood for it by an ending that breaks no promise any more. */
+const reopenedTrial = (lane: Log, trials: readonly TrialState[]): Due | undefined =>
+  entriesOf(lane, 'end of trials').at(-1)?.why === undefined ? firstTry(trials) : undefined;
+
+/** The attempt is made again at the end, where a whole horizon follows it. */
+function cutTimers(lane: Log): Due | undefined {
+  const attempt = cutTimersIn(lane).find((one) => mayRepeat(lane, one));
+  return attempt && { is: 'cut timers', of: attemptIn(attempt) };
+}
+
+const comesLast = (lane: Log, kind: Check['is'], among: (entry: Entry) => boolean): boolean => {
+  const isCheck = (entry: Entry): boolean => entry.is === 'checked' && entry.check.is === kind;
+  return lane.findLastIndex(isCheck) > lane.findLastIndex(among);
+};
+
+/** The wait for what the last attempts may change late. */
+function horizon(lane: Log): Due | undefined {
+  const mayLeaveTimers = (entry: Entry): boolean =>
+    entry.is === 'tried' || (entry.is === 'checked' && entry.check.is === 'cut timers');
+  return comesLast(lane, 'horizon', mayLeaveTimers) ? undefined : { is: 'horizon' };
+}
+
+/** Would the services have crashed without faults too? */
+const crashControl = (lane: Log): Due | undefined =>
+  entriesOf(lane, 'crashed').length > 0 && checksOf(lane, 'crash control').length === 0
+    ? { is: 'crash control' }
+    : undefined;
+
+/** Would the ending come right by itself, beyond the horizon? */
+function repair(lane: Log): Due | undefined {
+  const changed = changedAfterTheirEnd(lane).find(({ afterMs }) => afterMs <= repairMsMaxOf(horizonMsIn(lane)));
+  return changed && { is: 'repair', of: attemptIn(changed), afterMs: changed.afterMs };
+}
+
+/** The last endings have had the least time to be repaired. After a repair, others may have become the last. */
+function lastLook(lane: Log): Due | undefined {
+  const isRepair = (entry: Entry): boolean => entry.is === 'observed' && entry.ending?.kind === 'repaired';
+  return standingIn(lane).some(mayBeRepaired) && !comesLast(lane, 'last look', isRepair)
+    ? { is: 'last look' }
+    : undefined;
+}
+
+/** An attempt that looked right too early is made again, and watched. */
+function lateChange(lane: Log): Due | undefined {
+  const [attempt] = lateChangesIn(lane).toRepeat;
+  return attempt && { is: 'late change', of: attemptIn(attempt) };
+}
+
+/** The serial orders of a race are checked first. Then the simplest trial of each harmful ending is repeated. */
+function toConfirm(lane: Log, trials: readonly TrialState[], endings: readonly Ending[]): Due | undefined {
+  const standing = standingIn(lane);
+  const isChecked = (kind: Check['is'], ms: number): boolean =>
+    checkedIn(lane, kind).some(({ beganMs }) => beganMs === ms);
+  const schedules = new Set(trials.flatMap(({ race, trial }) => (race === undefined ? [] : trial.name)));
+  const raced = standing.find(
+    ({ trial, ending, beganMs }) =>
+      schedules.has(trial) && ending.ruling?.is !== 'accepted' && !isChecked('race control', beganMs),
+  );
+  if (raced !== undefined) return { is: 'race control', of: attemptIn(raced) };
+  const [first] = endings
+    .filter((ending) => ending.isConfirmed === undefined && wouldBeInvalid(ending))
+    .flatMap(({ id }) => standing.find(({ ending }) => ending.id === id) ?? [])
+    .filter(({ beganMs }) => !isChecked('confirmation', beganMs));
+  return first && { is: 'confirmation', of: attemptIn(first) };
+}

@@ -1,0 +1,110 @@
+/** Judges what a log has observed again, by what the accept file says now. No trial is made. */
+import {
+  type Ending,
+  type Exploration,
+  type ExploredJourney,
+  wouldBeInvalid,
+} from '../../../../core/evidence/exploration.ts';
+import { hasMask } from '../../../../core/secrets/index.ts';
+import { leavingOut, parseLine } from '../model/index.ts';
+import { judgementIn, loadBaseline, loadObservation, Oracle } from '../oracle/index.ts';
+import { libraryOf, type Rulings } from '../policy/index.ts';
+import { explorationOf } from './exploration.ts';
+import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
+
+/** Older runs have not stored what their judge was given. */
+export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
+
+/** Why the trials that have held in this exploration say nothing under these rulings. */
+export function whyOutdated(stored: Exploration, rulings: Rulings): readonly string[] {
+  const { ignored = [], rejected = [], journeys, endings, notCompared = [] } = stored;
+  const shown = endings.flatMap((ending) => [...ending.with, ...ending.without]).map((line) => parseLine(line).table);
+  const effects = journeys.flatMap((journey) => (journey.reference ? loadBaseline(journey).states.flat() : []));
+  const wasLeftOut = (name: string): boolean =>
+    libraryOf(name) !== undefined ||
+    notCompared.some((one) => one.name === name) ||
+    effects.some(({ kind, table }) => kind === 'cache' && table === name);
+  const isShown = (name: string): boolean => shown.some((table) => `${name}.`.startsWith(`${table}.`));
+  return [
+    ...ignored.flatMap((name) =>
+      rulings.stillIgnores(name) ? [] : `${name} is no longer under \`ignore\`, and was not read`,
+    ),
+    ...rulings.rejected.flatMap((name) =>
+      !rejected.includes(name) && !isShown(name) && wasLeftOut(name)
+        ? `${name} is now under \`reject\`, and was not compared`
+        : [],
+    ),
+  ];
+}
+
+export function rejudge(log: Log, rulings: Rulings, acceptFile: string): Log {
+  const stored = explorationOf(log);
+  const judged = lanesIn(log).flatMap((lane) => rejudgeLane(lane, rulings, acceptFile));
+  const needs = [
+    ...whyOutdated(stored, rulings).map((why) => `${why}, so explore again`),
+    ...stored.journeys.flatMap((journey) =>
+      isBlind(journey, rulings) ? `all that ${journey.name} changes is ignored now, so explore again` : [],
+    ),
+    ...reasonsToResume(explorationOf(judged), rulings).map((why) => `${why}, so go on with --resume`),
+  ];
+  // Only now has each entry of the file had its chance to match.
+  const withUnused = judged.map((entry) =>
+    entry.is === 'ended' && entry.unused ? { ...entry, unused: rulings.unused() } : entry,
+  );
+  return [...withUnused, { is: 'judged again', atMs: log.at(-1)?.atMs ?? 0, needs }];
+}
+
+/** Each lane has its own baseline. */
+function rejudgeLane(lane: Log, rulings: Rulings, acceptFile: string): Log {
+  const journeys = entriesOf(lane, 'learned').flatMap((entry) => entry.journeys);
+  const oracle = new Oracle(new Map(journeys.map((journey) => [journey.name, loadBaseline(journey)])), rulings);
+  const observed = new Set(entriesOf(lane, 'observed').map(({ ending }) => ending?.id));
+  return lane.flatMap((entry): Entry | readonly Entry[] => {
+    if (entry.is === 'judged again') return [];
+    if (entry.is === 'began') {
+      const removed = (entry.settings.ignored ?? []).filter((key) => !rulings.stillIgnores(key));
+      return { ...entry, settings: { ...entry.settings, acceptFile, ignored: [...rulings.ignored, ...removed] } };
+    }
+    if (entry.is === 'observed') return judgeAgain(entry, oracle, rulings);
+    // Its ending may have another id now, and would look withdrawn.
+    if (entry.is === 'sighted') return observed.has(entry.id) ? [] : entry;
+    const isAsked = entry.is === 'question' || (entry.is === 'late' && !entry.isOutside);
+    return isAsked && rulings.isIgnored(entry.name) ? [] : entry;
+  });
+}
+
+function isBlind(journey: ExploredJourney, { isIgnored }: Rulings): boolean {
+  const effects = loadBaseline(journey).states.flat();
+  return effects.length > 0 && leavingOut(effects, isIgnored).length === 0;
+}
+
+function judgeAgain({ ending, ...entry }: Entry<'observed'>, oracle: Oracle, rulings: Rulings): Entry<'observed'> {
+  const open = (more: readonly string[]): readonly string[] =>
+    [...new Set([...entry.suspects, ...more])].filter((name) => !rulings.isIgnored(name));
+  if (ending === undefined) return { ...entry, suspects: open([]) };
+  const { ruling, acceptance: _, isOutside: __, harm: ___, excuses: ____, ...rest } = ending;
+  const seen = loadObservation(ending);
+  const { finding, suspects } = oracle.assess({ ...seen, ...(!rulings.forbidsCrashes && { crashed: [] }) });
+  const again = { ...entry, suspects: open(suspects) };
+  // Two secrets look equal once they are masked, and an entry may have one in clear.
+  const hasSecret = [...ending.with, ...ending.without].some(hasMask);
+  if (hasSecret && (finding === undefined ? !isAllIgnored(ending, rulings) : ruling !== undefined))
+    return { ...again, ending };
+  return { ...again, ...(finding && { ending: { ...rest, ...judgementIn(finding) } }) };
+}
+
+const isAllIgnored = (ending: Ending, { isIgnored }: Rulings): boolean =>
+  [...ending.with, ...ending.without].every((line) => !hasMask(line) || isIgnored(parseLine(line).table));
+
+function reasonsToResume({ endings, trials, crashes = [] }: Exploration, rulings: Rulings): readonly string[] {
+  const named = new Set(trials.flatMap(({ suspects = [] }) => suspects).filter(rulings.isNamed));
+  const isInvalid = endings.some((ending) => wouldBeInvalid(ending) && ending.isConfirmed);
+  const hasNewCrashes = rulings.forbidsCrashes && crashes.length > 0 && !endings.some(({ kind }) => kind === 'crashed');
+  return [
+    ...(endings.some((one) => wouldBeInvalid(one) && one.isConfirmed === undefined)
+      ? ['an ending is not confirmed yet']
+      : []),
+    ...[...named].map((name) => `the accept file now speaks of ${name}, which was not compared`),
+    ...(hasNewCrashes && !isInvalid ? ['crashes are invalid now, and not confirmed yet'] : []),
+  ];
+}

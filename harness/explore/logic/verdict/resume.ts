@@ -1,0 +1,35 @@
+/** What `--resume` needn't make again. */
+import type { Trial } from '../../../../core/evidence/exploration.ts';
+import { cutTimersIn } from './late-changes.ts';
+import { checksOf, entriesOf, horizonMsIn, type Log, lanesIn } from './log.ts';
+import { trialsIn } from './trials.ts';
+
+/** Trials with an ending or a crash are made again, because the accept file may have changed. */
+export function heldIn(log: Log): readonly Trial[] {
+  const all = lanesIn(log).flatMap((lane) => {
+    const untilMs = watchedUntilMs(lane);
+    const causes = entriesOf(lane, 'doubt').flatMap((doubt) => doubt.causes ?? []);
+    const suspects = [
+      ...cutTimersIn(lane).map(({ trial }) => trial),
+      ...entriesOf(lane, 'late').flatMap(({ owner }) => owner?.trial ?? []),
+      ...entriesOf(lane, 'observed').flatMap(({ trial, atMs }) => (atMs < untilMs ? [] : trial)),
+      ...causes,
+    ];
+    const own = trialsIn(lane).flatMap(({ trial, tries }) => {
+      const hasHeld = tries.length > 0 && trial.status === 'made' && trial.endings.length === 0 && !trial.crashes;
+      return hasHeld && !suspects.includes(trial.name) && !causes.includes('any trial') ? trial : [];
+    });
+    return [...(entriesOf(lane, 'began')[0]?.held ?? []), ...own];
+  });
+  return [...new Map(all.map((trial) => [trial.name, trial])).values()];
+}
+
+/** The trials before this time were followed by a horizon without a late change, and without a suspect crash. */
+function watchedUntilMs(lane: Log): number {
+  const isClean = checksOf(lane, 'horizon').length > 0 && !lane.some(({ is }) => is === 'doubt');
+  const hasControl = isClean && checksOf(lane, 'crash control').length > 0;
+  const trouble = lane.findIndex(({ is }) => is === 'late' || (is === 'crashed' && !hasControl));
+  if (isClean && trouble === -1) return checksOf(lane, 'horizon').at(-1)?.atMs ?? 0;
+  const last = entriesOf(trouble === -1 ? lane : lane.slice(0, trouble), 'tried').at(-1);
+  return (last?.atMs ?? 0) - horizonMsIn(lane);
+}

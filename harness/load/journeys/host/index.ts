@@ -1,0 +1,290 @@
+/** Performs journeys on the side of the harness. See `../messages.ts`. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { idLengths, type JourneyRecord } from '../../../../core/evidence/journeys.ts';
+import type { Recorder } from '../../../../core/history/index.ts';
+import type { Remote } from '../../../../core/util/channel.ts';
+import { deferred } from '../../../../core/util/deferred.ts';
+import { messageOf } from '../../../../core/util/message-of.ts';
+import { type GraphqlRequest, graphqlIn, masked } from '../../../../proxy/index.ts';
+import { isRead } from '../is-read.ts';
+import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
+import type { Activity } from '../quiet/index.ts';
+import { type Attempts, keepTrying } from './attempts.ts';
+import { ExpectedErrors } from './expected-errors.ts';
+import { HttpClient, judgedAsGraphql } from './http.ts';
+import { frozen } from './kept-reads.ts';
+import { type Browser, type Performance, type RecordStep, stepRecorder, type ToldStep, toldIn } from './performance.ts';
+import type { Routes } from './routes.ts';
+
+export interface HostOptions {
+  readonly performer: Remote<Performer>;
+  readonly idPrefix: string;
+  readonly routes: Routes;
+  readonly stores: { query(query: StoreQuery): Promise<unknown>; close(): Promise<void> };
+  readonly activity: Activity;
+  readonly recorder: Pick<Recorder, 'append'>;
+  readonly now: () => number;
+  /** For one attempt of a step. */
+  readonly deadlineMs: number;
+}
+
+export interface Manner {
+  /** Under load, faults can't wait for one journey. `withoutFaults` then only goes past the clients' proxies. */
+  readonly isUnderLoad?: boolean;
+  /** Is awaited at the end of `withoutFaults`, for the work that follows a response. */
+  readonly afterSpared?: () => Promise<unknown>;
+  /** `false`: the customer gives up at the first attempt without an answer. */
+  readonly retries?: boolean;
+  /** No fault has hit so far, so the errors of GraphQL that it gets are ones that it expects. */
+  isFaultFree?(): boolean;
+  /** Its reads are kept, to be sent again. */
+  readonly keepsReads?: boolean;
+  beforeStep?(name: string, journey: Performance): Promise<void>;
+  onNoAnswer?(): void;
+  /** Directs its race. Absent: both actors begin at once. */
+  race?(actors: readonly [Actor, Actor]): Promise<unknown>;
+}
+
+export interface Actor {
+  readonly name: string;
+  /** Resolves with its steps, once it has ended. */
+  act(): Promise<readonly ToldStep[]>;
+}
+
+/** The proxies find the journey of a request by its ids, and not every step has one. */
+const journeyHeader = 'x-seamproof-journey';
+const stillAlone = Number.MAX_SAFE_INTEGER;
+
+export class JourneyHost implements Host {
+  /** By key, in the order in which they began. */
+  readonly performed = new Map<string, Performance>();
+  readonly #running = new Map<Performance, Manner & { end(reason: string): void; over: Promise<void> }>();
+  readonly #options: HostOptions;
+  readonly #http = new HttpClient();
+  readonly #expectedErrors = new ExpectedErrors();
+  readonly #recordStep: RecordStep;
+  readonly #ofCheckAll = { position: 0 };
+  #latest: Performance | undefined;
+
+  constructor(options: HostOptions) {
+    this.#options = options;
+    this.#recordStep = stepRecorder(options.recorder);
+  }
+
+  get isRunning(): boolean {
+    return this.#running.size > 0;
+  }
+
+  /** Is any journey in `withoutFaults`? */
+  get isSparing(): boolean {
+    return [...this.#running.keys()].some(({ spared }) => spared > 0);
+  }
+
+  /** Resolves once `run` and all its steps have ended, however they did. */
+  async perform(outline: JourneyOutline, manner: Manner = {}): Promise<Performance> {
+    const { performer, idPrefix, now, activity } = this.#options;
+    const position = this.performed.size;
+    const key = idPrefix + position.toString(36).padStart(idLengths.key - idLengths.prefix, '0');
+    const record: Performance['record'] = { name: outline.name, key, ok: false, words: [] };
+    const journey: Performance = {
+      outline,
+      record,
+      beganAt: now(),
+      steps: [],
+      said: new Map(),
+      repeatable: new Set(),
+      open: new Map(),
+      reads: manner.keepsReads ? [] : undefined,
+      position,
+      spared: 0,
+      retryMs: 0,
+    };
+    this.otherCustomerAt(now());
+    for (const other of manner.isUnderLoad ? [] : this.#running.keys()) delete other.record.alone;
+    if (!manner.isUnderLoad && !this.isRunning) record.alone = { from: now(), to: stillAlone };
+    this.#latest = journey;
+    this.performed.set(key, journey);
+    let timer: NodeJS.Timeout | undefined;
+    const over = deferred();
+    const ended = await new Promise<Partial<JourneyRecord>>((resolve) => {
+      const end = (message: string): void => {
+        resolve({ thrown: { is: 'error', message } });
+        for (const step of journey.open.values()) step.giveUp(message);
+      };
+      const tooLong = `it did not end within ${outline.timeoutMs / 1000} s; if it needs longer, set its \`timeout\``;
+      timer = setTimeout(() => {
+        timer = setTimeout(end, journey.retryMs, tooLong);
+      }, outline.timeoutMs);
+      this.#running.set(journey, { ...manner, end, over: over.promise });
+      performer('run', outline.handle, key).then(resolve, (error: unknown) => end(messageOf(error)));
+    });
+    clearTimeout(timer);
+    over.resolve();
+    this.#running.delete(journey);
+    await Promise.allSettled([...journey.open.values()].map(({ result }) => result));
+    activity.markChanged();
+    const ok = ended.thrown === undefined && journey.steps.every(({ outcome }) => outcome === 'ok');
+    Object.assign(record, ended, { ok });
+    return journey;
+  }
+
+  /** From then on, what carries no id no longer counts as the latest journey's. */
+  otherCustomerAt(at: number): void {
+    const record = this.#latest?.record;
+    if (record?.alone?.to === stillAlone) record.alone = { from: record.alone.from, to: at };
+  }
+
+  /** Ends the journeys that still run. Their code may go on, but gets no more steps. */
+  async interrupt(reason: string): Promise<void> {
+    const steps = [...this.performed.values()].flatMap(({ open }) => [...open.values()]);
+    for (const { end } of this.#running.values()) end(reason);
+    for (const { giveUp } of steps) giveUp(reason);
+    await Promise.allSettled(steps.map(({ result }) => result));
+  }
+
+  async close(): Promise<void> {
+    await this.interrupt('the run has ended');
+    await Promise.all([this.#http.close(), this.#options.stores.close()]);
+  }
+
+  fetch(order: StepOrder, request: HttpRequest): Promise<Attempted> {
+    const journey = this.#current(order.key);
+    const url = this.#options.routes.resolve(request.url, journey.position);
+    const { name, graphql } = meaningOf(request, url);
+    if (journey.reads !== undefined && isRead(name)) keep(journey, name, request, url);
+    const way = journey.spared > 0 && this.#running.get(journey)?.isUnderLoad ? 'direct' : 'proxied';
+    Object.assign(request.headers, { [journeyHeader]: order.key.padEnd(idLengths.id, '0') });
+    const send = this.#sender(journey.actors?.get(order.actor ?? '') ?? journey, request, way);
+    const step = `${journey.record.name} ${name}`;
+    const attempt: Attempt = graphql
+      ? async (signal) => this.#expectedErrors.judge(step, judgedAsGraphql(await send(signal), graphql))
+      : send;
+    return this.#take(journey, order, { name, f: name }, attempt, (ended) => {
+      if (this.#running.get(journey)?.isFaultFree?.()) this.#expectedErrors.learn(step, ended);
+      return Object.assign(this.#expectedErrors.judge(step, ended), { isRead: isRead(name) });
+    });
+  }
+
+  readBack(key: string, request: HttpRequest): void {
+    const journey = this.#current(key);
+    const url = this.#options.routes.resolve(request.url, journey.position);
+    keep(journey, meaningOf(request, url).name, request, url);
+  }
+
+  step(order: StepOrder, name: string): Promise<Attempted> {
+    const { performer } = this.#options;
+    // With a prefix, or checkers would take a step named `read` or `transfer` for one of their operations.
+    return this.#take(this.#current(order.key), order, { name, f: `step ${masked(name, ' ').text}` }, (signal) => {
+      signal.addEventListener('abort', () => void performer('abortAttempt', order.step).catch(() => undefined));
+      return performer('attempt', order.step);
+    });
+  }
+
+  async race(key: string, names: readonly [string, string]): Promise<void> {
+    const journey = this.#current(key);
+    // With replicas, each actor talks to another one, so that a lock in one process doesn't hide the race.
+    const browserOf = (at: number): Browser =>
+      ({ position: journey.position + at, ...(journey.jar && { jar: journey.jar.cloneSync() }) }) as Browser;
+    journey.actors = new Map(names.map((name, at) => [name, browserOf(at)]));
+    const over = this.#running.get(journey)?.over;
+    for (const name of names)
+      if (
+        (await Promise.race([
+          this.#options.performer('prepareActor', key, name),
+          over ?? new Promise(() => undefined),
+        ])) !== true
+      )
+        return;
+    // The steps of a set-up only have the cookies of their actor.
+    for (const step of journey.steps) Reflect.deleteProperty(step, 'actor');
+    const actorOf = (name: string): Actor => ({
+      name,
+      act: async () => {
+        // One that waits for the other never ends in a serial order. The journey's time-out ends it then.
+        await Promise.race([this.#options.performer('act', key, name), over]);
+        return toldIn(journey).filter(({ actor }) => actor === name);
+      },
+    });
+    const actors = [actorOf(names[0]), actorOf(names[1])] as const;
+    await (this.#running.get(journey)?.race?.(actors) ?? Promise.all(actors.map(({ act }) => act())));
+  }
+
+  giveUp({ key, step }: StepOrder): void {
+    this.performed.get(key)?.open.get(step)?.giveUp('the journey has aborted it');
+  }
+
+  read(key: string, request: HttpRequest, retryMs: number): Promise<Attempted> {
+    const { activity, deadlineMs } = this.#options;
+    const send = this.#sender(this.performed.get(key) ?? this.#ofCheckAll, request, 'direct');
+    return activity.whileReading(() => keepTrying(send, { retryMs, deadlineMs }).result);
+  }
+
+  query(query: StoreQuery): Promise<unknown> {
+    // A result that can't cross threads must fail this query, and not the batch that it would be sent in.
+    return this.#options.stores.query(query).then((result) => structuredClone(result));
+  }
+
+  async spare(key: string, isSpared: boolean): Promise<void> {
+    const journey = this.#current(key);
+    if (!isSpared) await this.#running.get(journey)?.afterSpared?.();
+    journey.spared += isSpared ? 1 : -1;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return sleep(ms, undefined, { ref: false });
+  }
+
+  #current(key: string): Performance {
+    const journey = this.performed.get(key);
+    if (journey !== undefined && this.#running.has(journey)) return journey;
+    throw new Error(`a step of ${journey?.record.name} began after its \`run\` had ended; is an await missing?`);
+  }
+
+  #sender(session: Browser, request: HttpRequest, way: 'direct' | 'proxied'): Attempt {
+    const { routes } = this.#options;
+    const originOf = (url: URL): string | undefined => routes.originOf(url, session.position, way);
+    return async (signal) => {
+      const url = routes.resolve(request.url, session.position);
+      const attempted = await this.#http.attempt({ url, request, session, originOf }, signal);
+      if (attempted.error?.code === 'connection-refused') session.position += 1;
+      return attempted;
+    };
+  }
+
+  async #take(
+    journey: Performance,
+    order: StepOrder,
+    names: Parameters<RecordStep>[1],
+    attempt: Attempt,
+    afterRetries?: (ended: Attempts) => Attempts,
+  ): Promise<Attempted> {
+    const { retries = true, beforeStep, onNoAnswer } = this.#running.get(journey) ?? {};
+    if (beforeStep !== undefined) await beforeStep(names.name, journey);
+    const { step, actor } = order;
+    if (actor === undefined && journey.open.size > 0) journey.hasOverlap = true;
+    const retryMs = retries || journey.spared > 0 ? order.retryMs : 0;
+    let giveUp = (_reason: string): void => undefined;
+    const result = this.#recordStep(journey, actor === undefined ? names : { ...names, actor }, () => {
+      const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs, onNoAnswer });
+      giveUp = trying.giveUp;
+      return afterRetries ? trying.result.then(afterRetries) : trying.result;
+    }).finally(() => journey.open.delete(step));
+    if (order.retryMs > 0) journey.repeatable.add(names.name);
+    journey.retryMs = Math.max(journey.retryMs, retryMs);
+    journey.open.set(step, { result, giveUp });
+    if ((await result).outcome === 'no answer' && order.retryMs > 0) journey.mayRetry = true;
+    return result;
+  }
+}
+
+type Attempt = Parameters<typeof keepTrying>[0];
+
+function meaningOf(request: HttpRequest, url: URL): { name: string; graphql: GraphqlRequest | undefined } {
+  const { method, headers, body } = request;
+  const graphql = graphqlIn({ method, path: url.pathname + url.search, headers }, body);
+  return { name: graphql?.name ?? `${method} ${masked(url.pathname, '/').text}`, graphql };
+}
+
+function keep(journey: Performance, name: string, request: HttpRequest, url: URL): void {
+  journey.reads?.push({ name, request: frozen(request, url, journey), afterSteps: journey.steps.length });
+}

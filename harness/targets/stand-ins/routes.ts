@@ -1,0 +1,32 @@
+/** Finds the handler of a request. */
+import { unescape as decode } from 'node:querystring';
+import { matchRoute } from '../../../core/util/match-route.ts';
+import type { StandIn, StandInHandler } from './definition.ts';
+
+export interface RouteMatch {
+  readonly route: string;
+  readonly handler: StandInHandler;
+  readonly params: Readonly<Record<string, string>>;
+}
+
+export type Router = (method: string, pathname: string) => RouteMatch | undefined;
+
+/** The most specific route wins, so that `/charges/:id` can't hide `/charges/search`. */
+export function routerOf(routes: StandIn['routes']): Router {
+  const sorted = Object.entries(routes)
+    .map(([route, handler]) => {
+      const pattern = route.split('/').map((segment) => decode(segment));
+      const rank = pattern.map((segment) => (segment === '*' ? 2 : Number(segment.startsWith(':')))).join('');
+      return { route, handler, pattern, rank };
+    })
+    .sort((one, other) => one.rank.localeCompare(other.rank));
+  const find: Router = (method, pathname) => {
+    const segments = `${method} ${pathname}`.split('/').map((segment) => decode(segment));
+    for (const { route, handler, pattern } of sorted) {
+      const params = matchRoute(pattern, segments);
+      if (params !== undefined) return { route, handler, params };
+    }
+    return method === 'HEAD' ? find('GET', pathname) : undefined;
+  };
+  return find;
+}

@@ -1,0 +1,127 @@
+/** Delivers the webhooks of a stand-in at least once, as providers do. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Agent, type Dispatcher, errors } from 'undici';
+import { z } from 'zod';
+import { counted } from '../../../core/util/counted.ts';
+import { type Deferred, deferred } from '../../../core/util/deferred.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { requireShape } from '../../user-code/definition-problem.ts';
+import type { StandInContext, WebhookInit } from './definition.ts';
+import { strayErrors } from './stray-errors.ts';
+
+export interface WebhookOptions {
+  readonly name: string;
+  /** Where the links from the stand-in to the nodes of a role begin. Rejects if there are no such nodes. */
+  urlsOf(role: string): Promise<readonly string[]>;
+  mistake(text: string): void;
+  /** Ends all deliveries. */
+  readonly signal: AbortSignal;
+}
+
+export interface Webhooks {
+  /** The function never throws, because a timer of the user may call it, where nothing would catch the error. */
+  after(handled: Promise<unknown>): StandInContext['webhook'];
+  pendingWork(): string | undefined;
+}
+
+interface Delivery {
+  readonly role: string;
+  readonly path: string;
+  lastStatus?: number;
+  /** The handler's previous one. */
+  readonly behind: Delivery | undefined;
+  readonly sent: Deferred;
+  readonly answered: Deferred;
+}
+
+type Message = Pick<Dispatcher.RequestOptions, 'method' | 'path' | 'headers' | 'body'>;
+
+const backOffMs = { first: 50, max: 2000 };
+const timeoutMs = 5000;
+const turnMs = 500;
+/** A node that comes back must not be flooded with all that has piled up. */
+const connectionsMax = 32;
+
+const schema = z.strictObject({
+  path: z.string().startsWith('/', "expected a path such as '/paid'"),
+  method: z.string().optional(),
+  headers: z.unknown().optional(),
+  body: z.custom((body) => (body as object | null)?.constructor !== Object, 'an object belongs in `json`').optional(),
+  json: z.unknown().optional(),
+  delayMs: z.number().min(0).max(20_000).optional(),
+  inTurn: z.boolean().optional(),
+});
+
+export function openWebhooks({ name, urlsOf, mistake, signal }: WebhookOptions): Webhooks {
+  const agent = new Agent({ connections: connectionsMax, headersTimeout: timeoutMs, bodyTimeout: timeoutMs });
+  signal.addEventListener('abort', () => void agent.destroy());
+  const pending = new Set<Delivery>();
+  let count = 0;
+
+  const deliver = async (delivery: Delivery, init: WebhookInit, handled: Promise<unknown>): Promise<void> => {
+    const message = await messageFor(delivery.path, init);
+    const urls = await urlsOf(delivery.role);
+    await handled;
+    await sleep(init.delayMs ?? 0, undefined, { signal });
+    const { behind, sent, answered } = delivery;
+    if (init.inTurn === true && behind !== undefined)
+      await behind.sent.promise.then(() =>
+        Promise.race([behind.answered.promise, sleep(turnMs, undefined, { signal })]),
+      );
+    sent.resolve();
+    count += 1;
+    for (let turn = count, waitMs = backOffMs.first; ; turn += 1, waitMs = Math.min(2 * waitMs, backOffMs.max)) {
+      try {
+        const { statusCode, body } = await agent.request({ ...message, origin: urls[turn % urls.length] ?? '' });
+        await body.dump();
+        if (statusCode < 300) return;
+        delivery.lastStatus = statusCode;
+      } catch (error) {
+        if (error instanceof errors.InvalidArgumentError) throw error;
+      } finally {
+        answered.resolve();
+      }
+      await sleep(waitMs, undefined, { signal });
+    }
+  };
+
+  return {
+    after(handled) {
+      let behind: Delivery | undefined;
+      return (role, path, init = {}) => {
+        const delivery: Delivery = { role, path, behind, sent: deferred(), answered: deferred() };
+        behind = delivery;
+        pending.add(delivery);
+        // A delivery opens proxies, whose errors are not the user's.
+        void strayErrors
+          .run(undefined, deliver, delivery, init, handled)
+          .catch((error: unknown) => mistake(`can't send a webhook: ${messageOf(error)}`))
+          .finally(() => {
+            pending.delete(delivery);
+            delivery.sent.resolve();
+          });
+      };
+    },
+    // Without the number of attempts, because a text that changes counts as progress.
+    pendingWork() {
+      const [oldest] = pending;
+      if (oldest === undefined) return undefined;
+      const { role, path, lastStatus = 'no answer yet' } = oldest;
+      return `${counted`${pending.size} webhook[s]`} of ${name} without a 2xx (${path} at ${role}: ${lastStatus})`;
+    },
+  };
+}
+
+/** Encodes the body once, so that every attempt has the same bytes. */
+async function messageFor(path: string, init: WebhookInit): Promise<Message> {
+  requireShape('webhook', schema, { ...init, path }, "webhook('api', '/paid', { json: { id } })");
+  const { method = 'POST', headers = {}, body = null, json } = init;
+  const encoded = json === undefined ? new Response(body, { headers }) : Response.json(json, { headers });
+  return {
+    method: method.toUpperCase(),
+    path,
+    headers: Object.fromEntries(encoded.headers),
+    body: Buffer.from(await encoded.arrayBuffer()),
+  };
+}

@@ -1,0 +1,168 @@
+/**
+ * Runs clients and faults at the same time, until the time is up, `--fail-fast` finds a violation, or the run is
+ * interrupted.
+ */
+import { randomUUID } from 'node:crypto';
+import path from 'node:path';
+import { promisedBy } from '../../../checkers/isolation/index.ts';
+import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
+import { type RunClientsOptions, runClients, type WorkloadClient } from '../../load/client/index.ts';
+import type { Background } from '../../load/journeys/quiet/background.ts';
+import { openClient, runOnce } from '../../run/clients/client.ts';
+import type { Deployment } from '../../run/deploy/index.ts';
+import type { Run } from '../../run/run.ts';
+import { runFiles } from '../../run/stored/files.ts';
+import { inject } from '../inject/index.ts';
+import { prepareToLearn } from '../inject/picks/index.ts';
+import { calibrateLoad } from './calibration.ts';
+import { watchCpuUnderLoad } from './cpu-watch.ts';
+import { watchForViolation } from './fail-fast.ts';
+import { prepareToFit } from './fit.ts';
+import { overtime } from './overtime.ts';
+
+/** For operations that keep their own deadlines and records. */
+export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'>;
+
+/** Writes the results of clients and faults to `run.seen`. When the load ends, active faults end too. */
+export async function load(run: Run, deployment: Deployment, own?: OwnClients, background?: Background): Promise<void> {
+  const { config, target, workload, signal, clock, recorder, seen } = run;
+  if (mayContainEarlierData(config)) seen.keySuffix = `-${randomUUID().slice(0, 8)}`;
+  const learn = await prepareToLearn(run, deployment, background);
+  const calibrated = await calibrateLoad(run, deployment);
+  const fitLoad = run.fitsLoad === true && calibrated === undefined ? await prepareToFit(run) : undefined;
+  const client = own?.client ?? (await readyClient(run, deployment));
+  seen.ratePerSecond = calibrated?.ratePerSecond;
+  watchCpuUnderLoad(run);
+  const loading = new AbortController();
+  const endLoad = (): void => loading.abort(new Error('the load has ended'));
+  signal.addEventListener('abort', endLoad, { once: true });
+  const stopWatching = watchViolations(run, endLoad);
+
+  // Aborted also when the clients have stopped.
+  const injecting = new AbortController();
+  loading.signal.addEventListener('abort', () => injecting.abort(loading.signal.reason), { once: true });
+  const { resume, ...scheduled } = workload.load({
+    rate: calibrated?.ratePerSecond ?? config.rate,
+    arrivals: config.arrivals,
+    concurrency: config.concurrency,
+    opDeadlineMs: config.opDeadlineMs,
+    seed: config.seed,
+    target,
+    keySuffix: seen.keySuffix,
+    timeMs: config.timeMs,
+    extend: extensionsOf(run),
+    loweredRate: () => seen.fitted?.ratePerSecond,
+  });
+  const clients = runClients({
+    ...scheduled,
+    async afterwards() {
+      injecting.abort(new Error('the load has ended'));
+      await injected;
+      run.windows.end();
+      return resume && overtime(run, deployment, resume(recorder.operations), loading.signal);
+    },
+    client,
+    recorder,
+    ...own,
+    now: clock.now,
+    signal: loading.signal,
+  });
+  let failure: { readonly error: unknown } | undefined;
+  const injected = inject(run, deployment, learn, injecting.signal, calibrated?.calibration, fitLoad).then(
+    (faults) => {
+      seen.faults = faults;
+    },
+    (error: unknown) => {
+      if (injecting.signal.aborted) return;
+      // The error is stored here, and thrown after the clients have stopped. If this promise rejected now, nothing
+      // would await it yet, and Node.js would end the harness.
+      failure = { error };
+      endLoad();
+    },
+  );
+  try {
+    seen.stats = await clients;
+  } finally {
+    await stopWatching();
+    endLoad();
+    signal.removeEventListener('abort', endLoad);
+    await injected;
+  }
+  if (failure !== undefined) throw failure.error;
+  run.evidence.throwIfLost();
+}
+
+/** The load first gets back the time that repeated warm-ups took. */
+function extensionsOf(run: Run): () => number {
+  let givenBackMs = 0;
+  return () => {
+    const owedMs = (run.seen.fitted?.addedMs ?? 0) - givenBackMs;
+    givenBackMs += owedMs;
+    return owedMs > 0 ? owedMs : extendForFaults(run);
+  };
+}
+
+const extensionStepMs = 100;
+
+/**
+ * On a slow machine, a fault that waits for an election or a restart takes longer than planned. Cut off, it would prove
+ * nothing and make the whole run unknown. Waiting without load would not do, because most proofs need requests.
+ */
+function extendForFaults({ activeFaults, limits, seen }: Run): number {
+  const { extendedMs = 0 } = seen;
+  if (activeFaults.size === 0 || extendedMs >= limits.extensionMs) return 0;
+  seen.extendedMs = extendedMs + extensionStepMs;
+  return extensionStepMs;
+}
+
+async function readyClient(run: Run, deployment: Deployment): Promise<WorkloadClient> {
+  const client = await openClient(run, deployment, 'homes');
+  try {
+    await runOnce('setup', client, run, deployment);
+    return client;
+  } catch (error) {
+    await client.close();
+    throw error;
+  }
+}
+
+/**
+ * Can the target contain data from an earlier run? Yes, if the harness did not start it but attached to it. Also if it
+ * is a user's own target: its nodes may keep data outside the directory that the harness gives them, for example in a
+ * database. If a client read such data, the checkers would see a value that no client wrote.
+ */
+function mayContainEarlierData({ attach, target }: ResolvedConfig): boolean {
+  return attach !== undefined || isTargetFile(target);
+}
+
+/**
+ * Looks for violations while the load lasts, and counts them for the observer. With `--fail-fast`, the first one ends
+ * the load. The later phases stay the same: healing, final reads, verdict. Only operations on registers can be judged
+ * so early.
+ */
+function watchViolations(
+  { config, workload, target, observer, directory, doubt }: Run,
+  endLoad: () => void,
+): () => Promise<void> {
+  if (!config.failFast && !Object.keys(workload.functions).some((f) => registerWrites.has(f)))
+    return () => Promise.resolve();
+  observer.violationsSoFar(0);
+  return watchForViolation({
+    historyFile: path.join(directory, runFiles.history),
+    promised: promisedBy({ target }),
+    onViolation: (summary) => {
+      observer.violationsSoFar(1);
+      if (!config.failFast) return;
+      // At the end, the checkers judge all evidence again. Even if they find no violation then, the run was shorter
+      // than planned.
+      doubt(`stopped early: ${summary.replace(/\.$/, '')}`);
+      endLoad();
+    },
+    onBlind: (message) => {
+      if (config.failFast)
+        observer.note(`--fail-fast may miss a violation, but the verdict at the end will include it: ${message}`);
+    },
+  });
+}
+
+const registerWrites: ReadonlySet<string> = new Set(['write', 'cas']);

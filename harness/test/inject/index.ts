@@ -1,0 +1,91 @@
+/** Runs at the same time as the load: warm-up, a clean window, the planned faults, and another clean window. */
+
+import { randomPair } from '../../../core/evidence/facts.ts';
+import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
+import type { Calibration, PlannedFault } from '../../../nemesis/index.ts';
+import { abilitiesOf } from '../../../nemesis/index.ts';
+import { createRandom } from '../../load/generator/index.ts';
+import type { Deployment } from '../../run/deploy/index.ts';
+import { contextFor, limitsOf } from '../../run/faults/context.ts';
+import { runFaults } from '../../run/faults/fault-runner.ts';
+import { entryNamed } from '../../run/registry.ts';
+import type { Run } from '../../run/run.ts';
+import type { Fit } from '../drive/fit.ts';
+import type { Learn } from './picks/index.ts';
+import { awaitRareChange } from './rare-change.ts';
+
+/**
+ * A fault takes longer when the target is slow. It hangs if it takes more than `unusualFactor` × its usual time +
+ * `unusualMs`.
+ */
+const unusualFactor = 3;
+const unusualMs = 60_000;
+
+/**
+ * Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects.
+ */
+export async function inject(
+  run: Run,
+  deployment: Deployment,
+  learn: Learn,
+  signal: AbortSignal,
+  calibration?: Calibration,
+  fitLoad?: Fit,
+): Promise<readonly FaultRecord[]> {
+  const { plan, clock, limits, observer, remarks, recorder } = run;
+  const beganAt = clock.now();
+  const plannedNowMs = (): number => (clock.now() - beganAt) / 1e6 - (run.seen.fitted?.addedMs ?? 0);
+  const until = (atMs: number, stop: AbortSignal): Promise<void> => clock.sleep(atMs - plannedNowMs(), stop);
+  const pick = learn();
+  run.enter('warm-up');
+  await fitLoad?.(signal);
+  await until(plan.warmUpMs, signal);
+  run.enter('clean-before');
+  const faultsAtMs = plan.warmUpMs + plan.cleanBeforeMs;
+  await until(faultsAtMs, signal);
+  if (plan.faults.length === 0) return [];
+  run.enter('faults');
+  const faults = await runFaults({
+    faults: pick(),
+    nemeses: run.registry.nemeses,
+    contextFor: (fault) => contextFor(run, fault, deployment, calibration),
+    recorder,
+    waitUntil: (atMs, stop) => until(faultsAtMs + atMs, stop),
+    awaitMoment: ({ id }, stop) => {
+      const random = createRandom(run.config.seed, `moment/${id}`);
+      const isPure = (f: string): boolean => run.workload.functions[f]?.pure === true;
+      return awaitRareChange(
+        { operations: recorder.operations, isPure, random: () => random.float(), sleep: clock.sleep },
+        stop,
+      );
+    },
+    hasTimeFor: (fault) => plannedNowMs() + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
+    limitsOf: (fault) => limitsOf(run, usualMs(run, fault) * unusualFactor + unusualMs),
+    healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
+    onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
+    active: run.activeFaults,
+    signal,
+  });
+  if (faults.length < plan.faults.length) {
+    const text = `${faults.length} of ${plan.faults.length} planned faults were injected; there was no time for the others`;
+    remarks.add({ text, preventsValid: false });
+  } else observer.note(`${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} injected`);
+  for (const fault of faults) {
+    if (!isFault(fault, randomPair) || fault.facts.hits > 0) continue;
+    const { request, from, to } = fault.facts;
+    remarks.add({ text: `${fault.id} met no ${request} (${from} → ${to})`, preventsValid: false });
+  }
+  // A target that has not recovered yet must not be measured as clean.
+  const isHealthy = await deployment.healthy(signal, limits.healthyMs).then(
+    () => true,
+    () => false,
+  );
+  if (isHealthy) run.enter('clean-after');
+  return faults;
+}
+
+function usualMs({ registry, config, driver }: Run, { nemesis, options }: PlannedFault): number {
+  const entry = entryNamed(registry.nemeses, 'nemesis', nemesis);
+  const backOffMs = abilitiesOf(entry, options).includes('kill') ? (driver.restartsNodes?.expectedMs ?? 0) : 0;
+  return entry.typicalDurationMs({ leaseMs: config.leaseMs }, options) + backOffMs;
+}

@@ -1,0 +1,70 @@
+/** Completes a schedule whose faults pick their requests, and stores it, so that a replay repeats the picks. */
+import path from 'node:path';
+import { corrected } from '../../../../nemesis/faults/random-pair.ts';
+import type { PlannedFault } from '../../../../nemesis/index.ts';
+import type { Background } from '../../../load/journeys/quiet/background.ts';
+import { Activity } from '../../../load/journeys/quiet/index.ts';
+import type { Deployment } from '../../../run/deploy/index.ts';
+import { entryNamed } from '../../../run/registry.ts';
+import type { Run } from '../../../run/run.ts';
+import { runFiles } from '../../../run/stored/files.ts';
+import { writeSchedule } from '../../../run/stored/schedule-file.ts';
+import { isStoreProtocol } from '../../../targets/store-roles.ts';
+import { awaitsPick, watchWork, withPicks } from './work.ts';
+
+/** Begins to watch the load. The function that it returns ends that, and gives the faults to inject. */
+export type Learn = () => () => readonly PlannedFault[];
+
+/** The system must be idle, unless its background is `known`. */
+export async function prepareToLearn(run: Run, { nodes }: Deployment, known?: Background): Promise<Learn> {
+  const { plan, links, config, directory } = run;
+  if (!plan.faults.some(awaitsPick)) return () => () => plan.faults;
+  const roles = new Map(nodes.map(({ name, role }) => [name, role]));
+  const roleOf = (node: string): string => roles.get(node) ?? node;
+  const background = known ?? (await watchIdle(run, roleOf));
+  return () => {
+    const endWatch = watchWork(links, background, roleOf);
+    return () => {
+      const work = endWatch();
+      // A database on an unusual port shows by what it speaks, or by taking work from a service and passing none on.
+      const keeps = (role: string): boolean =>
+        role !== run.target.clientRole && !work.some(({ from }) => from === role);
+      const stores = [
+        ...work.flatMap(({ to, view }) => (isStoreProtocol(view?.protocol) || keeps(to) ? to : [])),
+        ...nodes.flatMap(({ name, role }) => (run.driver.spares?.(name, 'kill') ? role : [])),
+      ];
+      const found = { stores, running: [...roles.values()], fallback: run.target.clientRole };
+      const nodesOf = (role: string): number => nodes.filter((node) => node.role === role).length;
+      const faults = withPicks(
+        plan.faults.map((fault) => corrected(fault, found)),
+        work,
+        nodesOf,
+        ({ nemesis, options }) => entryNamed(run.registry.nemeses, 'nemesis', nemesis).actsOnCalls?.(options) === true,
+      );
+      writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...plan, faults } });
+      return faults;
+    };
+  };
+}
+
+async function watchIdle({ clock, links, target, signal }: Run, roleOf: (node: string) => string): Promise<Background> {
+  let stopListening = (): void => undefined;
+  const activity = new Activity({
+    now: clock.now,
+    sleep: (ms) => clock.sleep(ms, signal),
+    plane: {
+      inFlight: () => links.inFlight(),
+      isConnected: links.isConnected,
+      onTraffic(listener) {
+        stopListening = links.onTraffic(listener);
+        return stopListening;
+      },
+    },
+    roleOf,
+    declared: target.background ?? [],
+    horizonMs: 0,
+    pendingWork: () => Promise.resolve(undefined),
+  });
+  await activity.watchIdle().finally(stopListening);
+  return activity.background;
+}

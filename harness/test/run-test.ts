@@ -1,0 +1,81 @@
+/** The story of one run, from the configuration to the exit status. */
+import path from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import type { SchedulePlan } from '../../nemesis/index.ts';
+import type { ResolvedConfig } from '../config/index.ts';
+import { exercise, type Use } from '../run/exercise.ts';
+import { gather } from '../run/gather/index.ts';
+import type { RunIo } from '../run/io.ts';
+import { writeBeginning } from '../run/judge/cut-off.ts';
+import { judge } from '../run/judge/index.ts';
+import { type RunResult, report, reportError } from '../run/judge/report.ts';
+import { type PreparedRun, prepare } from '../run/prepare/index.ts';
+import { partsWithoutEffect } from '../run/prepare/without-effect.ts';
+import type { Registry } from '../run/registry.ts';
+import { openRun, type Run, runLimits } from '../run/run.ts';
+import { isLongRun, runFiles } from '../run/stored/files.ts';
+import { createRunDirectory } from '../run/stored/run-directory.ts';
+import { writeSchedule } from '../run/stored/schedule-file.ts';
+import { startRunClock } from '../run/time.ts';
+import { exerciseControl } from './control.ts';
+import { underLoad } from './under-load.ts';
+
+/**
+ * `given` replaces the faults that the configuration asks for. Throws an `InfrastructureError` when the target can't be
+ * deployed. Everything that the run started is stopped before this function returns or throws.
+ */
+export async function runTest(
+  config: ResolvedConfig,
+  registry: Registry,
+  io: RunIo,
+  given?: SchedulePlan,
+): Promise<RunResult> {
+  return carryOut(await prepare(config, registry, given), io);
+}
+
+/** The same for a run that is prepared. `use` replaces its load. */
+export async function carryOut(prepared: PreparedRun, io: RunIo, use: Use = underLoad): Promise<RunResult> {
+  const { config } = prepared;
+  limitGarbage(config, 15);
+  const run = begin(prepared, io);
+  try {
+    for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });
+    await exercise(run, use);
+    if (config.control && !io.signal.aborted) await exerciseControl(run);
+    run.observer.phase('check');
+    const evidence = await gather(run);
+    // The heap is at its largest now, and a pause can't disturb the load any more.
+    limitGarbage(config, 5);
+    const judgement = await judge(run, evidence);
+    run.observer.phase('report');
+    return await report(run, evidence, judgement, io);
+  } catch (error) {
+    await reportError(run, error, io);
+    throw error;
+  } finally {
+    run.observer.stop();
+  }
+}
+
+/** V8 would let the heap grow to four times what is in use, which is gigabytes with the evidence of an hour. */
+function limitGarbage(config: ResolvedConfig, percent: number): void {
+  if (isLongRun(config)) setFlagsFromString(`--heap-growing-percent=${percent}`);
+}
+
+/** Creates the run's directory, and writes the planned faults into it. */
+function begin(prepared: PreparedRun, io: RunIo): Run {
+  const { config, plan } = prepared;
+  io.maskWith?.(prepared.secrets);
+  const clock = startRunClock();
+  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  io.announceRunDirectory(directory);
+  writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan });
+  writeBeginning(directory, prepared, clock.startedAtIso);
+  return openRun(prepared, {
+    directory,
+    clock,
+    signal: io.signal,
+    observer: io.observe(config, clock.now),
+    limits: runLimits,
+  });
+}

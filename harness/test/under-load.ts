@@ -1,0 +1,12 @@
+/** What `harness test` does with a target that is ready. */
+import type { Deployment } from '../run/deploy/index.ts';
+import type { Run } from '../run/run.ts';
+import { settle } from '../run/settle/index.ts';
+import { load } from './drive/index.ts';
+
+export async function underLoad(run: Run, deployment: Deployment): Promise<void> {
+  const { journeys } = run.workload;
+  if (journeys !== undefined) return (await import('./journeys.ts')).exerciseJourneys(run, deployment, journeys);
+  await load(run, deployment);
+  await settle(run, deployment);
+}

@@ -1,0 +1,48 @@
+/** Loads a user's TypeScript or JavaScript file and returns its default export. */
+import { types } from 'node:util';
+
+/** Rejects with the error that the file throws. */
+export async function loadDefaultExport(file: string): Promise<unknown> {
+  return defaultExportOf(await load(file));
+}
+
+/** Everything that the file exports, by name. */
+export async function loadExports(file: string): Promise<Readonly<Record<string, unknown>>> {
+  const loaded = await load(file);
+  return { ...(typeof loaded === 'object' ? loaded : {}), default: defaultExportOf(loaded) };
+}
+
+async function load(file: string): Promise<unknown> {
+  const { createJiti } = await import('jiti');
+  // jiti gets these modules directly, so that a file can import them even where this package isn't installed.
+  const jiti = createJiti(import.meta.url, {
+    fsCache: false,
+    moduleCache: false,
+    interopDefault: false,
+    virtualModules: {
+      seamproof: await import('../api/exports/index.ts'),
+      'seamproof/config': await import('../api/exports/config.ts'),
+      'seamproof/target': await import('../api/exports/target.ts'),
+    },
+  });
+  return jiti.import(file);
+}
+
+/**
+ * A CommonJS file exports what it assigns to `module.exports`. Node.js makes that the `default` of a module. jiti
+ * doesn't do so when it has loaded the file itself, for example because the file requires this package. TypeScript and
+ * Babel compile `export default` to a property `default` of `module.exports`, which they mark with `__esModule`.
+ */
+function defaultExportOf(loaded: unknown): unknown {
+  const isFromNode = types.isModuleNamespaceObject(loaded);
+  const exported: unknown = isFromNode ? (loaded as CompiledModule).default : loaded;
+  return isCompiledModule(exported) ? exported.default : exported;
+}
+
+interface CompiledModule {
+  readonly default?: unknown;
+}
+
+function isCompiledModule(value: unknown): value is CompiledModule {
+  return typeof value === 'object' && value !== null && '__esModule' in value && value.__esModule === true;
+}
