@@ -44,6 +44,29 @@ const layered = (tree, parts) => [
   },
 ];
 
+/** Each imports only those before it. */
+const harnessFolders = ['user-code', 'config', 'load', 'targets', 'run', 'check', 'explore', 'test', 'api', 'cli'];
+/** It hands the package to users' files, which stand above everything else. */
+const userCodeLoader = '^harness/user-code/load-module\\.ts$';
+
+const rulesOfHarnessFolder = (folder, at) => [
+  {
+    name: 'harness-imports-run-one-way',
+    comment: `The folders of harness/ import only those before them: ${harnessFolders.join(', ')}.`,
+    severity: 'error',
+    from: { path: `^harness/${folder}/`, pathNot: [aTest, userCodeLoader] },
+    to: { path: '^harness/[^/]+/', pathNot: `^harness/(${harnessFolders.slice(0, at + 1).join('|')})/` },
+  },
+  {
+    name: 'harness-folders-are-behind-their-index',
+    comment:
+      'What others may use of a folder stands in its index.ts. Only import() names a file, so that it loads little.',
+    severity: 'error',
+    from: { path: '^harness/', pathNot: [`^harness/${folder}/`, ...joints, aTest] },
+    to: { path: `^harness/${folder}/`, pathNot: `^harness/${folder}/index\\.ts$`, dynamic: false },
+  },
+];
+
 module.exports = {
   forbidden: [
     onlyFrom('core-imports-nothing-of-ours', 'core/ is the ground that every other folder stands on.', '^core/', [
@@ -100,14 +123,7 @@ module.exports = {
       from: { path: '^target-pipeline/(services|store|coordination|saga|resilience|events|bugs)/', pathNot: [aTest] },
       to: { dependencyTypes: ['core'], pathNot: '^(node:)?(crypto|zlib|assert|util|buffer|events)$' },
     },
-    {
-      name: 'only-the-top-composes',
-      comment:
-        'harness/cli, harness/run and the registry put everything together; what they put together does not know them.',
-      severity: 'error',
-      from: { path: '^harness/', pathNot: ['^harness/(cli|run|test|explore/live|api/session)/', '^harness/registry\\.ts$', aTest] },
-      to: { path: '^harness/(cli|run)/' },
-    },
+    ...harnessFolders.flatMap(rulesOfHarnessFolder),
     {
       name: 'only-the-command-knows-the-registry',
       comment:
@@ -137,6 +153,13 @@ module.exports = {
       '^core/util/deadline\\.ts$',
       '^dist/',
     ]),
+    {
+      name: 'explorer-logic-touches-no-system',
+      comment: 'A stored log must be enough to judge an exploration again.',
+      severity: 'error',
+      from: { path: '^harness/explore/logic/', pathNot: aTest },
+      to: { path: '^harness/(explore/live|run)/' },
+    },
     ...layered('harness/explore/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
     ...layered('harness/explore/live', ['sources', 'system', 'learn', 'record', 'attempt', 'trials']),
     {
@@ -145,7 +168,7 @@ module.exports = {
         'A cycle makes two modules one, and their order of evaluation a surprise. Types count too: neither file can be read alone.',
       severity: 'error',
       from: { path: ours },
-      to: { circular: true },
+      to: { circular: true, viaOnly: { pathNot: userCodeLoader } },
     },
     {
       name: 'nothing-unresolved',

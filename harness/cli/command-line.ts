@@ -1,6 +1,6 @@
 /** Runs a command line, from its arguments to its exit code, and handles signals and crashes. */
 import { exitCodes } from '../config/index.ts';
-import type { RunIo } from '../run/io.ts';
+import type { RunIo } from '../run/index.ts';
 import type { CommandAgain } from './command.ts';
 import { watchForCrashes } from './crash.ts';
 import { dispatch } from './dispatch.ts';

@@ -12,7 +12,9 @@ import {
   type ConfigSources,
   definitionFilesIn,
   flagOf,
+  type ReadSettings,
   type ResolvedConfig,
+  readSettings,
   resolveConfig,
   settingGroups,
   settingKeys,
@@ -20,11 +22,7 @@ import {
   type TargetEntry,
   targetFileIn,
 } from '../config/index.ts';
-import { type ReadSettings, readSettings } from '../config/sources.ts';
-import type { Registry } from '../run/index.ts';
-import { withDefinitions } from '../run/own-definitions.ts';
-import { defaultWorkloadOf } from '../run/prepare/index.ts';
-import { readSchedule, scheduleSettings } from '../run/stored/schedule-file.ts';
+import { defaultWorkloadOf, type Registry, readSchedule, scheduleSettings, withDefinitions } from '../run/index.ts';
 import { findTarget } from '../targets/index.ts';
 import { describeTarget, loadCatalogue } from './catalogue.ts';
 import type { Arguments, Flag, RegistryContext } from './command.ts';

@@ -1,13 +1,18 @@
 /** The process behind `start`, `run` and `explore`. It does what the command does, with settings in place of flags. */
 
 import { openChannel, type Remote } from '../../core/util/channel.ts';
-import type { Elsewhere, Launcher, RunReport } from '../api/caller/messages.ts';
-import { type StartedSystem, startSystem, testsWorkload } from '../api/session/index.ts';
-import { flagOf, settingKeys, type UserConfig } from '../config/index.ts';
-import { refuseUnknownKeys } from '../config/sources.ts';
-import type { Performer } from '../load/journeys/messages.ts';
+import {
+  type Elsewhere,
+  type Launcher,
+  type RunReport,
+  type StartedSystem,
+  startSystem,
+  testsWorkload,
+} from '../api/index.ts';
+import { flagOf, refuseUnknownKeys, settingKeys, type UserConfig } from '../config/index.ts';
+import type { Performer } from '../load/index.ts';
 import { registry } from '../registry.ts';
-import { claimStrayError } from '../targets/stand-ins/stray-errors.ts';
+import { claimStrayError } from '../targets/index.ts';
 import type { Arguments, Command, CommandContext } from './command.ts';
 import { testCommand } from './commands/test.ts';
 import { configOf } from './config-of.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { UsageError } from '../config/index.ts';
-import { loadDefaultExport } from '../user-code/load-module.ts';
+import { loadDefaultExport } from '../user-code/index.ts';
 
 const fileNames = ['harness.config.ts', 'harness.config.mts', 'harness.config.js', 'harness.config.mjs'] as const;
 

@@ -3,8 +3,7 @@
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { entranceFor, isInside } from '../../drivers/networks/enter.ts';
 import { type ResolvedConfig, UsageError } from '../config/index.ts';
-import { withDefinitions } from '../run/own-definitions.ts';
-import { entryNamed } from '../run/registry.ts';
+import { entryNamed, withDefinitions } from '../run/index.ts';
 import { findTarget } from '../targets/index.ts';
 import type { CommandContext } from './command.ts';
 

@@ -5,8 +5,7 @@
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../config/index.ts';
-import type { CountedRun, CountedRunWithReport } from '../test/several/counted-run.ts';
-import type { Repetition } from '../test/several/repeat.ts';
+import type { CountedRun, CountedRunWithReport, Repetition } from '../test/index.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 

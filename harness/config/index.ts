@@ -13,7 +13,7 @@ export type {
 } from './catalogue.ts';
 export { defaults } from './defaults.ts';
 export { defineConfig } from './define-config.ts';
-export { durationSyntax, formatDuration, parseDurationMs } from './duration.ts';
+export { durationSyntax, formatDuration, longestDurationMs, parseDurationMs } from './duration.ts';
 export {
   describeExitCodes,
   type ExitCode,
@@ -22,13 +22,17 @@ export {
   exitCodes,
   worstExitCode,
 } from './exit-codes.ts';
+export { ofLoad } from './load-settings.ts';
+export { packageVersion } from './package-version.ts';
 export { type PipelineSetting, pipelineSettings } from './pipeline-settings.ts';
-export { replayCommand } from './replay-command.ts';
+export { commandOf, partsOf, quoted, replayCommand } from './replay-command.ts';
 export { type ResolveOptions, resolveConfig, resolveReporters, type ScheduleSettings } from './resolve.ts';
 export { type NemesisChoice, type ResolvedConfig, resolvedConfigSchema } from './resolved.ts';
 export { environmentNameOf, flagOf } from './setting-names.ts';
 export { type Setting, type SettingKey, settingGroups, settingKeys, settings, type UserConfig } from './settings.ts';
 export type { ConfigSources } from './sources.ts';
+export { type ReadSettings, readSettings, refuseUnknownKeys } from './sources.ts';
 export { suggest } from './suggest.ts';
 export { definitionFilesIn, isTargetFile, targetFileIn, targetName } from './target-file.ts';
+export { type JudgedThreshold, judgeThresholds } from './thresholds/index.ts';
 export { describeUsageError, UsageError, type UsageErrorCode, type UsageProblem } from './usage-error.ts';

@@ -1,8 +1,61 @@
 /**
- * One run: prepare → deploy → load, with faults at the same time → settle → gather → judge → report. Begin with
- * `run-test.ts`.
+ * What all runs share, with a folder for each phase: prepare → deploy → settle → gather → judge. `run.ts` is the object
+ * that the phases work on, and `exercise.ts` lends the deployed target to a test or an exploration.
  */
-export type { RunResult } from './judge/report.ts';
-export { prepare } from './prepare/index.ts';
-export { flagsWithoutEffect, partsWithoutEffect } from './prepare/without-effect.ts';
+
+export { openClient, runOnce } from './clients/client.ts';
+export { type Deployment } from './deploy/index.ts';
+export { collectLog, lastLogLines } from './deploy/logs.ts';
+export { withTwinsAsReplicas } from './deploy/twins.ts';
+export { exercise, type Use } from './exercise.ts';
+export { type AimedFaults, type ArmedFault, openAimedFaults } from './faults/aimed-faults.ts';
+export { contextFor, limitsOf } from './faults/context.ts';
+export { runFaults, runOne } from './faults/fault-runner.ts';
+export { flush } from './gather/flush.ts';
+export { gather } from './gather/index.ts';
+export { trafficFilter } from './gather/traffic.ts';
+export { type ObserverSettings, type RunIo, type RunObserver } from './io.ts';
+export { isCutOff, judgeCutOff, writeBeginning } from './judge/cut-off.ts';
+export { checkLimits, judge } from './judge/index.ts';
+export { type RunResult, report, reportError, writeReports } from './judge/report.ts';
+export { countOperations, type Identity, identify, summarize } from './judge/summary.ts';
+export { withDefinitions } from './own-definitions.ts';
+export { controlBugOf, controlsOf } from './prepare/control-bug.ts';
+export { defaultWorkloadOf, type PreparedRun, prepare, scriptedWorkloadOf } from './prepare/index.ts';
+export { partsWithoutEffect } from './prepare/without-effect.ts';
 export type { Registry } from './registry.ts';
+export { entryNamed } from './registry.ts';
+export { type Remark } from './remarks.ts';
+export { openRun, type Run, type RunPlace, runLimits } from './run.ts';
+export { maskedResults, secretsOf } from './secrets.ts';
+export { pendingWorkIn, settle } from './settle/index.ts';
+export { heal } from './settle/start-all-nodes.ts';
+export { hasNoRoute, isBrokenStep, pastBrokenPools } from './stage/broken-steps.ts';
+export { askAll, type Check, checksOf, evidenceOf, settleChecks, totalsOf } from './stage/checks.ts';
+export { setUp, stageInThread } from './stage/in-thread.ts';
+export { openStage, type Stage, statedHorizonMs } from './stage/index.ts';
+export { lastRound } from './stage/last-round.ts';
+export {
+  delayMs,
+  everyAttemptMs,
+  lastLookAfterMs,
+  learningCalmMs,
+  lookPauseMs,
+  noteAfterMs,
+  parkAfterMs,
+  patienceMsOf,
+  pollMs,
+  proofWaitMs,
+  raceMs,
+  requestWaitMs,
+} from './stage/patience.ts';
+export { type Clock, type Settler, type Waited } from './stage/settle.ts';
+export { migratedExploration } from './stored/earlier-explorations.ts';
+export { isLongRun, runFiles } from './stored/files.ts';
+export { readRunOutline } from './stored/outline.ts';
+export { locatedConfig, storedConfig, withRelativePaths } from './stored/project-paths.ts';
+export { createRunDirectory } from './stored/run-directory.ts';
+export { forReports, readRun, readRunSetup } from './stored/saved-run.ts';
+export { lengthMs, readSchedule, scheduleSettings, writeSchedule } from './stored/schedule-file.ts';
+export { carryOverSettings, maskedSettings, readOriginals, realSettings } from './stored/unmasked.ts';
+export { startRunClock } from './time.ts';

@@ -7,14 +7,8 @@ import { existsSync } from 'node:fs';
 import type { Checker } from '../../checkers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
 import { isTargetFile, type ResolvedConfig, UsageError } from '../config/index.ts';
-import type { Journey } from '../load/journeys/definition.ts';
-import { outlineOf } from '../load/journeys/messages.ts';
-import { allJourneys, workloadOf } from '../load/journeys/workload.ts';
-import type { Workload } from '../load/workloads/index.ts';
-import { type DefinitionKind, kindOf } from '../user-code/definitions.ts';
-import { loadExports } from '../user-code/load-module.ts';
-import { missingPackage } from '../user-code/missing-package.ts';
-import { whyUnloaded } from '../user-code/why-unloaded.ts';
+import { allJourneys, type Journey, outlineOf, type Workload, workloadOf } from '../load/index.ts';
+import { type DefinitionKind, kindOf, loadExports, missingPackage, whyUnloaded } from '../user-code/index.ts';
 import type { Registry } from './registry.ts';
 
 const properties = {

@@ -9,7 +9,7 @@ import type { DriverKind } from '../../drivers/index.ts';
 import type { Nemesis } from '../../nemesis/index.ts';
 import type { LinkProtocol } from '../../proxy/index.ts';
 import type { ReporterEntry, Rules } from '../../reports/index.ts';
-import type { ClientOptions, WorkloadClient } from '../load/client/index.ts';
+import type { ClientOptions, WorkloadClient } from '../load/index.ts';
 import type { Known } from '../targets/index.ts';
 
 export interface Registry extends Known {

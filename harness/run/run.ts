@@ -18,7 +18,7 @@ import {
   type RunDriver,
 } from '../../drivers/index.ts';
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
-import type { ClientStats } from '../load/client/index.ts';
+import type { ClientStats } from '../load/index.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
 import { clientBytesOf } from './clients/bypass.ts';
 import type { PublishedPorts } from './deploy/shared-ports.ts';

@@ -1,7 +1,7 @@
 /**
  * A target as a user writes it in a file. Many properties are optional, and some have a shorter form than in `Target`.
  */
-import type { ClientProperties } from '../load/client/index.ts';
+import type { ClientProperties } from '../load/index.ts';
 import type { DeploymentOptions, NodePlacement, ReadySign, StartCommand, Target, TargetNode } from './target.ts';
 
 type OptionValue = string | number | boolean;

@@ -2,9 +2,7 @@
 import { existsSync } from 'node:fs';
 import { messageOf } from '../../core/util/message-of.ts';
 import { isTargetFile, UsageError } from '../config/index.ts';
-import { loadDefaultExport } from '../user-code/load-module.ts';
-import { missingPackage } from '../user-code/missing-package.ts';
-import { whyUnloaded } from '../user-code/why-unloaded.ts';
+import { loadDefaultExport, missingPackage, whyUnloaded } from '../user-code/index.ts';
 import { completeTarget } from './complete-target.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';

@@ -15,6 +15,29 @@ export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByNam
 export { isReady } from './readiness.ts';
 export { requestsFor } from './requests-for.ts';
 export type { HealthCheck, RestartPolicy, ServiceLife } from './services.ts';
+export { isOutsideName, type StartedStandIns, startStandIns, trustInPython } from './stand-ins/index.ts';
+export { claimStrayError } from './stand-ins/stray-errors.ts';
+export { isStoreProtocol, isStoreRole } from './store-roles.ts';
+export { rememberingAgeing, withoutAgeing } from './stores/ageing.ts';
+export { openFiles } from './stores/files.ts';
+export { type FindStore, openStores, type Stores } from './stores/index.ts';
+export { type StoreKind, type StorePlace } from './stores/kind.ts';
+export { kindAtPort } from './stores/login.ts';
+export { objectReader } from './stores/objects.ts';
+export { type StoreNode, whyForeign, withoutWrites } from './stores/origin.ts';
+export { openReader } from './stores/reader.ts';
+export {
+  differingRows,
+  type Row,
+  type Saved,
+  type Snapshot,
+  type StateReader,
+  type StoreReader,
+  type Survival,
+  type Table,
+  together,
+} from './stores/state.ts';
+export { anyTime, dayMs, hourMs, isStep, isTypedTime, liesAhead, minuteMs, type Time, timeIn } from './stores/times.ts';
 export type {
   DeploymentOptions,
   Membership,

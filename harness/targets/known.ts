@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import type { LinkProtocol } from '../../proxy/index.ts';
-import type { Workload } from '../load/workloads/index.ts';
+import type { Workload } from '../load/index.ts';
 import type { TargetConventions } from './conventions.ts';
 import type { Target } from './target.ts';
 

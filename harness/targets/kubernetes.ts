@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { FoundSystem } from '../../core/contracts/found.ts';
 import { UsageError } from '../config/index.ts';
-import { requireShape } from '../user-code/definition-problem.ts';
+import { requireShape } from '../user-code/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Ports } from './ports.ts';
 import { isReady } from './readiness.ts';

@@ -3,8 +3,7 @@
 import { z } from 'zod';
 import { levels } from '../../checkers/isolation/levels.ts';
 import { pipelineSettings } from '../config/index.ts';
-import { durationSchema } from '../load/journeys/problem-in.ts';
-import type { Workload } from '../load/workloads/index.ts';
+import { durationSchema, type Workload } from '../load/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';
 import { type Ports, portsByName, portsSchema } from './ports.ts';

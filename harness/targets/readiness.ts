@@ -5,7 +5,7 @@ import { connect as connectTls } from 'node:tls';
 import { request } from 'undici';
 import { withDeadline } from '../../core/util/deadline.ts';
 import { messageOf } from '../../core/util/message-of.ts';
-import { hostAndPortOf } from '../load/client/index.ts';
+import { hostAndPortOf } from '../load/index.ts';
 import { expectsHttp, type Ports } from './ports.ts';
 
 const readyTimeoutMs = 2000;

@@ -6,12 +6,16 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../core/util/defined.ts';
-import { exercise } from '../run/exercise.ts';
-import { gather } from '../run/gather/index.ts';
-import type { RunObserver } from '../run/io.ts';
-import { controlBugOf, controlsOf } from '../run/prepare/control-bug.ts';
-import { openRun, type Run } from '../run/run.ts';
-import { runFiles } from '../run/stored/files.ts';
+import {
+  controlBugOf,
+  controlsOf,
+  exercise,
+  gather,
+  openRun,
+  type Run,
+  type RunObserver,
+  runFiles,
+} from '../run/index.ts';
 import { underLoad } from './under-load.ts';
 
 /**

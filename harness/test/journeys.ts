@@ -1,18 +1,22 @@
 /** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
 
 import type { Recorder } from '../../core/history/index.ts';
-import { longestDurationMs } from '../config/duration.ts';
-import { errorsResult } from '../load/journeys/host/expected-errors.ts';
-import type { Performance } from '../load/journeys/host/performance.ts';
-import { isRead } from '../load/journeys/is-read.ts';
-import type { JourneyOutline } from '../load/journeys/messages.ts';
-import type { Deployment } from '../run/deploy/index.ts';
-import type { Run } from '../run/run.ts';
-import { isBrokenStep, pastBrokenPools } from '../run/stage/broken-steps.ts';
-import { type Check, checksOf, evidenceOf, settleChecks, totalsOf } from '../run/stage/checks.ts';
-import { stageInThread } from '../run/stage/in-thread.ts';
-import type { Stage } from '../run/stage/index.ts';
-import { lastRound } from '../run/stage/last-round.ts';
+import { longestDurationMs } from '../config/index.ts';
+import { errorsResult, isRead, type JourneyOutline, type Performance } from '../load/index.ts';
+import {
+  type Check,
+  checksOf,
+  type Deployment,
+  evidenceOf,
+  isBrokenStep,
+  lastRound,
+  pastBrokenPools,
+  type Run,
+  type Stage,
+  settleChecks,
+  stageInThread,
+  totalsOf,
+} from '../run/index.ts';
 import { load, type OwnClients } from './drive/index.ts';
 
 /** Writes `run.seen.journeys`. */

@@ -3,20 +3,29 @@ import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import type { ResolvedConfig } from '../config/index.ts';
-import { exercise, type Use } from '../run/exercise.ts';
-import { gather } from '../run/gather/index.ts';
-import type { RunIo } from '../run/io.ts';
-import { writeBeginning } from '../run/judge/cut-off.ts';
-import { judge } from '../run/judge/index.ts';
-import { type RunResult, report, reportError } from '../run/judge/report.ts';
-import { type PreparedRun, prepare } from '../run/prepare/index.ts';
-import { partsWithoutEffect } from '../run/prepare/without-effect.ts';
-import type { Registry } from '../run/registry.ts';
-import { openRun, type Run, runLimits } from '../run/run.ts';
-import { isLongRun, runFiles } from '../run/stored/files.ts';
-import { createRunDirectory } from '../run/stored/run-directory.ts';
-import { writeSchedule } from '../run/stored/schedule-file.ts';
-import { startRunClock } from '../run/time.ts';
+import {
+  createRunDirectory,
+  exercise,
+  gather,
+  isLongRun,
+  judge,
+  openRun,
+  type PreparedRun,
+  partsWithoutEffect,
+  prepare,
+  type Registry,
+  type Run,
+  type RunIo,
+  type RunResult,
+  report,
+  reportError,
+  runFiles,
+  runLimits,
+  startRunClock,
+  type Use,
+  writeBeginning,
+  writeSchedule,
+} from '../run/index.ts';
 import { exerciseControl } from './control.ts';
 import { underLoad } from './under-load.ts';
 

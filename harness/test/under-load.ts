@@ -1,7 +1,5 @@
 /** What `harness test` does with a target that is ready. */
-import type { Deployment } from '../run/deploy/index.ts';
-import type { Run } from '../run/run.ts';
-import { settle } from '../run/settle/index.ts';
+import { type Deployment, type Run, settle } from '../run/index.ts';
 import { load } from './drive/index.ts';
 
 export async function underLoad(run: Run, deployment: Deployment): Promise<void> {

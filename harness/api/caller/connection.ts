@@ -2,14 +2,23 @@
 import { z } from 'zod';
 import { isMail, mailOf } from '../../../core/evidence/mails.ts';
 import type { Remote } from '../../../core/util/channel.ts';
-import { parseDurationMs } from '../../config/duration.ts';
-import type { UserConfig } from '../../config/index.ts';
-import type { Journey, JourneyOutcome } from '../../load/journeys/definition.ts';
-import { type Host, type JourneyOutline, outlineOf } from '../../load/journeys/messages.ts';
-import { createPerformer, type LocalPerformer } from '../../load/journeys/performer/index.ts';
-import { addressIn, effectFilter, effectOf, storeReads } from '../../load/journeys/performer/reads.ts';
-import { durationSchema, refuseWrongJourney } from '../../load/journeys/problem-in.ts';
-import { requireShape } from '../../user-code/definition-problem.ts';
+import { parseDurationMs, type UserConfig } from '../../config/index.ts';
+import {
+  addressIn,
+  createPerformer,
+  durationSchema,
+  effectFilter,
+  effectOf,
+  type Host,
+  type Journey,
+  type JourneyOutcome,
+  type JourneyOutline,
+  type LocalPerformer,
+  outlineOf,
+  refuseWrongJourney,
+  storeReads,
+} from '../../load/index.ts';
+import { requireShape } from '../../user-code/index.ts';
 import { type Harness, launch } from './launch.ts';
 import { linkOf } from './link.ts';
 import type { Started } from './messages.ts';

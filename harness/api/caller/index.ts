@@ -1,7 +1,7 @@
 /** The harness as functions, for any test runner. Every target imports this file, so it loads the rest when asked. */
 
 import path from 'node:path';
-import { flagOf } from '../../config/setting-names.ts';
+import { flagOf } from '../../config/index.ts';
 import type { Harness } from './launch.ts';
 import type { Elsewhere, RunReport } from './messages.ts';
 import { throwIfWrong } from './problem.ts';

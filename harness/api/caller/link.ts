@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import type { NamedRequest } from '../../../nemesis/aimed/by-name.ts';
 import { type Failure, failureSchema } from '../../../nemesis/aimed/failures.ts';
-import { parseDurationMs } from '../../config/duration.ts';
-import { durationSchema } from '../../load/journeys/problem-in.ts';
-import { requireShape } from '../../user-code/definition-problem.ts';
+import { parseDurationMs } from '../../config/index.ts';
+import { durationSchema } from '../../load/index.ts';
+import { requireShape } from '../../user-code/index.ts';
 import type { Harness } from './launch.ts';
 import { throwIfWrong } from './problem.ts';
 import type { HeldRequest, Link, RequestFailures } from './types.ts';

@@ -1,6 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { UserConfig } from '../../config/index.ts';
-import { ofLoad } from '../../config/load-settings.ts';
+import { ofLoad, type UserConfig } from '../../config/index.ts';
 import { ofCommand, type RunOptions, type StartOptions } from './types.ts';
 
 /** The harness checks the values, as it does for flags. */

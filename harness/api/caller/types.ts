@@ -1,16 +1,8 @@
 /** A started system, as tests see it. See docs/guides/vitest.md. */
 
 import type { Mail } from '../../../core/evidence/mails.ts';
-import type { UserConfig } from '../../config/index.ts';
-import { ofLoad } from '../../config/load-settings.ts';
-import type {
-  Duration,
-  Journey,
-  JourneyOutcome,
-  ServiceAddress,
-  StandInEffect,
-  StoreReads,
-} from '../../load/journeys/definition.ts';
+import { ofLoad, type UserConfig } from '../../config/index.ts';
+import type { Duration, Journey, JourneyOutcome, ServiceAddress, StandInEffect, StoreReads } from '../../load/index.ts';
 
 /** Only for the compiler: the names that a target states. */
 export interface Naming<Role extends string, Outside extends string> {

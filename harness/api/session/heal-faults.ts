@@ -1,9 +1,14 @@
 /** Heals the faults of a test. One may be aimed at work that follows the response, so each first gets its chance. */
 import type { AimedFault } from '../../../nemesis/aimed/index.ts';
-import type { AimedFaults } from '../../run/faults/aimed-faults.ts';
-import type { Run } from '../../run/run.ts';
-import { type Stage, statedHorizonMs } from '../../run/stage/index.ts';
-import { everyAttemptMs, proofWaitMs, requestWaitMs } from '../../run/stage/patience.ts';
+import {
+  type AimedFaults,
+  everyAttemptMs,
+  proofWaitMs,
+  type Run,
+  requestWaitMs,
+  type Stage,
+  statedHorizonMs,
+} from '../../run/index.ts';
 
 export async function healAfterTest(
   run: Run,

@@ -4,13 +4,18 @@ import { composeVerdict } from '../../../checkers/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { endingText, explorationIn } from '../../../reports/index.ts';
-import { codeSource, connect, Instance, refuseWithoutReaders, wireExploration } from '../../explore/live/index.ts';
-import { explorationOf, readRulings, usualAcceptFile } from '../../explore/logic/index.ts';
-import type { JourneyOutline } from '../../load/journeys/messages.ts';
-import type { Deployment } from '../../run/deploy/index.ts';
-import { checkLimits } from '../../run/judge/index.ts';
-import type { Run } from '../../run/run.ts';
-import type { Stage } from '../../run/stage/index.ts';
+import {
+  codeSource,
+  connect,
+  explorationOf,
+  Instance,
+  readRulings,
+  refuseWithoutReaders,
+  usualAcceptFile,
+  wireExploration,
+} from '../../explore/index.ts';
+import type { JourneyOutline } from '../../load/index.ts';
+import { checkLimits, type Deployment, type Run, type Stage } from '../../run/index.ts';
 import type { Problem, RaceOrder } from '../caller/messages.ts';
 
 export interface Raced {

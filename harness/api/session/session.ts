@@ -7,17 +7,25 @@ import type { Failure } from '../../../nemesis/aimed/index.ts';
 import { deploy } from '../../../nemesis/faults/deploy.ts';
 import { clients, type PlannedFault } from '../../../nemesis/index.ts';
 import { isInHarness, nodesNamed } from '../../../nemesis/select-links.ts';
-import type { Performance } from '../../load/journeys/host/performance.ts';
-import type { JourneyOutline, StoreQuery } from '../../load/journeys/messages.ts';
-import type { Deployment } from '../../run/deploy/index.ts';
-import { type AimedFaults, type ArmedFault, openAimedFaults } from '../../run/faults/aimed-faults.ts';
-import { contextFor } from '../../run/faults/context.ts';
-import type { Run } from '../../run/run.ts';
-import { hasNoRoute } from '../../run/stage/broken-steps.ts';
-import { type Check, checksOf, evidenceOf, settleChecks, totalsOf } from '../../run/stage/checks.ts';
-import { type Stage, statedHorizonMs } from '../../run/stage/index.ts';
-import { lastRound } from '../../run/stage/last-round.ts';
-import { requestWaitMs } from '../../run/stage/patience.ts';
+import type { JourneyOutline, Performance, StoreQuery } from '../../load/index.ts';
+import {
+  type AimedFaults,
+  type ArmedFault,
+  type Check,
+  checksOf,
+  contextFor,
+  type Deployment,
+  evidenceOf,
+  hasNoRoute,
+  lastRound,
+  openAimedFaults,
+  type Run,
+  requestWaitMs,
+  type Stage,
+  settleChecks,
+  statedHorizonMs,
+  totalsOf,
+} from '../../run/index.ts';
 import type { Judged, Problem, RaceOrder, RunnerFailure, Tests } from '../caller/messages.ts';
 import { healAfterTest } from './heal-faults.ts';
 import { closingIdle, type Strike, strike } from './strike.ts';

@@ -4,11 +4,8 @@ import { occurrencesOf } from '../../../nemesis/aimed/by-name.ts';
 import { startRecording } from '../../../nemesis/fault-recorder.ts';
 import type { Nemesis, PlannedFault, TargetProbe } from '../../../nemesis/index.ts';
 import { waitFor } from '../../../nemesis/wait.ts';
-import { longestDurationMs } from '../../config/duration.ts';
-import type { Deployment } from '../../run/deploy/index.ts';
-import { contextFor, limitsOf } from '../../run/faults/context.ts';
-import { runOne } from '../../run/faults/fault-runner.ts';
-import type { Run } from '../../run/run.ts';
+import { longestDurationMs } from '../../config/index.ts';
+import { contextFor, type Deployment, limitsOf, type Run, runOne } from '../../run/index.ts';
 
 export type Strike = Pick<Nemesis, 'name' | 'inject'>;
 

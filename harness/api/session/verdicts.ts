@@ -9,12 +9,7 @@ import type { JourneysEvidence, Subject } from '../../../core/evidence/journeys.
 import type { CheckResult } from '../../../core/history/index.ts';
 import { readStory, runReporters, storyText } from '../../../reports/index.ts';
 import { exitCodeForVerdict } from '../../config/index.ts';
-import { flush } from '../../run/gather/flush.ts';
-import { gather } from '../../run/gather/index.ts';
-import { checkLimits } from '../../run/judge/index.ts';
-import { summarize } from '../../run/judge/summary.ts';
-import type { Run } from '../../run/run.ts';
-import { maskedResults } from '../../run/secrets.ts';
+import { checkLimits, flush, gather, maskedResults, type Run, summarize } from '../../run/index.ts';
 import type { Problem } from '../caller/messages.ts';
 
 export function worstOf(found: readonly (Problem | undefined)[]): Problem | undefined {

@@ -8,10 +8,9 @@ import path from 'node:path';
 import type { ModelName } from '../../../checkers/index.ts';
 import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { findFile } from '../../check/find-file.ts';
-import { modelNames } from '../../check/settings.ts';
+import { findFile, modelNames } from '../../check/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { runFiles } from '../../run/stored/files.ts';
+import { runFiles } from '../../run/index.ts';
 
 export interface CheckInput {
   readonly file: string;

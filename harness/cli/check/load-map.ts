@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs';
 import type { EntryMap } from '../../../core/formats/mapped/operations.ts';
 import { UsageError } from '../../config/index.ts';
-import { loadDefaultExport } from '../../user-code/load-module.ts';
-import { whyUnloaded } from '../../user-code/why-unloaded.ts';
+import { loadDefaultExport, whyUnloaded } from '../../user-code/index.ts';
 
 export async function loadMap(file: string): Promise<EntryMap> {
   if (!existsSync(file)) throw unusable(`there is no ${file}`);

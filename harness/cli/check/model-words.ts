@@ -2,9 +2,7 @@
  * Describes the model of a check and what it took for granted: the initial state, and what a read without a value
  * means.
  */
-import { modelFor } from '../../check/model-for.ts';
-import type { ModelCheck } from '../../check/protocol.ts';
-import type { CheckSettings } from '../../check/settings.ts';
+import { type CheckSettings, type ModelCheck, modelFor } from '../../check/index.ts';
 
 export function modelWords(
   settings: CheckSettings,

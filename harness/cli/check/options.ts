@@ -4,12 +4,15 @@ import { parseExactly } from '../../../core/formats/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import {
   type CheckOptions,
+  type CheckSettings,
   defaultSettings,
+  formats,
   meaninglessWithChecker,
+  modelNames,
   mostWorkers,
   settingsOf,
-} from '../../check/options.ts';
-import { type CheckSettings, formats, modelNames, transactionModels } from '../../check/settings.ts';
+  transactionModels,
+} from '../../check/index.ts';
 import { parseDurationMs, UsageError } from '../../config/index.ts';
 import type { Arguments, Flag } from '../command.ts';
 

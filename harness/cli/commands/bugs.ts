@@ -13,7 +13,7 @@ import {
   suggest,
   UsageError,
 } from '../../config/index.ts';
-import { planScore, runScore, type ScoreRun } from '../../test/several/score/index.ts';
+import { planScore, runScore, type ScoreRun } from '../../test/index.ts';
 import type { Arguments, Command } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -97,7 +97,7 @@ export const bugsCommand: Command = {
     const configs = new Map<ScoreRun, ResolvedConfig>();
     const [{ runCounted }, { prepare }] = await Promise.all([
       import('../../test/several/counted-run.ts'),
-      import('../../run/index.ts'),
+      import('../../run/prepare/index.ts'),
     ]);
     for (const planned of plan) {
       // The bugs are in the reference pipeline, so a target in the configuration file must not apply.

@@ -6,7 +6,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { type ComparedRun, compareRun, comparisonHtml, comparisonText } from '../../../reports/index.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
+import { readRun } from '../../run/index.ts';
 import type { Command, CommandContext, Flag } from '../command.ts';
 import { type Compared, planComparison } from '../compare-plan.ts';
 import { configOf, settingFlags } from '../config-of.ts';

@@ -1,5 +1,5 @@
 import { UsageError } from '../../config/index.ts';
-import { runExploration } from '../../explore/live/index.ts';
+import { runExploration } from '../../explore/index.ts';
 import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
 import { judgeAgain, ofStoredRun } from '../explore/judge-again.ts';

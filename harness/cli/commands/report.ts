@@ -6,8 +6,7 @@
 import path from 'node:path';
 import { runReporters } from '../../../reports/index.ts';
 import { defaults, exitCodes, resolveReporters } from '../../config/index.ts';
-import { isCutOff, judgeCutOff } from '../../run/judge/cut-off.ts';
-import { forReports, readRun } from '../../run/stored/saved-run.ts';
+import { forReports, isCutOff, judgeCutOff, readRun } from '../../run/index.ts';
 import type { Command } from '../command.ts';
 import { isShard, mergeShards } from '../explore/shards.ts';
 

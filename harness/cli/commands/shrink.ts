@@ -3,9 +3,7 @@
 import path from 'node:path';
 import { formatDuration, plural } from '../../../reports/index.ts';
 import { defaults, durationSyntax, exitCodes, parseDurationMs, replayCommand, UsageError } from '../../config/index.ts';
-import { secretsOf } from '../../run/secrets.ts';
-import { withRelativePaths } from '../../run/stored/project-paths.ts';
-import { lengthMs } from '../../run/stored/schedule-file.ts';
+import { lengthMs, secretsOf, withRelativePaths } from '../../run/index.ts';
 import {
   type Candidate,
   candidateConfig,
@@ -15,7 +13,7 @@ import {
   saveShrunk,
   shrink,
   shrunkDirectory,
-} from '../../test/several/shrink/index.ts';
+} from '../../test/index.ts';
 import type { Command } from '../command.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';

@@ -58,7 +58,8 @@ export const testCommand: Command = {
     const run = async (): Promise<number> => {
       const elsewhere = await runInOwnNetworks([config], context);
       if (elsewhere !== undefined) return elsewhere;
-      const { prepare, flagsWithoutEffect } = await import('../../run/index.ts');
+      const { prepare } = await import('../../run/prepare/index.ts');
+      const { flagsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
       printNotes(flagsWithoutEffect(flagsIn(args), await prepare(config, context.registry)), context);
       if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
       return runRepeatedly(config, context);
@@ -80,8 +81,9 @@ function printNotes(notes: readonly string[], { io }: CommandContext): void {
 
 async function printSchedule(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
   const { io, registry } = context;
-  const [{ prepare, flagsWithoutEffect, partsWithoutEffect }, { scheduleText }] = await Promise.all([
-    import('../../run/index.ts'),
+  const [{ prepare }, { flagsWithoutEffect, partsWithoutEffect }, { scheduleText }] = await Promise.all([
+    import('../../run/prepare/index.ts'),
+    import('../../run/prepare/without-effect.ts'),
     import('../../run/stored/schedule-file.ts'),
   ]);
   const prepared = await prepare(config, registry);

@@ -3,18 +3,18 @@ import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { counted } from '../../../core/util/counted.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { commandFor, publish, readJournal } from '../../explore/live/index.ts';
 import {
   canRejudge,
+  commandFor,
   explorationOf,
   knownFileOf,
+  publish,
+  readJournal,
   readRulings,
   recordKnown,
   rejudge,
-} from '../../explore/logic/index.ts';
-import { runFiles } from '../../run/stored/files.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
-import { carryOverSettings } from '../../run/stored/unmasked.ts';
+} from '../../explore/index.ts';
+import { carryOverSettings, readRun, runFiles } from '../../run/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { review } from './review.ts';

@@ -9,15 +9,15 @@ import { entranceFor, isInside } from '../../../drivers/networks/enter.ts';
 import { watchFiles } from '../../../drivers/view/changed-files.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
 import {
+  type ExploreSettings,
   type FirstLane,
   type Journal,
   type LanePart,
   type OtherLanes,
   openJournal,
   readJournal,
-} from '../../explore/live/index.ts';
-import type { ExploreSettings } from '../../explore/logic/index.ts';
-import { runLimits } from '../../run/run.ts';
+} from '../../explore/index.ts';
+import { runLimits } from '../../run/index.ts';
 import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { automaticLanesMax, Room } from './room.ts';

@@ -13,8 +13,8 @@ import {
 } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
 import { escapeLine } from '../../../reports/index.ts';
-import { addRuling, canRejudge, explorationOf, type Log, readRulings, rejudge } from '../../explore/logic/index.ts';
-import type { RunIo } from '../../run/io.ts';
+import { addRuling, canRejudge, explorationOf, type Log, readRulings, rejudge } from '../../explore/index.ts';
+import type { RunIo } from '../../run/index.ts';
 
 /** Resolves with `undefined` at the end of the input. */
 type Ask = (question: string, isAnswer: (line: string) => boolean) => Promise<string | undefined>;

@@ -4,16 +4,16 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults, durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
-import { readJournal } from '../../explore/live/index.ts';
 import {
   type ExploreOptions,
   type ExploreSettings,
   explorationOf,
   heldIn,
+  readJournal,
   readRulings,
   usualAcceptFile,
   whyOutdated,
-} from '../../explore/logic/index.ts';
+} from '../../explore/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { shardOf } from '../shard.ts';

@@ -5,12 +5,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { commandFor, type Journal, openJournal, publish, readJournal } from '../../explore/live/index.ts';
-import { explorationOf, type Log } from '../../explore/logic/index.ts';
-import type { Identity } from '../../run/judge/summary.ts';
-import { createRunDirectory } from '../../run/stored/run-directory.ts';
-import { readRun } from '../../run/stored/saved-run.ts';
-import { startRunClock } from '../../run/time.ts';
+import {
+  commandFor,
+  explorationOf,
+  type Journal,
+  type Log,
+  openJournal,
+  publish,
+  readJournal,
+} from '../../explore/index.ts';
+import { createRunDirectory, type Identity, readRun, startRunClock } from '../../run/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 export const isShard = async (run: string): Promise<boolean> => (await readJournal(run)).options.shard !== undefined;

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { seemsToHaveEngine } from '../../../drivers/docker/engine-address.ts';
 import { UsageError } from '../../config/index.ts';
-import { missingReaders } from '../../explore/live/index.ts';
+import { missingReaders } from '../../explore/index.ts';
 import { compose, type Obstacle, obstaclesIn, type ProjectSurvey, surveyProject } from '../../targets/index.ts';
 import { choose } from '../choose.ts';
 import type { LightContext } from '../command.ts';

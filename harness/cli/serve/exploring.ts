@@ -4,9 +4,8 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readJsonLines } from '../../../core/history/index.ts';
 import { plural } from '../../../reports/index.ts';
-import { logIn } from '../../explore/live/index.ts';
-import { explorationOf } from '../../explore/logic/index.ts';
-import { runFiles } from '../../run/stored/files.ts';
+import { explorationOf, logIn } from '../../explore/index.ts';
+import { runFiles } from '../../run/index.ts';
 
 export const isExploration = (directory: string): boolean => existsSync(path.join(directory, runFiles.trials));
 

@@ -14,8 +14,7 @@ import {
   summaryFile,
   trendFile,
 } from '../../../reports/runs/index.ts';
-import { runFiles } from '../../run/stored/files.ts';
-import { readRunOutline } from '../../run/stored/outline.ts';
+import { readRunOutline, runFiles } from '../../run/index.ts';
 import { isExploration, partsOf } from './exploring.ts';
 
 /** A run under way writes at least this often: history, traffic or signals. */

@@ -5,14 +5,17 @@ import path from 'node:path';
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { defaults } from '../../config/index.ts';
-import type { RunIo } from '../../run/io.ts';
-import { type RunResult, reportError } from '../../run/judge/report.ts';
-import { partsWithoutEffect } from '../../run/prepare/without-effect.ts';
-import type { Registry } from '../../run/registry.ts';
-import { runLimits } from '../../run/run.ts';
-import { statedHorizonMs } from '../../run/stage/index.ts';
-import { createRunDirectory } from '../../run/stored/run-directory.ts';
-import { startRunClock } from '../../run/time.ts';
+import {
+  createRunDirectory,
+  partsWithoutEffect,
+  type Registry,
+  type RunIo,
+  type RunResult,
+  reportError,
+  runLimits,
+  startRunClock,
+  statedHorizonMs,
+} from '../../run/index.ts';
 import {
   type Entry,
   type ExploreSettings,

@@ -8,7 +8,7 @@ import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import type { CheckOutcome, JourneyRecord, Subject } from '../../../core/evidence/journeys.ts';
 import type { ErrorCode } from '../../../core/history/index.ts';
 import type { Wire } from '../../../core/util/channel.ts';
-import { parseDurationMs } from '../../config/duration.ts';
+import { parseDurationMs } from '../../config/index.ts';
 import type { Journey, PublishedMessage, ServiceAddress, StepOutcome } from './definition.ts';
 
 /** A journey without its code. */

@@ -1,7 +1,7 @@
 /** Refuses a wrong journey when its file is loaded. */
 import { z } from 'zod';
-import { parseDurationMs } from '../../config/duration.ts';
-import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../../user-code/definition-problem.ts';
+import { parseDurationMs } from '../../config/index.ts';
+import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../../user-code/index.ts';
 
 const expectedDuration = "expected a duration such as '30s'";
 

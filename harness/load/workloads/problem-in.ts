@@ -1,6 +1,6 @@
 /** Validates a workload that somebody defined, and tries its first operations. */
 import { z } from 'zod';
-import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../../user-code/definition-problem.ts';
+import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../../user-code/index.ts';
 import { createRandom } from '../generator/index.ts';
 import type { WorkloadDefinition } from './define.ts';
 

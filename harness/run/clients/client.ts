@@ -9,13 +9,13 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import {
   callsFor,
   createAffinity,
+  createRandom,
   placesOf,
   startThreadClient,
   type ThreadClient,
   type ThreadClientOptions,
   type WorkloadClient,
-} from '../../load/client/index.ts';
-import { createRandom } from '../../load/generator/index.ts';
+} from '../../load/index.ts';
 import { optionValuesOf, requestsFor } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';

@@ -8,8 +8,7 @@
  */
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import type { Operation, Process } from '../../../core/history/index.ts';
-import { thrownWhile } from '../../load/client/index.ts';
-import type { Workload } from '../../load/workloads/index.ts';
+import { thrownWhile, type Workload } from '../../load/index.ts';
 
 export interface ReadEvidence {
   readonly history: readonly Operation[];

@@ -1,5 +1,5 @@
 /** Remarks on the load: figures that differ from the configuration, and operations that never succeeded. */
-import { type ClientStats, noStats } from '../../load/client/index.ts';
+import { type ClientStats, noStats } from '../../load/index.ts';
 import type { Run } from '../run.ts';
 import { doubtOfBypass } from './bypass.ts';
 import { doubtsOfReads } from './doubtful-reads.ts';

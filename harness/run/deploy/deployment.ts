@@ -7,7 +7,7 @@ import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
 import type { ChangingMembers } from '../../../nemesis/index.ts';
 import type { OpenLink } from '../../../proxy/index.ts';
-import { type Redirects, redirectsOf } from '../../load/client/index.ts';
+import { type Redirects, redirectsOf } from '../../load/index.ts';
 import { mainPortOf, type TargetNode } from '../../targets/index.ts';
 import { attachNodes } from './attach-nodes.ts';
 import { clientCaller, clientLinkTo, hasTls } from './client-links.ts';

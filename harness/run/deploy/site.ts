@@ -2,7 +2,7 @@
 
 import type { Callee } from '../../../core/contracts/links.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
-import type { Redirects } from '../../load/client/index.ts';
+import type { Redirects } from '../../load/index.ts';
 import type { TargetNode } from '../../targets/index.ts';
 import type { LinkedStandIns } from './stand-ins.ts';
 import type { IdentityOf } from './tls.ts';

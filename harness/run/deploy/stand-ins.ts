@@ -5,8 +5,13 @@ import type { Outside } from '../../../core/contracts/outside.ts';
 import { type JsonLinesFile, openJsonLines } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { OpenLink, RunCertificate } from '../../../proxy/index.ts';
-import { mainPortOf, type TargetNode } from '../../targets/index.ts';
-import { isOutsideName, type StartedStandIns, startStandIns } from '../../targets/stand-ins/index.ts';
+import {
+  isOutsideName,
+  mainPortOf,
+  type StartedStandIns,
+  startStandIns,
+  type TargetNode,
+} from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import { clientLinkTo } from './client-links.ts';
 import type { DeployOptions } from './options.ts';

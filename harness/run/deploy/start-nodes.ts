@@ -6,8 +6,13 @@ import { type Outside, trusting } from '../../../core/contracts/outside.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeAddress, NodePlace, NodePorts, NodeSpec, Preparation, RunDriver } from '../../../drivers/index.ts';
-import { type DeploymentOptions, portNumbers, type Target, type TargetNode } from '../../targets/index.ts';
-import { trustInPython } from '../../targets/stand-ins/index.ts';
+import {
+  type DeploymentOptions,
+  portNumbers,
+  type Target,
+  type TargetNode,
+  trustInPython,
+} from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
 import type { DeployOptions } from './options.ts';
 import { openPeers, type Peers, resolvesOutsideNames } from './peers.ts';

@@ -1,7 +1,7 @@
 /** The aimed faults of a run, from arming to healing. Their records go to `run.seen.faults`. */
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { AimedFault, type Failure, type Occurrences } from '../../../nemesis/aimed/index.ts';
-import { longestDurationMs } from '../../config/duration.ts';
+import { longestDurationMs } from '../../config/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
 import { contextFor, limitsOf } from './context.ts';

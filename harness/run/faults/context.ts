@@ -1,7 +1,7 @@
 /** What a fault gets of a run, and how long it may take. */
 import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, NemesisContext, PlannedFault } from '../../../nemesis/index.ts';
-import { createRandom } from '../../load/generator/index.ts';
+import { createRandom } from '../../load/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
 import type { FaultLimits } from './fault-deadline.ts';

@@ -3,8 +3,7 @@ import { request } from 'undici';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Calibration, TargetProbe } from '../../../nemesis/index.ts';
-import { expectsHttp, portsByName, type Target } from '../../targets/index.ts';
-import { isStoreRole } from '../../targets/store-roles.ts';
+import { expectsHttp, isStoreRole, portsByName, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 
 export interface ProbeOptions {

@@ -13,8 +13,13 @@ import type { FaultRecord, RunEvidence } from '../../../core/evidence/index.ts';
 import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
 import { type Operation, readHistory } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { exitCodeForVerdict, replayCommand, resolvedConfigSchema, targetName } from '../../config/index.ts';
-import { packageVersion } from '../../config/package-version.ts';
+import {
+  exitCodeForVerdict,
+  packageVersion,
+  replayCommand,
+  resolvedConfigSchema,
+  targetName,
+} from '../../config/index.ts';
 import { readNodeLogs } from '../gather/node-logs.ts';
 import type { PreparedRun } from '../prepare/index.ts';
 import type { Registry } from '../registry.ts';

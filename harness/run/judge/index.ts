@@ -3,8 +3,13 @@ import { type CheckLimits, composeVerdict, doubtOfBaseline } from '../../../chec
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { RunVerdict } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../config/index.ts';
-import { type JudgedThreshold, judgeThresholds } from '../../config/thresholds/index.ts';
+import {
+  exitCodeForVerdict,
+  exitCodes,
+  type JudgedThreshold,
+  judgeThresholds,
+  worstExitCode,
+} from '../../config/index.ts';
 import { courseChecker, mindingMistakes } from '../remarks.ts';
 import type { Run } from '../run.ts';
 import { blameMachine } from './busy-machine.ts';

@@ -2,9 +2,7 @@
 
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { defaults, isTargetFile, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { callsFor, missingLibraries } from '../../load/client/index.ts';
-import { allJourneys } from '../../load/journeys/workload.ts';
-import { limitedTo, missingIn, type Workload } from '../../load/workloads/index.ts';
+import { allJourneys, callsFor, limitedTo, missingIn, missingLibraries, type Workload } from '../../load/index.ts';
 import { asFound, findTarget, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';

@@ -3,7 +3,7 @@ import type { Secrets } from '../../../core/secrets/index.ts';
 import type { MachinePart } from '../../../drivers/index.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
-import type { Workload } from '../../load/workloads/index.ts';
+import type { Workload } from '../../load/index.ts';
 import type { Target } from '../../targets/index.ts';
 import type { Registry } from '../registry.ts';
 

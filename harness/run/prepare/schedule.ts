@@ -12,9 +12,8 @@ import {
   type SchedulePlan,
 } from '../../../nemesis/index.ts';
 import { formatDuration, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { createRandom } from '../../load/generator/index.ts';
-import { portsByName, type Target } from '../../targets/index.ts';
-import { isStoreRole } from '../../targets/store-roles.ts';
+import { createRandom } from '../../load/index.ts';
+import { isStoreRole, portsByName, type Target } from '../../targets/index.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { readSchedule } from '../stored/schedule-file.ts';
 

@@ -5,7 +5,7 @@
 import { defaultHeaderNames } from '../../../core/contracts/headers.ts';
 import { membersOf } from '../../../core/contracts/loose-part.ts';
 import { type ResolvedConfig, suggest } from '../../config/index.ts';
-import { callsFor } from '../../load/client/index.ts';
+import { callsFor } from '../../load/index.ts';
 import type { PreparedRun } from './prepared-run.ts';
 
 /** One sentence for each part of a user's target, without a full stop. */

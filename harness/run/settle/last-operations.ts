@@ -5,9 +5,7 @@
 
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { noStats, runClients, sumOfStats } from '../../load/client/index.ts';
-import { concat, type Generator, timeLimit } from '../../load/generator/index.ts';
-import { untilDone } from '../../load/workloads/index.ts';
+import { concat, type Generator, noStats, runClients, sumOfStats, timeLimit, untilDone } from '../../load/index.ts';
 import { openClient, runOnce } from '../clients/client.ts';
 import { readsToRepeat } from '../clients/doubtful-reads.ts';
 import type { Deployment } from '../deploy/index.ts';

@@ -6,8 +6,7 @@ import type { CheckOutcome, JourneysEvidence } from '../../../core/evidence/jour
 import { within } from '../../../core/util/deadline.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
-import type { Performance } from '../../load/journeys/host/performance.ts';
-import type { JourneyOutline } from '../../load/journeys/messages.ts';
+import type { JourneyOutline, Performance } from '../../load/index.ts';
 import type { Run } from '../run.ts';
 import type { Stage } from './index.ts';
 import { noteAfterMs } from './patience.ts';

@@ -2,8 +2,7 @@
 import { MessageChannel } from 'node:worker_threads';
 import { openChannel, type Remote } from '../../../core/util/channel.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { createRandom } from '../../load/generator/index.ts';
-import { batchingWireOf, type Performer } from '../../load/journeys/messages.ts';
+import { batchingWireOf, createRandom, type Performer } from '../../load/index.ts';
 import { runOnce, startThread } from '../clients/client.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';

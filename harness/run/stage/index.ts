@@ -7,13 +7,16 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { OpenLink } from '../../../proxy/index.ts';
 import { defaults, parseDurationMs } from '../../config/index.ts';
-import { JourneyHost } from '../../load/journeys/host/index.ts';
-import { watchPublished } from '../../load/journeys/host/published.ts';
-import { type Entrance, Routes } from '../../load/journeys/host/routes.ts';
-import type { Performer, Surroundings } from '../../load/journeys/messages.ts';
-import { Activity } from '../../load/journeys/quiet/index.ts';
-import { mainPortOf, optionValuesOf } from '../../targets/index.ts';
-import { type FindStore, openStores, type Stores } from '../../targets/stores/index.ts';
+import {
+  Activity,
+  type Entrance,
+  JourneyHost,
+  type Performer,
+  Routes,
+  type Surroundings,
+  watchPublished,
+} from '../../load/index.ts';
+import { type FindStore, mainPortOf, openStores, optionValuesOf, type Stores } from '../../targets/index.ts';
 import { clientCaller } from '../deploy/client-links.ts';
 import type { Deployment } from '../deploy/index.ts';
 import { withTwinsAsReplicas } from '../deploy/twins.ts';

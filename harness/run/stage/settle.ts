@@ -7,7 +7,7 @@
  *    horizon has passed without a change.
  */
 import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
-import type { Activity, Busy, Waiting } from '../../load/journeys/quiet/index.ts';
+import type { Activity, Busy, Waiting } from '../../load/index.ts';
 import type { Remark } from '../remarks.ts';
 import type { Disturbance } from '../settle/start-all-nodes.ts';
 import type { RunClock, Stalls } from '../time.ts';

@@ -6,7 +6,7 @@
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { requireShape } from '../../user-code/definition-problem.ts';
+import { requireShape } from '../../user-code/index.ts';
 import type { GivenCommand, TargetDefinition } from '../definition.ts';
 import type { OptionValues } from '../option-values.ts';
 import type { Ports } from '../ports.ts';

@@ -1,5 +1,5 @@
 /** Turns the operations of customers into requests to a shop's API, and its responses into their results. */
-import type { ClientOperation } from '../../load/client/index.ts';
+import type { ClientOperation } from '../../load/index.ts';
 import { orderIn, type States } from './records.ts';
 
 type Json = ReturnType<typeof JSON.parse>;

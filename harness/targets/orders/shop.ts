@@ -8,7 +8,7 @@ import type { Classify } from '../../../core/contracts/links.ts';
 import { requestKinds } from '../../../core/evidence/index.ts';
 import { type OrderLedger, type OrderPromises, orderStatuses } from '../../../core/evidence/orders.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { functionSchema, requireShape } from '../../user-code/definition-problem.ts';
+import { functionSchema, requireShape } from '../../user-code/index.ts';
 import { readLedger, type ShopRecords } from './records.ts';
 import { ignores, requestsOf, type ShopApi, type ShopRequests } from './requests.ts';
 

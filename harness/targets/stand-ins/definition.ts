@@ -1,7 +1,7 @@
 /** A stand-in as a user writes it. */
 import { isIP } from 'node:net';
 import { z } from 'zod';
-import { functionSchema, requireShape } from '../../user-code/definition-problem.ts';
+import { functionSchema, requireShape } from '../../user-code/index.ts';
 
 /** The request with which a stand-in calls one of your services back. */
 export interface WebhookInit extends Pick<RequestInit, 'headers' | 'body'> {

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { counted } from '../../../core/util/counted.ts';
 import { type Deferred, deferred } from '../../../core/util/deferred.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { requireShape } from '../../user-code/definition-problem.ts';
+import { requireShape } from '../../user-code/index.ts';
 import type { StandInContext, WebhookInit } from './definition.ts';
 import { strayErrors } from './stray-errors.ts';
 

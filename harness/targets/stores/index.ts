@@ -1,8 +1,6 @@
 /** Reads the databases of a running system directly, past the proxies. */
 import { within } from '../../../core/util/deadline.ts';
-import { importLibrary } from '../../load/client/libraries.ts';
-import { hostAndPortOf } from '../../load/client/places.ts';
-import type { StoreQuery } from '../../load/journeys/messages.ts';
+import { hostAndPortOf, importLibrary, type StoreQuery } from '../../load/index.ts';
 import type { OtherLogin, Pool, StoreService } from './kind.ts';
 import { type Access, accessIn, accessTo } from './login.ts';
 

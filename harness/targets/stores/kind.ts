@@ -1,5 +1,5 @@
 /** All that the harness knows of one kind of store. Each kind is a folder, and a line in `kinds.ts`. */
-import type { StoreQuery } from '../../load/journeys/messages.ts';
+import type { StoreQuery } from '../../load/index.ts';
 import type { StoreReader, Survival } from './state.ts';
 
 export interface StoreKind {

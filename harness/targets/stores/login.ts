@@ -1,5 +1,5 @@
 /** Finds out what a store speaks and how to log in: from a URL, or from the variables of the official images. */
-import type { StoreQuery } from '../../load/journeys/messages.ts';
+import type { StoreQuery } from '../../load/index.ts';
 import type { Login, StoreKind, StoreService } from './kind.ts';
 import { storeKinds } from './kinds.ts';
 

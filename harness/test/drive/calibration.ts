@@ -8,9 +8,7 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { Calibration } from '../../../nemesis/index.ts';
-import type { Deployment } from '../../run/deploy/index.ts';
-import { entryNamed } from '../../run/registry.ts';
-import type { Run } from '../../run/run.ts';
+import { type Deployment, entryNamed, type Run } from '../../run/index.ts';
 import { watchCpu } from './cpu-watch.ts';
 
 export interface CalibratedLoad {

@@ -5,7 +5,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { CpuSample } from '../../../core/evidence/index.ts';
 import { startCpuMeter } from '../../../drivers/index.ts';
-import type { Run } from '../../run/run.ts';
+import type { Run } from '../../run/index.ts';
 
 /** Writes to `run.seen.cpu`, for the checkers. A second call does nothing. */
 export function watchCpu(run: Run): void {

@@ -3,7 +3,7 @@
  * operations are served. They all stay in the history, because the checkers must know every order that was placed.
  */
 import { servedShareIn } from '../../../checkers/index.ts';
-import type { Run } from '../../run/run.ts';
+import type { Run } from '../../run/index.ts';
 import { shareOfOneCpu } from './cpu-watch.ts';
 
 /** Shares of the default rate, in the order in which they are tried. With less, a fault would meet too few requests. */

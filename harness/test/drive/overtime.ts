@@ -6,10 +6,8 @@
 import { kindsAwaited, recovery } from '../../../checkers/index.ts';
 import { isServed } from '../../../core/history/index.ts';
 import { defaults } from '../../config/index.ts';
-import { delay, type Generator, nsPerMs, until } from '../../load/generator/index.ts';
-import type { Deployment } from '../../run/deploy/index.ts';
-import type { Run } from '../../run/run.ts';
-import { heal } from '../../run/settle/start-all-nodes.ts';
+import { delay, type Generator, nsPerMs, until } from '../../load/index.ts';
+import { type Deployment, heal, type Run } from '../../run/index.ts';
 import { watchCpu } from './cpu-watch.ts';
 
 /** Little enough for a target to work off a backlog, and enough to try a rare kind of operation several times. */

@@ -2,14 +2,9 @@
 
 import { randomPair } from '../../../core/evidence/facts.ts';
 import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
-import type { Calibration, PlannedFault } from '../../../nemesis/index.ts';
-import { abilitiesOf } from '../../../nemesis/index.ts';
-import { createRandom } from '../../load/generator/index.ts';
-import type { Deployment } from '../../run/deploy/index.ts';
-import { contextFor, limitsOf } from '../../run/faults/context.ts';
-import { runFaults } from '../../run/faults/fault-runner.ts';
-import { entryNamed } from '../../run/registry.ts';
-import type { Run } from '../../run/run.ts';
+import { abilitiesOf, type Calibration, type PlannedFault } from '../../../nemesis/index.ts';
+import { createRandom } from '../../load/index.ts';
+import { contextFor, type Deployment, entryNamed, limitsOf, type Run, runFaults } from '../../run/index.ts';
 import type { Fit } from '../drive/fit.ts';
 import type { Learn } from './picks/index.ts';
 import { awaitRareChange } from './rare-change.ts';

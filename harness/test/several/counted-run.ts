@@ -5,8 +5,7 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ReportInput } from '../../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
-import type { RunIo } from '../../run/io.ts';
-import type { Registry } from '../../run/registry.ts';
+import type { Registry, RunIo } from '../../run/index.ts';
 import { runTest } from '../run-test.ts';
 
 export interface CountedRun {

@@ -2,7 +2,7 @@
 
 import type { Ending, Exploration, Question } from '../../../../core/evidence/exploration.ts';
 import { msOf, nsOf } from '../../../../core/util/nanoseconds.ts';
-import type { Snapshot } from '../../../targets/stores/state.ts';
+import type { Snapshot } from '../../../targets/index.ts';
 import { isOpen, Masks, Oracle, parkedIn, type Race, type Rulings } from '../../logic/index.ts';
 import { type Learned, type Learning, type LearningContext, learn, recall } from '../learn/index.ts';
 import type { LessonStore } from '../record/index.ts';

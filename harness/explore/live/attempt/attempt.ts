@@ -1,6 +1,6 @@
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { noteAfterMs, parkAfterMs } from '../../../run/stage/patience.ts';
+import { noteAfterMs, parkAfterMs } from '../../../run/index.ts';
 import { type Assessment, answerOf, hasFailed } from '../../logic/index.ts';
 import { type Ageing, ageingOf } from './ageing.ts';
 import { disturb } from './between.ts';

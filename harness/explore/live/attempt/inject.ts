@@ -1,7 +1,7 @@
 /** The first half of an attempt: arm its failures, let the customer visit, heal. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
-import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/stage/patience.ts';
+import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
 import { occurrencesAt, type PlannedFailure } from '../../logic/index.ts';
 import type { Learned } from '../learn/index.ts';
 import type { Visit } from '../sources/index.ts';

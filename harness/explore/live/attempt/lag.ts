@@ -1,6 +1,6 @@
 /** The first half of an attempt in which a replica gets nothing from its primary for the whole journey. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { everyAttemptMs, requestWaitMs } from '../../../run/stage/patience.ts';
+import { everyAttemptMs, requestWaitMs } from '../../../run/index.ts';
 import type { Learned } from '../learn/index.ts';
 import type { Instance } from '../system/index.ts';
 import type { Injected } from './inject.ts';

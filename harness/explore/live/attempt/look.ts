@@ -1,6 +1,6 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
-import type { Busy } from '../../../load/journeys/quiet/index.ts';
+import type { Busy } from '../../../load/index.ts';
 import {
   type Change,
   isAmong,

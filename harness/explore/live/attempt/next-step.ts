@@ -3,8 +3,7 @@
  * would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait, or park.
  */
 
-import { noteAfterMs } from '../../../run/stage/patience.ts';
-import type { Waited } from '../../../run/stage/settle.ts';
+import { noteAfterMs, type Waited } from '../../../run/index.ts';
 import type { Finding } from '../../logic/index.ts';
 
 export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'> {

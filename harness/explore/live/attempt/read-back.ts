@@ -3,7 +3,7 @@
  * write that the fault has lost. So the stores are not judged again, and reading back can only raise a finding.
  */
 
-import { lookPauseMs, noteAfterMs } from '../../../run/stage/patience.ts';
+import { lookPauseMs, noteAfterMs } from '../../../run/index.ts';
 import type { Assessment, Observation } from '../../logic/index.ts';
 import { namesOf, type Readings, type UsualReads } from '../learn/index.ts';
 import type { Reads } from '../sources/index.ts';

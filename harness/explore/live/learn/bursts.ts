@@ -1,7 +1,7 @@
 /** Groups requests into pieces of work, and tells which of those are for a customer. The others come from a timer. */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { Background } from '../../../load/journeys/quiet/background.ts';
+import type { Background } from '../../../load/index.ts';
 
 /** Times of the clock. */
 export interface Span {

@@ -1,9 +1,8 @@
 /** One run of a journey without faults, until its work is done. */
 
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
-import { isBrokenStep } from '../../../run/stage/broken-steps.ts';
-import { learningCalmMs } from '../../../run/stage/patience.ts';
+import type { ToldStep } from '../../../load/index.ts';
+import { isBrokenStep, learningCalmMs } from '../../../run/index.ts';
 import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withNames } from '../../logic/index.ts';
 import type { Reads, Visit } from '../sources/index.ts';
 import { type ChangeLog, Halt, type Instance } from '../system/index.ts';

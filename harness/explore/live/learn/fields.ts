@@ -1,5 +1,5 @@
 /** Takes a response apart into fields that can be compared between customers: JSON by path, and text by line. */
-import type { HttpResponse } from '../../../load/journeys/messages.ts';
+import type { HttpResponse } from '../../../load/index.ts';
 import type { Reads } from '../sources/index.ts';
 
 export interface Leaf {

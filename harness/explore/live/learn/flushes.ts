@@ -6,7 +6,7 @@
  * that takes stock late is different, since it gets a message, finds a job, or changes the order too.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { anyTime } from '../../../targets/stores/times.ts';
+import { anyTime } from '../../../targets/index.ts';
 import type { Change } from '../../logic/index.ts';
 import { carriesId, rowOf } from '../system/index.ts';
 import { type Burst, burstOf, joined, overlap, type Span } from './bursts.ts';

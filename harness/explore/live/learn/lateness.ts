@@ -4,7 +4,7 @@
  * compared yet, since no masks are known.
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
-import type { Settler } from '../../../run/stage/settle.ts';
+import type { Settler } from '../../../run/index.ts';
 import type { Change, Masks } from '../../logic/index.ts';
 
 const word = /^[a-z_ -]{1,24}$/i;

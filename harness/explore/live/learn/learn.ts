@@ -4,8 +4,7 @@
  * Last come the customers whose reads are sent again.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { isRead } from '../../../load/journeys/is-read.ts';
-import type { BackgroundLessons } from '../../../load/journeys/quiet/background.ts';
+import { type BackgroundLessons, isRead } from '../../../load/index.ts';
 import {
   type Baseline,
   isOutside,

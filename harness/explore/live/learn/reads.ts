@@ -4,7 +4,7 @@
  * cache. They finish their journeys, since an abandoned order would wake a sweeper later.
  */
 
-import { isRead } from '../../../load/journeys/is-read.ts';
+import { isRead } from '../../../load/index.ts';
 import { type Change, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
 import { isUnrepeatable } from '../system/index.ts';

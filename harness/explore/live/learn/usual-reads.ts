@@ -1,6 +1,6 @@
 /** The reads of one journey that are sent again after each trial, and what they show without faults. */
 
-import type { HttpRequest } from '../../../load/journeys/messages.ts';
+import type { HttpRequest } from '../../../load/index.ts';
 import { type ReadBack, tableOfRead } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
 import { type Reading, readingOf } from './fields.ts';

@@ -4,7 +4,7 @@
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
-import { errorsResult } from '../../../load/journeys/host/expected-errors.ts';
+import { errorsResult } from '../../../load/index.ts';
 import {
   areSameState,
   briefly,

@@ -3,8 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { migratedExploration } from '../../../run/stored/earlier-explorations.ts';
-import { runFiles } from '../../../run/stored/files.ts';
+import { migratedExploration, runFiles } from '../../../run/index.ts';
 import type { Entry, Fact, Log } from '../../logic/index.ts';
 
 /**

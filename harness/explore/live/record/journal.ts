@@ -6,10 +6,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { readJsonLines } from '../../../../core/history/index.ts';
 import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
-import { secretsOf } from '../../../run/secrets.ts';
-import { runFiles } from '../../../run/stored/files.ts';
-import { locatedConfig, storedConfig } from '../../../run/stored/project-paths.ts';
-import { maskedSettings, realSettings } from '../../../run/stored/unmasked.ts';
+import { locatedConfig, maskedSettings, realSettings, runFiles, secretsOf, storedConfig } from '../../../run/index.ts';
 import { type Earlier, type ExploreSettings, exploreOptionsSchema, type Log } from '../../logic/index.ts';
 import { logIn } from './earlier-logs.ts';
 

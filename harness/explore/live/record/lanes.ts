@@ -5,7 +5,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { PreparedRun } from '../../../run/prepare/index.ts';
+import type { PreparedRun } from '../../../run/index.ts';
 import { digestOf, type ExploreSettings, entriesOf, type Log, labelOf, type PlannedTrial } from '../../logic/index.ts';
 import type { Recorder } from './recorder.ts';
 

@@ -9,12 +9,18 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
 import { type ReportInput, runReporters } from '../../../../reports/index.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../../config/index.ts';
-import type { RunIo } from '../../../run/io.ts';
-import { checkLimits } from '../../../run/judge/index.ts';
-import { type RunResult, writeReports } from '../../../run/judge/report.ts';
-import { countOperations, type Identity, identify } from '../../../run/judge/summary.ts';
-import { maskedResults, secretsOf } from '../../../run/secrets.ts';
-import { runFiles } from '../../../run/stored/files.ts';
+import {
+  checkLimits,
+  countOperations,
+  type Identity,
+  identify,
+  maskedResults,
+  type RunIo,
+  type RunResult,
+  runFiles,
+  secretsOf,
+  writeReports,
+} from '../../../run/index.ts';
 import { knownFileOf, readKnown, withoutKnown } from '../../logic/index.ts';
 
 export async function publish(

@@ -1,7 +1,7 @@
 /** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
 import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
-import type { Remark } from '../../../run/remarks.ts';
+import type { Remark } from '../../../run/index.ts';
 import {
   digestOf,
   type Entry,

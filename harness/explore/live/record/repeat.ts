@@ -1,9 +1,7 @@
 /** Writes the command and the test that repeat an exploration, or one trial of it. */
 import { inspect } from 'node:util';
-import { defaults, flagOf, type ResolvedConfig } from '../../../config/index.ts';
-import { ofLoad } from '../../../config/load-settings.ts';
-import { commandOf, partsOf, quoted } from '../../../config/replay-command.ts';
-import { withRelativePaths } from '../../../run/stored/project-paths.ts';
+import { commandOf, defaults, flagOf, ofLoad, partsOf, quoted, type ResolvedConfig } from '../../../config/index.ts';
+import { withRelativePaths } from '../../../run/index.ts';
 import { type ExploreOptions, usualAcceptFile } from '../../logic/index.ts';
 
 function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {

@@ -1,9 +1,7 @@
 /** Chooses what is explored. */
 import { UsageError } from '../../../config/index.ts';
-import { allJourneys } from '../../../load/journeys/workload.ts';
-import { withDefinitions } from '../../../run/own-definitions.ts';
-import { type PreparedRun, prepare, scriptedWorkloadOf } from '../../../run/prepare/index.ts';
-import type { Registry } from '../../../run/registry.ts';
+import { allJourneys } from '../../../load/index.ts';
+import { type PreparedRun, prepare, type Registry, scriptedWorkloadOf, withDefinitions } from '../../../run/index.ts';
 import { findTarget } from '../../../targets/index.ts';
 import type { ExploreOptions, ExploreSettings } from '../../logic/index.ts';
 import { codeSource } from './code.ts';

@@ -1,11 +1,8 @@
 /** Explores the journeys that `defineJourney` has made. */
 import { type CheckOutcome, idLengths } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type Performance, toldIn } from '../../../load/journeys/host/performance.ts';
-import type { JourneyOutline } from '../../../load/journeys/messages.ts';
-import type { Workload } from '../../../load/workloads/index.ts';
-import { askAll, type Check, checksOf, totalsOf } from '../../../run/stage/checks.ts';
-import { stageInThread } from '../../../run/stage/in-thread.ts';
+import { type JourneyOutline, type Performance, toldIn, type Workload } from '../../../load/index.ts';
+import { askAll, type Check, checksOf, stageInThread, totalsOf } from '../../../run/index.ts';
 import { type Reads, readsOf } from './reads.ts';
 import type { JourneySource } from './source.ts';
 

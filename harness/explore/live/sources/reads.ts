@@ -1,9 +1,7 @@
 /** What a customer has read, or has named to be read back, and the way to send that again. */
 
-import type { StepOutcome } from '../../../load/journeys/definition.ts';
-import type { KeptRead } from '../../../load/journeys/host/kept-reads.ts';
-import type { HttpRequest, HttpResponse } from '../../../load/journeys/messages.ts';
-import type { Stage } from '../../../run/stage/index.ts';
+import type { HttpRequest, HttpResponse, KeptRead, StepOutcome } from '../../../load/index.ts';
+import type { Stage } from '../../../run/index.ts';
 import { withoutCodes } from '../../logic/index.ts';
 
 export interface Reads {

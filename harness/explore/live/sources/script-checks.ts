@@ -7,14 +7,16 @@ import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { withDeadline } from '../../../../core/util/deadline.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
-import type { Deployment } from '../../../run/deploy/index.ts';
-import { flush } from '../../../run/gather/flush.ts';
-import { gather } from '../../../run/gather/index.ts';
-import { trafficFilter } from '../../../run/gather/traffic.ts';
-import { checkLimits } from '../../../run/judge/index.ts';
-import type { Run } from '../../../run/run.ts';
-import { pendingWorkIn } from '../../../run/settle/index.ts';
-import type { Stage } from '../../../run/stage/index.ts';
+import {
+  checkLimits,
+  type Deployment,
+  flush,
+  gather,
+  pendingWorkIn,
+  type Run,
+  type Stage,
+  trafficFilter,
+} from '../../../run/index.ts';
 
 const readingsMax = 5;
 const violationsMax = 3;

@@ -5,16 +5,18 @@ import { type ErrorCode, isDefinite } from '../../../../core/history/index.ts';
 import { withDeadline } from '../../../../core/util/deadline.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
-import { Calls, type Endpoint, type Outcome } from '../../../load/client/index.ts';
-import { keepTrying } from '../../../load/journeys/host/attempts.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
-import type { Attempted } from '../../../load/journeys/messages.ts';
-import type { Workload } from '../../../load/workloads/index.ts';
-import type { ScriptStep, Scripts } from '../../../load/workloads/scripts.ts';
-import { openClient, runOnce } from '../../../run/clients/client.ts';
-import type { Deployment } from '../../../run/deploy/index.ts';
-import type { Run } from '../../../run/run.ts';
-import { openStage, type Stage } from '../../../run/stage/index.ts';
+import {
+  type Attempted,
+  Calls,
+  type Endpoint,
+  keepTrying,
+  type Outcome,
+  type ScriptStep,
+  type Scripts,
+  type ToldStep,
+  type Workload,
+} from '../../../load/index.ts';
+import { type Deployment, openClient, openStage, type Run, runOnce, type Stage } from '../../../run/index.ts';
 import { openChecks } from './script-checks.ts';
 import type { JourneySource, Visit } from './source.ts';
 

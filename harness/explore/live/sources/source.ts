@@ -1,12 +1,8 @@
 /** What can be explored: journeys in code, a command, or the customers that a workload brings. */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
-import type { Actor } from '../../../load/journeys/host/index.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
-import type { Workload } from '../../../load/workloads/index.ts';
-import type { Deployment } from '../../../run/deploy/index.ts';
-import type { Run } from '../../../run/run.ts';
-import type { Stage } from '../../../run/stage/index.ts';
+import type { Actor, ToldStep, Workload } from '../../../load/index.ts';
+import type { Deployment, Run, Stage } from '../../../run/index.ts';
 import type { Reads } from './reads.ts';
 
 /** How the customer of one trial behaves. */

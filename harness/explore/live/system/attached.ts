@@ -2,9 +2,7 @@
 
 import path from 'node:path';
 import { type ResolvedConfig, UsageError } from '../../../config/index.ts';
-import type { RunPlace } from '../../../run/run.ts';
-import { pastBrokenPools } from '../../../run/stage/broken-steps.ts';
-import { runFiles } from '../../../run/stored/files.ts';
+import { pastBrokenPools, type RunPlace, runFiles } from '../../../run/index.ts';
 import type { ExploreSettings } from '../../logic/index.ts';
 import { execute, type JourneySource } from '../sources/index.ts';
 import { Halt } from './halt.ts';

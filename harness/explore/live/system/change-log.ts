@@ -3,7 +3,7 @@
  * no change goes unseen. A change to what an earlier trial has made is *late*, and belongs to that trial.
  */
 
-import type { Snapshot } from '../../../targets/stores/state.ts';
+import type { Snapshot } from '../../../targets/index.ts';
 import { type Change, changesBetween, withNames } from '../../logic/index.ts';
 import type { Visit } from '../sources/index.ts';
 import { Halt } from './halt.ts';

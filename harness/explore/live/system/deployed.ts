@@ -3,15 +3,20 @@
 import { mkdirSync } from 'node:fs';
 import { deferred } from '../../../../core/util/deferred.ts';
 import { readStory } from '../../../../reports/index.ts';
-import type { Deployment } from '../../../run/deploy/index.ts';
-import { collectLog, lastLogLines } from '../../../run/deploy/logs.ts';
-import { withTwinsAsReplicas } from '../../../run/deploy/twins.ts';
-import { exercise } from '../../../run/exercise.ts';
-import { openAimedFaults } from '../../../run/faults/aimed-faults.ts';
-import { flush } from '../../../run/gather/flush.ts';
-import type { PreparedRun } from '../../../run/prepare/index.ts';
-import type { Remark } from '../../../run/remarks.ts';
-import { openRun, type Run, type RunPlace } from '../../../run/run.ts';
+import {
+  collectLog,
+  type Deployment,
+  exercise,
+  flush,
+  lastLogLines,
+  openAimedFaults,
+  openRun,
+  type PreparedRun,
+  type Remark,
+  type Run,
+  type RunPlace,
+  withTwinsAsReplicas,
+} from '../../../run/index.ts';
 import type { JourneySource } from '../sources/index.ts';
 import { reteller } from './retell.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';

@@ -4,9 +4,8 @@
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { s3RequestIn } from '../../../../proxy/index.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
-import type { Busy, Waiting } from '../../../load/journeys/quiet/index.ts';
-import type { Snapshot } from '../../../targets/stores/state.ts';
+import type { Busy, ToldStep, Waiting } from '../../../load/index.ts';
+import type { Snapshot } from '../../../targets/index.ts';
 import { RequestNames, SeamWatch, tablesOfCalls } from '../../logic/index.ts';
 import type { Customer, Visit } from '../sources/index.ts';
 import { PollTurns } from './poll-turns.ts';

@@ -1,6 +1,6 @@
 /** Keeps the story of a trial short where services renew leases and write to quorums by HTTP. */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
-import { type Background, requestName } from '../../../load/journeys/quiet/background.ts';
+import { type Background, requestName } from '../../../load/index.ts';
 import { fanOutNs } from '../../logic/index.ts';
 
 /** For one story. Leaves out background traffic, shows a request to a quorum once, and names it as its seam. */

@@ -3,10 +3,8 @@
 import type { StandIns } from '../../../../core/contracts/stand-ins.ts';
 import type { Subject } from '../../../../core/evidence/journeys.ts';
 import type { ProxyPlane } from '../../../../proxy/index.ts';
-import type { AimedFaults } from '../../../run/faults/aimed-faults.ts';
-import type { Remark } from '../../../run/remarks.ts';
-import type { Clock, Settler } from '../../../run/stage/settle.ts';
-import type { StateReader } from '../../../targets/stores/state.ts';
+import type { AimedFaults, Clock, Remark, Settler } from '../../../run/index.ts';
+import type { StateReader } from '../../../targets/index.ts';
 import type { OpenSource } from '../sources/index.ts';
 
 export interface NodeEnd {

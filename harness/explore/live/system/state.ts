@@ -6,19 +6,26 @@ import path from 'node:path';
 import { within } from '../../../../core/util/deadline.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { UsageError } from '../../../config/index.ts';
-import { missingLibraries } from '../../../load/client/index.ts';
-import type { Deployment } from '../../../run/deploy/index.ts';
-import type { Run } from '../../../run/run.ts';
-import type { Stage } from '../../../run/stage/index.ts';
-import { mainPortOf, optionValuesOf, type Target } from '../../../targets/index.ts';
-import { rememberingAgeing } from '../../../targets/stores/ageing.ts';
-import { openFiles } from '../../../targets/stores/files.ts';
-import type { StoreKind, StorePlace } from '../../../targets/stores/kind.ts';
-import { kindAtPort } from '../../../targets/stores/login.ts';
-import { objectReader } from '../../../targets/stores/objects.ts';
-import { type StoreNode, whyForeign, withoutWrites } from '../../../targets/stores/origin.ts';
-import { openReader } from '../../../targets/stores/reader.ts';
-import { type StateReader, type Survival, together } from '../../../targets/stores/state.ts';
+import { missingLibraries } from '../../../load/index.ts';
+import type { Deployment, Run, Stage } from '../../../run/index.ts';
+import {
+  kindAtPort,
+  mainPortOf,
+  objectReader,
+  openFiles,
+  openReader,
+  optionValuesOf,
+  rememberingAgeing,
+  type StateReader,
+  type StoreKind,
+  type StoreNode,
+  type StorePlace,
+  type Survival,
+  type Target,
+  together,
+  whyForeign,
+  withoutWrites,
+} from '../../../targets/index.ts';
 import { brokerReader, providerReader, type Rulings } from '../../logic/index.ts';
 
 type IsIgnored = (name: string) => boolean;

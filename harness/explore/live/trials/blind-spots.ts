@@ -2,9 +2,9 @@
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { isSignedForS3 } from '../../../../proxy/index.ts';
-import { errorsResult } from '../../../load/journeys/host/expected-errors.ts';
-import type { Remark } from '../../../run/remarks.ts';
-import type { Snapshot } from '../../../targets/stores/state.ts';
+import { errorsResult } from '../../../load/index.ts';
+import type { Remark } from '../../../run/index.ts';
+import type { Snapshot } from '../../../targets/index.ts';
 import type { SeenSeam } from '../../logic/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 import type { Learned } from '../learn/index.ts';

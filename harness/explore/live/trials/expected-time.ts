@@ -1,6 +1,6 @@
 /** How long a trial may take if it holds, before any was made. */
 
-import { delayMs, everyAttemptMs } from '../../../run/stage/patience.ts';
+import { delayMs, everyAttemptMs } from '../../../run/index.ts';
 import type { Estimate, ExploreOptions, PlannedTrial } from '../../logic/index.ts';
 import type { Learned } from '../learn/index.ts';
 import { roughly } from '../record/index.ts';

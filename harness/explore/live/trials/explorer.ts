@@ -8,7 +8,7 @@ import type { Secrets } from '../../../../core/secrets/index.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import type { Clock } from '../../../run/stage/settle.ts';
+import type { Clock } from '../../../run/index.ts';
 import {
   type AttemptOfTrial,
   type Check,

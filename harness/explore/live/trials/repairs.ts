@@ -4,7 +4,7 @@
  * ageing, for as long as that took, and only if it comes right again is its ending one to review.
  */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { lastLookAfterMs } from '../../../run/stage/patience.ts';
+import { lastLookAfterMs } from '../../../run/index.ts';
 import {
   changedAfterTheirEnd,
   type Finding,

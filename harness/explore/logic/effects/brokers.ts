@@ -6,8 +6,8 @@ import type { FaultPlane } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { masked } from '../../../../proxy/index.ts';
-import { watchPublished } from '../../../load/journeys/host/published.ts';
-import type { StoreReader, Table } from '../../../targets/stores/state.ts';
+import { watchPublished } from '../../../load/index.ts';
+import type { StoreReader, Table } from '../../../targets/index.ts';
 
 export interface BrokerReader extends StoreReader {
   /** The roles that were seen to be brokers. */

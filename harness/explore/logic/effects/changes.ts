@@ -3,9 +3,15 @@ import { isDeepStrictEqual } from 'node:util';
 import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
 import { mailMethod } from '../../../../core/evidence/mails.ts';
 import { masked } from '../../../../proxy/index.ts';
-import { withoutAgeing } from '../../../targets/stores/ageing.ts';
-import { differingRows, type Row, type Snapshot, type Table } from '../../../targets/stores/state.ts';
-import { anyTime, isTypedTime } from '../../../targets/stores/times.ts';
+import {
+  anyTime,
+  differingRows,
+  isTypedTime,
+  type Row,
+  type Snapshot,
+  type Table,
+  withoutAgeing,
+} from '../../../targets/index.ts';
 import type { Change } from '../model/index.ts';
 import { cursorsAmong } from './cursors.ts';
 import { epochOf } from './epochs.ts';

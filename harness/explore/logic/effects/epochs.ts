@@ -4,7 +4,7 @@
  */
 import { maxOf, minOf } from '../../../../core/util/extremes.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
-import { hourMs, minuteMs, timeIn } from '../../../targets/stores/times.ts';
+import { hourMs, minuteMs, timeIn } from '../../../targets/index.ts';
 import type { Change, Epoch } from '../model/index.ts';
 import { differenceOf } from './numbers.ts';
 import { isMultipleOf, type Period, stepBetween, timeOf } from './offsets.ts';

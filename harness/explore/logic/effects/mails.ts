@@ -1,7 +1,7 @@
 /** Mails as outside effects. SMTP has no idempotency keys, so no sender can promise more than at least once. */
 import { isMail, mailOf } from '../../../../core/evidence/mails.ts';
 import type { StandInCall } from '../../../../core/evidence/stand-ins.ts';
-import type { Row, Table } from '../../../targets/stores/state.ts';
+import type { Row, Table } from '../../../targets/index.ts';
 
 /** One table for each mail server, with a row for each recipient. */
 export function tablesOfMails(calls: readonly StandInCall[]): readonly Table[] {

@@ -3,16 +3,7 @@
  * flips would be a false finding, so the units are coarse, and their borders lie far from the intervals that people
  * choose.
  */
-import {
-  anyTime,
-  dayMs,
-  hourMs,
-  isStep,
-  liesAhead,
-  minuteMs,
-  type Time,
-  timeIn,
-} from '../../../targets/stores/times.ts';
+import { anyTime, dayMs, hourMs, isStep, liesAhead, minuteMs, type Time, timeIn } from '../../../targets/index.ts';
 
 /** When the two snapshots were taken, in milliseconds since 1970. */
 export interface Period {

@@ -3,7 +3,7 @@
  * and so vouches that it carries out each write that it confirms, and each idempotency key once.
  */
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
-import type { Row, StoreReader } from '../../../targets/stores/state.ts';
+import type { Row, StoreReader } from '../../../targets/index.ts';
 import { tableOfCall } from './changes.ts';
 
 export function providerReader(

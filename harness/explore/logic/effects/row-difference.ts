@@ -1,5 +1,5 @@
 /** How a row differs between two snapshots, before anything is masked or rounded. */
-import type { Table } from '../../../targets/stores/state.ts';
+import type { Table } from '../../../targets/index.ts';
 import type { Change } from '../model/index.ts';
 
 export interface Values {

@@ -1,6 +1,5 @@
 /** What a customer was told: the steps of its journey, each with its outcome. */
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
-import { isRead } from '../../../load/journeys/is-read.ts';
+import { isRead, type ToldStep } from '../../../load/index.ts';
 
 /** What a step has `said` if a browser test, which passes without faults, has not taken it for success. */
 export const testFailed = '(the test failed)';

@@ -1,5 +1,5 @@
 /** The difference of one row between two snapshots. */
-import type { Table } from '../../../targets/stores/state.ts';
+import type { Table } from '../../../targets/index.ts';
 
 export interface Change {
   readonly table: string;

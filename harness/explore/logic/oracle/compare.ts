@@ -4,7 +4,7 @@
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../load/index.ts';
 import {
   columnsBetween,
   countOf,

@@ -4,7 +4,7 @@
  */
 
 import { harms } from '../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../load/index.ts';
 import {
   asShown,
   countOf,

@@ -1,7 +1,7 @@
 /** An ending that is not expected, as one attempt has met it. */
 
 import { type Ending, endingKinds } from '../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../load/index.ts';
 import { asShown, digestOf, type Effect, isOutside } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { briefly } from './brief.ts';

@@ -3,7 +3,7 @@
  * memory.
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../load/index.ts';
 import { areSameState, type Effect, isBlob, isMasked, isRecord, minus, withoutPolls } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import type { Comparison } from './compare.ts';

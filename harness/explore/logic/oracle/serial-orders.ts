@@ -4,9 +4,7 @@
  * and one without an answer was promised nothing.
  */
 
-import { errorsResult } from '../../../load/journeys/host/expected-errors.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
-import { isRead } from '../../../load/journeys/is-read.ts';
+import { errorsResult, isRead, type ToldStep } from '../../../load/index.ts';
 import { type Effect, type IsLeftOut, isAmong, leavingOut, minus, withoutCodes, withoutPolls } from '../model/index.ts';
 import { hasErrorType } from '../policy/index.ts';
 

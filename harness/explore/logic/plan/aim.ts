@@ -1,7 +1,7 @@
 /** Finds a seam again in a trial. */
 import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
-import { requestName, withOneNameForScripts } from '../../../load/journeys/quiet/background.ts';
+import { requestName, withOneNameForScripts } from '../../../load/index.ts';
 import type { PlannedFailure } from './plan.ts';
 import type { SeamWatch } from './seams.ts';
 

@@ -6,7 +6,7 @@ import type { EdgeName, FaultPlane, RequestView } from '../../../../core/contrac
 import type { Seam } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import { type Background, requestName, withOneNameForScripts } from '../../../load/journeys/quiet/background.ts';
+import { type Background, requestName, withOneNameForScripts } from '../../../load/index.ts';
 
 export interface SeenSeam extends Seam {
   /** Without the occurrence. */

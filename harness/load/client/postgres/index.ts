@@ -3,7 +3,7 @@
  * nothing happened only where the server certainly rolled back, and nothing else of the operation was committed.
  */
 import { z } from 'zod';
-import { requireShape } from '../../../user-code/definition-problem.ts';
+import { requireShape } from '../../../user-code/index.ts';
 import type { OwnClient } from '../index.ts';
 import { Connection } from './connection.ts';
 import { Session } from './session.ts';

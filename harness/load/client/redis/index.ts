@@ -3,7 +3,7 @@
  * happened from all others.
  */
 import { z } from 'zod';
-import { requireShape } from '../../../user-code/definition-problem.ts';
+import { requireShape } from '../../../user-code/index.ts';
 import type { OwnClient } from '../index.ts';
 import { isOpen, openConnection } from './connection.ts';
 import { isOutage } from './refusals.ts';

@@ -5,7 +5,7 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { messageOf } from '../../../../core/util/message-of.ts';
-import { loadExports } from '../../../user-code/load-module.ts';
+import { loadExports } from '../../../user-code/index.ts';
 import {
   type CallContext,
   type ClientProperties,

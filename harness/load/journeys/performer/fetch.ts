@@ -1,6 +1,6 @@
 /** Converts between the arguments and results of the standard `fetch` and what crosses to the host. */
 import { STATUS_CODES } from 'node:http';
-import { parseDurationMs } from '../../../config/duration.ts';
+import { parseDurationMs } from '../../../config/index.ts';
 import type { FetchOptions, StepOptions } from '../definition.ts';
 import type { HttpRequest, HttpResponse } from '../messages.ts';
 import { durationSchema } from '../problem-in.ts';

@@ -1,7 +1,7 @@
 /** Makes this thread the performer of the journeys that some modules export. */
 import type { MessagePort } from 'node:worker_threads';
 import { openChannel } from '../../../../core/util/channel.ts';
-import { kindOf } from '../../../user-code/definitions.ts';
+import { kindOf } from '../../../user-code/index.ts';
 import type { Journey } from '../definition.ts';
 import { type Host, type Performer, wireOf } from '../messages.ts';
 import { createPerformer } from './index.ts';

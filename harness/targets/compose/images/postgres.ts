@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { hostAndPortOf } from '../../../load/client/places.ts';
+import { hostAndPortOf } from '../../../load/index.ts';
 import { type Service, wordsIn } from '../services.ts';
 import { quoted } from '../shell.ts';
 import { isAppliedMount, scriptsOf, skippedScriptOf } from './first-start.ts';

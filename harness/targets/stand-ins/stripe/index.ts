@@ -1,7 +1,7 @@
 /** A stand-in for Stripe's API, for its official SDKs. See docs/guides/stripe.md. */
 import { createHmac } from 'node:crypto';
 import { z } from 'zod';
-import { requireShape } from '../../../user-code/definition-problem.ts';
+import { requireShape } from '../../../user-code/index.ts';
 import { type Dialect, type StandIn, type StandInContext, type StandInHandler, standIn } from '../definition.ts';
 import { freshId } from '../respond.ts';
 import { Account, type Call, eventTypes, nowSeconds, type Operation } from './account.ts';

@@ -8,8 +8,8 @@ import { pairOptions } from '../../../../nemesis/faults/random-pair.ts';
 import type { NemesisContext, PlannedFault } from '../../../../nemesis/index.ts';
 import { readOptions } from '../../../../nemesis/options.ts';
 import { callersNamed } from '../../../../nemesis/select-links.ts';
-import { type FailureKind, failureKinds, turnName } from '../../../explore/logic/index.ts';
-import { requestName } from '../../../load/journeys/quiet/background.ts';
+import { type FailureKind, failureKinds, turnName } from '../../../explore/index.ts';
+import { requestName } from '../../../load/index.ts';
 
 /**
  * A crash could hit the node of the pair's other fault, and then one would prevent the proof of the other. A deadlock

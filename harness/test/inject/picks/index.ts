@@ -2,14 +2,9 @@
 import path from 'node:path';
 import { corrected } from '../../../../nemesis/faults/random-pair.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
-import type { Background } from '../../../load/journeys/quiet/background.ts';
-import { Activity } from '../../../load/journeys/quiet/index.ts';
-import type { Deployment } from '../../../run/deploy/index.ts';
-import { entryNamed } from '../../../run/registry.ts';
-import type { Run } from '../../../run/run.ts';
-import { runFiles } from '../../../run/stored/files.ts';
-import { writeSchedule } from '../../../run/stored/schedule-file.ts';
-import { isStoreProtocol } from '../../../targets/store-roles.ts';
+import { Activity, type Background } from '../../../load/index.ts';
+import { type Deployment, entryNamed, type Run, runFiles, writeSchedule } from '../../../run/index.ts';
+import { isStoreProtocol } from '../../../targets/index.ts';
 import { awaitsPick, watchWork, withPicks } from './work.ts';
 
 /** Begins to watch the load. The function that it returns ends that, and gives the faults to inject. */

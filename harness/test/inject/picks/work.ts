@@ -5,8 +5,8 @@
 import type { EdgeName, FaultPlane, RequestView } from '../../../../core/contracts/links.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
-import { type NodeCount, type SeenSeam, seamName, trialsAt, turnName } from '../../../explore/logic/index.ts';
-import { type Background, isChange, requestName } from '../../../load/journeys/quiet/background.ts';
+import { type NodeCount, type SeenSeam, seamName, trialsAt, turnName } from '../../../explore/index.ts';
+import { type Background, isChange, requestName } from '../../../load/index.ts';
 import { outcomeOf, pickableFailures } from './fail.ts';
 
 /** Returns a function that ends the watch. That returns one example of each request, sorted by name. */

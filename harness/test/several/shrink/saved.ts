@@ -4,7 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { writeSchedule } from '../../../run/stored/schedule-file.ts';
+import { writeSchedule } from '../../../run/index.ts';
 import type { Candidate } from './candidate.ts';
 import type { Tally } from './judge.ts';
 

@@ -2,9 +2,7 @@
 
 import { defined } from '../../../../core/util/defined.ts';
 import { type ResolvedConfig, suggest, UsageError } from '../../../config/index.ts';
-import { entryNamed, type Registry } from '../../../run/registry.ts';
-import { readRun, readRunSetup } from '../../../run/stored/saved-run.ts';
-import { scheduleSettings } from '../../../run/stored/schedule-file.ts';
+import { entryNamed, type Registry, readRun, readRunSetup, scheduleSettings } from '../../../run/index.ts';
 import { detectionTimes } from '../score/detection.ts';
 import type { Candidate, LengthOf } from './candidate.ts';
 

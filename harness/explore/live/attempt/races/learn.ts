@@ -1,6 +1,6 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
-import { learningCalmMs } from '../../../../run/stage/patience.ts';
+import { learningCalmMs } from '../../../../run/index.ts';
 import {
   type Answers,
   answerOf,

@@ -4,7 +4,7 @@ import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { deferred } from '../../../../../core/util/deferred.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { delayMs, pollMs, raceMs, requestWaitMs } from '../../../../run/stage/patience.ts';
+import { delayMs, pollMs, raceMs, requestWaitMs } from '../../../../run/index.ts';
 import { type Overlap, traceIn } from '../../../logic/index.ts';
 import type { Learned } from '../../learn/index.ts';
 import type { Instance } from '../../system/index.ts';

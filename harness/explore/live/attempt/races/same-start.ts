@@ -3,7 +3,7 @@
  * one run. Nor does restoring alone, since services remember things in memory. So it takes both.
  */
 import { messageOf } from '../../../../../core/util/message-of.ts';
-import type { Saved } from '../../../../targets/stores/state.ts';
+import type { Saved } from '../../../../targets/index.ts';
 import type { Change } from '../../../logic/index.ts';
 import { type ChangeLog, Halt, type Instance } from '../../system/index.ts';
 

@@ -12,9 +12,8 @@ import type { Choice, FaultAction, RequestView, SeenResponse } from '../../../..
 import { type Deferred, deferred } from '../../../../../core/util/deferred.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import type { ToldStep } from '../../../../load/journeys/host/performance.ts';
-import { requestName } from '../../../../load/journeys/quiet/background.ts';
-import { raceMs } from '../../../../run/stage/patience.ts';
+import { requestName, type ToldStep } from '../../../../load/index.ts';
+import { raceMs } from '../../../../run/index.ts';
 import { type Answers, keyOf, otherSide, type Point, type Schedule, type Side } from '../../../logic/index.ts';
 import type { Instance } from '../../system/index.ts';
 import { Story } from './story.ts';

@@ -3,8 +3,7 @@
 import type { SeenResponse } from '../../../../../core/contracts/links.ts';
 import type { PlayedSchedule } from '../../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import type { ToldStep } from '../../../../load/journeys/host/performance.ts';
-import { edgeOf, requestName, type SeenRequest } from '../../../../load/journeys/quiet/background.ts';
+import { edgeOf, requestName, type SeenRequest, type ToldStep } from '../../../../load/index.ts';
 import { type Side, stepInWords, withoutPolls } from '../../../logic/index.ts';
 import type { Instance } from '../../system/index.ts';
 

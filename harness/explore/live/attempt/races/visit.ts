@@ -2,9 +2,8 @@
 
 import type { Deliver, Delivered, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { saidIn } from '../../../../load/journeys/host/http.ts';
-import type { ToldStep } from '../../../../load/journeys/host/performance.ts';
-import { requestWaitMs } from '../../../../run/stage/patience.ts';
+import { saidIn, type ToldStep } from '../../../../load/index.ts';
+import { requestWaitMs } from '../../../../run/index.ts';
 import { type Race, type Schedule, type SeenSeam, seamName } from '../../../logic/index.ts';
 import type { Learned } from '../../learn/index.ts';
 import { toldBy } from '../../sources/index.ts';

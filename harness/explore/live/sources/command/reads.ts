@@ -1,7 +1,7 @@
 /** The reads of a command, as the proxies have seen them, and those that `--read-back` names. */
 import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { masked } from '../../../../../proxy/index.ts';
-import { frozen, type KeptRead } from '../../../../load/journeys/host/kept-reads.ts';
+import { frozen, type KeptRead } from '../../../../load/index.ts';
 import { isPageData, type SeenStep } from './steps.ts';
 
 /** `paths` may have `$SEAMPROOF_ID`. They can be read before the first step. */

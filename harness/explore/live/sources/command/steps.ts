@@ -2,9 +2,7 @@
 import type { Delivered } from '../../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { defined } from '../../../../../core/util/defined.ts';
-import type { StepOutcome } from '../../../../load/journeys/definition.ts';
-import { errorsResult } from '../../../../load/journeys/host/expected-errors.ts';
-import { isRead } from '../../../../load/journeys/is-read.ts';
+import { errorsResult, isRead, type StepOutcome } from '../../../../load/index.ts';
 import { withoutCodes } from '../../../logic/index.ts';
 import type { Customer } from '../source.ts';
 

@@ -3,7 +3,7 @@ import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { copyLabel, type TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import type { Run } from '../../../../run/run.ts';
+import type { Run } from '../../../../run/index.ts';
 import { isPageData, type Sent } from './steps.ts';
 
 const isStep = (from: string, purpose: string | undefined): boolean => from === clients && purpose === 'work';

@@ -3,7 +3,7 @@ import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { withOneNameForScripts } from '../../../../load/journeys/quiet/background.ts';
+import { withOneNameForScripts } from '../../../../load/index.ts';
 import { isDurable, type SeenSeam, seamName } from '../seams.ts';
 
 export type Side = 0 | 1;
