@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
+import { waitFor } from '../../../nemesis/wait.ts';
 import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
 import { type Background, type RunClientsOptions, runClients, type WorkloadClient } from '../../load/index.ts';
 import { type Deployment, openClient, type Run, runFiles, runOnce } from '../../run/index.ts';
@@ -26,6 +27,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   const learn = await prepareToLearn(run, deployment, background);
   const calibrated = await calibrateLoad(run, deployment);
   const fitLoad = run.fitsLoad === true && calibrated === undefined ? await prepareToFit(run) : undefined;
+  if (fitLoad !== undefined) await awaitLeader(run, deployment);
   const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
   watchCpuUnderLoad(run);
@@ -86,6 +88,11 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   }
   if (failure !== undefined) throw failure.error;
   run.evidence.throwIfLost();
+}
+
+/** On a busy machine, the first leader may lose its lease while others still start. No rate is served without one. */
+async function awaitLeader({ target, clock, limits, signal }: Run, { addresses }: Deployment): Promise<void> {
+  await waitFor(clock, async () => target.leader?.(addresses, signal), limits.healthyMs, signal);
 }
 
 /** The load first gets back the time that repeated warm-ups took. */
