@@ -32,7 +32,7 @@ const runs = {
  */
 const light = {
   maxWorkers: 2,
-  include: ['tests/*.test.ts', 'tests/protocols/**/*.test.ts', wholeRuns],
+  include: ['tests/*.test.ts', 'tests/{explore-cases,protocols}/**/*.test.ts', wholeRuns],
   exclude: [...never, ...Object.values(runs).flatMap(({ include }) => include)],
 };
 
