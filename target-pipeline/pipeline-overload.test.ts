@@ -63,6 +63,17 @@ describe('a pipeline with three times the load that it can serve', () => {
 });
 
 describe('a pipeline whose sagas wait for another service', () => {
+  it('counts no sagas as load while they pause between two rounds', async () => {
+    const pipeline = await startPipeline({ seed: 4, environment });
+    const leader = await pipeline.untilLed();
+    let requestMs = 1;
+    pipeline.world.network.planCall = (call) => (isEffect(call) ? { fate: 'request-broken' } : { requestMs });
+    await statusesOf(pipeline, 60, 20, order(pipeline, leader));
+    requestMs = 150;
+    await pipeline.world.advance(15_000);
+    expect((await pipeline.world.until(order(pipeline, leader)(60))).status).toBe(201);
+  });
+
   it('goes on accepting orders, since its own writes are quick', async () => {
     const pipeline = await startPipeline({ seed: 3, environment });
     const leader = await pipeline.untilLed();

@@ -52,6 +52,7 @@ export class Orchestrator {
   readonly #active = new Map<string, number>();
   readonly #tickets = new Tickets();
   readonly #resumedSagas = new Turns(resumedSagasMax);
+  #pausing = 0;
 
   constructor(runtime: Runtime, options: OrchestratorOptions) {
     this.#runtime = runtime;
@@ -70,6 +71,11 @@ export class Orchestrator {
   /** Number of orders that are being stored, or whose sagas are in progress. */
   inProgress(): number {
     return this.#tickets.inUse;
+  }
+
+  /** The same without the sagas that pause before their next round, and so cause no load now. */
+  working(): number {
+    return this.inProgress() - this.#pausing;
   }
 
   /**
@@ -286,7 +292,9 @@ export class Orchestrator {
   async #pause(round: number): Promise<boolean> {
     const { term } = this.#options;
     const ms = Math.min(roundPauseMs.max, roundPauseMs.first * 2 ** round) * (0.5 + this.#runtime.random.uniform());
+    this.#pausing += 1;
     await this.#runtime.timers.sleep(ms, term.signal).catch(() => undefined);
+    this.#pausing -= 1;
     return term.isValid();
   }
 }

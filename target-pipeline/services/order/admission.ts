@@ -8,6 +8,7 @@
  */
 import { createLoadShedder, requestDeadline, shedResponse } from '../../resilience/index.ts';
 import type { Counter, Runtime } from '../../runtime/port.ts';
+import type { Orchestrator } from '../../saga/index.ts';
 import type { Registers } from '../../store/index.ts';
 import { ProblemError, type RouteHandler } from '../http.ts';
 
@@ -17,8 +18,8 @@ export interface AdmissionOptions {
   readonly leaseMs: number;
 }
 
-/** Throws the refusal, unless the leader may begin this saga beside so many unfinished ones. */
-export type Admit = (saga: 'order' | 'cancellation', unfinished: number) => void;
+/** Throws the refusal, unless the leader may begin this saga beside those that it has. */
+export type Admit = (saga: 'order' | 'cancellation', sagas: Orchestrator) => void;
 
 /** Writes that take this share of the lease are slow. */
 const slowShareOfLease = 1 / 12;
@@ -36,12 +37,12 @@ export function createAdmission(runtime: Runtime, registers: Registers, options:
     const detail = `The leader is overloaded and shed this request (${reason}). Nothing was done. Retry after 1 s.`;
     throw new ProblemError({ code: 'overloaded', status: 503, detail }, { 'retry-after': '1' });
   };
-  return (saga, unfinished) => {
-    if (saga === 'order' && unfinished >= options.unfinishedMax) refuse('queue-full');
+  return (saga, sagas) => {
+    if (saga === 'order' && sagas.inProgress() >= options.unfinishedMax) refuse('queue-full');
     // The limit falls steadily as writes get slower. With a mere threshold, a burst would pass before any write is
     // slow.
     const headroom = Math.max(1, (slowShareOfLease * options.leaseMs) / registers.recentWriteMs);
-    if (unfinished >= alwaysAdmitted * headroom ** 2) refuse('slow-writes');
+    if (sagas.working() >= alwaysAdmitted * headroom ** 2) refuse('slow-writes');
   };
 }
 

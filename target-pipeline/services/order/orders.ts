@@ -136,7 +136,7 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
       });
     }
     return byLeader(request, async (leading) => {
-      admit('order', leading.orchestrator.inProgress());
+      admit('order', leading.orchestrator);
       const deadline = requestDeadline(request.headers, runtime.clock, options.requestTimeoutMs);
       // The id is derived from the key. So one change of one register both claims the key and creates the order.
       const orderId = fingerprintOf({ key }).slice(0, 20);
@@ -197,7 +197,7 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
     requireIdempotencyKey(request);
     const orderId = orderIdOf(params);
     return byLeader(request, async ({ term, orchestrator }) => {
-      admit('cancellation', orchestrator.inProgress());
+      admit('cancellation', orchestrator);
       const deadline = requestDeadline(request.headers, runtime.clock, options.requestTimeoutMs);
       const cancelled = leadership.watch(orderId, (record) => record.status === 'CANCELLED');
       try {
