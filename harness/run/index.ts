@@ -4,7 +4,7 @@
  */
 
 export { openClient, runOnce } from './clients/client.ts';
-export { type Deployment } from './deploy/index.ts';
+export type { Deployment } from './deploy/index.ts';
 export { collectLog, lastLogLines } from './deploy/logs.ts';
 export { withTwinsAsReplicas } from './deploy/twins.ts';
 export { exercise, type Use } from './exercise.ts';
@@ -14,7 +14,7 @@ export { runFaults, runOne } from './faults/fault-runner.ts';
 export { flush } from './gather/flush.ts';
 export { gather } from './gather/index.ts';
 export { trafficFilter } from './gather/traffic.ts';
-export { type ObserverSettings, type RunIo, type RunObserver } from './io.ts';
+export type { ObserverSettings, RunIo, RunObserver } from './io.ts';
 export { isCutOff, judgeCutOff, writeBeginning } from './judge/cut-off.ts';
 export { checkLimits, judge } from './judge/index.ts';
 export { type RunResult, report, reportError, writeReports } from './judge/report.ts';
@@ -25,7 +25,7 @@ export { defaultWorkloadOf, type PreparedRun, prepare, scriptedWorkloadOf } from
 export { partsWithoutEffect } from './prepare/without-effect.ts';
 export type { Registry } from './registry.ts';
 export { entryNamed } from './registry.ts';
-export { type Remark } from './remarks.ts';
+export type { Remark } from './remarks.ts';
 export { openRun, type Run, type RunPlace, runLimits } from './run.ts';
 export { maskedResults, secretsOf } from './secrets.ts';
 export { pendingWorkIn, settle } from './settle/index.ts';
@@ -49,7 +49,7 @@ export {
   raceMs,
   requestWaitMs,
 } from './stage/patience.ts';
-export { type Clock, type Settler, type Waited } from './stage/settle.ts';
+export type { Clock, Settler, Waited } from './stage/settle.ts';
 export { migratedExploration } from './stored/earlier-explorations.ts';
 export { isLongRun, runFiles } from './stored/files.ts';
 export { readRunOutline } from './stored/outline.ts';

@@ -57,9 +57,11 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     case 'invalid':
       return { ...common, headline: firstSentence(shortenIds(verdict.summary)) };
     case 'unknown': {
-      if (input.run.busyMachine !== undefined) return { ...common, headline: upperFirst(input.run.busyMachine) };
       const open = results.find(([, result]) => result.verdict === 'unknown')?.[1];
-      return { ...common, headline: firstSentence(shortenIds(open?.summary ?? verdict.summary)) };
+      const headline = firstSentence(shortenIds(open?.summary ?? verdict.summary));
+      // The machine is only the likely cause, so what the checker lacked stands right below.
+      if (input.run.busyMachine === undefined) return { ...common, headline };
+      return { ...common, headline: upperFirst(input.run.busyMachine), explanation: `${headline}.` };
     }
     case 'valid':
       return {

@@ -17,6 +17,7 @@ describe('the machine', () => {
 
   it('is not named for a short disturbance, or for a target that uses up the CPUs itself', () => {
     expect(blame({ cpuUnderLoad: samples(0.8, 0, 0, 0, 0) })).toBeUndefined();
+    expect(blame({ cpuUnderLoad: samples(0.8) }, { attach: 'shop' })).toBeUndefined();
     expect(blame({})).toBeUndefined();
   });
 

@@ -11,6 +11,8 @@ export function blameMachine({
   workload,
   seen,
 }: Pick<Run, 'config' | 'workload' | 'seen'>): string | undefined {
+  // The CPU time of nodes that the run has not started would count as that of other processes.
+  if (config.attach !== undefined) return undefined;
   const cause = starvationOf(seen) ?? slownessOf(seen);
   if (cause === undefined) return undefined;
   const rate = seen.ratePerSecond ?? seen.fitted?.ratePerSecond ?? config.rate ?? workload.defaults.ratePerSecond;

@@ -41,5 +41,7 @@ export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement>
     ...(seen.leftovers.length > 0 ? [exitCodes.leftovers.code] : []),
   ]);
   const wentBadly = verdict.verdict === 'unknown' || doubt !== undefined || thresholds.some(({ crossed }) => crossed);
-  return { verdict, thresholds, exitCode, ...defined({ busyMachine: wentBadly ? blameMachine(run) : undefined }) };
+  // No machine excuses a violation, and a run that was stopped has its reason.
+  const needsCause = wentBadly && verdict.verdict !== 'invalid' && !run.signal.aborted;
+  return { verdict, thresholds, exitCode, ...defined({ busyMachine: needsCause ? blameMachine(run) : undefined }) };
 }

@@ -35,10 +35,11 @@ it('lets the warm-up lower only the default rate of the reference pipeline', asy
   const kept = await Promise.all([
     prepareRun({ ...config, rate: 30 }, registry),
     prepareRun({ ...config, bug: 'no-jitter' }, registry),
+    prepareRun({ ...config, thresholds: ['latency.p99<1s'] }, registry),
     prepareRun(config, registry, plan),
     prepare('registers', readAndWrite),
   ]);
-  expect(kept.map((one) => one.fitsLoad)).toEqual([false, false, false, false]);
+  expect(kept.map((one) => one.fitsLoad)).toEqual([false, false, false, false, false]);
 });
 
 it.each([

@@ -49,11 +49,13 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
 }
 
 /**
- * A schedule repeats an earlier run, so it keeps that run's load. With a seeded bug, the bug may be why operations
- * fail, and a lower rate could hide it.
+ * Anything else may be why operations are not served, or is meant for the usual rate: a lower one could hide a seeded
+ * bug, or let a threshold pass.
  */
-function hasOurDefaultLoad({ target, rate, schedule, bug }: ResolvedConfig): boolean {
-  return !isTargetFile(target) && rate === undefined && schedule === undefined && bug === undefined;
+function hasOurDefaultLoad(config: ResolvedConfig): boolean {
+  const { target, rate, concurrency, opDeadlineMs, schedule, bug, thresholds } = config;
+  const given = [rate, concurrency, opDeadlineMs, schedule, bug, thresholds[0]];
+  return !isTargetFile(target) && given.every((setting) => setting === undefined);
 }
 
 /** Where a function returns the nodes, only now is it known which roles there are. */
