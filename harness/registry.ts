@@ -1,6 +1,6 @@
 /**
- * Everything that has a name, one line each, in the order that lists and reports show. Only this file and `exports/`
- * know all domains.
+ * Everything that has a name, one line each, in the order that lists and reports show. Only this file and
+ * `api/exports/` know all domains.
  */
 
 import { everyChecker } from '../checkers/every-checker.ts';

@@ -1,23 +1,6 @@
 /** `harness explore`. `logic/` plans and judges, and touches no system. `live/` makes the attempts on one. */
 
-export {
-  codeSource,
-  commandFor,
-  connect,
-  type FirstLane,
-  Instance,
-  type Journal,
-  type LanePart,
-  logIn,
-  missingReaders,
-  type OtherLanes,
-  openJournal,
-  publish,
-  readJournal,
-  refuseWithoutReaders,
-  runExploration,
-  wireExploration,
-} from './live/index.ts';
+export * from './live/index.ts';
 export {
   addRuling,
   canRejudge,

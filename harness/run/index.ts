@@ -42,14 +42,13 @@ export {
   learningCalmMs,
   lookPauseMs,
   noteAfterMs,
-  parkAfterMs,
   patienceMsOf,
   pollMs,
   proofWaitMs,
   raceMs,
   requestWaitMs,
 } from './stage/patience.ts';
-export type { Clock, Settler, Waited } from './stage/settle.ts';
+export type { Clock, HorizonWait, Settler, Waited } from './stage/settle.ts';
 export { migratedExploration } from './stored/earlier-explorations.ts';
 export { isLongRun, runFiles } from './stored/files.ts';
 export { readRunOutline } from './stored/outline.ts';

@@ -81,7 +81,7 @@ export async function runExploration(
   let { claims } = options;
   const phasesMs: Record<string, number> = {};
   const observer = io.observe(
-    { ...config, describe: () => progressOf(recorder.log, options, clock.now() / 1e6, others?.count ?? 1) },
+    { ...config, describe: () => progressOf(recorder, options, others?.count ?? 1) },
     clock.now,
   );
   // Each trial would print its fault and its phases.
@@ -112,7 +112,7 @@ export async function runExploration(
   }
   const { only, skip, shard } = options;
   const joined: Entry = { is: 'joined', atMs: 0, choice: { only, skip, shard }, gaps: [] };
-  const { recorder, runner, explore }: WiredExploration = wireExploration({
+  const { recorder, instances, explore }: WiredExploration = wireExploration({
     options: {
       ...options,
       ages,
@@ -208,7 +208,7 @@ export async function runExploration(
     ...prepared.registry.checkers.flatMap((one) =>
       registry.checkers.includes(one) ? [] : `only \`harness test\` asks the checker ${one.name}`,
     ),
-    ...(runner.starts > 1 ? [`the system was started ${runner.starts} times`] : []),
+    ...(instances.starts > 1 ? [`the system was started ${instances.starts} times`] : []),
   ];
   for (const text of notices) recorder.notice(text);
   recorder.add({ is: 'ended', ...defined({ unused }), phasesMs });
@@ -216,7 +216,7 @@ export async function runExploration(
   const ofOthers: Log = isShared ? [...parts.flatMap((part) => seenFrom(recorder.log, part)), joined] : [];
   journal(ofOthers);
   const exploration = explorationOf([...recorder.log, ...ofOthers]);
-  return publish(run, exploration, io, [...runner.leftovers, ...(others?.leftovers ?? [])]);
+  return publish(run, exploration, io, [...instances.leftovers, ...(others?.leftovers ?? [])]);
 }
 
 const isWhole = ({ only, skip, shard }: ExploreSettings['options']): boolean =>

@@ -3,13 +3,13 @@
 import type { Trial } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import { AttemptRunner, type AttemptRunnerOptions } from './attempt/index.ts';
+import { Instances, type InstancesOptions } from './attempt/index.ts';
 import { Recorder, type RecorderOptions } from './record/index.ts';
 import { Halt } from './system/index.ts';
-import { Explorer, type ExplorerOptions, type Repeat } from './trials/index.ts';
+import { type ExplorerOptions, exploreLane, type Repeat } from './trials/index.ts';
 
 export interface Wiring
-  extends Pick<AttemptRunnerOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons'>,
+  extends Pick<InstancesOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons'>,
     Partial<Pick<RecorderOptions, 'note' | 'onEntry'>> {
   readonly options: ExplorerOptions;
   readonly horizonMs: number;
@@ -21,7 +21,7 @@ export interface Wiring
 
 export interface WiredExploration {
   readonly recorder: Recorder;
-  readonly runner: AttemptRunner;
+  readonly instances: Instances;
   /** Resolves with `false` if no further trial could be judged. A doubt then says why. */
   explore(): Promise<boolean>;
 }
@@ -29,7 +29,7 @@ export interface WiredExploration {
 const nothing = (): void => undefined;
 
 export function wireExploration({ options, horizonMs, commit, done = [], ...wiring }: Wiring): WiredExploration {
-  const { rulings, source, canReset, start, repeat, lessons, note = nothing, onEntry = nothing } = wiring;
+  const { rulings, repeat, note = nothing, onEntry = nothing } = wiring;
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
   const { ignored, rejected } = rulings;
   const recorder = new Recorder({ note, onEntry, nowMs: () => msOf(clock.now()) });
@@ -41,27 +41,18 @@ export function wireExploration({ options, horizonMs, commit, done = [], ...wiri
     settings: { horizonMs, acceptFile, ignored, rejected, ...defined({ shards, commit }) },
     held,
   });
-  const runner = new AttemptRunner({
-    rulings,
-    source,
-    canReset,
-    start,
-    ages,
-    recorder,
-    lessons,
-    comparesLibraries: compareLibraries,
-  });
+  const instances = new Instances({ ...wiring, ages, recorder, comparesLibraries: compareLibraries });
   async function explore(): Promise<boolean> {
     try {
-      await new Explorer(runner, options, repeat).explore();
+      await exploreLane(instances, options, repeat);
       return true;
     } catch (error) {
       if (!(error instanceof Halt)) throw error;
       recorder.doubt(error.message);
       return false;
     } finally {
-      recorder.add({ is: 'closed', notCompared: runner.notCompared });
+      recorder.add({ is: 'closed', notCompared: instances.notCompared });
     }
   }
-  return { recorder, runner, explore };
+  return { recorder, instances, explore };
 }

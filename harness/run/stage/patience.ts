@@ -12,9 +12,6 @@ export const lookPauseMs = { first: 50, max: 200 };
 /** What is still wrong after this time without a change is shown to the user, while the wait goes on. */
 export const noteAfterMs = 3000;
 
-/** Most retries come within this time, so an attempt that is parked later is rarely sent back. */
-export const parkAfterMs = 500;
-
 /**
  * However short the horizon is, a loss is looked at once more this long after its confirmation began. Our own kills end
  * timers in memory, so only then can a retry show that is a few seconds beyond the horizon.

@@ -1,6 +1,12 @@
-/** One visit under a failure or in a race, from arming the fault until the ending is clear. */
+/** One customer's journey under a failure or in a race, until its ending is clear. Begin with `attempt.ts`. */
 
-export { AttemptRunner, type AttemptRunnerOptions } from './attempt-runner.ts';
-export { DataLost } from './between.ts';
+export { makeAttempt } from './attempt.ts';
+export { recordEnds, recordLateEnds } from './ends.ts';
+export { Instances, type InstancesOptions } from './instances.ts';
+export { DataLost } from './kinds/between.ts';
+export { kindOf } from './kinds/index.ts';
+export { readLateChanges } from './late.ts';
 export { CheckBrokenForGood, RaceLearner } from './races/learn.ts';
-export { type Attempt, type AttemptContext, type Outcome, type TrialAttempt, watchKey } from './types.ts';
+export { ReadControl } from './read-control.ts';
+export { RestartControl } from './restarts.ts';
+export * from './types.ts';

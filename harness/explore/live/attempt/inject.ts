@@ -1,4 +1,4 @@
-/** The first half of an attempt: arm its failures, let the customer visit, heal. */
+/** A visit under failures: arm them, let the customer make the journey, heal. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
@@ -12,6 +12,8 @@ export interface Injected {
   readonly visit: Visit;
   /** Why a failure had no effect. Absent: all reached their seams. */
   readonly missed?: string;
+  /** Why an expected ending would show nothing. */
+  readonly missedIfExpected?: string;
   /** Why the two sides of a race did not meet, or there was nothing to close. Another try would end alike. */
   readonly apart?: string;
   readonly story?: Story;

@@ -14,7 +14,7 @@ export function recordLate({ masks, recorder }: AttemptContext, all: readonly La
     const attempt = owner?.trial && {
       trial: owner.trial.name,
       retries: owner.retries,
-      beganMs: owner.beganMs ?? 0,
+      attempt: owner.number ?? 0,
       isDoubleClick: owner.trial.schedule?.race.repeated !== undefined,
     };
     recorder.add({
@@ -27,4 +27,10 @@ export function recordLate({ masks, recorder }: AttemptContext, all: readonly La
       ...defined({ journey: owner?.learned.name, owner: attempt }),
     });
   }
+}
+
+/** Records what has changed since the last attempt, with no customer. */
+export async function readLateChanges(context: AttemptContext): Promise<void> {
+  const { changeLog } = context;
+  recordLate(context, changeLog.asLate(await changeLog.take()));
 }

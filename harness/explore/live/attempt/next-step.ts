@@ -1,6 +1,6 @@
 /**
- * Decides after each look whether an attempt is over. Quiet is not done, and to wait out the longest timer each time
- * would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait, or park.
+ * Decides after each look whether an attempt is over. A quiet system may still have timers, but to wait for them each
+ * time would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait.
  */
 
 import { noteAfterMs, type Waited } from '../../../run/index.ts';
@@ -25,12 +25,10 @@ export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'
   readonly mayAge: boolean;
   /** The same ending has outlasted a horizon in an earlier attempt. */
   readonly isKnownToLast: boolean;
-  /** Its horizon may run beside the next attempts. */
-  readonly mayPark: boolean;
 }
 
 /** `lasted`: done, after the state has stayed as it is for long enough. */
-export type NextStep = 'done' | 'lasted' | 'park' | 'look again' | 'age' | 'wait';
+export type NextStep = 'done' | 'lasted' | 'look again' | 'age' | 'wait';
 
 export function nextStep(look: Look): NextStep {
   if (look.isBusy) return 'done';
@@ -41,7 +39,6 @@ export function nextStep(look: Look): NextStep {
   if (!mayStillChange(look.finding)) return look.mayHaveLateWork && !look.isHorizonOver ? 'wait' : 'done';
   if (look.mayAge) return 'age';
   if (look.isHorizonOver) return 'lasted';
-  if (look.mayPark) return 'park';
   return look.isKnownToLast && look.calmMs >= noteAfterMs ? 'lasted' : 'wait';
 }
 

@@ -4,21 +4,16 @@
  */
 
 import { lookPauseMs, noteAfterMs } from '../../../run/index.ts';
-import type { Assessment, Observation } from '../../logic/index.ts';
+import type { Assessment } from '../../logic/index.ts';
 import { namesOf, type Readings, type UsualReads } from '../learn/index.ts';
 import type { Reads } from '../sources/index.ts';
 import type { LateChange } from '../system/index.ts';
-import type { Attempt, AttemptContext, Outcome } from './types.ts';
-
-export interface WithReads extends Outcome {
-  /** Absent: nothing was read back, or it shows nothing that the stores don't. */
-  readonly oddReadings?: Readings;
-}
+import type { Assessed, Attempt, AttemptContext, Outcome } from './types.ts';
 
 /** The first read may start a refresh of the cache, and each connection of a pool may be broken. */
 const triesLeast = { usual: 3, failing: 12 };
 
-export async function readBack(context: AttemptContext, attempt: Attempt, outcome: Outcome): Promise<WithReads> {
+export async function readBack(context: AttemptContext, attempt: Attempt, outcome: Outcome): Promise<Outcome> {
   const { activity } = context.instance.system.settler;
   const { visit, seen, compared, missed, mistake } = outcome;
   const usual = attempt.learned.reads?.usual;
@@ -31,17 +26,13 @@ export async function readBack(context: AttemptContext, attempt: Attempt, outcom
   const hasCausedWork = activity.changesWhileReading > changesWhileReading;
   if (hasCausedWork) activity.markChanged();
   const mayHaveChanged = hasCausedWork || usual.changed.size > 0;
-  const late = mayHaveChanged ? await changesAfter(context, usual, { ...attempt, beganMs: outcome.beganMs }) : [];
+  const late = mayHaveChanged ? await changesAfter(context, usual, attempt) : [];
   const assessed = assessWith(context, outcome, usual, readings);
   return {
     ...withAssessment(outcome, assessed),
     late: [...outcome.late, ...late],
     ...(isNews(assessed, outcome) && { oddReadings: readings }),
   };
-}
-
-export interface Assessed extends Assessment {
-  readonly seen: Observation;
 }
 
 export function assessWith(
@@ -102,8 +93,7 @@ async function changesAfter(
   const { settler, clock } = instance.system;
   await settler.activity.outlastEchoes();
   await instance.settle();
-  const changes = await changeLog.read();
-  changeLog.close();
+  const changes = await changeLog.take();
   return changes
     .filter((change) =>
       oracle

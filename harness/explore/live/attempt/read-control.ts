@@ -4,29 +4,23 @@
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { type OddRead, statusField, tableOfRead } from '../../logic/index.ts';
+import type { Learned } from '../learn/index.ts';
 import type { NodeEnd } from '../system/index.ts';
-import { recordLate } from './late.ts';
-import { assessWith, readBack, type WithReads, withAssessment } from './read-back.ts';
-import type { Attempt, AttemptContext, Outcome } from './types.ts';
+import { readLateChanges, recordLate } from './late.ts';
+import { assessWith, readBack, withAssessment } from './read-back.ts';
+import type { AttemptContext, Outcome } from './types.ts';
 
 export class ReadControl {
   /** By journey and role. Each restart is tried once. */
   readonly #restarted = new Set<string>();
 
-  /** `ends`: those during the trial. Resolves with its outcome, without what the control's reads show too. */
-  async run(
-    context: AttemptContext,
-    { learned }: Attempt,
-    outcome: WithReads,
-    ends: readonly NodeEnd[],
-    make: (attempt: Attempt) => Promise<Outcome>,
-  ): Promise<Outcome> {
+  /** `served`: a customer without faults after the trial. Resolves with the trial's outcome, without what both read. */
+  async compare(context: AttemptContext, learned: Learned, outcome: Outcome, served: Outcome): Promise<Outcome> {
     const usual = learned.reads?.usual;
     if (usual === undefined || outcome.oddReadings === undefined) return outcome;
-    const attempt = { learned, retries: false };
-    const served = await make(attempt);
+    const attempt = { purpose: 'control', learned, retries: false } as const;
     if (served.compared.told !== 'success') return outcome;
-    const hasRestarted = await this.#restart(context, learned.name, ends);
+    const hasRestarted = await this.#restart(context, learned.name, outcome.ends);
     const { oddReadings = [], oddReads = [], late } = await readBack(context, attempt, { ...served, late: [] });
     recordLate(context, late);
     // A read that fails for everybody is harm.
@@ -37,7 +31,7 @@ export class ReadControl {
 
   /** Resolves with whether there was a node to restart. */
   async #restart(context: AttemptContext, journey: string, ends: readonly NodeEnd[]): Promise<boolean> {
-    const { instance, changeLog } = context;
+    const { instance } = context;
     const keyOf = (node: string): string => `${journey} ${instance.roleOf(node)}`;
     const killed = new Set(ends.flatMap(({ node, how }) => (how === 'killed' ? node : [])));
     const nodes = [...killed].filter((node) => !this.#restarted.has(keyOf(node)));
@@ -47,8 +41,7 @@ export class ReadControl {
       await instance.system.stop(node);
     }
     await instance.settle();
-    recordLate(context, changeLog.asLate(await changeLog.read()));
-    changeLog.close();
+    await readLateChanges(context);
     return true;
   }
 }

@@ -6,13 +6,23 @@
 
 import type { Change } from '../../logic/index.ts';
 import { carriesId, type NodeEnd } from '../system/index.ts';
-import type { AttemptContext } from './types.ts';
+import { recordLate } from './late.ts';
+import type { AttemptContext, Outcome } from './types.ts';
 
 export class RestartControl {
   readonly #roles = new Set<string>();
 
+  /** Resolves with whether a restart explains some changes of this attempt. They are not compared from then on. */
+  async learnsFrom(context: AttemptContext, { ends, changes }: Outcome): Promise<boolean> {
+    let hasLearned = false;
+    for (const node of this.#suspects(context, ends, changes))
+      if (await context.recorder.timesheet.during('control', () => this.#restart(context, node, changes)))
+        hasLearned = true;
+    return hasLearned;
+  }
+
   /** The nodes whose restart may explain some of these changes. Each role is tried once. */
-  suspects(context: AttemptContext, ends: readonly NodeEnd[], changes: readonly Change[]): readonly string[] {
+  #suspects(context: AttemptContext, ends: readonly NodeEnd[], changes: readonly Change[]): readonly string[] {
     const { instance } = context;
     const { state, isAttached, restartsSlowly } = instance.system;
     if (!changes.some((change) => mayBeOfStart(context, change))) return [];
@@ -25,23 +35,19 @@ export class RestartControl {
     });
   }
 
-  /** `seen`: the changes of the trial. Resolves with whether it has learned something, and with the other changes. */
-  async run(
-    context: AttemptContext,
-    node: string,
-    seen: readonly Change[],
-  ): Promise<{ readonly hasLearned: boolean; readonly others: readonly Change[] }> {
+  /** `seen`: the changes of the trial. */
+  async #restart(context: AttemptContext, node: string, seen: readonly Change[]): Promise<boolean> {
     const { instance, changeLog } = context;
     await instance.system.kill(node);
     await instance.settle();
-    const changes = await changeLog.read();
-    changeLog.close();
+    const changes = await changeLog.take();
     const own = changes.filter(
       (change) => mayBeOfStart(context, change) && seen.some(({ table }) => table === change.table),
     );
     for (const change of own)
       changeLog.idle.learn(change, `a start of ${instance.roleOf(node)} changes it`, 'at a start');
-    return { hasLearned: own.length > 0, others: changeLog.idle.without(changes) };
+    recordLate(context, changeLog.asLate(changeLog.idle.without(changes)));
+    return own.length > 0;
   }
 }
 

@@ -1,4 +1,5 @@
 /** What an attempt is given, and what it yields. */
+import assert from 'node:assert';
 import type { Subject } from '../../../../core/evidence/journeys.ts';
 import type {
   Assessment,
@@ -8,21 +9,22 @@ import type {
   Masks,
   Observation,
   Oracle,
+  Order,
   PlannedTrial,
   Race,
   Rulings,
   Schedule,
   SeenSeam,
 } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
+import type { Learned, Readings } from '../learn/index.ts';
 import type { Recorder } from '../record/index.ts';
-import type { JourneySource } from '../sources/index.ts';
-import type { ChangeLog, Instance, LateChange } from '../system/index.ts';
+import type { JourneySource, Visit } from '../sources/index.ts';
+import type { ChangeLog, Instance, LateChange, NodeEnd } from '../system/index.ts';
 import type { Injected } from './inject.ts';
 import type { SameStart } from './races/same-start.ts';
-import type { Orders } from './races/serial-orders.ts';
 
 export interface Attempt {
+  readonly purpose: Entry<'attempted'>['purpose'];
   readonly learned: Learned;
   /** Absent: without faults. */
   readonly trial?: PlannedTrial;
@@ -35,18 +37,21 @@ export interface Attempt {
    */
   readonly mode?: 'watched' | 'left alone';
   readonly watchMs?: number;
-  /** Absent: its trial never may. */
-  readonly mayPark?: boolean | undefined;
   /** It only prepares the attempt that counts. */
   readonly isUnjudged?: boolean;
-  /** Once it is over, and owns what it has made. */
-  readonly beganMs?: number;
+  /** Once it has begun. */
+  readonly number?: number;
 }
 
+export type NumberedAttempt = Attempt & { readonly number: number };
 export type TrialAttempt = Attempt & { readonly trial: PlannedTrial };
 
-export interface Outcome extends Injected, Assessment {
+export interface Assessed extends Assessment {
   readonly seen: Observation;
+}
+
+export interface Outcome extends Injected, Assessed {
+  readonly number: number;
   readonly beganMs: number;
   readonly endedMs: number;
   /** The user's own code went wrong, so the ending says nothing. */
@@ -56,17 +61,46 @@ export interface Outcome extends Injected, Assessment {
   readonly hasAged: boolean;
   /** The ending has stayed for a whole horizon, without ageing. */
   readonly wasWatched: boolean;
-  /** It has not stayed for a horizon yet. */
-  readonly isParked: boolean;
-  /** See `observed` of the log. */
-  readonly parking: Entry<'observed'>['parking'];
-  /** It has seen a change that may be the work of a parked attempt, and that is not among `late`. */
-  readonly mayHaveStirred: boolean;
+  /** `finding` also has what reading back has shown. */
+  readonly findingInStores: Finding | undefined;
+  /** Absent: nothing was read back, or it shows nothing that the stores don't. */
+  readonly oddReadings?: Readings;
+  /** The nodes that have ended during it. */
+  readonly ends: readonly NodeEnd[];
   readonly seams: readonly SeenSeam[];
   readonly late: readonly LateChange<Attempt>[];
   readonly subject: Subject;
   /** Later customers were served, but left a state that is only to review. */
   readonly laterDifference?: string;
+}
+
+/** `reset` stops the system, and the next attempt starts a new one. */
+export type Action = Attempt | 'reset';
+
+/**
+ * Work that needs attempts or resets. It can't make them itself, but yields each to the loop in `trials/explorer.ts`.
+ */
+export type Task<Result = void> = AsyncGenerator<Action, Result, Outcome | undefined>;
+
+export async function* outcomeOf(attempt: Attempt): Task<Outcome> {
+  const outcome = yield attempt;
+  assert(outcome !== undefined, 'every attempt has an outcome');
+  return outcome;
+}
+
+/** What is learned of a race. */
+export interface Orders {
+  readonly all: readonly Order[];
+  /** Those of the journey, and what its second actor adds to them. */
+  readonly masks: Masks;
+  /** What varies among its serial runs, and is not compared. */
+  readonly varying: readonly string[];
+  /** The columns in which each new row gets the next number. */
+  readonly numbered: ReadonlyMap<string, number>;
+  /** What the customer is told before a request that is sent twice. A webhook may come at another step each time. */
+  readonly setUp: string;
+  /** A check that expects one click says nothing about two. */
+  readonly hasCheck: boolean;
 }
 
 export interface AttemptContext {
@@ -85,6 +119,8 @@ export interface AttemptContext {
   readonly lasting: Set<string>;
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
   readonly watched: ReadonlySet<string>;
+  /** The journey's checks that have held on this instance. */
+  readonly heldChecks: Map<Attempt, NonNullable<Visit['recheck']>>;
   readonly recorder: Recorder;
 }
 

@@ -5,7 +5,7 @@ import type { ToldStep } from '../../../load/index.ts';
 import { isBrokenStep, learningCalmMs } from '../../../run/index.ts';
 import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withNames } from '../../logic/index.ts';
 import type { Reads, Visit } from '../sources/index.ts';
-import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
+import { type ChangeLog, type Instance, Unrepeatable } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { lookAfterEachWrite } from './path.ts';
 
@@ -101,7 +101,7 @@ export async function runClean(
     if (mode === 'cold') context.onFirstVisit?.(visit);
     const problem = await problemOf(instance, visit, mode);
     if (problem !== undefined)
-      throw new Halt('not-repeatable', `${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
+      throw new Unrepeatable(`${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
     await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
     await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
     const { changedAt } = settler.activity;
@@ -113,8 +113,7 @@ export async function runClean(
     instance.names.run = undefined;
     await stopLooking?.();
   }
-  const changes = await changeLog.read(visit.ids);
-  changeLog.close();
+  const changes = await changeLog.take(visit.ids);
   const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
   return {
     visit,
@@ -177,7 +176,6 @@ export async function awaitCalm(instance: Instance, calmMs: number): Promise<voi
 export async function forgetLastRun({ instance, changeLog }: LearningContext): Promise<boolean> {
   if (instance.system.standIns.mistakes.length + instance.crashes.length > 0 || (await instance.settle())) return false;
   await awaitCalm(instance, learningCalmMs.cold);
-  await changeLog.read();
-  changeLog.close();
+  await changeLog.take();
   return true;
 }

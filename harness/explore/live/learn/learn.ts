@@ -21,7 +21,7 @@ import {
   withoutPolls,
   writesAfterAnswers,
 } from '../../logic/index.ts';
-import { Halt, type IdleChanges, isUnrepeatable } from '../system/index.ts';
+import { type IdleChanges, isUnrepeatable, Unrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
@@ -90,7 +90,7 @@ interface JourneyRuns extends FaultFreeRuns {
 /** A run that begins just after a slow poller has come waits longest, and those of `learn` begin a little later. */
 export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 : 1.25 * pauseMs + 1000);
 
-/** A journey that fails or varies is dropped. Throws a `Halt` if none is left. */
+/** A journey that fails or varies is dropped. Throws `Unrepeatable` if none is left. */
 export async function learn(context: LearningContext, names: readonly string[]): Promise<Learning> {
   const { instance, masks } = context;
   const doubts: string[] = [];
@@ -99,7 +99,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
     name,
     warmUp: await runClean(context, name, 'cold'),
   }));
-  if (warm.length === 0) throw new Halt('not-repeatable', doubts.join('; '));
+  if (warm.length === 0) throw new Unrepeatable(doubts.join('; '));
   // Late work belongs to the warm-up.
   instance.names.run = 'warm-up';
   const watched = await watchHorizon(
@@ -130,7 +130,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
     reads: await learnReads(context, runs),
   }));
   if (steady.length + racing.size === 0)
-    throw new Halt('not-repeatable', doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
+    throw new Unrepeatable(doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const journeys = steady.map((runs) => learnedFrom(runs, masks));
   const ofJourneys = steady.map(({ plain, lateness }, at): Lesson => {
@@ -180,7 +180,7 @@ async function withEach<Given, Made>(
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       doubts.push(error.message);
-      if (!(await forgetLastRun(context))) throw new Halt('not-repeatable', doubts.join('; '));
+      if (!(await forgetLastRun(context))) throw new Unrepeatable(doubts.join('; '));
     }
   }
   return made;
@@ -200,7 +200,7 @@ async function runWithoutFaults(
   const runPlain = async (first?: CleanRun): Promise<CleanRun> => {
     const run = await runClean(context, name, 'plain', lateness);
     const problem = whyOdd(name, run, warmUp, first ?? run);
-    if (problem !== undefined) throw new Halt('not-repeatable', problem);
+    if (problem !== undefined) throw new Unrepeatable(problem);
     return run;
   };
   const first = await runPlain();
@@ -227,8 +227,7 @@ function refuseTurnedAway(
   const [first] = steps;
   if (failedExit === undefined || first === undefined || masks.effectsOf(changes).length > 0) return;
   if (steps.every(({ outcome }) => outcome === 'refused'))
-    throw new Halt(
-      'not-repeatable',
+    throw new Unrepeatable(
       `${name} is refused at every step without faults, first at ${stepInWords(first)}: ${firstError}`,
     );
 }

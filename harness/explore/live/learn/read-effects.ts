@@ -25,8 +25,7 @@ export async function changesBy(
     activity.markChanged();
     await awaitCalm(instance, learningCalmMs.warm);
   });
-  const changes = await changeLog.read();
-  changeLog.close();
+  const changes = await changeLog.take();
   return changes;
 }
 
@@ -90,8 +89,7 @@ export async function learnLateCounts({ instance, changeLog, masks }: LearningCo
   const { settler, clock, signal } = instance.system;
   await settler.outlastTimers(clock.now(), signal);
   await instance.settle();
-  const changes = masks.compared(await changeLog.read()).filter(({ is }) => is === 'changed');
-  changeLog.close();
+  const changes = masks.compared(await changeLog.take()).filter(({ is }) => is === 'changed');
   const names = [...new Set(changes.flatMap(namesOf))].filter((name) => !masks.isWritten(name) && !masks.isNamed(name));
   masks.leaveOut(names);
   return names;

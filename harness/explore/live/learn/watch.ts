@@ -67,8 +67,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
     await clock.sleep(Math.min(leftMs(), horizonMs / looksInHorizon), signal);
     const at = clock.now();
-    const changes = await changeLog.read();
-    changeLog.close();
+    const changes = await changeLog.take();
     looks.push({ from, changes });
     from = at;
     if (changes.some(isOwn)) ownAt = at;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { migratedExploration } from '../../../run/stored/earlier-explorations.ts';
 import { readRulings } from '../../logic/oracle/judge.ts';
@@ -6,7 +6,7 @@ import { explorationOf } from '../../logic/verdict/exploration.ts';
 import type { Entry } from '../../logic/verdict/log.ts';
 import { plainShop } from '../test-support/blueprints.ts';
 import { exploreSimulated } from '../test-support/index.ts';
-import { logOf } from './earlier-logs.ts';
+import { logIn, logOf } from './earlier-logs.ts';
 
 /** As the first release of `explore` has stored a shard. */
 const stored = (...whys: (string | undefined)[]): Exploration => ({
@@ -51,3 +51,48 @@ it.each([false, true])(
     expect(explorationOf(logOf(found, []))).toEqual(found);
   },
 );
+
+describe('a log in which times stand for attempts', () => {
+  const of = (trial: string, beganMs: number) => ({ trial, retries: false, beganMs });
+  const observed = (trial: string, beganMs: number, id?: string) => ({
+    is: 'observed',
+    ...of(trial, beganMs),
+    atMs: beganMs + 5,
+    suspects: [],
+    ...(id && { ending: { id, kind: 'lost', trial }, parkedAtMs: beganMs + 5 }),
+  });
+  const began = { is: 'began', atMs: 0, settings: { horizonMs: 10, acceptFile: '' }, held: [] };
+  const endingsOf = (lines: readonly object[]) =>
+    explorationOf(logIn('', lines)).endings.map(({ id, isConfirmed }) => [id, isConfirmed]);
+
+  it('keeps its confirmations and withdrawals', () => {
+    const lines = [
+      began,
+      observed('a', 10.5, 'confirmed'),
+      observed('a', 20.5, 'confirmed'),
+      { is: 'checked', atMs: 29, check: { is: 'confirmation', of: of('a', 10.5) }, again: 20.5 },
+      observed('b', 30, 'withdrawn'),
+      observed('c', 40, 'open'),
+      { is: 'withdrawn', atMs: 50, attempts: [30] },
+    ];
+    expect(endingsOf(lines)).toEqual([
+      ['confirmed', true],
+      ['open', undefined],
+    ]);
+  });
+
+  it('loses the parked attempts that were sent back, but only in their own lane', () => {
+    const lines = [
+      began,
+      observed('a', 10, 'lasting'),
+      observed('b', 20, 'sent back'),
+      { is: 'late', atMs: 30, owner: of('b', 20) },
+      { is: 'sent back', atMs: 40, fromMs: 20, trials: ['b'] },
+      observed('b', 50),
+      began,
+      observed('c', 20, 'of another lane'),
+    ];
+    expect(endingsOf(lines).map(([id]) => id)).toEqual(['lasting', 'of another lane']);
+    expect(logIn('', lines).map(({ is }) => is)).not.toContain('late');
+  });
+});

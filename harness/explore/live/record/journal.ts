@@ -22,10 +22,10 @@ export function openJournal(
   { config, options }: Omit<ExploreSettings, 'done'>,
   secrets = secretsOf(config),
 ): (entries: Log) => void {
-  const append = (values: readonly object[]): void =>
-    appendFileSync(path.join(directory, runFiles.trials), values.map((value) => `${JSON.stringify(value)}\n`).join(''));
-  append([maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets)]);
-  return (entries) => append(secrets.shown(entries));
+  const append = (value: object): void =>
+    appendFileSync(path.join(directory, runFiles.trials), `${JSON.stringify(value)}\n`);
+  append(maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets));
+  return (entries) => secrets.shown(entries).forEach(append);
 }
 
 export interface Journal extends Omit<ExploreSettings, 'done'> {

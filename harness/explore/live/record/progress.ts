@@ -9,23 +9,20 @@ import {
   explorationOf,
   type Log,
   standingIn,
-  toSendBack,
   waitingIn,
 } from '../../logic/index.ts';
+import type { Recorder } from './recorder.ts';
 
-export function progressOf(
-  log: Log,
-  { budgetMs }: ExploreOptions,
-  elapsedMs: number,
-  lanes: number,
-): readonly string[] {
+export function progressOf(recorder: Recorder, { budgetMs }: ExploreOptions, lanes: number): readonly string[] {
+  const { log, nowMs, timesheet } = recorder;
   if (entriesOf(log, 'planned').length === 0) return [];
   const { total, done, more, leftMs } = estimateIn(log);
   const isOver = entriesOf(log, 'end of trials').length > 0;
-  const ownMs = budgetMs === undefined ? leftMs / lanes : budgetMs - elapsedMs;
+  const ownMs = budgetMs === undefined ? leftMs / lanes : budgetMs - nowMs;
   return [
     `${done} of ${total} trials${more > 0 ? `, and ${more} more` : ''}`,
     `${explorationOf(log).endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length} found`,
+    ...(timesheet.doing === '' ? [] : [timesheet.doing]),
     ...(isOver || ownMs <= 0 ? [] : [`about ${roughly(ownMs)} left`]),
   ];
 }
@@ -43,9 +40,9 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
 
 /** `undefined`: this entry has confirmed no finding. */
 export function confirmedBy(entry: Entry, log: Log): string | undefined {
-  if (entry.is !== 'checked' || entry.check.is !== 'confirmation' || toSendBack(log) !== undefined) return undefined;
-  const { beganMs } = entry.check.of;
-  const id = standingIn(log).find((one) => one.beganMs === beganMs)?.ending.id;
+  if (entry.is !== 'checked' || entry.check.is !== 'confirmation') return undefined;
+  const { attempt } = entry.check.of;
+  const id = standingIn(log).find((one) => one.attempt === attempt)?.ending.id;
   const { endings, trials } = explorationOf(log);
   const ending = endings.find((one) => one.id === id && verdictOfEnding(one) === 'invalid');
   const failures = trials.find(({ name }) => name === ending?.trial)?.failures.map(({ inWords }) => inWords) ?? [];

@@ -3,6 +3,7 @@ import { breaksPromise, type Question } from '../../../../core/evidence/explorat
 import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Remark } from '../../../run/index.ts';
 import {
+  assertFollows,
   digestOf,
   type Entry,
   entriesOf,
@@ -10,7 +11,6 @@ import {
   type Finding,
   type Log,
   type PlannedTrial,
-  withoutSentBack,
 } from '../../logic/index.ts';
 import type { Crash } from '../system/index.ts';
 import { stackIn } from './stack.ts';
@@ -25,7 +25,7 @@ export interface RecorderOptions {
 export class Recorder {
   readonly timesheet: Timesheet;
   readonly #options: RecorderOptions;
-  #log: Entry[] = [];
+  readonly #log: Entry[] = [];
   readonly #announced = new Set<string>();
 
   constructor(options: RecorderOptions) {
@@ -33,7 +33,6 @@ export class Recorder {
     this.timesheet = new Timesheet(options.nowMs);
   }
 
-  /** Without what was sent back. */
   get log(): Log {
     return this.#log;
   }
@@ -43,9 +42,9 @@ export class Recorder {
   }
 
   add(fact: Fact): void {
+    assertFollows(this.#log, fact);
     const entry = { ...fact, atMs: this.nowMs };
     this.#log.push(entry);
-    if (fact.is === 'sent back' || fact.is === 'late') this.#log = [...withoutSentBack(this.#log)];
     this.#options.onEntry(entry, this.#log);
   }
 

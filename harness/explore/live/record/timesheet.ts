@@ -1,8 +1,11 @@
-/** Says where the time of each trial went. */
+/** Says where the time of each trial went, and what takes it now. */
 import type { SpentMs, TimeUse } from '../../../../core/evidence/exploration.ts';
+
+const inWords: Partial<Record<TimeUse, string>> = { visit: 'journey', boot: 'starting a node', horizon: 'waiting' };
 
 export class Timesheet {
   readonly #nowMs: () => number;
+  readonly #doing: string[] = [];
   #spentMs: Partial<Record<TimeUse, number>> = {};
   #use: TimeUse = 'other';
   #sinceMs: number;
@@ -12,14 +15,20 @@ export class Timesheet {
     this.#sinceMs = nowMs();
   }
 
+  /** What is happening now, such as `probe: settling`. */
+  get doing(): string {
+    return this.#doing.join(': ');
+  }
+
   /** A boot and a control have visits and waits of their own, which count as theirs. */
-  async during<Result>(use: TimeUse, work: () => Promise<Result>): Promise<Result> {
+  async during<Result>(use: TimeUse, work: () => Promise<Result>, doing = inWords[use] ?? use): Promise<Result> {
     const outer = this.#use;
-    if (outer === 'boot' || outer === 'control') return work();
-    this.#turnTo(use);
+    this.#turnTo(outer === 'boot' || outer === 'control' ? outer : use);
+    this.#doing.push(doing);
     try {
       return await work();
     } finally {
+      this.#doing.pop();
       this.#turnTo(outer);
     }
   }

@@ -43,7 +43,7 @@ export function handlingOf(
 async function runReset(command: string, { directory, signal }: RunPlace): Promise<void> {
   const log = path.join(directory, runFiles.resetLog);
   const { isSuccess, how } = await execute(['sh', '-c', command], { log, signal, deadlineMs: resetWithinMs });
-  if (!isSuccess) throw new Halt('needs-reset', `--reset ${how}; its output is in ${log}`);
+  if (!isSuccess) throw new Halt(`--reset ${how}; its output is in ${log}`);
 }
 
 /** What these customers leave half done must be finished before anything is learned. */

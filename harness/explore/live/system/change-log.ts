@@ -50,9 +50,8 @@ export class ChangeLog<Owner> {
     this.#before = this.#latest = await this.#instance.snapshot();
     if (this.#instance.system.state.stores.length === 0) return this.#before.unread;
     await this.#instance.system.clock.sleep(idleMs);
-    for (const change of await this.read())
+    for (const change of await this.take())
       if (change.is === 'changed') this.idle.learn(change, 'it changes with no customer');
-    this.close();
     return this.#before.unread;
   }
 
@@ -73,10 +72,18 @@ export class ChangeLog<Owner> {
         this.#advance(snapshot, from);
         break;
       }
-      if (left === 0) throw new Halt('unreadable', `${lost.name} can no longer be read: ${lost.reason}`);
+      // Its rows would look lost.
+      if (left === 0) throw new Halt(`${lost.name} can no longer be read: ${lost.reason}`);
       await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
     return withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
+  }
+
+  /** Reads and closes. */
+  async take(ids?: Visit['ids']): Promise<readonly Change[]> {
+    const changes = await this.read(ids);
+    this.close();
+    return changes;
   }
 
   #advance(snapshot: Snapshot, from: number): void {

@@ -1,18 +1,9 @@
 /** Ends an exploration early with the verdict `unknown`, because no further trial could be judged. */
-export class Halt extends Error {
-  /**
-   * `not-repeatable`: a journey fails or differs without faults. `unreadable`: a store can no longer be read, so its
-   * rows would look lost. `needs-reset`: further trials would show the damage of an earlier one.
-   */
-  readonly kind: 'not-repeatable' | 'unreadable' | 'needs-reset';
+export class Halt extends Error {}
 
-  constructor(kind: Halt['kind'], message: string) {
-    super(message);
-    this.kind = kind;
-  }
-}
+/** A journey or a race fails or differs without faults. Its learner may catch this, and go on with the others. */
+export class Unrepeatable extends Halt {}
 
-export const isUnrepeatable = (error: unknown): error is Halt =>
-  error instanceof Halt && error.kind === 'not-repeatable';
+export const isUnrepeatable = (error: unknown): error is Unrepeatable => error instanceof Unrepeatable;
 
 export const withoutReset = 'a trial has spoilt the system, and no --reset renews it';

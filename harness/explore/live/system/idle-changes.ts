@@ -22,15 +22,18 @@ type IdleLessons = Collections<'reasons' | 'cells' | 'columns' | 'tables' | 'row
 export class IdleChanges {
   /** By `table` or `table.column`: why it is not compared. */
   readonly reasons = new Map<string, string>();
-  /** By row and column. */
-  readonly #cells = new Set<string>();
-  /** In all rows, by table and column. */
-  readonly #columns = new Set<string>();
-  /** Rows come and go there by themselves. Those are remembered, for their later changes. */
-  readonly #tables = new Set<string>();
-  readonly #rows = new Set<string>();
-  /** The same for rows of one form only, as a start adds them. */
-  readonly #forms = new Set<string>();
+  readonly #known = {
+    reasons: this.reasons,
+    /** By row and column. */
+    cells: new Set<string>(),
+    /** In all rows, by table and column. */
+    columns: new Set<string>(),
+    /** Rows come and go there by themselves. Those are remembered, for their later changes. */
+    tables: new Set<string>(),
+    rows: new Set<string>(),
+    /** The same for rows of one form only, as a start adds them. */
+    forms: new Set<string>(),
+  };
 
   /** As plain data. */
   get lessons(): IdleLessons {
@@ -42,18 +45,6 @@ export class IdleChanges {
     return addAll(this.#known, lessons);
   }
 
-  get #known(): IdleLessons {
-    const { reasons } = this;
-    return {
-      reasons,
-      cells: this.#cells,
-      columns: this.#columns,
-      tables: this.#tables,
-      rows: this.#rows,
-      forms: this.#forms,
-    };
-  }
-
   /** `at a start`: each start has another row, but of the same form. Returns the names of what is now left out. */
   learn(change: Change, why: string, when: 'over time' | 'at a start' = 'over time'): readonly string[] {
     const { table, is, cells, kind } = change;
@@ -61,13 +52,13 @@ export class IdleChanges {
     if (kind === 'file' && is === 'changed') return [];
     const columns = is === 'changed' ? [...new Set([...cells.keys()].map(columnOf))] : [];
     if (is !== 'changed') {
-      if (when === 'over time') this.#tables.add(table);
-      else this.#forms.add(formOf(change));
-      this.#rows.add(rowOf(change));
+      if (when === 'over time') this.#known.tables.add(table);
+      else this.#known.forms.add(formOf(change));
+      this.#known.rows.add(rowOf(change));
     }
     for (const column of columns)
-      if (when === 'over time') this.#cells.add(`${rowOf(change)}\n${column}`);
-      else this.#columns.add(`${table}\n${column}`);
+      if (when === 'over time') this.#known.cells.add(`${rowOf(change)}\n${column}`);
+      else this.#known.columns.add(`${table}\n${column}`);
     const names = is === 'changed' ? columns.map((column) => `${table}.${column.replace(/\.\*.*/, '')}`) : [table];
     for (const name of names) this.reasons.set(name, this.reasons.get(name) ?? why);
     return names;
@@ -79,13 +70,15 @@ export class IdleChanges {
       const { table, is } = change;
       const row = rowOf(change);
       const comesAndGoes =
-        is !== 'changed' && (this.#tables.has(table) || (this.#forms.size > 0 && this.#forms.has(formOf(change))));
-      if ((comesAndGoes || this.#rows.has(row)) && !carriesId(change)) {
-        this.#rows.add(row);
+        is !== 'changed' &&
+        (this.#known.tables.has(table) || (this.#known.forms.size > 0 && this.#known.forms.has(formOf(change))));
+      if ((comesAndGoes || this.#known.rows.has(row)) && !carriesId(change)) {
+        this.#known.rows.add(row);
         return [];
       }
       const isIdle = (column: string): boolean =>
-        this.#cells.has(`${row}\n${column}`) || (is === 'changed' && this.#columns.has(`${table}\n${column}`));
+        this.#known.cells.has(`${row}\n${column}`) ||
+        (is === 'changed' && this.#known.columns.has(`${table}\n${column}`));
       const cells = new Map([...change.cells].filter(([path]) => !isIdle(columnOf(path))));
       return is === 'changed' && cells.size === 0 && change.epochs === undefined ? [] : { ...change, cells };
     });

@@ -17,20 +17,21 @@ import { readRulings } from '../../logic/oracle/judge.ts';
 import type { Rulings } from '../../logic/policy/accept-file.ts';
 import { explorationOf, type Log } from '../../logic/verdict/index.ts';
 import type { LessonStore } from '../record/lessons.ts';
+import { progressOf } from '../record/progress.ts';
 import { Instance } from '../system/instance.ts';
 import type { RunningSystem } from '../system/running-system.ts';
-import type { ExplorerOptions } from '../trials/explorer.ts';
+import type { ExplorerOptions } from '../trials/lane.ts';
 import { wireExploration } from '../wiring.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { simulateSystem } from './system.ts';
 
-export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim' | 'isSerial'> {
+export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim'> {
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
   readonly lessons?: LessonStore;
   readonly done?: readonly Trial[];
   /** Changes what the explorer sees of each instance. */
-  readonly system?: (simulated: RunningSystem) => RunningSystem;
+  readonly system?: (simulated: RunningSystem, progress: () => readonly string[]) => RunningSystem;
 }
 
 export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'> & { readonly log: Log };
@@ -75,6 +76,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     now: () => nsOf(time.nowMs()),
     sleep: (ms, signal) => time.sleep(Math.max(ms, timerMs), signal),
   };
+  const progress = (): readonly string[] => progressOf(recorder, options, 1);
   const { recorder, explore } = wireExploration({
     options: { ...options, failFast, clock },
     horizonMs,
@@ -83,7 +85,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     lessons,
     canReset: true,
     source: { journeys: ['order'], checksEverything: false },
-    start: async () => new Instance(system(await simulateSystem(shop, time, clock))),
+    start: async () => new Instance(system(await simulateSystem(shop, time, clock), progress)),
     repeat: ({ name }) => ({ command: name, test: name }),
   });
   await time.run(explore());

@@ -6,15 +6,18 @@
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type Entry, entriesOf } from '../../logic/index.ts';
+import { recordEnds, type Task } from '../attempt/index.ts';
 import type { Learned } from '../learn/index.ts';
-import type { TrialRunner } from './trial-runner.ts';
+import { withoutFaults } from './controls.ts';
+import type { Lane } from './lane.ts';
 
 /** A node that ends after a fixed time still takes a varying time to start. */
 const margin = 1.2;
 
 /** The timers of the last fault must have fired. */
-export async function controlCrashes({ runner, recorder, journeys }: TrialRunner): Promise<void> {
-  const { instance } = await runner.open();
+export async function* controlCrashes(lane: Lane): Task {
+  const context = await lane.instances.open();
+  const { instance, recorder } = context;
   const { clock } = instance.system;
   const beganAt = clock.now();
   const suspects = entriesOf(recorder.log, 'crashed');
@@ -24,12 +27,12 @@ export async function controlCrashes({ runner, recorder, journeys }: TrialRunner
   // Customers keep coming, because retries between services may have counted towards a crash too.
   for (let round = 0; !found(); round += 1) {
     const hasTimeLeft = msOf(clock.now() - beganAt) < lifeMs;
-    const due = journeys.filter((learned) => hasTimeLeft || round < visitsOf(learned));
+    const due = lane.instances.journeys.filter((learned) => hasTimeLeft || round < visitsOf(learned));
     if (due.length === 0) break;
-    for (const learned of due) await runner.attempt({ learned, retries: false });
+    for (const learned of due) yield* withoutFaults(lane, learned, 'control');
   }
   await instance.settle();
-  await runner.recordEnds(instance);
+  await recordEnds(context);
   const { node, crash } = found() ?? {};
   if (crash !== undefined) recorder.doubt(`${node} ended by itself (${crash.exit}), also without a fault`);
 }

@@ -1,4 +1,4 @@
 /** Does what the log says is due, from the first trial to the last confirmation. */
 
-export { Explorer, type ExplorerOptions } from './explorer.ts';
-export type { Repeat } from './trial-runner.ts';
+export { exploreLane } from './explorer.ts';
+export type { ExplorerOptions, Repeat } from './lane.ts';

@@ -43,6 +43,8 @@ export function trialsOf(
 export class Planner {
   /** All that are possible, by name. */
   readonly planned = new Map<string, PlannedTrial>();
+  /** A journey could not be learned, and a doubt says so. */
+  lacksJourney = false;
   precautions: readonly Precaution[] = [];
   expectedMsOf: (trial: PlannedTrial) => number = () => 0;
   readonly #groups = new Map<SampleGroup, number>();
@@ -108,7 +110,6 @@ export class Planner {
     return {
       trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
       isReduced,
-      ...(mayOverlap(trial) && { mayOverlap: true }),
       ...(selection.why === undefined && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
       ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
       ...(isSampled && budgetMs !== undefined && { fillsBudget: true }),
@@ -118,6 +119,7 @@ export class Planner {
 
   /** A text that matches nothing would let a test pass that tries nothing. `isLast`: no pairs are to come. */
   remarkOnChoice(isLast: boolean): void {
+    if (this.lacksJourney) return;
     const { only, skip, budgetMs } = this.#choice();
     const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
     const isIdle = (pattern: string): boolean =>
@@ -128,12 +130,4 @@ export class Planner {
     for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
       this.#recorder.notice(`--skip "${pattern}" matches no trial`);
   }
-}
-
-/** A fault that lasts, or that holds a request, would reach other work too. */
-function mayOverlap({ planned: [first, second] }: PlannedTrial): boolean {
-  if (first === undefined || second !== undefined || first.seam.view === undefined) return false;
-  const { failure, lasts, isUnaimed } = first.kind;
-  const isSilent = 'how' in failure && failure.how === 'silence';
-  return !['crash-point', 'hold'].includes(failure.name) && !isSilent && lasts === undefined && !isUnaimed;
 }

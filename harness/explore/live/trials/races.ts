@@ -4,39 +4,50 @@
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import { parseLine, type Race, raceInWords, type Standing, serialSchedulesOf, standingIn } from '../../logic/index.ts';
-import { type AttemptRunner, CheckBrokenForGood, RaceLearner, type TrialAttempt } from '../attempt/index.ts';
+import {
+  CheckBrokenForGood,
+  type Orders,
+  RaceLearner,
+  recordEnds,
+  type Task,
+  type TrialAttempt,
+} from '../attempt/index.ts';
 import type { Learned } from '../learn/index.ts';
 import type { Recorder } from '../record/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
-import type { TrialRunner } from './trial-runner.ts';
+import { controlled } from './controls.ts';
+import { attemptOf, type Lane } from './lane.ts';
 
 export class Races {
-  readonly #runner: AttemptRunner;
   readonly #recorder: Recorder;
-  readonly #trials: TrialRunner;
+  readonly #lane: Lane;
   /** Why these can't be judged. */
   readonly #refused = new Map<Race, string>();
   /** The names of the trials that were repeated. */
   readonly #repeated = new Set<string>();
   readonly #controlled = new Set<Race>();
 
-  constructor(trials: TrialRunner) {
-    this.#runner = trials.runner;
-    this.#recorder = trials.recorder;
-    this.#trials = trials;
+  constructor(lane: Lane) {
+    this.#recorder = lane.recorder;
+    this.#lane = lane;
   }
 
-  /** Resolves with why this race can't be tried. */
-  async prepare(learned: Learned, race: Race): Promise<string | undefined> {
-    const runner = this.#runner;
-    if (runner.orders.has(race) || this.#refused.has(race)) return this.#refused.get(race);
-    if (runner.options.source.checksEverything && !runner.options.canReset)
+  /** Returns why this race can't be tried. */
+  async *prepare(learned: Learned, race: Race): Task<string | undefined> {
+    const { instances } = this.#lane;
+    if (instances.orders.has(race) || this.#refused.has(race)) return this.#refused.get(race);
+    if (instances.options.source.checksEverything && !instances.options.canReset)
       return this.#refuse(race, 'it might make a check fail for good, and no --reset renews the system');
-    const context = await runner.open();
+    const context = await instances.open();
     try {
       await context.sameStart.forget(false);
-      const orders = await context.instance.optionally(() => new RaceLearner(context).repeat(learned, race));
-      runner.orders.set(race, orders);
+      const learn = (): Promise<Orders> => new RaceLearner(context).repeat(learned, race);
+      const orders = await this.#recorder.timesheet.during(
+        'control',
+        () => context.instance.optionally(learn),
+        'learning a race',
+      );
+      instances.orders.set(race, orders);
       if (orders.varying.length > 0)
         this.#recorder.notice(
           `${raceInWords(race)} varies in ${orders.varying.join(', ')}, which is not compared there`,
@@ -47,12 +58,12 @@ export class Races {
     } catch (error) {
       if (!isUnrepeatable(error)) throw error;
       const { instance } = context;
-      const isSpoilt = error instanceof CheckBrokenForGood || runner.isMisled;
-      if (runner.options.canReset && (isSpoilt || (await instance.settle()) !== undefined)) await this.#trials.reset();
+      const isSpoilt = error instanceof CheckBrokenForGood || instances.isMisled;
+      if (instances.options.canReset && (isSpoilt || (await instance.settle()) !== undefined)) yield 'reset';
       return this.#refuse(race, error.message);
     } finally {
       // Two requests in a row are no fault, but a released exploration must not become unknown by them.
-      await runner.recordEnds(context.instance);
+      await recordEnds(context);
     }
   }
 
@@ -69,18 +80,18 @@ export class Races {
    * Orders are learned without waiting for late work. So before a race gets an ending, its serial orders are watched
    * for a horizon. If they change, it is the orders that were wrong, and its endings are withdrawn.
    */
-  async control({ trial, retries, ending }: Standing): Promise<void> {
-    const attempt = this.#trials.attemptOf({ trial, retries });
+  async *control({ trial, retries, ending }: Standing): Task {
+    const attempt = attemptOf(this.#lane, { trial, retries });
     const race = attempt.trial.schedule?.race as Race;
     const withdraw = (): void => {
       const same = standingIn(this.#recorder.log).filter((one) => one.trial === trial && one.ending.id === ending.id);
-      this.#recorder.add({ is: 'withdrawn', attempts: same.map(({ beganMs }) => beganMs) });
+      this.#recorder.add({ is: 'withdrawn', attempts: same.map((one) => one.attempt) });
     };
-    if (await this.#wasFirstUse(attempt, ending)) {
+    if (yield* this.#wasFirstUse(attempt, ending)) {
       withdraw();
       return this.#recorder.notice(`only the first time, ${trial} left ${ending.with.join('; ')}`);
     }
-    if (!this.#controlled.has(race)) await this.#watch(attempt.learned, race);
+    if (!this.#controlled.has(race)) yield* this.#watch(attempt.learned, race);
     const why = this.#refused.get(race);
     if (why === undefined) return;
     withdraw();
@@ -88,21 +99,27 @@ export class Races {
   }
 
   /** An error page that only the loser sees may fill a table, once. */
-  async #wasFirstUse(attempt: TrialAttempt, { kind, without, with: more, ignorable }: Ending): Promise<boolean> {
+  async *#wasFirstUse(attempt: TrialAttempt, { kind, without, with: more, ignorable }: Ending): Task<boolean> {
     const isOnlyNew =
       without.length === 0 && more.length > 0 && more.every((line) => ignorable.includes(parseLine(line).table));
     if (kind !== 'review' || !isOnlyNew || this.#repeated.has(attempt.trial.name)) return false;
     this.#repeated.add(attempt.trial.name);
-    const outcome = await this.#runner.attempt(attempt);
-    if (this.#runner.needsResetAfter(outcome)) await this.#trials.reset();
+    const outcome = yield* controlled(this.#lane, attempt);
+    if (this.#lane.instances.needsResetAfter(outcome)) yield 'reset';
     return (outcome.finding ?? outcome.missed ?? outcome.apart ?? outcome.mistake) === undefined;
   }
 
-  async #watch(learned: Learned, race: Race): Promise<void> {
+  async *#watch(learned: Learned, race: Race): Task {
     this.#controlled.add(race);
     for (const schedule of serialSchedulesOf(race)) {
-      const outcome = await this.#runner.attempt({ learned, schedule, retries: false, mode: 'watched' });
-      if (this.#runner.needsResetAfter(outcome)) await this.#trials.reset();
+      const outcome = yield* controlled(this.#lane, {
+        purpose: 'control',
+        learned,
+        schedule,
+        retries: false,
+        mode: 'watched',
+      });
+      if (this.#lane.instances.needsResetAfter(outcome)) yield 'reset';
       const why = outcome.finding?.summary ?? outcome.missed ?? outcome.mistake;
       if (why !== undefined) return void this.#refuse(race, `also one after the other, ${why}`);
     }

@@ -4,29 +4,6 @@ export { answerInWords, repeatsRead, stepInWords, testFailed, withoutPolls } fro
 export type { Change, Cursor, Epoch } from './change.ts';
 export { RequestNames, withoutCodes } from './codes.ts';
 export { digestOf } from './digest.ts';
-export {
-  areAlike,
-  areEqual,
-  areSameState,
-  columnsBetween,
-  countOf,
-  covers,
-  distinct,
-  type Effect,
-  type Form,
-  type IsLeftOut,
-  isAmong,
-  isBlob,
-  isMasked,
-  isNewRecord,
-  isOutside,
-  isRecord,
-  isWaiting,
-  leavingOut,
-  minus,
-  pairsOf,
-  tablesOf,
-  withColumns,
-} from './effect.ts';
+export * from './effect.ts';
 export { asShown, lineOf, linesOf, parseLine } from './lines.ts';
 export { type ExploreOptions, type ExploreSettings, exploreOptionsSchema } from './options.ts';

@@ -8,4 +8,4 @@ export { readRulings } from './judge.ts';
 export { formsOn, pathOf } from './path.ts';
 export { type FieldDifference, type OddRead, type ReadBack, statusField, tableOfRead } from './read-back.ts';
 export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.ts';
-export { judgementIn, loadBaseline, loadObservation, storeBaseline } from './stored.ts';
+export { judgementIn, loadBaseline, loadObservation, type Stored, storeBaseline, storeObservation } from './stored.ts';

@@ -52,7 +52,7 @@ export function storeObservation({ effects, race, ...rest }: Observation): Store
   return { ...rest, effects: storeEffects(effects), ...(race && { race: { ...race, orders } }) };
 }
 
-export function loadObservation({ seen }: Ending): Observation {
+export function loadObservation({ seen }: Pick<Ending, 'seen'>): Observation {
   const { effects, race, ...rest } = seen as Stored<Observation>;
   const orders = race?.orders.map((order) => ({ ...order, effects: loadEffects(order.effects) })) ?? [];
   return { ...rest, effects: loadEffects(effects), ...(race && { race: { ...race, orders } }) };

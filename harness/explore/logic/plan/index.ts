@@ -26,14 +26,5 @@ export { Ranking } from './ranking.ts';
 export { gapMax, type SampleGroup, sample } from './sampling.ts';
 export { traitsOf } from './seam-kinds.ts';
 export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, stepOf, turnName, turnsMax } from './seams.ts';
-export {
-  isNamed,
-  isWholeName,
-  leftOutByName,
-  type Precaution,
-  refuseImpossible,
-  type Selection,
-  select,
-  withPartsOfNames,
-} from './selection.ts';
+export * from './selection.ts';
 export { changedSince, type Earlier } from './since.ts';

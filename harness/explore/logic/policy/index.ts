@@ -4,21 +4,4 @@ export { acceptanceOf, addRuling, type Rulings, readAcceptFile, usualAcceptFile 
 export { withoutKnown } from './known.ts';
 export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 export { libraryOf, libraryOfRow, withoutLibraryData } from './libraries.ts';
-export {
-  countsTries,
-  hasErrorType,
-  holdsRetries,
-  isErrorType,
-  isSuspectedTable,
-  namesForeignKey,
-  namesId,
-  namesLog,
-  namesMoney,
-  namesNumber,
-  namesQuantity,
-  namesQuery,
-  namesRefusal,
-  namesRow,
-  namesState,
-  suspectsIn,
-} from './names.ts';
+export * from './names.ts';

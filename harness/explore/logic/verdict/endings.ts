@@ -12,7 +12,7 @@ export function standingIn(lane: Log): readonly Standing[] {
   let standing: Standing[] = [];
   for (const entry of lane) {
     if (entry.is === 'observed' && entry.ending !== undefined) standing.push(entry as Standing);
-    if (entry.is === 'withdrawn') standing = standing.filter(({ beganMs }) => !entry.attempts.includes(beganMs));
+    if (entry.is === 'withdrawn') standing = standing.filter(({ attempt }) => !entry.attempts.includes(attempt));
   }
   return standing;
 }
@@ -26,9 +26,9 @@ export function endingsIn(lane: Log, distrusted: readonly string[]): readonly En
   const confirmations = confirmationsIn(lane, standing);
   return [...groupBy(standing, ({ ending }) => ending.id).values()].map((same) => {
     // Two endings may have become one under a new accept file, of which only the second was confirmed.
-    const { ending } = same.find(({ beganMs }) => confirmations.get(beganMs)) ?? (same[0] as Standing);
+    const { ending } = same.find(({ attempt }) => confirmations.get(attempt)) ?? (same[0] as Standing);
     const { story, schedule } = same.find((one) => one.trial === ending.trial && one.ending.story)?.ending ?? {};
-    const results = same.flatMap(({ beganMs }) => confirmations.get(beganMs) ?? []);
+    const results = same.flatMap(({ attempt }) => confirmations.get(attempt) ?? []);
     const isShaky =
       ending.acceptance !== undefined &&
       [...ending.with, ...ending.without].some((line) => distrusted.includes(parseLine(line).table));
@@ -37,17 +37,18 @@ export function endingsIn(lane: Log, distrusted: readonly string[]): readonly En
   });
 }
 
-/** By the `beganMs` of an attempt: did its ending come again without ageing, and stay for the whole horizon? */
+/** By the number of an attempt: did its ending come again without ageing, and stay for the whole horizon? */
 function confirmationsIn(lane: Log, standing: readonly Standing[]): ReadonlyMap<number, boolean> {
-  const attemptAt = (ms: number | undefined): Standing | undefined => standing.find(({ beganMs }) => beganMs === ms);
+  const attemptAt = (number: number | undefined): Standing | undefined =>
+    standing.find(({ attempt }) => attempt === number);
   const results = new Map<number, boolean>();
   for (const { check, again, isElsewhere } of checksOf(lane, 'confirmation')) {
-    const first = 'of' in check ? attemptAt(check.of.beganMs) : undefined;
+    const first = 'of' in check ? attemptAt(check.of.attempt) : undefined;
     const second = attemptAt(again);
     if (first === undefined || isElsewhere) continue;
-    results.set(first.beganMs, first.ending.id === second?.ending.id);
+    results.set(first.attempt, first.ending.id === second?.ending.id);
     // Three charges may come again as four. That ending has been watched too, and is the second of this trial.
-    if (second && breaksPromise(first.ending) && breaksPromise(second.ending)) results.set(second.beganMs, true);
+    if (second && breaksPromise(first.ending) && breaksPromise(second.ending)) results.set(second.attempt, true);
   }
   return results;
 }
@@ -71,12 +72,12 @@ export function changedAfterTheirEnd(lane: Log): readonly (Standing & { readonly
   const late = entriesOf(lane, 'late');
   const repaired = repairedTrialsIn(lane);
   // A repair withdraws the ending, so these did not come right again.
-  const checked = checkedIn(lane, 'repair').map(({ beganMs }) => beganMs);
-  const lasting = standing.flatMap(({ beganMs, ending }) => (checked.includes(beganMs) ? ending.id : []));
+  const checked = checkedIn(lane, 'repair').map(({ attempt }) => attempt);
+  const lasting = standing.flatMap(({ attempt, ending }) => (checked.includes(attempt) ? ending.id : []));
   return standing
     .filter((one) => mayBeRepaired(one) && !lasting.includes(one.ending.id) && !repaired.includes(one.trial))
     .flatMap((one) => {
-      const last = late.findLast(({ owner }) => owner?.beganMs === one.beganMs);
+      const last = late.findLast(({ owner }) => owner?.attempt === one.attempt);
       return last === undefined ? [] : { ...one, afterMs: last.seenMs - one.beganMs };
     })
     .sort((a, b) => a.afterMs - b.afterMs);

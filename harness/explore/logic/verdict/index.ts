@@ -10,10 +10,10 @@ export {
   entriesOf,
   type Fact,
   type Log,
+  lanesIn,
   type Planned,
-  withoutSentBack,
 } from './log.ts';
 export { type DueTry, next } from './next.ts';
-export { parkedIn, toSendBack } from './parked.ts';
 export { canRejudge, rejudge, whyOutdated } from './rejudge.ts';
 export { heldIn } from './resume.ts';
+export { assertFollows } from './transitions.ts';

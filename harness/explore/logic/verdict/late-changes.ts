@@ -28,7 +28,7 @@ export function lateChangesIn(lane: Log): LateChanges {
   const all = checksOf(lane, 'horizon').length === 0 ? [] : distinctIn(lane);
   const repetitionOf = (owner: AttemptOfTrial): Entry<'checked'> | undefined =>
     checksOf(lane, 'late change').find(({ check }) => 'of' in check && isRepetitionOf(check.of, owner));
-  const withEndings = entriesOf(lane, 'observed').flatMap(({ beganMs, ending }) => (ending ? beganMs : []));
+  const withEndings = entriesOf(lane, 'observed').flatMap(({ attempt, ending }) => (ending ? attempt : []));
   const unexplained = all.filter(({ owner }) => {
     const repetition = owner && repetitionOf(owner);
     return owner === undefined || (repetition !== undefined && !withEndings.includes(repetition.again ?? -1));

@@ -4,13 +4,12 @@
  */
 import type { Crash, Ending, Exploration, Question, SpentMs, Trial } from '../../../../core/evidence/exploration.ts';
 import type { ExploreOptions } from '../model/index.ts';
+import type { Observation, Stored } from '../oracle/index.ts';
 
 export interface Planned {
   /** Without a `why`, it is to be made. */
   readonly trial: Trial;
   readonly isReduced?: boolean;
-  /** Its failure hits one request and ends no node, so it leaves the work of parked attempts alone. */
-  readonly mayOverlap?: true;
   /** How long it may take if it holds. */
   readonly expectedMs?: number;
   /** Its neighbours may stand for it. `position` is its place among them. */
@@ -23,16 +22,16 @@ export interface Planned {
   readonly doubt?: string;
 }
 
-/** No two attempts of a lane begin at the same time. */
 export interface AttemptOfTrial {
   readonly trial: string;
   readonly retries: boolean;
-  readonly beganMs: number;
+  /** Its number. */
+  readonly attempt: number;
 }
 
 /** Work after the trials, which `next.ts` explains. */
 export type Check =
-  | { readonly is: 'parked' | 'horizon' | 'crash control' | 'last look' }
+  | { readonly is: 'horizon' | 'crash control' | 'last look' }
   | { readonly is: 'cut timers' | 'late change' | 'race control' | 'confirmation'; readonly of: AttemptOfTrial }
   | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
 
@@ -49,11 +48,20 @@ interface Kinds {
   learned: Pick<Exploration, 'journeys' | 'masks'>;
   /** In the order in which they are made. Pairs come later, as first failures open them. */
   planned: { readonly trials: readonly Planned[] };
+  /** Every attempt leaves this, also one that holds, misses its seam or has no fault. */
+  attempted: {
+    /** Counts from 1 in each lane. */
+    readonly attempt: number;
+    readonly purpose: 'trial' | 'repetition' | 'lead-in' | 'probe' | 'control';
+    readonly trial?: string;
+    /** What the oracle was given at the last look. */
+    readonly seen: Stored<Observation>;
+  };
   /** One of the tries of a trial is over. `trials.ts` says whether another is due. */
   tried: Pick<AttemptOfTrial, 'trial' | 'retries'> & {
     readonly ms: number;
     readonly spentMs?: SpentMs;
-    /** See `Outcome` for these three. */
+    /** Why its failure had no effect; how the user's own code went wrong; why the actors of its race did not meet. */
     readonly missed?: string;
     readonly mistake?: string;
     readonly apart?: string;
@@ -68,14 +76,9 @@ interface Kinds {
     readonly trial: string;
     readonly as: Pick<Trial, 'status' | 'why' | 'leftOutBy'> & Partial<Pick<Trial, 'isRequired'>>;
   };
-  /** An attempt has reached its seam, and nothing has disturbed it. */
+  /** An attempt counts for its trial: it has reached its seam, and nothing has disturbed it. */
   observed: AttemptOfTrial & {
-    /** Of its last look at the stores. */
-    readonly endedMs?: number;
-    /** Since then, its horizon has run beside later attempts. */
-    readonly parkedAtMs?: number;
-    /** What parking has done for it, or would have. Absent: nothing. */
-    readonly parking?: 'saves' | 'stirs';
+    readonly beganMs: number;
     readonly suspects: readonly string[];
     /** Absent: it was expected. It has what the oracle was given, so `rejudge.ts` can judge it again. */
     readonly ending?: Ending;
@@ -86,12 +89,8 @@ interface Kinds {
   };
   /** The user was told of an ending, perhaps while its attempt was still waiting. */
   sighted: { readonly id: string; readonly text: string };
-  /** A check has shown that the endings of these attempts, given by `beganMs`, did not last or were not their own. */
+  /** A check has shown that the endings of these attempts did not last or were not their own. */
   withdrawn: { readonly attempts: readonly number[] };
-  /** Something has changed that may be the work of a parked attempt. */
-  stirred: unknown;
-  /** The attempts from then until now count as never made. See `parked.ts`. */
-  'sent back': { readonly fromMs: number; readonly trials: readonly string[] };
   /** Something has changed after the attempt that it belongs to. */
   late: {
     readonly seenMs: number;
@@ -121,7 +120,7 @@ interface Kinds {
   'end of trials': { readonly why?: string; readonly isLast?: true };
   checked: {
     readonly check: Check;
-    /** The `beganMs` of the repetition. Absent: it has missed its seam, or was disturbed. */
+    /** The number of the repetition. Absent: it has missed its seam, or was disturbed. */
     readonly again?: number;
     /** Another lane makes it. */
     readonly isElsewhere?: true;
@@ -162,28 +161,12 @@ export const checkedIn = (log: Log, kind: Check['is']): readonly AttemptOfTrial[
 export const isRepetitionOf = (one: AttemptOfTrial, other: AttemptOfTrial): boolean =>
   one.trial === other.trial && one.retries === other.retries;
 
-export const attemptIn = ({ trial, retries, beganMs }: AttemptOfTrial): AttemptOfTrial => ({ trial, retries, beganMs });
+export const attemptIn = ({ trial, retries, attempt }: AttemptOfTrial): AttemptOfTrial => ({ trial, retries, attempt });
 
 /** The logs of its lanes and shards. Each has learned for itself, and has a clock of its own. */
 export function lanesIn(log: Log): readonly Log[] {
   const starts = log.flatMap(({ is }, at) => (is === 'began' ? at : []));
-  return starts.map((start, at) => withoutSentBack(log.slice(start, starts[at + 1])));
-}
-
-const ofAttempts: readonly Entry['is'][] = ['tried', 'observed', 'checked', 'stirred'];
-
-export function withoutSentBack(lane: Log): Log {
-  const spans = entriesOf(lane, 'sent back');
-  const isVoid = (entry: Entry): boolean =>
-    spans.some(({ fromMs, atMs, trials }) => {
-      // The span may have a repetition, which has taken the place of an earlier attempt.
-      if ((entry.is === 'tried' || entry.is === 'observed') && entry.atMs <= atMs && trials.includes(entry.trial))
-        return true;
-      const ownerMs = entry.is === 'late' ? (entry.owner?.beganMs ?? -1) : -1;
-      if (ownerMs >= fromMs && ownerMs < atMs) return true;
-      return ofAttempts.includes(entry.is) && entry.atMs > fromMs && entry.atMs <= atMs;
-    });
-  return lane.filter((entry) => !isVoid(entry));
+  return starts.map((start, at) => log.slice(start, starts[at + 1]));
 }
 
 export const horizonMsIn = (lane: Log): number => entriesOf(lane, 'began')[0]?.settings.horizonMs ?? 0;

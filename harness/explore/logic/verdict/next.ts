@@ -1,6 +1,6 @@
 /**
  * What is due in one lane. The whole course of an exploration is here: the trials with their confirmations, then the
- * checks of what they may have missed. `run/explore/trials/explorer.ts` does what this says, and appends what it saw.
+ * checks of what they may have missed. `live/trials/explorer.ts` does what this says, and appends what it saw.
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
@@ -16,7 +16,6 @@ import {
   horizonMsIn,
   type Log,
 } from './log.ts';
-import { parkedIn, paysToPark, toSendBack, wasSentBack } from './parked.ts';
 import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
 export interface Policy {
@@ -33,29 +32,16 @@ export interface DueTry extends NextTry {
   readonly trial: string;
   /** It, and the unmade neighbours that it may stand for. A lane claims them together. */
   readonly claims: readonly string[];
-  readonly mayPark?: boolean;
 }
 
-export type Due = DueTry | Fact<'end of trials' | 'sent back'> | Check;
+export type Due = DueTry | Fact<'end of trials'> | Check;
 
 /** What took longer is most likely the work of a later trial, and the repetition would take as long. */
 const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
 
 /** `undefined`: the exploration is over. */
 export function next(lane: Log, policy: Policy): Due | undefined {
-  const sentBack = toSendBack(lane);
-  if (sentBack !== undefined) return sentBack;
   const trials = trialsIn(lane);
-  const due = nextAlone(lane, trials, policy);
-  const name = due?.is === 'try' ? due.trial : due?.is === 'confirmation' ? due.of.trial : '';
-  const mayOverlap = trials.some((one) => one.trial.name === name && one.mayOverlap) && !wasSentBack(lane, name);
-  const isStopped = due === undefined || (due.is === 'end of trials' && due.isLast === true);
-  if (!mayOverlap) return parkedIn(lane).length > 0 && !isStopped ? { is: 'parked' } : due;
-  const isAmongTrials = entriesOf(lane, 'end of trials').length === 0;
-  return due?.is === 'try' ? { ...due, mayPark: isAmongTrials && paysToPark(lane) } : due;
-}
-
-function nextAlone(lane: Log, trials: readonly TrialState[], policy: Policy): Due | undefined {
   const begun = trials.find(({ tries, nextTry }) => tries.length > 0 && nextTry !== undefined);
   if (begun !== undefined) return tryOf(begun, trials);
   const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
@@ -106,11 +92,9 @@ function amongTrials(lane: Log, trials: readonly TrialState[], budgetMs = Number
   // What the verdict doesn't need must not use up the budget of what it does.
   const optionalMs = trials.reduce((sum, { trial }) => sum + (trial.isOptional ? (trial.ms ?? 0) : 0), 0);
   const isInBudget = ({ trial, isReduced }: TrialState): boolean =>
-    wasSentBack(lane, trial.name) || nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
+    nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
   const chosen = trials.filter(isInBudget);
-  const spare = trials.find(
-    ({ spareTry, trial }) => spareTry !== undefined && (nowMs <= budgetMs || wasSentBack(lane, trial.name)),
-  );
+  const spare = trials.find(({ spareTry }) => spareTry !== undefined && nowMs <= budgetMs);
   const isLeft = trials.some(({ nextTry }) => nextTry !== undefined);
   // A budget only adds to what is made without one, and that comes first.
   return (
@@ -137,11 +121,11 @@ function tryOf({ trial, sample, nextTry }: TrialState, trials: readonly TrialSta
   return { is: 'try', trial: trial.name, claims, ...(nextTry as NextTry) };
 }
 
-/** Samples stood for it by an ending that breaks no promise any more. */
+/** It was left out because its neighbours ended alike, but their ending has been withdrawn. */
 const reopenedTrial = (lane: Log, trials: readonly TrialState[]): Due | undefined =>
   entriesOf(lane, 'end of trials').at(-1)?.why === undefined ? firstTry(trials) : undefined;
 
-/** The attempt is made again at the end, where a whole horizon follows it. */
+/** A service ended before this attempt's timers could fire. So it is made again at the end, with a horizon after it. */
 function cutTimers(lane: Log): Due | undefined {
   const attempt = cutTimersIn(lane).find((one) => mayRepeat(lane, one));
   return attempt && { is: 'cut timers', of: attemptIn(attempt) };
@@ -188,17 +172,17 @@ function lateChange(lane: Log): Due | undefined {
 /** The serial orders of a race are checked first. Then the simplest trial of each harmful ending is repeated. */
 function toConfirm(lane: Log, trials: readonly TrialState[], endings: readonly Ending[]): Due | undefined {
   const standing = standingIn(lane);
-  const isChecked = (kind: Check['is'], ms: number): boolean =>
-    checkedIn(lane, kind).some(({ beganMs }) => beganMs === ms);
+  const isChecked = (kind: Check['is'], number: number): boolean =>
+    checkedIn(lane, kind).some(({ attempt }) => attempt === number);
   const schedules = new Set(trials.flatMap(({ race, trial }) => (race === undefined ? [] : trial.name)));
   const raced = standing.find(
-    ({ trial, ending, beganMs }) =>
-      schedules.has(trial) && ending.ruling?.is !== 'accepted' && !isChecked('race control', beganMs),
+    ({ trial, ending, attempt }) =>
+      schedules.has(trial) && ending.ruling?.is !== 'accepted' && !isChecked('race control', attempt),
   );
   if (raced !== undefined) return { is: 'race control', of: attemptIn(raced) };
   const [first] = endings
     .filter((ending) => ending.isConfirmed === undefined && wouldBeInvalid(ending))
     .flatMap(({ id }) => standing.find(({ ending }) => ending.id === id) ?? [])
-    .filter(({ beganMs }) => !isChecked('confirmation', beganMs));
+    .filter(({ attempt }) => !isChecked('confirmation', attempt));
   return first && { is: 'confirmation', of: attemptIn(first) };
 }

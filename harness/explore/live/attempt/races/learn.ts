@@ -4,10 +4,10 @@ import { learningCalmMs } from '../../../../run/index.ts';
 import {
   type Answers,
   answerOf,
+  areSameState,
   type Change,
   isSentTwice,
   type Masks,
-  minus,
   type Order,
   type Race,
   type Side,
@@ -30,12 +30,11 @@ import {
   problemOf,
 } from '../../learn/index.ts';
 import type { Visit } from '../../sources/index.ts';
-import { Halt, isUnrepeatable } from '../../system/index.ts';
+import { isUnrepeatable, Unrepeatable } from '../../system/index.ts';
 import { recordLate } from '../late.ts';
 import { readChanges } from '../look.ts';
-import type { Attempt, AttemptContext } from '../types.ts';
+import type { Attempt, AttemptContext, Orders } from '../types.ts';
 import { numberedIn } from './numbers.ts';
-import type { Orders } from './serial-orders.ts';
 import { rememberingRoute } from './stand-in-memory.ts';
 import { visitInRace } from './visit.ts';
 
@@ -51,7 +50,7 @@ interface OrderRun {
 }
 
 /** A check that looks at everything has failed, and would fail in all later trials. */
-export class CheckBrokenForGood extends Halt {}
+export class CheckBrokenForGood extends Unrepeatable {}
 
 export class RaceLearner {
   readonly #context: AttemptContext;
@@ -82,7 +81,7 @@ export class RaceLearner {
       } catch (error) {
         if (!isUnrepeatable(error)) throw error;
         doubts.push(`the race of ${name} can't be judged: ${error.message}`);
-        if (!(await forgetLastRun(this.#context))) throw new Halt('not-repeatable', doubts.join('; '));
+        if (!(await forgetLastRun(this.#context))) throw new Unrepeatable(doubts.join('; '));
       }
     }
     return { ...learning, journeys, doubts, questions };
@@ -113,8 +112,7 @@ export class RaceLearner {
     this.#refuseRemembering(warmUp, serial[0]?.[0] as OrderRun);
     const race = { ...unknown, traces: serial.map(steadyTraceOf) as [Trace, Trace] };
     if (race.traces.some(({ requests }) => requests.length === 0))
-      throw new Halt(
-        'not-repeatable',
+      throw new Unrepeatable(
         'an actor makes the services send no request that the proxies can read; is it inside `withoutFaults`?',
       );
     const seams = ([0, 1] as const).flatMap((side) =>
@@ -157,9 +155,7 @@ export class RaceLearner {
     const nobody: Order = { told: [null, null], effects: masks.effectsOf(alone[0]?.before ?? []) };
     const all = [...own, ...(isSentTwice(race) ? mirrored : []), nobody];
     const hasCheck = [...serial.flat(), ...alone].every(({ holds }) => holds);
-    const changesNothing = ({ effects }: Order): boolean =>
-      minus(effects, nobody.effects).length + minus(nobody.effects, effects).length === 0;
-    if (own.every(changesNothing))
+    if (own.every(({ effects }) => areSameState(effects, nobody.effects)))
       throw this.#refusal(`its serial runs change nothing: ${toldInWords(all[0]?.told)}`, isRepeat);
     const [setUp = '', other] = new Set([...serial.flat(), ...alone].map(({ visit }) => answerOf(visit.steps)));
     if (isRepeat && other !== undefined) throw this.#refusal('it comes at another step of the journey each time', true);
@@ -171,8 +167,7 @@ export class RaceLearner {
   /** The customer has got an empty answer to the first step, and the second may have needed more. */
   #refuseDependent({ repeated, second }: Race, { told }: OrderRun): void {
     const isAsEver = [repeated, second?.step].every((seam, side) => told[side]?.[0]?.status === seam?.record?.status);
-    if (second !== undefined && !isAsEver)
-      throw new Halt('not-repeatable', `one after the other, they get ${toldInWords(told)}`);
+    if (second !== undefined && !isAsEver) throw new Unrepeatable(`one after the other, they get ${toldInWords(told)}`);
   }
 
   #refuseVarying(name: string, runs: readonly OrderRun[], masks: Masks): void {
@@ -184,30 +179,29 @@ export class RaceLearner {
         false,
       );
     if (masks.differ(runs.map(({ changes }) => changes.filter(({ kind }) => kind === 'call' || kind === 'mail'))))
-      throw new Halt('not-repeatable', `the serial runs of ${name} differ in their outside calls`);
+      throw new Unrepeatable(`the serial runs of ${name} differ in their outside calls`);
   }
 
   #refuseRemembering(first: OrderRun, second: OrderRun): void {
     const route = rememberingRoute(first.calls, second.calls);
     if (route === undefined || this.#context.sameStart.obstacle !== undefined) return;
-    throw new Halt(
-      'not-repeatable',
+    throw new Unrepeatable(
       `the handler of ${route} remembers a run that a restore has undone, and so prevents effects; let the stand-in's \`idempotency\` recognise repeated requests, or let it tell orders apart by a t.id()`,
     );
   }
 
-  #refusal(text: string, isRepeat: boolean): Halt {
+  #refusal(text: string, isRepeat: boolean): Unrepeatable {
     const { obstacle } = this.#context.sameStart;
     const advice =
       obstacle === undefined || isRepeat
         ? ''
         : `; the stores are not restored, since ${obstacle}, so the journey must make what is raced for, with fresh ids`;
-    return new Halt('not-repeatable', text + advice);
+    return new Unrepeatable(text + advice);
   }
 
   async #run(learned: Learned, race: Race, order: readonly Side[], lateness?: Lateness): Promise<OrderRun> {
     const run = (): Promise<OrderRun> =>
-      this.#play({ learned, retries: false, schedule: { race, order, points: [] } }, lateness);
+      this.#play({ purpose: 'control', learned, retries: false, schedule: { race, order, points: [] } }, lateness);
     return race.repeated === undefined ? this.#context.sameStart.around(run) : run();
   }
 
@@ -237,7 +231,7 @@ export class RaceLearner {
     recordLate(context, late);
     changeLog.close(lateness ? undefined : { owner: attempt, changes, ids: visit.ids });
     if (problem !== undefined || played === undefined)
-      throw new Halt('not-repeatable', `it fails one after the other: ${problem ?? missed}`);
+      throw new Unrepeatable(`it fails one after the other: ${problem ?? missed}`);
     const isOwn = ({ table, key }: Change): boolean =>
       !late.some(({ change }) => change.table === table && change.key === key);
     const holds = !isRepeat || (await this.#holds(visit));
@@ -259,7 +253,7 @@ export class RaceLearner {
     if (!source.checksEverything)
       return ((await instance.seams.without(() => visit.check?.()))?.is ?? 'held') === 'held';
     const problem = await awaitCheck(instance, visit);
-    if (problem !== undefined) throw new CheckBrokenForGood('not-repeatable', `one after the other, ${problem}`);
+    if (problem !== undefined) throw new CheckBrokenForGood(`one after the other, ${problem}`);
     return true;
   }
 }

@@ -1,4 +1,4 @@
-/** The first half of an attempt in which one write waits for a worker. See `explore/races/overlaps.ts`. */
+/** The visit of an attempt in which one write waits for a worker. See `logic/plan/races/overlaps.ts`. */
 import type { RequestView } from '../../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { deferred } from '../../../../../core/util/deferred.ts';

@@ -71,10 +71,9 @@ export class SameStart {
     const isKept = (table: string): boolean =>
       idle.some((name) => `${name}.`.startsWith(`${table}.`)) && !changes.some((change) => change.table === table);
     await this.#saved.restore(isKept).catch((error: unknown) => {
-      throw new Halt('needs-reset', `the stores could not be restored after a race: ${messageOf(error)}`);
+      throw new Halt(`the stores could not be restored after a race: ${messageOf(error)}`);
     });
     this.#restoreStandIns?.();
-    await this.#changeLog.read();
-    this.#changeLog.close();
+    await this.#changeLog.take();
   }
 }

@@ -1,4 +1,4 @@
-/** The first half of an attempt at a race: the set-up, and then one schedule of its two actors. */
+/** The visit of an attempt at a race: the set-up, and then one schedule of its two actors. */
 
 import type { Deliver, Delivered, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
 import { clients } from '../../../../../nemesis/index.ts';

@@ -1,7 +1,18 @@
 /** Failures that come between two customers. The next one may fail, but then the system must serve them as before. */
 
-import type { Effect, PlannedFailure } from '../../logic/index.ts';
-import { type ChangeLog, Halt, type Instance } from '../system/index.ts';
+import { defined } from '../../../../../core/util/defined.ts';
+import type { Effect, PlannedFailure } from '../../../logic/index.ts';
+import { type ChangeLog, Halt, type Instance } from '../../system/index.ts';
+import { visitUnderFailures } from '../inject.ts';
+import type { AttemptKind } from './kind.ts';
+
+export const betweenCustomers: AttemptKind = {
+  isFor: ({ trial }) => ['close-idle', 'restart'].includes(trial?.planned[0]?.kind.failure.name ?? ''),
+  async visit({ instance, changeLog }, { learned, trial, retries }, ageing) {
+    const apart = await disturb(instance, changeLog, trial?.planned[0] as PlannedFailure, learned.states.at(-1) ?? []);
+    return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };
+  },
+};
 
 /** The trial says nothing about the services, and nor would any other on this instance. */
 export class DataLost extends Halt {}
@@ -20,7 +31,6 @@ export async function disturb(
     await instance.settle();
     return closed === 0 ? 'no connection stays open between two customers' : undefined;
   }
-  if (kind.failure.name !== 'restart') return undefined;
   const removed = async (): Promise<readonly string[]> =>
     (await changeLog.read()).filter(({ is, kind: of }) => is === 'removed' && of === 'rows').map(({ table }) => table);
   const before = await removed();
@@ -35,9 +45,6 @@ export async function disturb(
     ({ is, kind: of, table }) => is === 'added' && of === 'rows' && table.startsWith(`${seam.to}/`),
   );
   if (after.length > before.length && kept.every(({ table }) => after.includes(table)))
-    throw new DataLost(
-      'needs-reset',
-      `${seam.to} has lost data at a graceful restart, as on a tmpfs; the services are not to blame`,
-    );
+    throw new DataLost(`${seam.to} has lost data at a graceful restart, as on a tmpfs; the services are not to blame`);
   return undefined;
 }

@@ -3,16 +3,25 @@
  * the pool is unknown. It goes on for as long as each failure strands one more connection: that stays open, and no
  * later customer uses it. A pool without a leak shows that within two customers, or one round through its connections.
  */
-import { failureKinds, type PlannedFailure } from '../../logic/index.ts';
-import { makeAttempt } from './attempt.ts';
-import { recordLate } from './late.ts';
-import type { AttemptContext, TrialAttempt } from './types.ts';
+import { failureKinds, type PlannedFailure } from '../../../logic/index.ts';
+import { visitUnderFailures } from '../inject.ts';
+import { type AttemptContext, outcomeOf, type Task, type TrialAttempt } from '../types.ts';
+import type { AttemptKind } from './kind.ts';
+
+/** The customer who is judged comes after those failures, and meets none. */
+export const leak: AttemptKind = {
+  isFor: ({ trial }) => trial?.planned[0]?.kind.isRepeated === true,
+  leadIn: failRepeatedly,
+  visit: ({ instance }, { learned, retries }, ageing) =>
+    visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows),
+  isReadBack: false,
+};
 
 /** More than PostgreSQL's usual limit, and than the largest usual pool. */
 const failuresMax = 110;
 
-/** Resolves with why the failure never came. What it leaves of each customer is the matter of other trials. */
-export async function failRepeatedly(context: AttemptContext, attempt: TrialAttempt): Promise<string | undefined> {
+/** Returns why the failure never came. What it leaves of each customer is the matter of other trials. */
+async function* failRepeatedly(context: AttemptContext, attempt: TrialAttempt): Task<string | undefined> {
   const { plane } = context.instance.system;
   const [{ seam }] = attempt.trial.planned as [PlannedFailure];
   const planned = failureKinds.flatMap((kind) => (kind.name === 'error' ? { kind, seam } : []));
@@ -26,8 +35,7 @@ export async function failRepeatedly(context: AttemptContext, attempt: TrialAtte
   });
   try {
     for (let stranded = 0; customer < failuresMax; customer += 1) {
-      const { missed, late, mistake } = await makeAttempt(context, once);
-      recordLate(context, late);
+      const { missed, mistake } = yield* outcomeOf({ ...once, purpose: 'lead-in' });
       if (missed !== undefined) return customer === 0 ? missed : undefined;
       const now = [...failed.keys()].filter(plane.isConnected).length;
       if (now <= stranded || mistake !== undefined) break;

@@ -1,0 +1,26 @@
+/** Writes into the log which nodes have ended. Each function takes those since the last call of any. */
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import type { Crash } from '../system/index.ts';
+import type { AttemptContext } from './types.ts';
+
+/** Resolves with the nodes that have ended by themselves. */
+export async function recordEnds({ instance, recorder }: AttemptContext, trial?: string): Promise<readonly Crash[]> {
+  const { ends, crashes } = instance.takeEnds();
+  for (const { node, at } of ends)
+    if (!instance.system.state.stores.includes(instance.roleOf(node)))
+      recorder.add({ is: 'timers ended', endedMs: msOf(at) });
+  for (const crash of crashes) await recorder.crash(crash, trial);
+  return crashes;
+}
+
+/** A node that dies between two trials is the ending of neither. */
+export async function recordLateEnds(context: AttemptContext): Promise<void> {
+  for (const { node, exit, how } of await recordEnds(context))
+    if (how === 'died') context.recorder.doubt(`${node} ended by itself (${exit}) after a trial`);
+}
+
+/** Must come before the first fault of an instance. */
+export function doubtCrashes({ instance, recorder }: AttemptContext): void {
+  for (const { node, exit } of instance.takeEnds().crashes)
+    recorder.doubt(`${node} ended by itself (${exit}), without a fault`);
+}

@@ -1,0 +1,182 @@
+/** The instance of the system on which attempts are made, and what is learned once for all instances of a lane. */
+
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import type { Snapshot } from '../../../targets/index.ts';
+import { Masks, Oracle, type Race, type Rulings } from '../../logic/index.ts';
+import { type Learned, type Learning, type LearningContext, learn, recall } from '../learn/index.ts';
+import type { LessonStore } from '../record/index.ts';
+import type { Visit } from '../sources/index.ts';
+import { ChangeLog, Halt, IdleChanges, type Instance, withoutReset } from '../system/index.ts';
+import { doubtCrashes, recordLateEnds } from './ends.ts';
+import { RaceLearner } from './races/learn.ts';
+import { SameStart } from './races/same-start.ts';
+import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
+
+export interface InstancesOptions extends Pick<AttemptContext, 'rulings' | 'ages' | 'recorder' | 'source'> {
+  /** `number` counts from 1. */
+  start(number: number): Promise<Instance>;
+  /** `false`: there can't be a second instance. */
+  readonly canReset: boolean;
+  readonly lessons?: LessonStore | undefined;
+  readonly comparesLibraries?: boolean | undefined;
+}
+
+const oracleOf = (journeys: readonly Learned[], rulings: Rulings): Oracle =>
+  new Oracle(new Map(journeys.map((learned) => [learned.name, learned])), rulings);
+
+export class Instances {
+  readonly options: InstancesOptions;
+  readonly masks: Masks;
+  readonly leftovers: string[] = [];
+  /** Of all instances. A table that is too large is added only once it has changed. */
+  readonly unread: Snapshot['unread'][number][] = [];
+  readonly idle = new IdleChanges();
+  readonly orders = new Map<Race, Orders>();
+  /** What the readers have left out, and why. */
+  readonly #leftUnread = new Map<string, string>();
+  readonly #lasting = new Set<string>();
+  /** See `AttemptContext`. */
+  readonly watched = new Set<string>();
+  #context: AttemptContext | undefined;
+  #starts = 0;
+  #learning: Learning | undefined;
+
+  constructor(options: InstancesOptions) {
+    this.options = options;
+    this.masks = new Masks(options.rulings.isIgnored, options.comparesLibraries, options.rulings.isNamed);
+  }
+
+  get isOpen(): boolean {
+    return this.#context !== undefined;
+  }
+
+  /** A service may go on calling the route that a stand-in has lacked, and would do so in later trials. */
+  get isMisled(): boolean {
+    return this.options.canReset && (this.#context?.instance.optionalMistakes.size ?? 0) > 0;
+  }
+
+  get journeys(): readonly Learned[] {
+    return this.#learning?.journeys ?? [];
+  }
+
+  get starts(): number {
+    return this.#starts;
+  }
+
+  /** Beyond the masks, and what the user has ignored. */
+  get notCompared(): NonNullable<Exploration['notCompared']> {
+    const { libraries } = this.masks;
+    const isListed = (name: string): boolean => this.options.rulings.isIgnored(name) || this.masks.isOfLibrary(name);
+    return [
+      ...[...libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
+      ...[...new Map([...this.#leftUnread, ...this.idle.reasons])].flatMap(([name, why]) =>
+        isListed(name) ? [] : { name, why },
+      ),
+      ...this.journeys.flatMap(({ reads }) => [
+        ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
+        ...(reads?.usual.notCompared ?? []),
+      ]),
+    ];
+  }
+
+  /** Starts an instance if there is none. */
+  async open(): Promise<AttemptContext> {
+    const { timesheet } = this.options.recorder;
+    return this.#context ?? timesheet.during('boot', () => this.#start(), 'starting the system anew');
+  }
+
+  async #start(): Promise<AttemptContext> {
+    const { start, canReset, rulings } = this.options;
+    if (this.#starts > 0 && !canReset) throw new Halt(withoutReset);
+    this.#starts += 1;
+    const instance = await start(this.#starts);
+    const changeLog = new ChangeLog<Attempt>(instance, this.idle);
+    const oracle = oracleOf(this.journeys, rulings);
+    const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
+    const { masks, orders } = this;
+    this.#context = {
+      ...this.options,
+      instance,
+      changeLog,
+      oracle,
+      sameStart,
+      masks,
+      orders,
+      lasting: this.#lasting,
+      watched: this.watched,
+      heldChecks: new Map(),
+    };
+    this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
+    await this.#learning?.warmUp(this.#context);
+    doubtCrashes(this.#context);
+    return this.#context;
+  }
+
+  /** `isWanted`: is the `t.race` of this journey to be tried? */
+  async learn(isWanted: (journey: string) => boolean): Promise<Learning> {
+    const context = await this.open();
+    const onFirstVisit = ({ failedExit }: Visit): void => {
+      if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
+        context.recorder.announce(failedExit);
+    };
+    this.#learning = await this.#recallOrLearn({ ...context, onFirstVisit })
+      .then((learning) => new RaceLearner(context).addTo(learning, isWanted, this.orders))
+      .finally(() => doubtCrashes(context));
+    this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
+    return this.#learning;
+  }
+
+  async #recallOrLearn(context: LearningContext): Promise<Learning> {
+    const { lessons: store, recorder, source } = this.options;
+    const found = await store?.find();
+    const recalled = found && (await recall(context, found.lessons));
+    const from = found?.from ?? 'the first lane';
+    if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
+    else if (found?.from !== undefined)
+      recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);
+    const learning = typeof recalled === 'object' ? recalled : await learn(context, source.journeys);
+    store?.keep(learning.lessons);
+    return learning;
+  }
+
+  /** Would this ending show in later trials too, whatever the next customer would find? */
+  needsResetAfter({ finding, laterDifference }: Pick<Outcome, 'finding' | 'laterDifference'>): boolean {
+    return (
+      finding?.kind === 'stuck' ||
+      laterDifference !== undefined ||
+      // It may be stuck too, and is only to review because a store has lost its data.
+      finding?.seen.forgetful !== undefined ||
+      this.#context?.instance.isWhole === false ||
+      this.isMisled ||
+      (finding?.hasFailedCheck === true && this.options.source.checksEverything)
+    );
+  }
+
+  /** The next attempt starts a new instance. */
+  async close(): Promise<void> {
+    const context = this.#context;
+    this.#context = undefined;
+    if (context === undefined) return;
+    const { instance, changeLog, sameStart, recorder } = context;
+    await recordLateEnds(context);
+    await sameStart.forget(false);
+    if (sameStart.notice !== undefined) recorder.notice(sameStart.notice);
+    instance.seams.stop();
+    instance.polls.stop();
+    for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
+    this.unread.push(...changeLog.unread.filter(({ isTooLarge }) => isTooLarge));
+    for (const table of instance.system.state.unaged?.() ?? [])
+      recorder.notice(
+        `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
+      );
+    const { remarks, leftovers } = await recorder.timesheet.during('other', () => instance.system.close(), 'stopping');
+    recorder.remark(
+      remarks.map(({ text, preventsValid }) =>
+        instance.optionalMistakes.has(text)
+          ? { text: `an optional trial was not judged, since ${text}`, preventsValid: false }
+          : { text, preventsValid },
+      ),
+    );
+    this.leftovers.push(...leftovers);
+  }
+}

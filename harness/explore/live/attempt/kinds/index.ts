@@ -1,0 +1,15 @@
+/** The kinds of attempts. A new one is a file here, and a line in this list. */
+import type { Attempt } from '../types.ts';
+import { aimed } from './aimed.ts';
+import { betweenCustomers } from './between.ts';
+import type { AttemptKind } from './kind.ts';
+import { lag } from './lag.ts';
+import { leak } from './leaks.ts';
+import { declaredRace, overlap, repeatedRequest } from './races.ts';
+
+export type { AttemptKind } from './kind.ts';
+
+/** The first that is for an attempt makes it. */
+const kinds: readonly AttemptKind[] = [lag, leak, betweenCustomers, overlap, repeatedRequest, declaredRace];
+
+export const kindOf = (attempt: Attempt): AttemptKind => kinds.find(({ isFor }) => isFor(attempt)) ?? aimed;

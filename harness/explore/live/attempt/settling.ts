@@ -1,0 +1,144 @@
+/** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import type { Busy } from '../../../load/index.ts';
+import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
+import type { Ageing } from './ageing.ts';
+import { type Reading, read, seenIn } from './look.ts';
+import { type Look, nextStep } from './next-step.ts';
+import type { Raced } from './races/visit.ts';
+import { type Assessed, type AttemptContext, type NumberedAttempt, type Outcome, watchKey } from './types.ts';
+
+/** Recovery may go through several states, each with a timer of its own. */
+const ageingsMax = 3;
+/** A service that ends more often in one trial is in a crash loop. */
+const restartsMax = 3;
+
+/** One look at the stores, and what the oracle says of it. */
+type State = Reading & Assessed & Waited & Pick<Outcome, 'mistake'>;
+
+export class Settling {
+  readonly #context: AttemptContext;
+  readonly #attempt: NumberedAttempt;
+  readonly #ageing: Ageing;
+  /** The time, and how many ends of nodes and mistakes of stand-ins there were, before the visit. */
+  readonly #before: { readonly at: number; readonly ends: number; readonly mistakes: number };
+  #settledEnds: number;
+  #ageings = 0;
+  #restarts = 0;
+  /** A glance waits only for the pollers whose tables a request has touched. See `mayFeedPollers`. */
+  #isGlance = false;
+
+  /** Create it before the visit. */
+  constructor(context: AttemptContext, attempt: NumberedAttempt, ageing: Ageing) {
+    const { clock, ends, standIns } = context.instance.system;
+    this.#context = context;
+    this.#attempt = attempt;
+    this.#ageing = ageing;
+    this.#before = { at: clock.now(), ends: ends.length, mistakes: standIns.mistakes.length };
+    this.#settledEnds = ends.length;
+  }
+
+  async after(visited: Raced): Promise<Outcome> {
+    const { settler, ends } = this.#context.instance.system;
+    const wait = settler.beginWait();
+    const endsAfterVisit = ends.length;
+    this.#isGlance = this.#attempt.mode === undefined && !settler.activity.background.pollers.isEmpty;
+    for (;;) {
+      const busy = await this.#untilQuiet(wait, Math.max(endsAfterVisit, this.#settledEnds));
+      const state = await this.#read(visited, wait, busy);
+      const look = this.#lookOf(state);
+      if (look.mayFeedPollers) this.#isGlance = false;
+      let next = nextStep(look);
+      if (next === 'age') {
+        this.#ageings += 1;
+        next = (await this.#ageing.of(state.changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
+      }
+      if (next === 'wait') await this.#pause(wait, state);
+      if (next === 'lasted' && state.finding !== undefined) this.#context.lasting.add(state.finding.id);
+      if (next === 'lasted' || next === 'done')
+        return this.#end(visited, state, next === 'lasted' && look.isHorizonOver);
+    }
+  }
+
+  /** Also starts the nodes that are down. Resolves with what keeps the system busy, if it doesn't become quiet. */
+  async #untilQuiet(wait: HorizonWait, knownEnds: number): Promise<Busy | undefined> {
+    const { instance, recorder } = this.#context;
+    const { ends } = instance.system;
+    const isNodeDown = ends.length > this.#settledEnds;
+    if (isNodeDown) this.#isGlance = false;
+    const waiting = { whilePending: this.#ageing.once, pollers: this.#isGlance ? 'fed' : 'all' } as const;
+    const busy = await recorder.timesheet.during(isNodeDown ? 'boot' : 'settling', () => instance.settle(waiting));
+    this.#settledEnds = ends.length;
+    // A service that has crashed after the visit may take longer to start than a system may stay at work.
+    if (ends.length > knownEnds && this.#restarts++ < restartsMax) wait.markProgress();
+    return busy;
+  }
+
+  async #read(visited: Raced, wait: HorizonWait, unsettled: Busy | undefined): Promise<State> {
+    const { instance, oracle, recorder } = this.#context;
+    const { settler, standIns } = instance.system;
+    const { seen: reading, ...waited } = await wait.look(() =>
+      recorder.timesheet.during('looking', () => read(this.#context, this.#attempt, visited.visit)),
+    );
+    const busy = unsettled ?? (waited.isOverdue ? settler.activity.ongoing : undefined);
+    const seen = seenIn(this.#context, this.#attempt, visited, reading, busy);
+    const errorOfCheck = reading.check?.is === 'error' ? reading.check.message : undefined;
+    const mistake = standIns.mistakes[this.#before.mistakes] ?? visited.visit.mistake ?? errorOfCheck;
+    return { ...reading, ...waited, ...oracle.assess(seen), seen, mistake };
+  }
+
+  #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {
+    const { instance, lasting, watched } = this.#context;
+    const { learned, mode, watchMs = 0 } = this.#attempt;
+    const differs = finding !== undefined || compared.with.length + compared.without.length + suspects.length > 0;
+    // Fault-free work pauses too. Until such a pause is over, the state may be a passing one.
+    const isPauseOver = calmMs >= learned.pauseMs;
+    const isLeftAlone = mode === 'left alone';
+    return {
+      finding,
+      calmMs,
+      isTorn,
+      isBusy: seen.busy !== undefined,
+      hasMistake: mistake !== undefined,
+      mayFeedPollers: this.#isGlance && (this.#ageing.hasAged || differs),
+      isWatched: mode === 'watched' && !watched.has(watchKey(this.#attempt, finding)),
+      mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && !isPauseOver,
+      mayAge: this.#ageings < ageingsMax && isPauseOver,
+      isKnownToLast: !isLeftAlone && finding !== undefined && lasting.has(finding.id) && isPauseOver,
+      isHorizonOver: isLeftAlone ? msOf(instance.system.clock.now() - this.#before.at) > watchMs : isHorizonOver,
+    };
+  }
+
+  /** A horizon is long, so the user is told of an ending while it still runs. */
+  async #pause(wait: HorizonWait, { finding, calmMs }: State): Promise<void> {
+    const { instance, recorder } = this.#context;
+    const { learned, trial, isUnjudged } = this.#attempt;
+    if (finding && trial && !isUnjudged && calmMs > Math.max(noteAfterMs, learned.pauseMs))
+      recorder.sight(finding, trial);
+    await recorder.timesheet.during('horizon', () => wait.pause());
+    instance.system.signal.throwIfAborted();
+  }
+
+  #end({ missedIfExpected, ...visited }: Raced, state: State, hasOutlastedHorizon: boolean): Outcome {
+    const { instance, changeLog } = this.#context;
+    const { hasAged } = this.#ageing;
+    const alone = { from: this.#before.at, to: instance.system.clock.now() };
+    // From now on, a change of these rows is late, and belongs to this attempt.
+    changeLog.close({ owner: this.#attempt, changes: state.changes, ids: visited.visit.ids });
+    return {
+      ...(state.finding === undefined && missedIfExpected !== undefined && { missed: missedIfExpected }),
+      ...visited,
+      ...state,
+      number: this.#attempt.number,
+      findingInStores: state.finding,
+      suspects: [...new Set([...state.suspects, ...state.lateSuspects])],
+      beganMs: msOf(alone.from),
+      endedMs: msOf(alone.to),
+      ends: instance.system.ends.slice(this.#before.ends),
+      hasAged,
+      wasWatched: hasOutlastedHorizon && !hasAged,
+      subject: { ...visited.visit.subject, alone },
+      seams: instance.seams.seen,
+    };
+  }
+}

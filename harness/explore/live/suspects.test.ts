@@ -1,0 +1,24 @@
+import { describe, expect, it } from 'vitest';
+import type { Rulings } from '../logic/policy/accept-file.ts';
+import { plainShop } from './test-support/blueprints.ts';
+import { exploreSimulated, lostCharge, teamRulings } from './test-support/index.ts';
+
+describe('a trial that breaks the system, and has no probe of its own, is stuck', () => {
+  const shop = { ...plainShop, mistake: 'no recovery', losesItsClient: true } as const;
+  const rejecting: Rulings = {
+    ...teamRulings,
+    rulingOn: ({ kind }) => (kind === 'half done' ? { is: 'rejected', because: 'it must finish' } : undefined),
+  };
+  it.each([
+    ['before other endings', ['lost-response api>db COMMIT', 'lost-response api>db UPDATE orders'], teamRulings],
+    ['before a kill', ['kill-caller api>db COMMIT'], teamRulings],
+    ['if its ending is rejected', ['lost-response api>db COMMIT'], rejecting],
+  ])('%s', async (_, later, rulings) => {
+    const only = [lostCharge, ...later.map((name) => `order: ${name}`)];
+    const { verdict, endings } = await exploreSimulated(shop, { only, rulings });
+    expect([verdict, endings.filter(({ trial }) => trial === lostCharge).map(({ kind }) => kind)]).toEqual([
+      'invalid',
+      ['stuck'],
+    ]);
+  });
+});

@@ -1,0 +1,59 @@
+/** The task for each check that `next` can name. */
+import { type Check, type Fact, type Standing, standingIn } from '../../logic/index.ts';
+import type { Task } from '../attempt/index.ts';
+import { controlCrashes } from './crashes.ts';
+import { awaitHorizon } from './horizon.ts';
+import { isDisturbed } from './keep.ts';
+import { attemptOf, type Lane } from './lane.ts';
+import type { Races } from './races.ts';
+import { checkRepair, lookAgain } from './repairs.ts';
+import { makeAmongSuspects, makeAndProbe } from './suspects.ts';
+
+/** As the progress line and `phasesMs` call them. */
+const phaseOf: Readonly<Record<Check['is'], string>> = {
+  'cut timers': 'late effects',
+  horizon: 'late effects',
+  'crash control': 'control',
+  repair: 'late effects',
+  'race control': 'confirm',
+  confirmation: 'confirm',
+  'last look': 'confirm',
+  'late change': 'confirm',
+};
+
+export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
+  const { recorder, options } = lane;
+  const standing = (number: number): Standing =>
+    standingIn(recorder.log).find(({ attempt }) => attempt === number) as Standing;
+  const record = (result?: Pick<Fact<'checked'>, 'again' | 'isElsewhere'>): void =>
+    recorder.add({ is: 'checked', check, ...result, spentMs: recorder.timesheet.take() });
+  if (check.is === 'confirmation' && options.claim?.(`confirm ${standing(check.of.attempt).ending.id}`) === false)
+    return record({ isElsewhere: true });
+  options.status?.(phaseOf[check.is]);
+  switch (check.is) {
+    case 'confirmation':
+    case 'late change': {
+      const outcome = yield* makeAndProbe(lane, { ...attemptOf(lane, check.of), mode: 'watched' });
+      const isClean = (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
+      return record(isClean || check.is === 'late change' ? { again: outcome.number } : {});
+    }
+    case 'cut timers':
+      yield* makeAmongSuspects(lane, attemptOf(lane, check.of), false);
+      return record();
+    case 'horizon':
+      yield* awaitHorizon(lane);
+      return record();
+    case 'crash control':
+      yield* controlCrashes(lane);
+      return record();
+    case 'repair':
+      yield* checkRepair(lane, standing(check.of.attempt), check.afterMs);
+      return record();
+    case 'last look':
+      await lookAgain(lane);
+      return record();
+    case 'race control':
+      yield* races.control(standing(check.of.attempt));
+      return record();
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * One attempt alone may mislead, so others come before and after it. Each wrapper here has one such reason, and asks
+ * for further attempts only when that reason applies.
+ */
+import { isOpen } from '../../logic/index.ts';
+import { type Attempt, kindOf, type Outcome, outcomeOf, recordLateEnds, type Task } from '../attempt/index.ts';
+import type { Learned } from '../learn/index.ts';
+import type { Lane } from './lane.ts';
+
+/** A pool may have a broken connection for each of the next few customers. */
+export const customersToMendPools = 4;
+
+/** In this order: open connections, lead-in, attempt, restart control (which may repeat those three), read control. */
+export function controlled(lane: Lane, attempt: Attempt): Task<Outcome> {
+  const prepared = (): Task<Outcome> => withOpenConnections(lane, attempt, withLeadIn(lane, attempt));
+  return withReadControl(lane, attempt, withRestartControl(lane, prepared));
+}
+
+export const withoutFaults = (lane: Lane, learned: Learned, purpose: Attempt['purpose']): Task<Outcome> =>
+  withRestartControl(lane, () => outcomeOf({ purpose, learned, retries: false }));
+
+async function* withLeadIn({ instances }: Lane, attempt: Attempt): Task<Outcome> {
+  const context = await instances.open();
+  const { ends } = context.instance.system;
+  const earlierEnds = ends.length;
+  const { leadIn } = kindOf(attempt);
+  const missed = leadIn && (yield* leadIn(context, attempt));
+  // A node that a lead-in has ended may still be at its start, so the controls must know of it.
+  const outcome = { ...(yield* outcomeOf(attempt)), ends: ends.slice(earlierEnds) };
+  return missed === undefined ? outcome : { ...outcome, missed };
+}
+
+/**
+ * On a link that can't be read, a failure is aimed by counting turns, and the handshake after a broken connection would
+ * shift them. So another customer goes first. That also fills the pools whose connections `close-idle` closes.
+ */
+async function* withOpenConnections(lane: Lane, { learned, trial }: Attempt, task: Task<Outcome>): Task<Outcome> {
+  if (!trial?.planned.some(({ seam, kind }) => seam.view === undefined || kind.name === 'close-idle'))
+    return yield* task;
+  for (let left = customersToMendPools; left > 0; left -= 1) {
+    const { finding, compared } = yield* withoutFaults(lane, learned, 'lead-in');
+    if (isOpen(finding)) lane.recorder.doubt(`between two trials, without faults, ${finding.summary}`);
+    if (compared.told === 'success') return yield* task;
+  }
+  return { ...(yield* task), missed: 'no customer before it was served, so its turns may be others' };
+}
+
+/** If the mere start of a service explains a part of the ending, the attempt is made again without comparing that. */
+async function* withRestartControl({ instances, controls }: Lane, begin: () => Task<Outcome>): Task<Outcome> {
+  for (;;) {
+    const outcome = yield* begin();
+    const finding = outcome.findingInStores;
+    if (!isOpen(finding) || instances.needsResetAfter({ finding })) return outcome;
+    if (!(await controls.restarts.learnsFrom(await instances.open(), outcome))) return outcome;
+  }
+}
+
+/** What a customer without faults reads too is no ending of this attempt. */
+async function* withReadControl(lane: Lane, { learned }: Attempt, task: Task<Outcome>): Task<Outcome> {
+  const outcome = yield* task;
+  if (outcome.oddReadings === undefined || lane.instances.needsResetAfter(outcome)) return outcome;
+  const served = yield* withoutFaults(lane, learned, 'control');
+  const context = await lane.instances.open();
+  const compared = await lane.recorder.timesheet.during('control', () =>
+    lane.controls.reads.compare(context, learned, outcome, served),
+  );
+  await recordLateEnds(context);
+  return compared;
+}

@@ -1,0 +1,50 @@
+/** What the tasks of one lane share. */
+import assert from 'node:assert';
+import type { Ending } from '../../../../core/evidence/exploration.ts';
+import type { Secrets } from '../../../../core/secrets/index.ts';
+import type { Clock } from '../../../run/index.ts';
+import type { AttemptOfTrial, Earlier, ExploreOptions, PlannedTrial } from '../../logic/index.ts';
+import type { Instances, Outcome, ReadControl, RestartControl, TrialAttempt } from '../attempt/index.ts';
+import type { OtherLanes, Recorder } from '../record/index.ts';
+import type { Planner } from './planner.ts';
+
+export interface ExplorerOptions extends ExploreOptions {
+  readonly failFast: boolean;
+  readonly clock: Clock;
+  readonly secrets?: Secrets;
+  /** See `KnownEndings`. */
+  readonly isKnown?: (ending: Ending, trial: string) => boolean;
+  /** What `since` names. */
+  readonly earlier?: Earlier | undefined;
+  readonly others?: Pick<OtherLanes, 'started' | 'planned' | 'haveFound'> | undefined;
+  /** Returns whether no other lane has this trial, race or confirmation. */
+  claim?(what: string): boolean;
+  /** Shows what it is doing. */
+  status?(phase: string): void;
+  /** Is awaited between two tasks, when nothing waits for the proxies. */
+  onPause?(): Promise<void>;
+}
+
+export type Repeat = (trial: PlannedTrial) => Pick<Ending, 'command' | 'test'>;
+
+export interface Lane {
+  readonly options: ExplorerOptions;
+  readonly instances: Instances;
+  readonly recorder: Recorder;
+  readonly planner: Planner;
+  readonly controls: { readonly restarts: RestartControl; readonly reads: ReadControl };
+  /** Says how a user repeats a trial. */
+  readonly repeat: Repeat;
+  /**
+   * The attempts since a customer was last served as usual. `unprobed`: an unexpected ending that no probe followed.
+   */
+  suspects: readonly { readonly attempt: TrialAttempt; readonly unprobed?: Outcome }[];
+}
+
+/** Another attempt at a trial that the log names. */
+export function attemptOf(lane: Lane, { trial: name, retries }: Omit<AttemptOfTrial, 'attempt'>): TrialAttempt {
+  const trial = lane.planner.planned.get(name);
+  const learned = lane.instances.journeys.find((one) => one.name === trial?.journey);
+  assert(trial !== undefined && learned !== undefined, `${name} is due, but was never planned`);
+  return { purpose: 'repetition', learned, trial, retries };
+}

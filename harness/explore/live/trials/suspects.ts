@@ -1,0 +1,118 @@
+/**
+ * Trials share one instance, and one that breaks it would make every later ending wrong. So trials are *suspects* until
+ * a customer is served as usual. Mostly the next trial that holds shows that. If none does, a *probe* is sent: a
+ * customer without faults. If that fails too, the system is reset, and each suspect is made again alone.
+ */
+import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { endsNode, isOpen, standingIn } from '../../logic/index.ts';
+import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
+import type { Learned } from '../learn/index.ts';
+import { controlled, customersToMendPools, withoutFaults } from './controls.ts';
+import { isDisturbed, keep, resetAfter } from './keep.ts';
+import type { Lane } from './lane.ts';
+
+/** So many endings in a row may wait for a trial that holds. If the system is broken, all are made again. */
+const unprobedMax = 4;
+
+const isServed = ({ compared, finding }: Outcome): boolean => compared.told === 'success' && !isOpen(finding);
+
+/** Makes an attempt, and records its ending. `mayRepeat`: another will follow if late work has disturbed this one. */
+export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayRepeat: boolean): Task<Outcome> {
+  const { instances, recorder } = lane;
+  const { canReset } = instances.options;
+  yield* probeBefore(lane, attempt);
+  const outcome = yield* controlled(lane, attempt);
+  const isProbed = needsProbe(lane, attempt, outcome) && !instances.needsResetAfter(outcome);
+  const stuck = isProbed ? yield* probe(lane, attempt.learned, outcome) : undefined;
+  // After a reset, no probe could tell any more whether a suspect had broken the system.
+  const losesSuspects = instances.needsResetAfter(outcome) && lane.suspects.some(({ unprobed }) => unprobed);
+  if (canReset && (stuck !== undefined || losesSuspects)) {
+    yield* findCulprit(lane, attempt);
+    return yield* makeAndProbe(lane, attempt);
+  }
+  if (stuck !== undefined) {
+    const names = [...new Set([lane.suspects.at(-1)?.attempt.trial.name ?? [], attempt.trial.name].flat())];
+    recorder.doubt(`after ${names.join(' or ')}, ${stuck.laterDifference ?? stuck.finding?.summary}`, names);
+    return yield* keep(lane, attempt, stuck);
+  }
+  const earlier = isProbed || isServed(outcome) ? [] : lane.suspects;
+  lane.suspects = [...earlier, { attempt, ...(!isProbed && isOpen(outcome.finding) && { unprobed: outcome }) }];
+  yield* mayRepeat && isDisturbed(outcome) ? resetAfter(lane, attempt, outcome) : keep(lane, attempt, outcome);
+  return outcome;
+}
+
+/** The same with a probe in any case, so that the ending is certainly this attempt's. */
+export async function* makeAndProbe(lane: Lane, attempt: TrialAttempt): Task<Outcome> {
+  const first = yield* controlled(lane, { ...attempt, purpose: 'repetition' });
+  const stuck = lane.instances.needsResetAfter(first) ? undefined : yield* probe(lane, attempt.learned, first);
+  if (stuck?.laterDifference !== undefined)
+    lane.recorder.doubt(
+      `after ${attempt.trial.name}, ${stuck.laterDifference}; if that comes without a fault too, ignore it in the accept file`,
+      [attempt.trial.name],
+    );
+  return yield* keep(lane, attempt, stuck ?? first);
+}
+
+/** Probes first if this attempt could hide the damage: it restarts a node, or is of another journey. */
+async function* probeBefore(lane: Lane, { learned, trial }: TrialAttempt): Task {
+  const { attempt, unprobed } = lane.suspects.findLast((one) => one.unprobed) ?? {};
+  if (attempt === undefined || unprobed === undefined || !lane.instances.options.canReset) return;
+  if (attempt.learned === learned && !trial.planned.some(({ kind }) => endsNode(kind) || kind.isUnaimed)) return;
+  if ((yield* probe(lane, attempt.learned, unprobed)) === undefined) lane.suspects = [];
+  else yield* findCulprit(lane);
+}
+
+function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
+  if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isUnaimed)))
+    return true;
+  if (!isOpen(finding)) return false;
+  const isNew = !standingIn(lane.recorder.log).some(({ ending }) => ending.id === finding.id);
+  const { canReset } = lane.instances.options;
+  const waiting = lane.suspects.filter(({ unprobed }) => unprobed !== undefined).length;
+  // A finding is confirmed next. And without a reset, nothing can be made again.
+  return (isNew && (wouldBeInvalid(finding) || !canReset)) || waiting >= (canReset ? unprobedMax : 1);
+}
+
+/** Returns `undefined` if the next customer is served as usual, and otherwise `before` with that as its ending. */
+export async function* probe(lane: Lane, learned: Learned, before: Outcome): Task<Outcome | undefined> {
+  const { instance, oracle } = await lane.instances.open();
+  const { clock, signal, settler } = instance.system;
+  // A circuit breaker may stay open for a while.
+  const until = clock.now() + nsOf(settler.horizonMs);
+  let last = yield* withoutFaults(lane, learned, 'probe');
+  for (let made = 1; !isServed(last) && (made < customersToMendPools || clock.now() <= until); made += 1) {
+    await clock.sleep(100 * made, signal);
+    last = yield* withoutFaults(lane, learned, 'probe');
+  }
+  if (isServed(last)) return undefined;
+  const { finding, compared } = last;
+  // A state may also drift with the number of customers, so what is no harm in a trial is none here.
+  if (compared.told === 'success' && finding?.kind === 'review' && !finding.ruling && !finding.seen.busy)
+    return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
+  const laterCustomers = finding?.summary ?? compared.steps.at(-1) ?? 'no answer';
+  // A race in which neither succeeds has been played all the same.
+  const { missed: _, ...played } = before;
+  return {
+    ...(before.seen.race?.told.includes(null) === false ? played : before),
+    finding: oracle.assess({ ...before.seen, laterCustomers }).finding,
+  };
+}
+
+/** The system no longer serves customers. Returns whether one of the suspects has an ending when it is made alone. */
+export async function* findCulprit(lane: Lane, except?: TrialAttempt): Task<boolean> {
+  // An ending may be the work of the attempt before it.
+  const others = lane.suspects.filter(({ attempt, unprobed }, at, all) => {
+    const next = all[at + 1];
+    return unprobed !== undefined || (next ? next.unprobed !== undefined : attempt.trial !== except?.trial);
+  });
+  yield 'reset';
+  let isFound = false;
+  for (const { attempt, unprobed } of others) {
+    const again = yield* makeAndProbe(lane, attempt);
+    if (unprobed !== undefined && (again.missed ?? again.mistake) === undefined)
+      lane.recorder.add({ is: 'withdrawn', attempts: [unprobed.number] });
+    isFound ||= again.finding !== undefined;
+  }
+  return isFound;
+}

@@ -1,0 +1,93 @@
+/** The task that makes one try of a trial. */
+import { breaksPromise } from '../../../../core/evidence/exploration.ts';
+import { counted } from '../../../../core/util/counted.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { type DueTry, entriesOf, type Fact, type NodeCount, Pairs, type PlannedTrial } from '../../logic/index.ts';
+import { DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
+import { claimOf } from '../record/index.ts';
+import { isDisturbed } from './keep.ts';
+import { attemptOf, type Lane } from './lane.ts';
+import type { Races } from './races.ts';
+import { makeAmongSuspects } from './suspects.ts';
+
+const ofAnotherLane: Fact<'untried'>['as'] = {
+  status: 'skipped',
+  isRequired: false,
+  leftOutBy: 'shard',
+  why: 'it belongs to another lane',
+};
+
+export class Tries {
+  readonly #lane: Lane;
+  readonly #races: Races;
+  readonly #nodesOf: NodeCount;
+  readonly #pairs = new Pairs();
+  /** The schedules of races in which an actor got a 5xx, without harm. */
+  #harmlessErrors = 0;
+
+  constructor(lane: Lane, races: Races, nodesOf: NodeCount) {
+    this.#lane = lane;
+    this.#races = races;
+    this.#nodesOf = nodesOf;
+  }
+
+  async *make(due: DueTry): Task {
+    const { options, recorder, planner } = this.#lane;
+    const leaveOut = (as: Fact<'untried'>['as'], trial = due.trial): void => recorder.add({ is: 'untried', trial, as });
+    const lost = due.claims.filter(
+      (one) => options.claim?.(claimOf(planner.planned.get(one) as PlannedTrial)) === false,
+    );
+    for (const trial of lost) leaveOut(ofAnotherLane, trial);
+    if (lost.length > 0) return;
+    options.status?.('trials');
+    const beganMs = recorder.nowMs;
+    const attempt: TrialAttempt = { ...attemptOf(this.#lane, due), purpose: 'trial' };
+    const race = attempt.trial.schedule?.race;
+    const refused = race && (yield* this.#races.prepare(attempt.learned, race));
+    if (refused !== undefined) return leaveOut({ status: 'not reached', why: refused });
+    try {
+      this.#record(due, attempt, yield* makeAmongSuspects(this.#lane, attempt, due.mayRepeat), beganMs);
+    } catch (error) {
+      if (!(error instanceof DataLost)) throw error;
+      yield 'reset';
+      leaveOut({ status: 'not reached', why: error.message, isRequired: false });
+    }
+  }
+
+  #record({ trial, retries, mayRepeat }: DueTry, attempt: TrialAttempt, outcome: Outcome, beganMs: number): void {
+    const { recorder } = this.#lane;
+    const { missed, mistake, apart, finding } = outcome;
+    const counts = (missed ?? mistake ?? apart) === undefined && !(mayRepeat && isDisturbed(outcome));
+    if (counts) this.#learnFrom(attempt, outcome);
+    const isSpoilt = entriesOf(recorder.log, 'spoilt').length > 0;
+    recorder.add({
+      is: 'tried',
+      trial,
+      retries,
+      ms: recorder.nowMs - beganMs,
+      spentMs: recorder.timesheet.take(),
+      ...defined({ missed, mistake, apart }),
+      isDisturbed: isDisturbed(outcome),
+      mayRetry: outcome.visit.mayRetry && !attempt.trial.planned[0]?.kind.isRepeated && !isSpoilt,
+      isAged: counts && outcome.hasAged && finding === undefined,
+    });
+  }
+
+  /** Counts harmless errors in races, and plans second failures at the requests that this one has caused. */
+  #learnFrom({ trial, learned }: TrialAttempt, { finding, seen, seams }: Outcome): void {
+    if (finding === undefined && seen.race?.told.flat().some((step) => (step?.status ?? 0) >= 500))
+      this.#harmlessErrors += 1;
+    if (finding !== undefined && breaksPromise(finding)) return;
+    this.#lane.planner.add(this.#pairs.after(trial, [...learned.seams, ...learned.unsteady], seams, this.#nodesOf));
+  }
+
+  end(end: Fact<'end of trials'>): void {
+    const { recorder, planner } = this.#lane;
+    if (this.#harmlessErrors > 0)
+      recorder.notice(
+        counted`in ${this.#harmlessErrors} schedule[s] of races, one of the two got a 5xx, which did no harm`,
+      );
+    planner.remarkOnChoice(true);
+    recorder.add(end);
+  }
+}
