@@ -3,6 +3,6 @@
  * and talks to `session/`, which runs the system in another process.
  */
 
-export { type Elsewhere, type Launcher, type RunReport } from './caller/messages.ts';
+export type { Elsewhere, Launcher, RunReport } from './caller/messages.ts';
 export { notForExplore } from './caller/types.ts';
 export { type StartedSystem, startSystem, testsWorkload } from './session/index.ts';

@@ -11,5 +11,5 @@ export {
   mostWorkers,
   settingsOf,
 } from './options.ts';
-export { type Check, type CheckerCheck, type ModelCheck, type TransactionCheck } from './protocol.ts';
+export type { Check, CheckerCheck, ModelCheck, TransactionCheck } from './protocol.ts';
 export { type CheckSettings, formats, modelNames, transactionModels } from './settings.ts';

@@ -34,14 +34,14 @@ export {
 export { importLibrary } from './client/libraries.ts';
 export { hostAndPortOf } from './client/places.ts';
 export { concat, createRandom, delay, type Generator, nsPerMs, timeLimit, until } from './generator/index.ts';
-export {
-  type Duration,
-  type Journey,
-  type JourneyOutcome,
-  type ServiceAddress,
-  type StandInEffect,
-  type StepOutcome,
-  type StoreReads,
+export type {
+  Duration,
+  Journey,
+  JourneyOutcome,
+  ServiceAddress,
+  StandInEffect,
+  StepOutcome,
+  StoreReads,
 } from './journeys/definition.ts';
 export { keepTrying } from './journeys/host/attempts.ts';
 export { errorsResult } from './journeys/host/expected-errors.ts';
@@ -81,4 +81,4 @@ export { Activity, type Busy, type Waiting } from './journeys/quiet/index.ts';
 export { sortRare } from './journeys/quiet/rare.ts';
 export { allJourneys, workloadOf } from './journeys/workload.ts';
 export { limitedTo, missingIn, untilDone, type Workload } from './workloads/index.ts';
-export { type ScriptStep, type Scripts } from './workloads/scripts.ts';
+export type { ScriptStep, Scripts } from './workloads/scripts.ts';

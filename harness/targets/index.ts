@@ -21,7 +21,7 @@ export { isStoreProtocol, isStoreRole } from './store-roles.ts';
 export { rememberingAgeing, withoutAgeing } from './stores/ageing.ts';
 export { openFiles } from './stores/files.ts';
 export { type FindStore, openStores, type Stores } from './stores/index.ts';
-export { type StoreKind, type StorePlace } from './stores/kind.ts';
+export type { StoreKind, StorePlace } from './stores/kind.ts';
 export { kindAtPort } from './stores/login.ts';
 export { objectReader } from './stores/objects.ts';
 export { type StoreNode, whyForeign, withoutWrites } from './stores/origin.ts';

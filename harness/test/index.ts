@@ -3,8 +3,8 @@
  */
 
 export { carryOut } from './run-test.ts';
-export { type CountedRun, type CountedRunWithReport } from './several/counted-run.ts';
-export { type Repetition } from './several/repeat.ts';
+export type { CountedRun, CountedRunWithReport } from './several/counted-run.ts';
+export type { Repetition } from './several/repeat.ts';
 export { planScore, runScore, type Score, type ScoredRun, type ScoreRun } from './several/score/index.ts';
 export {
   type Candidate,
