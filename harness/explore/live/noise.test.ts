@@ -1,7 +1,9 @@
 /** What moves without harm is told from harm by evidence. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../logic/oracle/judge.ts';
+import type { Rulings } from '../logic/policy/accept-file.ts';
+import type { LessonStore } from './record/lessons.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated } from './test-support/index.ts';
 
@@ -41,6 +43,7 @@ it('finds a second debit of credits whose number looks like a time', async () =>
 
 describe('a count that is flushed from memory', () => {
   const noise = ['flushed count'] as const;
+  const named = { ...rulings, isNamed: (name: string) => name === 'usage.calls' };
 
   it.each([700, 2300, 3100])('every %i ms is a question, and neither doubled nor lost', async (flushMs) => {
     const found = await explore({ noise, flushMs, hasRetry: true });
@@ -53,18 +56,25 @@ describe('a count that is flushed from memory', () => {
     expect(harmsIn(await explore({ ...shop, noise }))).toEqual(harmsIn(await explore(shop)));
   });
 
-  it('is not waited for', async () => {
-    const msWith = async (shop: Partial<Blueprint>): Promise<number> =>
-      (await explore(shop, ['lost-request api>db COMMIT'])).trials.reduce((sum, { ms = 0 }) => sum + ms, 0);
-    // A flush that falls into a trial is more work, so one period alone would measure only its phase.
-    const periods = [2300, 2900, 3100, 3300, 3700];
-    let sum = 0;
-    for (const flushMs of periods) sum += await msWith({ noise, flushMs });
-    expect(sum / periods.length).toBeLessThan(1.5 * (await msWith({})));
+  it('is not waited for, unless the accept file speaks of it', async () => {
+    const flushMs = 3100;
+    const waitingWith = async (given: Rulings): Promise<object> => {
+      const keep = vi.fn<LessonStore['keep']>();
+      // Only after a customer who was not told of success does an attempt wait for the pause that was learned.
+      const { trials } = await exploreSimulated(
+        { ...plainShop, noise, flushMs },
+        { rulings: given, only: ['lost-response client>api'], lessons: { find: async () => undefined, keep } },
+      );
+      return {
+        hasLearnedPause: keep.mock.lastCall?.[0].journeys.some(({ learned }) => learned.pauseMs > 0),
+        outlastsPeriod: trials.some(({ ms = 0 }) => ms > flushMs),
+      };
+    };
+    expect(await waitingWith(rulings)).toEqual({ hasLearnedPause: false, outlastsPeriod: false });
+    expect(await waitingWith(named)).toEqual({ hasLearnedPause: true, outlastsPeriod: true });
   });
 
   it('is compared if the accept file speaks of it', async () => {
-    const named = { ...rulings, isNamed: (name: string) => name === 'usage.calls' };
     const found = await exploreSimulated({ ...plainShop, noise }, { rulings: named, only: ['kill-c'] });
     expect(harmsIn(found)).toContainEqual(expect.stringContaining('usage'));
   });

@@ -5,7 +5,7 @@ import { breaksPromise, questionsOf } from '../../../core/evidence/exploration.t
 import { deep } from '../../../tests/test-support/cases.ts';
 import type { RunningSystem } from './system/running-system.ts';
 import { type Mistake, mistakes, plainShop, shopsWith } from './test-support/blueprints.ts';
-import { type Explored, exploreSimulated } from './test-support/index.ts';
+import { type Explored, exploreSimulated, teamRulings } from './test-support/index.ts';
 
 const harmful = (Object.keys(mistakes) as Mistake[]).filter((one) =>
   mistakes[one].endsAs.some((kind) => breaksPromise({ kind })),
@@ -41,15 +41,40 @@ const renaming =
 const harmsIn = ({ endings }: Explored): readonly string[] =>
   [...new Set(endings.flatMap((one) => (breaksPromise(one) ? one.kind : (one.excuses?.[0]?.kind ?? []))))].sort();
 
-it('renaming a route, a table or a column changes no harm, except by an excuse or a question', async () => {
+it('renaming a route, a table or a column changes no harm, except by an excuse or until a question is answered', async () => {
+  const everAsked = new Set<string>();
   const keepsItsHarm = fc.asyncProperty(shops, names, async (shop, { route, ...others }) => {
     const only = ['lost-re', 'error'];
+    const exploreRenamed = (named: readonly string[]): Promise<Explored> => {
+      const rulings = { ...teamRulings, isNamed: (name: string) => named.includes(name) };
+      return exploreSimulated({ ...shop, route }, { only, rulings, system: renaming(others) });
+    };
     const before = await exploreSimulated(shop, { only });
-    const after = await exploreSimulated({ ...shop, route }, { only, system: renaming(others) });
-    const isAsked = questionsOf(after).some(({ name }) => /invoice_log|version/.test(name));
-    if (!isAsked) expect(harmsIn(after)).toEqual(harmsIn(before));
+    const after = await exploreRenamed([]);
+    const asked = questionsOf(after).flatMap(({ name }) => (/invoice_log|version/.test(name) ? name : []));
+    for (const name of asked) everAsked.add(name);
+    if (before.verdict !== 'valid') expect(after.verdict, after.summary).not.toBe('valid');
+    const answered = asked.length === 0 ? after : await exploreRenamed(asked);
+    expect(harmsIn(answered)).toEqual(harmsIn(before));
   });
-  const declined = { ...plainShop, handOver: 'saga', mistake: 'error means declined' } as const;
-  const example = { route: '/tax/charges', invoices: 'bills', left: 'level' } as const;
-  await fc.assert(keepsItsHarm, { numRuns: deep ? 200 : 10, examples: [[declined, example]] });
+  const plain = { route: '/checkout', invoices: 'bills', left: 'level' } as const;
+  await fc.assert(keepsItsHarm, {
+    // The examples count as runs.
+    numRuns: deep ? 202 : 12,
+    examples: [
+      [
+        { ...plainShop, handOver: 'saga', mistake: 'error means declined' },
+        { ...plain, route: '/tax/charges' },
+      ],
+      [
+        { ...plainShop, effect: 'invoice', mistake: 'fresh key' },
+        { ...plain, invoices: 'invoice_log' },
+      ],
+      [
+        { ...plainShop, mistake: 'blind retry' },
+        { ...plain, left: 'version' },
+      ],
+    ],
+  });
+  expect([...everAsked]).toEqual(expect.arrayContaining(['invoice_log', 'stock.version']));
 });
