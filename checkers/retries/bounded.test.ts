@@ -33,17 +33,21 @@ function greedyTraffic(share: number, random: Random): ReturnType<typeof effects
     millisecond;
   const sent: { readonly atMs: number; readonly attempt: number; readonly operation: number }[] = [];
   const wanted: { readonly attempt: number; readonly operation: number }[] = [];
+  // The budget's window begins at `sent[oldest]`, and has so many retries.
+  let oldest = 0;
+  let retries = 0;
   for (let atMs = 2000; atMs < 60_000; atMs += 5) {
     if (random.chance(0.15)) {
       const operation = sent.length;
       sent.push({ atMs, attempt: 1, operation });
       if (atMs >= 14_000 && atMs < 22_000) wanted.push({ attempt: 2, operation }, { attempt: 3, operation });
     }
-    const recent = sent.filter((one) => one.atMs > atMs - 10_000);
-    const retries = recent.filter(({ attempt }) => attempt > 1).length;
-    const next =
-      retries + 1 <= share * (recent.length - retries) + 20 && random.chance(0.3) ? wanted.shift() : undefined;
-    if (next !== undefined) sent.push({ atMs, ...next });
+    for (; (sent[oldest]?.atMs ?? atMs) <= atMs - 10_000; oldest += 1) if (sent[oldest]?.attempt !== 1) retries -= 1;
+    const firstAttempts = sent.length - oldest - retries;
+    const next = retries + 1 <= share * firstAttempts + 20 && random.chance(0.3) ? wanted.shift() : undefined;
+    if (next === undefined) continue;
+    sent.push({ atMs, ...next });
+    retries += 1;
   }
   return effectsOf(
     sent.map(({ atMs, attempt, operation }) => ({

@@ -1,6 +1,7 @@
 /** Builders for requests between services: the effects of a saga, as a proxy records them. */
 
 import type { TrafficRecord } from '../../core/evidence/index.ts';
+import { defined } from '../../core/util/defined.ts';
 import { stepOf } from '../../examples/reference/step.ts';
 
 export interface EffectSketch extends Partial<TrafficRecord> {
@@ -44,10 +45,10 @@ export function effectsOf(sketches: readonly (EffectSketch | WithoutFields)[]): 
       faults: [],
       ...given,
     };
-    const record = { ...sent, step: sent.kind === 'effect' ? stepOf(sent.path ?? '', sent.idempotencyKey) : undefined };
-    return Object.fromEntries(
-      Object.entries(record).filter(([, value]) => value !== undefined),
-    ) as unknown as TrafficRecord;
+    const stepOfRecord = sent.kind === 'effect' ? stepOf(sent.path ?? '', sent.idempotencyKey) : undefined;
+    const record = Object.assign(sent, { step: stepOfRecord });
+    // A storm has thousands of records, and few of them need a copy.
+    return (Object.values<unknown>(record).includes(undefined) ? defined(record) : record) as unknown as TrafficRecord;
   });
 }
 

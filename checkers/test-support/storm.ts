@@ -113,16 +113,20 @@ export function movedTo(receivedAt: number, record: TrafficRecord): TrafficRecor
   return { ...record, receivedAt, endedAt: record.endedAt + receivedAt - record.receivedAt };
 }
 
-export function stormRun(plan: StormPlan = {}, parts: Partial<GoldenEvidence> = {}): GoldenEvidence {
-  const calls = Array.from({ length: Math.floor((loadTo - loadFrom) / intervalNs) }, (_, at) => ({
+/** It is the same in every storm. */
+const history = historyOf(
+  Array.from({ length: Math.floor((loadTo - loadFrom) / intervalNs) }, (_, at) => ({
     f: 'place-order',
     from: loadFrom + at * intervalNs,
     to: loadFrom + at * intervalNs + answerNs,
     outcome: 'ok' as const,
-  }));
+  })),
+);
+
+export function stormRun(plan: StormPlan = {}, parts: Partial<GoldenEvidence> = {}): GoldenEvidence {
   return evidenceOf({
-    history: historyOf(calls),
-    traffic: stormTraffic(plan),
+    history,
+    traffic: parts.traffic ?? stormTraffic(plan),
     faults: [stormFault()],
     nemeses: ['retry-storm'],
     windows: [

@@ -19,6 +19,18 @@ interface VirtualFile {
   durable: Uint8Array;
 }
 
+/**
+ * Uses the room behind `bytes` in their buffer, and doubles it when it is full, so a log isn't copied for each entry.
+ */
+function appended(bytes: Uint8Array, more: Uint8Array): Uint8Array {
+  const length = bytes.length + more.length;
+  const hasRoom = length <= bytes.buffer.byteLength;
+  const joined = new Uint8Array(hasRoom ? bytes.buffer : new ArrayBuffer(2 * length), 0, length);
+  if (!hasRoom) joined.set(bytes);
+  joined.set(more, bytes.length);
+  return joined;
+}
+
 export class VirtualDisk {
   /** How long a sync takes; with 0 no virtual time passes. */
   syncMs = 0;
@@ -45,7 +57,7 @@ export class VirtualDisk {
   crash(unsyncedTail: UnsyncedTail = 'lost'): void {
     this.names = new Map(this.durableNames);
     for (const file of this.names.values()) {
-      file.bytes = this.contentAfterCrash(file, unsyncedTail);
+      file.bytes = this.contentAfterCrash(file, unsyncedTail).slice();
       file.durable = file.bytes;
     }
   }
@@ -98,10 +110,7 @@ export class VirtualDisk {
         ifAlive(() => {
           const failure = this.takeFailure('append');
           const written = failure === undefined ? bytes : bytes.subarray(0, bytes.byteLength >> 1);
-          const joined = new Uint8Array(opened.bytes.byteLength + written.byteLength);
-          joined.set(opened.bytes);
-          joined.set(written, opened.bytes.byteLength);
-          opened.bytes = joined;
+          opened.bytes = appended(opened.bytes, written);
           if (failure !== undefined) throw new Error(failure);
         }),
       sync: () =>

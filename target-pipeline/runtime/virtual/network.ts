@@ -189,7 +189,7 @@ export class VirtualNetwork {
         const callee = attachment.process;
         const stopWatchingCallee = callee.onCrash(() => deliverToCaller(() => fail('lost', 'the callee crashed')));
         callee.whenRunning(async () => {
-          const response = await serve(listener, attachment, call, caller.signal);
+          const response = await serve(listener, attachment, call, caller);
           stopWatchingCallee();
           respond(response);
         });
@@ -216,7 +216,7 @@ async function serve(
   listener: ListenOptions,
   { process, log }: Attachment,
   call: VirtualCall,
-  signal: AbortSignal,
+  caller: AbortController,
 ): Promise<OutgoingResponse> {
   const crashCount = process.crashCount;
   const body = Buffer.from(call.body);
@@ -226,7 +226,16 @@ async function serve(
     return badRequestResponse(`The request target ${call.path} is not a path with valid percent-encoding.`);
   const response = await callHandler(
     listener.handler,
-    { method: call.method, ...target, headers: call.headers, body, signal },
+    {
+      method: call.method,
+      ...target,
+      headers: call.headers,
+      body,
+      // Node.js makes a signal at its first use, which is slow, and most handlers never ask for it.
+      get signal(): AbortSignal {
+        return caller.signal;
+      },
+    },
     log(),
   );
   return process.crashCount === crashCount ? response : neverSettles;

@@ -41,7 +41,10 @@ export class Timeline {
     this.nowMs = limitAtMs;
   }
 
-  /** Runs the next planned action if it is due by `limitAtMs`. Returns false if there is none. */
+  /**
+   * Runs the next planned action if it is due by `limitAtMs`. Returns false if there is none. Await `settle` before the
+   * first step.
+   */
   async step(limitAtMs: number): Promise<boolean> {
     let next = this.heap[0];
     while (next?.cancelled === true) {
@@ -52,7 +55,8 @@ export class Timeline {
     this.pop();
     this.nowMs = Math.max(this.nowMs, next.dueMs);
     next.fn();
-    await this.settle();
+    // A tick that a microtask asks for comes after all other microtasks, and needs no turn of the event loop.
+    await new Promise((resolve) => process.nextTick(resolve));
     return true;
   }
 
