@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { deep } from './tests/test-support/cases.ts';
+import { fastModules } from './tests/test-support/fast-modules.ts';
 import { SummaryReporter } from './tests/test-support/summary-reporter.ts';
 
 // With it, each of some thousand processes takes a tenth of a second longer to start. Only deep tests download
@@ -19,8 +20,8 @@ const wholeRuns = 'harness/test/under-load.test.ts';
  * `light-run`.
  */
 const runs = {
-  /** The real runs of `npm test`. Each has the machine to itself, because that may be a slow one. */
-  'first-run': { maxWorkers: 1, include: ['tests/{paused-leader,your-pipeline}.test.ts'] },
+  /** The real runs of `npm test`. Each has a core to itself, because that may be a slow one. */
+  'first-run': { maxWorkers: '100%', include: ['tests/{paused-leader,your-pipeline}.test.ts'] },
   /** The reference pipeline under load: its ten nodes keep a core busy. */
   'reference-run': { maxWorkers: 1, include: ['tests/{docker.deep,retry-storm,seeded-bugs,ssh}.test.ts'] },
   /** Containers and pods. One at a time, because the tests look for containers that any run has left. */
@@ -37,6 +38,7 @@ const light = {
 };
 
 export default defineConfig({
+  plugins: [fastModules],
   test: {
     // These limits only end tests that hang. They are long, so that no test fails because the machine is slow.
     testTimeout: deep ? 900_000 : 180_000,
@@ -49,11 +51,14 @@ export default defineConfig({
       {
         name: 'unit',
         include: ['**/*.test.ts'],
-        exclude: [...never, 'tests/**', wholeRuns, ...browser],
+        exclude: [...never, 'tests/*.ts', 'tests/!(manual)/**', wholeRuns, ...browser],
         // All files share processes, because starting one for each of several hundred files would take longer than the
         // tests. So each test must undo its changes to global state.
         isolate: false,
-        setupFiles: ['tests/test-support/seed-properties.ts'],
+        // Most code is hot for only a second, and no core is idle. With its defaults, V8 spends a third of the CPU time
+        // in the threads that optimise code and collect garbage.
+        execArgv: ['--no-turbo-inlining', '--single-threaded-gc', '--max-semi-space-size=64'],
+        setupFiles: ['tests/test-support/seed-properties.ts', 'tests/test-support/end-async-tracking.ts'],
       },
       { name: 'browser', include: browser },
       { name: 'repository', include: repository, globalSetup: built },

@@ -40,6 +40,7 @@ describe('the source', () => {
     ['a type error swept away', /@ts-(ignore|nocheck)/, '// @ts-ignore'],
     ['a lint rule switched off', /(biome|eslint|oxlint|prettier)-(ignore|disable)/, '// eslint-disable-next-line'],
     ['work left for later', /\b(TODO|FIXME|XXX)\b/, '// TODO: later'],
+    ['an exported variable, whose changes tests would not see', /^export (let|var) /, 'export let count = 0;'],
     ['a breakpoint', /^\s*debugger;/, '  debugger;'],
   ])('has nowhere %s', (_, pattern, example) => {
     expect(pattern.test(example)).toBe(true);

@@ -1,11 +1,11 @@
 /** The generated pages of the manual. `npm run docs` runs this file with `--update`, which writes them. */
 import { expect, it } from 'vitest';
-import { apiPage, exportsWithoutComment } from '../manual/api.ts';
-import { commandsPage, exitCodesPage } from '../manual/commands.ts';
-import { endingsPage } from '../manual/endings.ts';
-import { faultsPage } from '../manual/faults.ts';
-import { checkersPage, modelsPage, workloadsPage } from '../manual/judging.ts';
-import { generatedMark } from '../manual/markdown.ts';
+import { apiPage, exportsWithoutComment } from './api.ts';
+import { commandsPage, exitCodesPage } from './commands.ts';
+import { endingsPage } from './endings.ts';
+import { faultsPage } from './faults.ts';
+import { checkersPage, modelsPage, workloadsPage } from './judging.ts';
+import { generatedMark } from './markdown.ts';
 
 const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   commands: commandsPage,
