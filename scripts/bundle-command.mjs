@@ -10,7 +10,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
 import { withDirectImports } from './direct-imports.mjs';
 
-const isEntry = (file) => /^harness[/]cli[/]main\.ts$|^harness[/]api[/]exports[/]\w+\.ts$|(?:^|[-/])worker\.ts$/.test(file);
+const isEntry = (file) =>
+  /^harness[/]cli[/]main\.ts$|^harness[/]api[/]exports[/]\w+\.ts$|(?:^|[-/])worker\.ts$/.test(file);
 const chunks = 'chunks';
 /** A run that goes on during a build still loads its own files. */
 const keepMs = 24 * 3_600_000;
