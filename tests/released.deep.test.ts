@@ -15,6 +15,7 @@ const releases = [
   { commit: '578b08b', explores: false },
   { commit: 'aa1cd9d', explores: true },
   { commit: '8101429', explores: true },
+  { commit: 'ff8c4a5', explores: true },
 ];
 
 const root = path.resolve(import.meta.dirname, '..');
