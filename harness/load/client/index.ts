@@ -20,7 +20,7 @@ export {
 } from './definition.ts';
 export { Effects } from './effects.ts';
 export { missingLibraries } from './libraries.ts';
-export { hostAndPortOf, placesOf, type Redirects, redirectsOf } from './places.ts';
+export { placesOf, type Redirects, redirectsOf } from './places.ts';
 export { Refusal, refused } from './refusal.ts';
 export { type RunClientsOptions, runClients } from './run-clients.ts';
 export { Calls } from './settle.ts';
