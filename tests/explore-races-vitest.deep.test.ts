@@ -5,16 +5,15 @@ import { run } from 'seamproof';
 import { seamproof } from 'seamproof/vitest';
 import { afterAll, describe, expect } from 'vitest';
 import { deposit, seat } from './races/journeys.ts';
-import { plantedCase, plantedTarget } from './races/planted.ts';
-import { hasSharedData, sharedData } from './test-support/needs.ts';
+import { plantedTarget } from './races/planted.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { readHistoryOf, temporaryDirectory } from './test-support/whole-run.ts';
 
 const { path: runsDirectory, remove } = temporaryDirectory();
 afterAll(remove);
 
-const canRun = hasSharedData('cases', `${plantedCase}/target.ts`) && hasOwnNetworksAnd('psql', 'redis-server');
-const target = canRun ? plantedTarget(sharedData.cases, runsDirectory, ['seat']) : import.meta.filename;
+const canRun = hasOwnNetworksAnd('psql', 'redis-server');
+const target = plantedTarget(runsDirectory, ['seat']);
 const targetOption = 'RACE=seat';
 // This system outlives `afterAll`, so its run can't lie in the temporary folder.
 const test = seamproof(target, { targetOption });

@@ -5,9 +5,8 @@
 import type { ExploreOptions } from 'seamproof';
 import { afterAll, describe, expect, it } from 'vitest';
 import { verdictOfEnding } from '../core/evidence/exploration.ts';
-import { plantedCase, plantedRaces, plantedTarget } from './races/planted.ts';
+import { plantedRaces, plantedTarget } from './races/planted.ts';
 import { explored } from './test-support/explored.ts';
-import { hasSharedData, sharedData } from './test-support/needs.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { temporaryDirectory } from './test-support/whole-run.ts';
 
@@ -15,9 +14,9 @@ const directory = temporaryDirectory();
 afterAll(directory.remove);
 
 const races = (journeys: readonly string[], options: Omit<ExploreOptions, 'target'>) =>
-  explored({ target: plantedTarget(sharedData.cases, directory.path, journeys), only: 'race', ...options });
+  explored({ target: plantedTarget(directory.path, journeys), only: 'race', ...options });
 
-const canRun = hasSharedData('cases', `${plantedCase}/target.ts`) && hasOwnNetworksAnd('psql', 'redis-server');
+const canRun = hasOwnNetworksAnd('psql', 'redis-server');
 
 describe.runIf(canRun)(
   'the eight races',

@@ -1,4 +1,4 @@
-/** The rows of the planted races, which lie in the shared case `explore/races`. */
+/** The rows of the planted races, which lie in `tests/races/planted/`. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type CheckContext, explore, type Journey, type RunContext, start } from 'seamproof';
@@ -8,7 +8,6 @@ import { plantedRaces, plantedTarget } from '../../tests/races/planted.ts';
 
 type Race = (typeof plantedRaces)[number];
 
-const cases = process.env['SEAMPROOF_CASES'] ?? path.resolve(import.meta.dirname, '../../../shared/cases');
 const rounds = 20;
 const journeys = { signup, seat, deposit, cancel, oncall, coupon, pay, job };
 const doubleClicks: readonly Race[] = ['signup', 'coupon', 'pay'];
@@ -61,7 +60,7 @@ async function hitsByChance(target: string, runsDirectory: string): Promise<Read
 }
 
 async function bySchedules(runsDirectory: string, races: readonly Race[]) {
-  const target = plantedTarget(cases, runsDirectory, races);
+  const target = plantedTarget(runsDirectory, races);
   const { runDirectory } = await explore({ target, runsDirectory, only: 'race' });
   const { trials, endings, trialsMs } = JSON.parse(
     readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8'),
@@ -80,7 +79,7 @@ async function bySchedules(runsDirectory: string, races: readonly Race[]) {
 }
 
 export async function measureRaces(runsDirectory: string): Promise<void> {
-  const hits = await hitsByChance(plantedTarget(cases, runsDirectory, plantedRaces), runsDirectory);
+  const hits = await hitsByChance(plantedTarget(runsDirectory, plantedRaces), runsDirectory);
   // The orders of `t.race` are learned before the first trial, and those of a double click among the trials.
   const automatic: readonly Race[] = [...doubleClicks, 'job'];
   const written = plantedRaces.filter((race) => !automatic.includes(race));

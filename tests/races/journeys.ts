@@ -1,4 +1,4 @@
-/** Journeys for the shared case `explore/races`, whose RACES.md describes each race. */
+/** Journeys for the service in `planted/`, whose README.md describes each race. */
 import { defineJourney, type Journey } from 'seamproof';
 
 type Step = readonly [path: string, fields?: (id: string) => object];
