@@ -174,8 +174,12 @@ module.exports = {
       name: 'nothing-unresolved',
       severity: 'error',
       comment: 'An import that leads nowhere also hides what it would have led to.',
-      // These run inside the product that their example installs, and import its packages.
-      from: { path: ours, pathNot: '^examples/(?:medusa|vendure)/[^/]+\\.cjs$' },
+      // These run inside the product that their example installs, and import its packages. The services of the
+      // explorer's cases import packages that their tests install.
+      from: {
+        path: ours,
+        pathNot: ['^examples/(?:medusa|vendure)/[^/]+\\.cjs$', '^tests/explore-cases/services/.+\\.mjs$'],
+      },
       to: { couldNotResolve: true },
     },
     {

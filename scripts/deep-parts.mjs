@@ -9,6 +9,10 @@ const vitest = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 
 /** A test file belongs to the first part whose pattern matches its path. The last pattern matches all. */
 const patterns = {
+  'explore/cases/queues': /explore-cases\/.*queues/,
+  'explore/cases/timing': /explore-cases\/(ordering|races)/,
+  'explore/cases/harm': /explore-cases\/(doubled|lost|stuck|transactions)/,
+  'explore/cases/others': /explore-cases\//,
   'explore/tickets': /explore-tickets/,
   'explore/races': /explore-(races|everyday)/,
   'explore/protocols': /explore-(mail|grpc|graphql)/,
@@ -35,16 +39,16 @@ const patterns = {
 
 /** `harness bugs` makes about 120 runs, of a minute each. */
 const bugShards = 10;
-/** How many shared cases of each collection make a part. */
-const casesInPart = { explore: 5, runs: 13 };
+/** How many shared cases make a part. */
+const casesInPart = 13;
 
 const sharedCases = path.resolve(root, process.env.SEAMPROOF_CASES ?? '../shared/cases');
 
-function casesOf(collection, names) {
-  const runner = path.join(sharedCases, collection, 'all.sh');
+function casesOf(names) {
+  const runner = path.join(sharedCases, 'runs/all.sh');
   return existsSync(runner)
     ? { command: ['bash', runner, root, ...names] }
-    : { skipped: [`Skipped the cases of ${collection}: put them in ../shared/cases, or set SEAMPROOF_CASES`] };
+    : { skipped: ['Skipped the shared cases: put them in ../shared/cases, or set SEAMPROOF_CASES'] };
 }
 
 /** For each kind of part: what runs the tests, bugs, examples or cases that `given` names. */
@@ -54,10 +58,10 @@ export const kinds = {
   examples: (given) => ({
     command: ['examples/run-all', '--all', '--install', '--seed', process.env.TEST_SEED, ...given],
   }),
-  cases: (given) => casesOf('runs', given),
+  cases: casesOf,
 };
 
-const part = (name, kind, contents, how = kinds[kind](contents)) => ({ name, kind, contents, ...how });
+const part = (name, kind, contents) => ({ name, kind, contents, ...kinds[kind](contents) });
 
 function testParts() {
   const listed = execFileSync(vitest[0], [vitest[1], 'list', '--filesOnly', '--json'], { cwd: root, encoding: 'utf8' });
@@ -71,32 +75,26 @@ function testParts() {
   });
 }
 
-function caseParts(collection, prefix) {
+function caseParts() {
   const listed = readFileSync(path.join(root, 'tests/shared-cases.txt'), 'utf8');
-  const names = listed.match(new RegExp(`(?<=^${collection}/)\\S+`, 'gm')) ?? [];
-  const size = casesInPart[collection];
-  return Array.from({ length: Math.ceil(names.length / size) }, (_, index) => {
-    const own = names.slice(index * size, (index + 1) * size);
-    return part(`${prefix}${index + 1}`, 'cases', own, casesOf(collection, own));
+  const names = listed.match(/(?<=^runs\/)\S+/gm) ?? [];
+  return Array.from({ length: Math.ceil(names.length / casesInPart) }, (_, index) => {
+    const own = names.slice(index * casesInPart, (index + 1) * casesInPart);
+    return part(`cases/${index + 1}`, 'cases', own);
   });
 }
 
 /** In the order in which they run. */
 export function allParts() {
-  const all = testParts();
-  const explore = all.filter(({ name }) => name.startsWith('explore/'));
-  const tests = all.filter((one) => !explore.includes(one));
   const examples = readdirSync(path.join(root, 'examples')).filter((name) =>
     existsSync(path.join(root, 'examples', name, 'setups.json')),
   );
   return [
-    ...explore,
-    ...caseParts('explore', 'explore/cases-'),
-    ...tests,
+    ...testParts(),
     ...Array.from({ length: bugShards }, (_, index) =>
       part(`bugs/${index + 1}`, 'bugs', ['--shard', `${index + 1}/${bugShards}`, '--seed', process.env.TEST_SEED]),
     ),
     ...examples.map((name) => part(`examples/${name}`, 'examples', [name])),
-    ...caseParts('runs', 'cases/'),
+    ...caseParts(),
   ];
 }

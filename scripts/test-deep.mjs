@@ -38,9 +38,7 @@ function choose(words) {
 function installFor(parts) {
   const files = parts.flatMap(({ contents = [] }) => contents);
   if (files.length > 0) succeeds(['scripts/install-programs.sh', 'deep']);
-  const needsEngine =
-    files.some((file) => file.startsWith('tests/docker')) || parts.some(({ name }) => name.startsWith('explore/cases'));
-  if (!needsEngine) return;
+  if (!files.some((file) => file.startsWith('tests/docker'))) return;
   if (!succeeds(['docker', 'version'], { stdio: 'ignore' }))
     process.on('exit', () => succeeds(['scripts/container-engine.sh', 'down']));
   succeeds(['scripts/container-engine.sh', 'up']);

@@ -35,6 +35,12 @@ export function hasPythonModule(module: string, pipPackage = module): boolean {
   return found || lacking(`tests with ${pipPackage}`, `pip install ${pipPackage}`);
 }
 
+/** Debian's Python can make a virtual environment only with a further package. */
+export function hasPythonVenv(): boolean {
+  const found = spawnSync('/usr/bin/python3', ['-c', 'import ensurepip']).status === 0;
+  return found || lacking('tests with pinned Python packages', 'apt-get install python3-venv');
+}
+
 const shared = fileURLToPath(new URL('../../../shared', import.meta.url));
 
 /** Inputs with known answers. They are not part of this project, but lie beside it. */

@@ -8,6 +8,7 @@ const succeeds = (script: string, ...given: readonly string[]): boolean =>
 const packages: Readonly<Record<string, string>> = {
   ip: 'iproute2',
   nft: 'nftables',
+  psql: 'postgresql',
   etcd: 'etcd-server',
   'mkfs.ext4': 'e2fsprogs',
 };

@@ -73,17 +73,18 @@ function forwardEndingSignals(child: ChildProcess): void {
   }
 }
 
-/** `stdin`: a file descriptor to read from. */
+/** `line` is a list if a word has spaces. `stdin`: a file descriptor to read from. */
 export function startHarness(
   directory: string,
-  line: string,
+  line: string | readonly string[],
   environment: Readonly<Record<string, string>> = {},
   stdin: 'ignore' | number = 'ignore',
 ): RunningHarness {
   const inherited = Object.entries(process.env).filter(
     ([name]) => !/^(SEAMPROOF_|NO_COLOR$|FORCE_COLOR$|CI$)/.test(name),
   );
-  const child = spawn(process.execPath, [main, ...line.split(' ').filter(Boolean)], {
+  const words = typeof line === 'string' ? line.split(' ').filter(Boolean) : line;
+  const child = spawn(process.execPath, [main, ...words], {
     cwd: directory,
     env: { ...Object.fromEntries(inherited), ...environment },
     stdio: [stdin, 'pipe', 'pipe'],
@@ -93,7 +94,7 @@ export function startHarness(
   });
   forwardEndingSignals(child);
   const output = { stdout: '', stderr: '' };
-  explainFailure(line, output);
+  explainFailure(words.join(' '), output);
   const watchers = new Set<() => void>();
   if (child.stdout === null || child.stderr === null) throw new Error('the output is piped');
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

@@ -32,7 +32,7 @@ it('has each test file in exactly one part', async () => {
 it('takes a name for all parts that begin with it, and refuses an unknown one', async () => {
   const { stdout } = await testDeep('--list explore');
   const names = stdout.map((line) => line.split(':')[0]);
-  expect(names).toEqual(expect.arrayContaining(['explore/tests', 'explore/cases-1']));
+  expect(names).toEqual(expect.arrayContaining(['explore/tests', 'explore/cases/queues']));
   expect(names.filter((name) => !name?.startsWith('explore/'))).toEqual([]);
   expect(await testDeep('--list explore stors')).toMatchObject({
     exitCode: 64,

@@ -1,0 +1,2 @@
+services:
+  worker: { build: ., command: node worker.mjs, depends_on: [db] }

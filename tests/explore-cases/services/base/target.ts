@@ -1,0 +1,4 @@
+import { posting, shop } from '../lib/target.ts';
+
+export default shop('2s');
+export const order = posting('order', '/orders');

@@ -1,0 +1,3 @@
+services:
+  api:
+    environment: { POOL: "${POOL:-10}", LOOKUP: "${LOOKUP:-off}" }

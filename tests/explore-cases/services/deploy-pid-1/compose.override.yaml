@@ -1,0 +1,4 @@
+services:
+  api:
+    command: [node, api.mjs]
+    init: ${INIT:-false}

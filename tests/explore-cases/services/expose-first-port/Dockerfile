@@ -1,0 +1,6 @@
+FROM node:22
+WORKDIR /app
+COPY . .
+# The debugger, and the API
+EXPOSE 9229 8080
+CMD ["node", "api.mjs"]

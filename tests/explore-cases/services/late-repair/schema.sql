@@ -1,0 +1,2 @@
+create table fees (id text primary key);
+create table orders (id text primary key);

@@ -1,0 +1,2 @@
+services:
+  api: { image: "node:22", command: node api.mjs }

@@ -1,0 +1,1 @@
+create table messages (name text primary key, header text);

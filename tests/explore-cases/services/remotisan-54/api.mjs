@@ -1,0 +1,1 @@
+import '../delayed-job-varies/api.mjs';

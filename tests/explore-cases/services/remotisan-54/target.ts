@@ -1,0 +1,1 @@
+export { default, execute } from '../delayed-job-varies/target.ts';

@@ -1,0 +1,1 @@
+create table letters (id text primary key, state text);

@@ -1,0 +1,2 @@
+services:
+  worker: { build: ., command: node worker.mjs, restart: unless-stopped, depends_on: [db] }

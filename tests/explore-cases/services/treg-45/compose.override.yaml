@@ -1,0 +1,2 @@
+services:
+  api: { command: .venv/bin/python -u api.py }
