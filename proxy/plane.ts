@@ -239,7 +239,8 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
       return () => void observers.delete(added);
     },
 
-    inFlight: () => [...connections].flatMap((connection) => connection.inFlight?.() ?? []),
+    inFlight: () =>
+      [...connections].flatMap((connection) => connection.inFlight?.() ?? []).filter((one) => !rules.isDeferred(one)),
 
     isConnected: (connection) => [...routes.values()].some(({ recorder }) => recorder.isOpen(connection)),
 

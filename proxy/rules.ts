@@ -2,6 +2,7 @@
 
 import type { ByteAction, Direction, EdgeName, FaultAction, FaultRule, RequestView } from '../core/contracts/links.ts';
 import type { Darkness } from '../core/evidence/index.ts';
+import { settled } from './bytes/healing.ts';
 import type { LinkProtocol } from './protocol.ts';
 
 /** What is spoken on a connection at this moment. */
@@ -11,6 +12,11 @@ export interface Spoken extends Pick<LinkProtocol, 'name' | 'actions'> {
 
 export class Rules {
   readonly #rules = new Set<FaultRule>();
+  readonly #deferred = new Set<RequestView>();
+
+  isDeferred(request: RequestView): boolean {
+    return this.#deferred.has(request);
+  }
 
   /** Returns a function that removes the rule. */
   add(rule: FaultRule): () => void {
@@ -31,6 +37,10 @@ export class Rules {
         continue;
       }
       const action = rule.decide(request);
+      if (action?.does === 'hold' && action.isDeferred) {
+        this.#deferred.add(request);
+        void settled(action.until).then(() => this.#deferred.delete(request));
+      }
       if (action !== undefined) return action;
     }
     return undefined;

@@ -156,6 +156,11 @@ interface Hold {
   readonly until: Promise<void>;
   /** Is asked then. If so, the request is never forwarded, and the caller's connection is reset. */
   isLost?(): boolean;
+  /**
+   * The request counts as not sent yet, so it is not in flight meanwhile. In HTTP/1 it then arrives anew, if its caller
+   * is still there, and all rules are asked again.
+   */
+  readonly isDeferred?: true;
 }
 
 /**

@@ -27,6 +27,23 @@ describe.runIf(canRun)('an end-to-end test', patient, () => {
   });
 });
 
+describe.runIf(canRun)('a test with fixtures', patient, () => {
+  const run = (habit: string, more: Flags) =>
+    explore('cleans-up', { ...flags, command: `./journey.sh ${habit}`, ...more });
+
+  it.each(['by-api', 'by-store'])('hides no second charge by cleaning up %s', async (habit) => {
+    expectFinding(await run(habit, { options: { BUG: 'pay' } }), 'doubled', /cache\/paid/);
+  });
+
+  it('still gets trials of its deletion', async () => {
+    expectFinding(await run('by-api', { options: { BUG: 'close' } }), 'doubled', /cache\/refunded/);
+  });
+
+  it('is valid under all failures if the service is correct', async () => {
+    expectVerdict(await run('all', { only: [] }), 'valid');
+  });
+});
+
 describe.runIf(canRun)('a suite that goes on after a failed test', patient, () => {
   const suite = (trial: string) => explore('revenue', { horizon: '1s', only: [trial], command: './suite-goes-on.sh' });
 

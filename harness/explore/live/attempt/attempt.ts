@@ -2,7 +2,8 @@
  * An attempt is one customer's journey, usually under a failure or in a race, until its ending is clear. It starts no
  * other attempt. What differs between trials is in `kinds/`.
  */
-import { entriesOf, storeObservation } from '../../logic/index.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { entriesOf, isOpen, storeObservation } from '../../logic/index.ts';
 import { ageingOf } from './ageing.ts';
 import { recordEnds, recordLateEnds } from './ends.ts';
 import type { Instances } from './instances.ts';
@@ -33,12 +34,22 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   // 4. Observe: send the customer's reads again, and write into the log what was seen. Whether that counts for
   // the trial, the task decides afterwards (`trials/keep.ts`).
   const isReadBack = kind.isReadBack !== false && attempt.trial !== undefined && !attempt.isUnjudged;
-  const outcome = isReadBack
+  const judged = isReadBack
     ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
     : ofStores;
+  const outcome = await timesheet.during('visit', () => afterCleanUp(context, judged));
   record(context, attempt, outcome);
   if (!attempt.isUnjudged) await conclude(context, attempt, kind, outcome);
   return outcome;
+}
+
+/** A test that has waited before its clean-up tells only now whether it has passed. */
+async function afterCleanUp({ instance, oracle }: AttemptContext, outcome: Outcome): Promise<Outcome> {
+  const { steps } = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
+  if (outcome.seen.race !== undefined || isDeepStrictEqual(steps, outcome.seen.steps)) return outcome;
+  const seen = { ...outcome.seen, steps };
+  const { finding, compared } = oracle.assess(seen);
+  return { ...outcome, seen, finding, compared, findingInStores: finding, visit: { ...outcome.visit, steps } };
 }
 
 /** Restores the stores after a `t.race`. In an optional trial, a missing route of a stand-in costs only that trial. */

@@ -115,7 +115,8 @@ export class Instances {
   /** `isWanted`: is the `t.race` of this journey to be tried? */
   async learn(isWanted: (journey: string) => boolean): Promise<Learning> {
     const context = await this.open();
-    const onFirstVisit = ({ failedExit }: Visit): void => {
+    const onFirstVisit = ({ failedExit, notice }: Visit): void => {
+      if (notice !== undefined) context.recorder.notice(notice);
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
         context.recorder.announce(failedExit);
     };

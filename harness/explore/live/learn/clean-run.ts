@@ -60,6 +60,27 @@ export async function runClean(
   name: string,
   mode: RunMode,
   lateness?: Lateness,
+  extras?: Extras,
+): Promise<CleanRun> {
+  const { instance } = context;
+  const run = await runUntilCleanUp(context, name, mode, lateness, extras).catch(async (error: unknown) => {
+    await instance.cleanUp();
+    throw error;
+  });
+  run.visit.onDone?.();
+  const ended = await instance.cleanUp();
+  const visit = ended ?? run.visit;
+  if (visit.isSurvey) return runClean(context, name, mode, lateness, extras);
+  if (mode === 'cold' && ended !== undefined) context.onFirstVisit?.(ended);
+  if (ended?.mistake !== undefined) throw new Unrepeatable(`${name} fails without faults: ${ended.mistake}`);
+  return { ...run, visit };
+}
+
+async function runUntilCleanUp(
+  context: LearningContext,
+  name: string,
+  mode: RunMode,
+  lateness?: Lateness,
   { onPause, awaits = () => false }: Extras = {},
 ): Promise<CleanRun> {
   const { instance, changeLog, masks } = context;
@@ -86,7 +107,7 @@ export async function runClean(
   const isPaced = mode === 'paced' || mode === 'traced';
   const look = async (isOfOneTransaction: boolean): Promise<void> =>
     void path.push({ changes: await changeLog.read(), isOfOneTransaction });
-  const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, look) : undefined;
+  const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, changeLog, look) : undefined;
   instance.seams.begin();
   instance.names.run = mode === 'cold' ? 'warm-up' : 'without faults';
   let visit: Visit;
@@ -96,13 +117,14 @@ export async function runClean(
     // A server may listen long before it has loaded the application.
     for (let left = coldTriesMax - 1; mode === 'cold' && left > 0 && visit.steps.some(isTimedOut); left -= 1) {
       await instance.settle();
+      await instance.cleanUp();
       visit = await instance.visit(name, { retries: true, isFaultFree: true });
     }
-    if (mode === 'cold') context.onFirstVisit?.(visit);
-    const problem = await problemOf(instance, visit, mode);
+    if (mode === 'cold' && !visit.isSurvey && visit.cleanUp === undefined) context.onFirstVisit?.(visit);
+    const problem = visit.isSurvey ? undefined : await problemOf(instance, visit, mode);
     if (problem !== undefined)
       throw new Unrepeatable(`${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
-    await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
+    if (!visit.isSurvey) await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
     await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
     const { changedAt } = settler.activity;
     const mayPause = mode === 'cold' || (lateness !== undefined && lateness.goesOnAfterQuiet !== false);

@@ -4,6 +4,7 @@
  * Last come the customers whose reads are sent again.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
+import { clients } from '../../../../nemesis/index.ts';
 import { type BackgroundLessons, isRead } from '../../../load/index.ts';
 import {
   type Baseline,
@@ -95,10 +96,13 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const { instance, masks } = context;
   const doubts: string[] = [];
   const leaveOutFlushes = watchFlushes(context);
-  const warm = await withEach(context, names, doubts, async (name) => ({
-    name,
-    warmUp: await runClean(context, name, 'cold'),
-  }));
+  const warmUpEach = (some: readonly string[]): Promise<readonly Pick<FaultFreeRuns, 'name' | 'warmUp'>[]> =>
+    withEach(context, some, doubts, async (name) => ({ name, warmUp: await runClean(context, name, 'cold') }));
+  const firstParts = await warmUpEach(names);
+  const warm = [
+    ...firstParts,
+    ...(await warmUpEach(firstParts.flatMap(({ warmUp }) => warmUp.visit.laterParts ?? []))),
+  ];
   if (warm.length === 0) throw new Unrepeatable(doubts.join('; '));
   // Late work belongs to the warm-up.
   instance.names.run = 'warm-up';
@@ -233,8 +237,12 @@ function refuseTurnedAway(
 }
 
 /** A link may place an order, and a test that fails may never have come to its write. */
-function onlyReads({ visit, changes }: CleanRun, masks: Masks): boolean {
+function onlyReads({ visit, changes, seams }: CleanRun, masks: Masks): boolean {
   const effects = masks.effectsOf(changes);
+  // As a login between two fixtures.
+  const isIdle =
+    changes.length === 0 && seams.every(({ from, record }) => from === clients || record?.effect === 'none');
+  if (visit.laterParts !== undefined && !visit.failedExit && isIdle) return true;
   const suspects = suspectsIn(effects);
   const hasWritten = effects.some((one) => isOutside(one) || (isRecord(one) && !suspects.includes(one.table)));
   return visit.isOfSuite === true && !visit.failedExit && !hasWritten && visit.steps.every(({ name }) => isRead(name));

@@ -3,11 +3,12 @@
  * shows what exists only in passing, such as a job that is running, and what each transaction commits.
  */
 import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
-import type { Instance } from '../system/index.ts';
+import type { ChangeLog, Instance } from '../system/index.ts';
 
 /** Returns a function that ends this, and resolves when the last look is over. */
 export function lookAfterEachWrite(
   instance: Instance,
+  changeLog: Pick<ChangeLog<unknown>, 'isAside'>,
   look: (isOfOneTransaction: boolean) => Promise<void>,
 ): () => Promise<void> {
   const { plane, settler, state } = instance.system;
@@ -33,6 +34,7 @@ export function lookAfterEachWrite(
     id: 'path',
     does: 'lose-response',
     decide(request) {
+      if (changeLog.isAside) return undefined;
       if (request.mayWrite !== true || request.isOneWay === true || !keepsState(request.edge.to)) return undefined;
       // Without `heldUntil`, a worker could claim a job before the look has seen it wait.
       return { label: 'looked', does: 'lose-response', heldUntil: looking, choose: (seen) => choose(request, seen) };

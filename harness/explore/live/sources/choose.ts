@@ -3,7 +3,7 @@ import { UsageError } from '../../../config/index.ts';
 import { allJourneys } from '../../../load/index.ts';
 import { type PreparedRun, prepare, type Registry, scriptedWorkloadOf, withDefinitions } from '../../../run/index.ts';
 import { findTarget } from '../../../targets/index.ts';
-import type { ExploreOptions, ExploreSettings } from '../../logic/index.ts';
+import { type ExploreOptions, type ExploreSettings, withoutPart } from '../../logic/index.ts';
 import { codeSource } from './code.ts';
 import { commandSource, commandsIn } from './command/index.ts';
 import { scriptSource } from './script.ts';
@@ -53,7 +53,7 @@ async function sourceOf(
 
 /** If every `--only` begins with a journey, the others need not even be learned. */
 function chosenFrom(journeys: readonly string[], { only }: ExploreOptions): readonly string[] {
-  const named = only.map((pattern) => /^([\w-]+):(?: |$)/.exec(pattern)?.[1]);
+  const named = only.map((pattern) => /^([\w-]+):(?: |$)/.exec(withoutPart(pattern))?.[1]);
   const unknown = named.find((name) => name !== undefined && !journeys.includes(name));
   if (unknown !== undefined)
     throw new UsageError({

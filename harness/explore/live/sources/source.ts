@@ -19,6 +19,8 @@ export interface Customer {
   race?(actors: readonly [Actor, Actor]): Promise<unknown>;
   /** Is awaited when the steps that only prepare are over, while `isSparing` still holds. */
   afterSpared(): Promise<unknown>;
+  /** What changes until its result is called is no effect of the journey. Absent: nobody judges the visit. */
+  readonly setAside?: ((ids: Visit['ids']) => Promise<() => Promise<void>>) | undefined;
 }
 
 export interface Visit {
@@ -44,6 +46,18 @@ export interface Visit {
   readonly failedExit?: Question;
   /** What its first step that was not ok got. */
   readonly firstError?: string;
+  /** The other journeys of its command, if that has several parts. */
+  readonly laterParts?: readonly string[];
+  /** It has shown where the command's parts begin, and must be made again. */
+  readonly isSurvey?: true;
+  readonly notice?: string;
+  /**
+   * Its command waits before its clean-up. This lets it go on, and resolves with the visit as it is once the command
+   * has ended. `isAsExpected`: the state was, so a failure after a long wait is only the test's own time-out.
+   */
+  cleanUp?(isAsExpected: boolean): Promise<Visit>;
+  /** Is called once the work of a visit without faults is done. */
+  onDone?(): void;
   /** Asks once. Absent: nothing but the state judges it. */
   check?(): Promise<CheckOutcome>;
   /** The part of `check` that is about this visit alone, for the end of the exploration. */

@@ -39,10 +39,35 @@ export class ChangeLog<Owner> {
   #before: Snapshot = { tables: [], unread: [] };
   #latest = this.#before;
   #latestFrom = 0;
+  /** The changes since the last `close` that lie before a fixture. */
+  #carried: readonly Change[] = [];
+  #isAside = false;
 
   constructor(instance: Instance, idle: IdleChanges) {
     this.idle = idle;
     this.#instance = instance;
+    instance.setAside = (ids) => this.#setAside(ids);
+  }
+
+  /** A fixture is at work. */
+  get isAside(): boolean {
+    return this.#isAside;
+  }
+
+  async #setAside(ids: Visit['ids']): Promise<() => Promise<void>> {
+    this.#carried = await this.read();
+    this.#before = this.#latest;
+    this.#isAside = true;
+    return async () => {
+      await this.read();
+      const changes = withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
+      const late = changes.filter((change) => change.is === 'added' && this.ownerOf(change) !== undefined);
+      this.#carried = [...this.#carried, ...late];
+      // A fixture may use the same keys in every run, so these rows are no earlier trial's any more.
+      for (const change of changes) this.#rows.delete(rowOf(change));
+      this.#before = this.#latest;
+      this.#isAside = false;
+    };
   }
 
   /** Watches the idle state. Resolves with what can't be read. */
@@ -76,7 +101,8 @@ export class ChangeLog<Owner> {
       if (left === 0) throw new Halt(`${lost.name} can no longer be read: ${lost.reason}`);
       await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
-    return withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
+    const recent = this.#isAside ? [] : this.idle.without(changesBetween(this.#before, this.#latest));
+    return withNames([...this.#carried, ...recent], ids);
   }
 
   /** Reads and closes. */
@@ -112,6 +138,7 @@ export class ChangeLog<Owner> {
   /** Without an owner, the rows that were added belong to everybody, like a counter that the first visit creates. */
   close(owned?: { readonly owner: Owner; readonly changes: readonly Change[]; readonly ids: Visit['ids'] }): void {
     this.#before = this.#latest;
+    this.#carried = [];
     if (owned === undefined) return;
     for (const change of owned.changes) if (change.is === 'added') this.#rows.set(rowOf(change), owned.owner);
     for (const id of owned.ids.values()) this.#ids.set(id, owned.owner);

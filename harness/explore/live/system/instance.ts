@@ -26,6 +26,10 @@ export class Instance {
   readonly names = new RequestNames();
   /** The mistakes of stand-ins that came up in optional trials, such as a route that only a race needs. */
   readonly optionalMistakes = new Set<string>();
+  /** The change log sets it. */
+  setAside: Customer['setAside'];
+  /** Those whose commands wait before their clean-up. A race may have two. */
+  readonly #waiting: Visit[] = [];
   readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
   /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
   readonly #ends = { healed: 0, taken: 0 };
@@ -88,10 +92,22 @@ export class Instance {
     const { clock } = this.system;
     const made = { journey, from: clock.now(), to: Number.POSITIVE_INFINITY, attempts: 1 };
     this.#visits.push(made);
-    const visit = await this.system.visit(journey, { ...customer, afterSpared: () => this.settle() });
+    const visit = await this.system.visit(journey, {
+      ...customer,
+      afterSpared: () => this.settle(),
+      setAside: this.setAside,
+    });
+    if (visit.cleanUp !== undefined) this.#waiting.push(visit);
     made.to = clock.now();
     made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
     return { ...visit, steps: visit.steps.map((step) => this.#withSteadyNames(step)) };
+  }
+
+  /** Call it after each visit has been judged. See `Visit.cleanUp`. `undefined`: no command was waiting. */
+  async cleanUp(isAsExpected = true): Promise<Visit | undefined> {
+    let visit: Visit | undefined;
+    for (const waiting of this.#waiting.splice(0).reverse()) visit = await waiting.cleanUp?.(isAsExpected);
+    return visit && { ...visit, steps: visit.steps.map((step) => this.#withSteadyNames(step)) };
   }
 
   #withSteadyNames(step: ToldStep): ToldStep {

@@ -7,3 +7,4 @@ export { digestOf } from './digest.ts';
 export * from './effect.ts';
 export { asShown, lineOf, linesOf, parseLine } from './lines.ts';
 export { type ExploreOptions, type ExploreSettings, exploreOptionsSchema } from './options.ts';
+export { nameOfPart, partOf, withoutPart } from './parts.ts';

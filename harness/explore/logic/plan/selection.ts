@@ -2,7 +2,7 @@
 import type { Trial } from '../../../../core/evidence/exploration.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';
-import { digestOf, type ExploreOptions } from '../model/index.ts';
+import { digestOf, type ExploreOptions, withoutPart } from '../model/index.ts';
 import { failureKinds } from './failures.ts';
 import type { PlannedFailure, PlannedTrial } from './plan.ts';
 import { raceKinds } from './races/plan.ts';
@@ -32,7 +32,7 @@ export function isNamed({ name, alias = name }: Names, pattern: string): boolean
   // It would also stand in `INSERT traces`.
   if (pattern === 'race') return ofRace.test(name);
   const isWhole = wholeName.test(pattern);
-  return [name, alias].some((one) => (isWhole ? one === pattern : beginsLike(one, `*${pattern}`)));
+  return [name, alias, withoutPart(name)].some((one) => (isWhole ? one === pattern : beginsLike(one, `*${pattern}`)));
 }
 
 /**
@@ -58,7 +58,7 @@ export function refuseImpossible(only: readonly string[], journeys: readonly str
         happened: `--only ${JSON.stringify(pattern)} can match no trial, since there is no ${what}`,
         expected: `one of ${known.join(', ')}`,
       });
-    if (journey !== undefined && !journeys.some((name) => name.endsWith(journey)))
+    if (journey !== undefined && !journeys.some((name) => name.endsWith(withoutPart(journey))))
       throw refuse(`journey ${journey}`, journeys);
     if (failure !== undefined && !failures.includes(failure)) throw refuse(`failure ${failure}`, failures);
   }
@@ -66,7 +66,7 @@ export function refuseImpossible(only: readonly string[], journeys: readonly str
 
 /** Is it this trial, or a pair that begins with it? */
 const leadsTo = ({ name, alias = name }: Names, pattern: string): boolean =>
-  [name, alias].some((one) => pattern === one || pattern.startsWith(`${one} + `));
+  [name, alias, withoutPart(name)].some((one) => pattern === one || pattern.startsWith(`${one} + `));
 
 /** A trial that `--only` names in full is made even if it is not reduced. */
 export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {

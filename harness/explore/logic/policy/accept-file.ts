@@ -10,7 +10,7 @@ import { type Ending, endingKinds, ignoreKeyOf, kindsWith } from '../../../../co
 import { asWildcards, Secrets } from '../../../../core/secrets/index.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';
-import { areAlike, type Form, parseLine } from '../model/index.ts';
+import { areAlike, type Form, parseLine, withoutPart } from '../model/index.ts';
 import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
 import { openYaml, type YamlFile } from './yaml-file.ts';
 
@@ -144,7 +144,9 @@ function hasStrayWord(line: string): boolean {
 const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
 
 function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secrets: Secrets): boolean {
-  const isAbout = (entry.journey ?? ending.journey) === ending.journey && (entry.told ?? ending.told) === ending.told;
+  const isAbout =
+    [undefined, ending.journey, withoutPart(ending.journey)].includes(entry.journey) &&
+    (entry.told ?? ending.told) === ending.told;
   const listsRows = namesIn([entry]).length > 0;
   const hasRows = ending.with.length + ending.without.length > 0;
   if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;

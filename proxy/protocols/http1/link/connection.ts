@@ -86,6 +86,9 @@ export class Connection implements CallerConnection {
   readonly #unread: Intake;
   /** Runs while the next request waits for its body. */
   #bodyWait: NodeJS.Timeout | undefined;
+  /** A rule has deferred the next request. */
+  #isDeferring = false;
+  #resumedAt = 0;
   #mode: 'calls' | 'raw' | 'closing' | 'disposed' = 'calls';
   /** Directions that a fault has ended. What is sent there gets lost. */
   readonly #ended = new Set<Direction>();
@@ -158,6 +161,7 @@ export class Connection implements CallerConnection {
   }
 
   #nextCall(mayWait = !this.#caller.ended): void {
+    if (this.#isDeferring) return;
     const next = this.#unread.next(mayWait);
     if (next.state === 'undecided') this.#bodyWait ??= setTimeout(() => this.#stopWaiting(), bodyWaitMs);
     if (next.state === 'malformed') this.#becomeRaw();
@@ -165,10 +169,16 @@ export class Connection implements CallerConnection {
     clearTimeout(this.#bodyWait);
     this.#bodyWait = undefined;
     const { head, graphql, bytes, end, receivedAt } = next;
-    const request = this.#context.view(head, receivedAt, graphql);
+    const request = this.#context.view(head, Math.max(receivedAt, this.#resumedAt), graphql);
+    const action = this.#context.decide(request);
+    if (action?.does === 'hold' && action.isDeferred) {
+      this.#unread.giveBack(bytes);
+      void this.#defer(action.until);
+      return;
+    }
     const { idPrefix } = this.#context;
     const journeys = idPrefix === undefined ? undefined : new JourneySearch(idPrefix).addHead(request);
-    const call = startCall(request, head.body, this.#context.decide(request), journeys, graphql);
+    const call = startCall(request, head.body, action, journeys, graphql);
     this.#call = call;
     const delayed = requestBarrier(
       call.action,
@@ -185,6 +195,19 @@ export class Connection implements CallerConnection {
       call.requestBody.state !== 'complete' && request.headers['expect']?.toLowerCase() === '100-continue';
     if (waitsForConsent && takesBody(call.action)) this.#caller.write(continueBytes);
     if (this.#caller.ended && this.#call === call) this.#onCallerLeft(call);
+  }
+
+  async #defer(until: Promise<void>): Promise<void> {
+    this.#isDeferring = true;
+    // The callee may close its idle connection meanwhile, which would close the caller's.
+    this.#link.discard();
+    await settled(until);
+    this.#isDeferring = false;
+    if (this.#mode !== 'calls') return;
+    this.#resumedAt = this.#context.now();
+    this.#link = this.#connect();
+    this.#continue();
+    this.#regulate();
   }
 
   #stopWaiting(): void {

@@ -1,6 +1,7 @@
 import { request } from 'undici';
 import { describe, expect, test } from 'vitest';
 import type { RequestView } from '../../../../core/contracts/links.ts';
+import { deferred } from '../../../../core/util/deferred.ts';
 import { delay, openPlane, serveLedger } from './test-support/index.ts';
 
 describe('rules', () => {
@@ -26,6 +27,28 @@ describe('rules', () => {
     await request(url);
     expect((await plane.recorded(2)).map(({ faults }) => faults)).toEqual([['one'], ['two']]);
     expect(asked).toEqual(['silent', 'first', 'silent', 'second']);
+  });
+
+  test('are asked again about a deferred request, which is not in flight meanwhile', async () => {
+    const plane = openPlane();
+    const callee = await serveLedger();
+    const [arrived, released] = [deferred(), deferred()];
+    const remove = plane.plane.addRule({
+      id: 'gate',
+      decide: () => {
+        arrived.resolve();
+        return { label: 'deferred', does: 'hold', isDeferred: true, until: released.promise };
+      },
+    });
+    plane.plane.addRule({ id: 'later', decide: () => ({ label: 'later', ...delay({}) }) });
+    const body = 'x'.repeat(300_000);
+    const answered = request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}`, { method: 'POST', body });
+    await arrived.promise;
+    expect(plane.plane.inFlight()).toEqual([]);
+    remove();
+    released.resolve();
+    await (await answered).body.text();
+    expect(await plane.recorded(1)).toMatchObject([{ faults: ['later'], outcome: 'completed' }]);
   });
 
   test('see what a request means to the target, and ignore headers without a valid number', async () => {

@@ -201,7 +201,10 @@ export class RaceLearner {
 
   async #run(learned: Learned, race: Race, order: readonly Side[], lateness?: Lateness): Promise<OrderRun> {
     const run = (): Promise<OrderRun> =>
-      this.#play({ purpose: 'control', learned, retries: false, schedule: { race, order, points: [] } }, lateness);
+      this.#play(
+        { purpose: 'control', learned, retries: false, schedule: { race, order, points: [] } },
+        lateness,
+      ).finally(() => this.#context.instance.cleanUp());
     return race.repeated === undefined ? this.#context.sameStart.around(run) : run();
   }
 

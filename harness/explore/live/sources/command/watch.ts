@@ -6,7 +6,8 @@ import { clients } from '../../../../../nemesis/index.ts';
 import type { Run } from '../../../../run/index.ts';
 import { isPageData, type Sent } from './steps.ts';
 
-const isStep = (from: string, purpose: string | undefined): boolean => from === clients && purpose === 'work';
+/** Gets the views up to and with the step. */
+type Hold = (name: string, views: readonly RequestView[]) => Promise<void>;
 
 export class Watch {
   /** The requests that no fault has hit. */
@@ -16,6 +17,9 @@ export class Watch {
   longestSilenceMs = 0;
   readonly #run: Pick<Run, 'links' | 'clock'>;
   readonly #records: TrafficRecord[] = [];
+  readonly #hold: Hold | undefined;
+  /** When the requests of the journey arrived. Those of fixtures and of other parts are not among them. */
+  readonly #own = new Set<number>();
   readonly #beganAt: number;
   /** Until when requests were in flight, and until when the harness held one. */
   #busyUntil: number | undefined;
@@ -23,13 +27,10 @@ export class Watch {
   #heldNs = 0;
   #holding = 0;
 
-  /** `hold` gets the views up to and with the step. */
-  constructor(
-    run: Pick<Run, 'links' | 'clock'>,
-    hold?: (name: string, views: readonly RequestView[]) => Promise<void>,
-  ) {
+  constructor(run: Pick<Run, 'links' | 'clock'>, hold?: Hold) {
     const { links, clock } = run;
     this.#run = run;
+    this.#hold = hold;
     this.#beganAt = clock.now();
     const stopListening = links.onTraffic((record) => {
       if (record.from !== clients || record.receivedAt < this.#beganAt) return;
@@ -38,15 +39,13 @@ export class Watch {
         msOf(record.receivedAt - (this.#busyUntil ?? record.receivedAt)),
       );
       this.#busyUntil = record.endedAt;
-      if (isStep(record.from, record.purpose) && !record.faults.includes(copyLabel)) this.#records.push(record);
+      if (this.owns(record) && !record.faults.includes(copyLabel)) this.#records.push(record);
     });
     const removeRule = links.addRule({
       id: 'steps',
       decide: (request) => {
-        if (!isStep(request.edge.from, request.purpose)) return undefined;
-        this.views.push(request);
-        if (hold === undefined || isPageData(request)) return undefined;
-        return { label: 'held', does: 'hold', until: this.#timed(hold(request.name ?? '', [...this.views])) };
+        const until = this.take(request);
+        return until && { label: 'held', does: 'hold', until };
       },
     });
     this.stop = () => {
@@ -55,12 +54,30 @@ export class Watch {
     };
   }
 
-  async #timed(held: Promise<void>): Promise<void> {
+  adopt({ receivedAt }: RequestView): void {
+    this.#own.add(receivedAt);
+  }
+
+  owns({ receivedAt, purpose }: Pick<RequestView, 'receivedAt' | 'purpose'>): boolean {
+    return purpose === 'work' && this.#own.has(receivedAt);
+  }
+
+  /** Takes a request that no fault has hit, and returns what it must wait for. */
+  take(request: RequestView): Promise<void> | undefined {
+    if (!this.owns(request)) return undefined;
+    this.views.push(request);
+    if (this.#hold === undefined || isPageData(request)) return undefined;
+    return this.timed(this.#hold(request.name ?? '', [...this.views]));
+  }
+
+  /** The program waits for the harness meanwhile. */
+  async timed(held: Promise<void>): Promise<void> {
     const { clock } = this.#run;
     if (this.#holding++ === 0) this.#heldUntil = clock.now();
     await held.finally(() => {
       this.#heldNs += clock.now() - this.#heldUntil;
       this.#heldUntil = clock.now();
+      this.#busyUntil &&= clock.now();
       this.#holding -= 1;
     });
   }
@@ -72,17 +89,23 @@ export class Watch {
 
   /** 0 before the first response, and while one is awaited. */
   get silenceMs(): number {
-    return this.#busyUntil === undefined || this.#open.length > 0 ? 0 : msOf(this.#run.clock.now() - this.#busyUntil);
+    return this.#busyUntil === undefined || this.#holding + this.#open.length > 0
+      ? 0
+      : msOf(this.#run.clock.now() - this.#busyUntil);
   }
 
   /** In their order. A request that the program has given up gets its record only when the service answers. */
   get sent(): readonly Sent[] {
-    return [...this.#records, ...this.#open].sort((a, b) => a.receivedAt - b.receivedAt);
+    return [...this.#records, ...this.#open.filter((one) => this.owns(one))].sort(
+      (a, b) => a.receivedAt - b.receivedAt,
+    );
   }
 
   get #open(): readonly RequestView[] {
     return this.#run.links
       .inFlight()
-      .filter(({ edge, purpose, receivedAt }) => isStep(edge.from, purpose) && receivedAt >= this.#beganAt);
+      .filter(
+        ({ edge, purpose, receivedAt }) => edge.from === clients && purpose === 'work' && receivedAt >= this.#beganAt,
+      );
   }
 }

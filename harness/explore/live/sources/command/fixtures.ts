@@ -1,0 +1,32 @@
+/** What the user is told about the fixtures and the parts of a command. */
+import type { Question } from '../../../../../core/evidence/exploration.ts';
+import { nameOfPart } from '../../../logic/index.ts';
+import type { Gate } from './gate.ts';
+import { isToStore } from './outline.ts';
+
+const shownMax = 5;
+/** An application calls these too. */
+const backendProtocols: readonly string[] = ['smtp', 'amqp', 'kafka', 'nats'];
+
+export const onlyStores =
+  'calls only stores, so it is no customer; if it starts an application that is not in the compose file, add that as a service, and let the test call $SEAMPROOF_URL';
+
+/** It may be the application itself, and then no proxy sees what the real customer is told. */
+export function questionOnStores(name: string, { surveyed }: Gate): Question | undefined {
+  const requests = surveyed.map(({ request }) => request);
+  const callsService = requests.some((one) => !isToStore(one) && !backendProtocols.includes(one.protocol ?? ''));
+  if (callsService || !requests.some(isToStore)) return undefined;
+  const key = `only-stores-of-${name}`;
+  return { name: key, text: `${name} ${onlyStores}; if it only hands jobs to a worker, ignore ${key}` };
+}
+
+/** `hasWaited`: something has followed its first part. */
+export function noticeOnFixtures(name: string, { fixtures, parts }: Gate, hasWaited: boolean): string | undefined {
+  const shown = [...fixtures].slice(0, shownMax).join(', ') + (fixtures.size > shownMax ? ', …' : '');
+  const clauses = [
+    fixtures.size > 0 && `has fixtures, which get no faults and are not judged (${shown})`,
+    parts > 1 && `deletes or prepares between its steps, so it is ${parts} journeys, up to ${nameOfPart(name, parts)}`,
+    hasWaited && 'is judged before it cleans up, and nothing is read back there',
+  ].filter(Boolean);
+  return clauses.length === 0 ? undefined : `${name} ${clauses.join('; it ')}`;
+}
