@@ -16,6 +16,7 @@ export type {
   InjectedResponse,
   RequestView,
 } from '../core/contracts/links.ts';
+export { fieldsIn } from './bodies/index.ts';
 export { answerIn, firstErrorIn, type GraphqlRequest, graphqlIn } from './graphql/index.ts';
 export { takeOver } from './link-socket.ts';
 export { masked } from './masked.ts';

@@ -105,6 +105,7 @@ type Result = Pick<UnnumberedRecord, 'requestBytes' | 'responseBytes' | 'endedAt
     | 'status'
     | 'problem'
     | 'answer'
+    | 'gist'
     | 'forwardedAt'
     | 'respondedAt'
     | 'journeys']?: UnnumberedRecord[Name] | undefined;
@@ -144,6 +145,7 @@ export function trafficRecord(request: RequestView, result: Result): UnnumberedR
   if (status !== undefined) record.status = status;
   if (problem !== undefined) record.problem = problem;
   if (result.answer !== undefined) record.answer = result.answer;
+  if (result.gist !== undefined) record.gist = result.gist;
   record.requestBytes = result.requestBytes;
   record.responseBytes = result.responseBytes;
   record.receivedAt = request.receivedAt;

@@ -23,6 +23,7 @@ export type { SignalSample } from './signals.ts';
 export {
   copyLabel,
   type Effect,
+  type Gist,
   type GraphqlAnswer,
   type PublishedMessage,
   type Purpose,

@@ -54,3 +54,6 @@ export interface JourneysEvidence {
   /** Why the system may not be to blame for an assertion that failed. */
   readonly doubts: readonly string[];
 }
+
+/** `t.fetch` sends it, because the proxies find the journey of a request by its ids, and not every step has one. */
+export const journeyHeader = 'x-seamproof-journey';

@@ -34,7 +34,7 @@ export interface RequestFacts {
   readonly messages?: readonly string[];
 }
 
-/** What the body of a 2xx response says of an operation of GraphQL, or where a browser's form leads. */
+/** What the body of a 2xx response says of an operation of GraphQL or a batch of tRPC, or where a browser's form leads. */
 export interface GraphqlAnswer {
   /** `no answer`: errors without data. */
   readonly outcome: 'ok' | 'refused' | 'no answer';
@@ -42,6 +42,16 @@ export interface GraphqlAnswer {
   readonly result?: string;
   /** Of `no answer`: its first error, without the words that may be values. */
   readonly error?: string;
+}
+
+/** What an exploration compares of a customer's request and its response. Text that may be a secret is a digest. */
+export interface Gist {
+  /** Of the response to a write, unless its status is an error: such as `success=false` or `order.id=*`. */
+  readonly fields?: readonly string[];
+  /** The ids in the request's path, query and body. */
+  readonly ids?: readonly string[];
+  /** Its cookies and its authorization. */
+  readonly logins?: readonly string[];
 }
 
 export interface PublishedMessage {
@@ -110,6 +120,8 @@ export interface TrafficRecord extends RequestFacts {
   /** The `type` of a problem document in the response, without its prefix, when there was one. */
   readonly problem?: string;
   readonly answer?: GraphqlAnswer;
+  /** Only of the requests that a command or a library sends as a customer. */
+  readonly gist?: Gist;
   readonly requestBytes: number;
   readonly responseBytes: number;
   /** When the first byte of the request reached the proxy. */

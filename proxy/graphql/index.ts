@@ -3,4 +3,5 @@
  * bodies tell what a request asks for, and how it has ended.
  */
 export { answerBytesMax, answerIn, firstErrorIn } from './answer.ts';
+export { isObject, parsed } from './json.ts';
 export { type GraphqlRequest, graphqlIn, mayBecomeGraphql, requestBytesMax } from './request.ts';

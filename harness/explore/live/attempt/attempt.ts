@@ -37,17 +37,21 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   const judged = isReadBack
     ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
     : ofStores;
-  const outcome = await timesheet.during('visit', () => afterCleanUp(context, judged));
+  const outcome = await timesheet.during('visit', () => afterCleanUp(context, attempt, judged));
   record(context, attempt, outcome);
   if (!attempt.isUnjudged) await conclude(context, attempt, kind, outcome);
   return outcome;
 }
 
 /** A test that has waited before its clean-up tells only now whether it has passed. */
-async function afterCleanUp({ instance, oracle }: AttemptContext, outcome: Outcome): Promise<Outcome> {
-  const { steps } = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
-  if (outcome.seen.race !== undefined || isDeepStrictEqual(steps, outcome.seen.steps)) return outcome;
-  const seen = { ...outcome.seen, steps };
+async function afterCleanUp(
+  { instance, oracle }: AttemptContext,
+  { learned }: Attempt,
+  outcome: Outcome,
+): Promise<Outcome> {
+  const { steps, failedTest } = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
+  const seen = { ...outcome.seen, steps, failedTest: learned.failedExit === undefined ? failedTest : undefined };
+  if (seen.race !== undefined || isDeepStrictEqual(seen, outcome.seen)) return outcome;
   const { finding, compared } = oracle.assess(seen);
   return { ...outcome, seen, finding, compared, findingInStores: finding, visit: { ...outcome.visit, steps } };
 }

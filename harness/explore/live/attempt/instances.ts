@@ -3,9 +3,8 @@
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import type { Snapshot } from '../../../targets/index.ts';
 import { Masks, Oracle, type Race, type Rulings } from '../../logic/index.ts';
-import { type Learned, type Learning, type LearningContext, learn, recall } from '../learn/index.ts';
+import { type Learned, type Learning, type LearningContext, learnSource, recall } from '../learn/index.ts';
 import type { LessonStore } from '../record/index.ts';
-import type { Visit } from '../sources/index.ts';
 import { ChangeLog, Halt, IdleChanges, type Instance, withoutReset } from '../system/index.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
 import { RaceLearner } from './races/learn.ts';
@@ -115,12 +114,13 @@ export class Instances {
   /** `isWanted`: is the `t.race` of this journey to be tried? */
   async learn(isWanted: (journey: string) => boolean): Promise<Learning> {
     const context = await this.open();
-    const onFirstVisit = ({ failedExit, notice }: Visit): void => {
+    const onVisit: LearningContext['onVisit'] = ({ failedExit, notice }, mode) => {
+      if (mode !== 'cold') return;
       if (notice !== undefined) context.recorder.notice(notice);
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
         context.recorder.announce(failedExit);
     };
-    this.#learning = await this.#recallOrLearn({ ...context, onFirstVisit })
+    this.#learning = await this.#recallOrLearn({ ...context, onVisit })
       .then((learning) => new RaceLearner(context).addTo(learning, isWanted, this.orders))
       .finally(() => doubtCrashes(context));
     this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
@@ -135,7 +135,8 @@ export class Instances {
     if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
     else if (found?.from !== undefined)
       recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);
-    const learning = typeof recalled === 'object' ? recalled : await learn(context, source.journeys);
+    const learning =
+      typeof recalled === 'object' ? recalled : await learnSource(context, source, (text) => recorder.notice(text));
     store?.keep(learning.lessons);
     return learning;
   }

@@ -68,7 +68,9 @@ export function seenIn(
   ];
   return {
     journey: learned.name,
+    suite: context.source.suite?.name,
     steps: visit.steps,
+    failedTest: learned.failedExit === undefined ? visit.failedTest : undefined,
     effects: (orders ?? context).masks.effectsOf(changes),
     ...(race &&
       orders && {

@@ -13,8 +13,8 @@ export interface LearningContext {
   readonly instance: Instance;
   readonly changeLog: ChangeLog<unknown>;
   readonly masks: Masks;
-  /** Gets the visit of each warm-up, as soon as that has ended. */
-  onFirstVisit?(visit: Visit): void;
+  /** Gets each visit, as soon as that has ended. */
+  onVisit?(visit: Visit, mode: RunMode): void;
 }
 
 /**
@@ -71,7 +71,7 @@ export async function runClean(
   const ended = await instance.cleanUp();
   const visit = ended ?? run.visit;
   if (visit.isSurvey) return runClean(context, name, mode, lateness, extras);
-  if (mode === 'cold' && ended !== undefined) context.onFirstVisit?.(ended);
+  if (ended !== undefined) context.onVisit?.(ended, mode);
   if (ended?.mistake !== undefined) throw new Unrepeatable(`${name} fails without faults: ${ended.mistake}`);
   return { ...run, visit };
 }
@@ -120,7 +120,7 @@ async function runUntilCleanUp(
       await instance.cleanUp();
       visit = await instance.visit(name, { retries: true, isFaultFree: true });
     }
-    if (mode === 'cold' && !visit.isSurvey && visit.cleanUp === undefined) context.onFirstVisit?.(visit);
+    if (!visit.isSurvey && visit.cleanUp === undefined) context.onVisit?.(visit, mode);
     const problem = visit.isSurvey ? undefined : await problemOf(instance, visit, mode);
     if (problem !== undefined)
       throw new Unrepeatable(`${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);

@@ -2,7 +2,8 @@
 
 export { awaitCalm, awaitCheck, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
-export { type Learned, type Learning, type Lessons, learn, pauseMsOf } from './learn.ts';
+export { type Learned, type Learning, type Lessons, pauseMsOf } from './learn.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
+export { learnSource } from './suite.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';

@@ -16,10 +16,10 @@ import {
   type RequestNames,
   type SeenSeam,
   seamName,
+  steadySteps,
   stepInWords,
   suspectsIn,
   tablesOfCalls,
-  withoutPolls,
   writesAfterAnswers,
 } from '../../logic/index.ts';
 import { type IdleChanges, isUnrepeatable, Unrepeatable } from '../system/index.ts';
@@ -265,7 +265,6 @@ async function runTraced(
 }
 
 function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }: JourneyRuns, masks: Masks): Learned {
-  const steps = withoutPolls(plain[0].visit.steps);
   const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
   const isSteady = (seam: SeenSeam): boolean =>
     plain.every((run) => run.seams.some((one) => seamName(one) === seamName(seam)));
@@ -273,6 +272,7 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }:
     [...plain.slice(-1), ...paced].flatMap((run) => writesAfterAnswers(run.seams)).map(seamName),
   );
   const alike = paced.filter(({ changes }) => !masks.differ([plain[0].changes, changes]));
+  const steps = steadySteps([...plain, ...alike].map(({ visit }) => visit.steps));
   const states = [...steps.map((_, at) => (alike[0] ?? paced[0])?.earlier[at] ?? []), plain[0].changes];
   return {
     name,

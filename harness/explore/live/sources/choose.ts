@@ -35,8 +35,7 @@ async function sourceOf(
   { config, options }: Omit<ExploreSettings, 'done'>,
   packaged: Registry,
 ): Promise<JourneySource> {
-  if (options.command !== undefined)
-    return commandSource(await commandsIn(options.command, options), options.readBack?.split(' ') ?? []);
+  if (options.command !== undefined) return sourceOfCommand(options.command, options);
   const registry = await withDefinitions(packaged, config);
   const workload = registry.workloads.find(({ name }) => name === allJourneys);
   if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
@@ -49,6 +48,15 @@ async function sourceOf(
     expected:
       'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
   });
+}
+
+async function sourceOfCommand(argv: readonly string[], options: ExploreOptions): Promise<JourneySource> {
+  const commands = await commandsIn(argv, options);
+  const readBack = options.readBack?.split(' ') ?? [];
+  const suite = commands[0]?.suite;
+  if (suite === undefined) return commandSource(commands, readBack);
+  const source = commandSource(suite.mayBeWhole ? [...commands, { name: suite.name, argv }] : commands, readBack);
+  return { ...source, suite, journeys: commands.map(({ name }) => name) };
 }
 
 /** If every `--only` begins with a journey, the others need not even be learned. */

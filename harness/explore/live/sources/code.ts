@@ -1,8 +1,9 @@
 /** Explores the journeys that `defineJourney` has made. */
 import { type CheckOutcome, idLengths } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type JourneyOutline, type Performance, toldIn, type Workload } from '../../../load/index.ts';
+import { type JourneyOutline, type Performance, type ToldStep, toldIn, type Workload } from '../../../load/index.ts';
 import { askAll, type Check, checksOf, stageInThread, totalsOf } from '../../../run/index.ts';
+import { reportsFailure, reportsSuccess } from '../../logic/index.ts';
 import { type Reads, readsOf } from './reads.ts';
 import type { JourneySource } from './source.ts';
 
@@ -41,7 +42,7 @@ export function codeSource(
           const reads = await readsIn(journey);
           return {
             reads,
-            steps: toldIn(journey),
+            steps: toldIn(journey).map(withOutcomeOnly),
             mayRetry: journey.mayRetry === true,
             repeatable: [...journey.repeatable],
             subject: { title: name, journey: key, words },
@@ -72,4 +73,10 @@ function together(outcomes: readonly CheckOutcome[]): CheckOutcome {
     one.is === 'failed' ? `${one.message}${one.values === undefined ? '' : ` (${one.values})`}` : [],
   );
   return { ...first, message: [...new Set(messages)].join('; and ') };
+}
+
+/** A journey in code says with its `check` what else matters in a response. */
+function withOutcomeOnly(step: ToldStep): ToldStep {
+  const fields = step.gist?.fields?.filter((field) => reportsFailure(field) || reportsSuccess(field));
+  return fields === undefined ? step : { ...step, gist: { fields } };
 }

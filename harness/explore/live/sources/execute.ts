@@ -25,7 +25,7 @@ export interface Executed {
   readonly lastLines: readonly string[];
 }
 
-const tailBytes = 2000;
+const tailBytes = 8000;
 const pollMs = 100;
 /** For a browser to remove its profile. */
 const graceMs = 1500;

@@ -44,6 +44,8 @@ export interface Visit {
   readonly isOfSuite?: true;
   /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
   readonly failedExit?: Question;
+  /** How its command has failed, if every request has got an answer. */
+  readonly failedTest?: string;
   /** What its first step that was not ok got. */
   readonly firstError?: string;
   /** The other journeys of its command, if that has several parts. */
@@ -73,6 +75,8 @@ export interface OpenSource {
 
 export interface JourneySource {
   readonly journeys: readonly string[];
+  /** The journeys are its tests. `mayBeWhole`: nothing names one, so the journey `name` may take their place. */
+  readonly suite?: { readonly name: string; readonly mayBeWhole: boolean };
   /** For the runs. It must have `journeys`, if only an empty list, so that the proxies look for ids. */
   readonly workload: Workload;
   /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */

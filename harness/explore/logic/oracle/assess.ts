@@ -2,14 +2,17 @@
  * From what an attempt has seen to its finding. A run does this at each look, and `rejudge.ts` does it again from the
  * stored run once the accept file has changed.
  */
-import { ignoreKeyOf } from '../../../../core/evidence/exploration.ts';
+import { breaksPromise, ignoreKeyOf } from '../../../../core/evidence/exploration.ts';
 import { type Effect, type Form, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '../model/index.ts';
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
+import { hasUsualStatuses, readBodies } from './bodies.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
 import { compensationIn } from './compensation.ts';
 import { danglingIn } from './dangling.ts';
+import type { FailureFacts } from './facts.ts';
 import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
+import { withTiedSteps } from './going-on.ts';
 import { judge } from './judge.ts';
 import { formsOn, pathWithout } from './path.ts';
 import { raisedBy } from './raise.ts';
@@ -45,6 +48,22 @@ export class Oracle {
   assess(given: Observation): Assessment {
     if (given.race !== undefined) return assessRace(given, given.race, this.#rulings, (all) => this.suspectsIn(all));
     const seen = { ...given, effects: leavingOut(given.effects, this.#rulings.isIgnored) };
+    const baseline = this.#baselines.get(seen.journey) as Baseline;
+    const byStatus = withTiedSteps(seen.steps, baseline);
+    const { steps, otherBody } = readBodies(byStatus, baseline.steps, seen.failedTest !== undefined);
+    const test = hasUsualStatuses(steps, baseline.steps) ? seen.failedTest : undefined;
+    if (steps.some((step, at) => step !== byStatus[at])) {
+      // An entry with `told: success` rules on the status, whatever the body says.
+      const ruled = this.#assessFailure({ ...seen, steps: byStatus });
+      if (ruled.finding?.ruling !== undefined) return ruled;
+    }
+    const { finding, ...rest } = this.#assessFailure({ ...seen, steps }, { test, body: otherBody });
+    if (finding === undefined) return { ...rest, finding };
+    const failure = test === undefined || breaksPromise(finding) ? '' : `; the test failed: ${test}`;
+    return { ...rest, finding: { ...finding, seen, summary: finding.summary + failure } };
+  }
+
+  #assessFailure(seen: Observation, objections?: FailureFacts['objections']): Assessment {
     const whole = this.#compare(seen, []);
     const { states, path } = this.#baselines.get(seen.journey) as Baseline;
     const ofReads = (seen.changedByReads ?? []).filter(
@@ -69,7 +88,11 @@ export class Oracle {
     const hasRetryRow = mayRetry && whole.differences.extra.some(isNewRecord);
     // After a refund, a read is right to show the state before the purchase.
     const isTakenBack = oddReads.length > 0 && compensationIn(facts).some(({ kind }) => kind === 'call');
-    const finding = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow || isTakenBack, judgeWith);
+    const raised = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow || isTakenBack, judgeWith);
+    // They come last, because a read that differs says more than the test that has failed on it.
+    const objected =
+      raised === undefined ? objections && judge({ ...facts, objections }, this.#rulings.isOverruled) : undefined;
+    const finding = objected === undefined ? raised : findingOf(seen, judged, objected, this.#rulings);
     const others = (name: string): readonly string[] => names.filter((other) => other !== name);
     const isWider = distanceOf(whole) !== distanceOf(judged);
     const differing = names.filter(

@@ -46,6 +46,8 @@ interface CommonFacts extends Circumstances, Pick<Differences, 'effects' | 'miss
 /** After a failure, the allowed endings are the fault-free run and its prefixes. */
 export interface FailureFacts extends CommonFacts, Differences, Pick<Ending, 'told' | 'steps'> {
   readonly race?: undefined;
+  /** Only if nothing else differs: how the test has failed after its usual statuses, and a step with another body. */
+  readonly objections?: { readonly test: string | undefined; readonly body: string | undefined };
 }
 
 /** After a race, they are its serial orders. */

@@ -4,7 +4,7 @@
  */
 
 import { harms } from '../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../load/index.ts';
+import { isRead, type ToldStep } from '../../../load/index.ts';
 import {
   asShown,
   countOf,
@@ -123,7 +123,9 @@ export function otherAnswer(facts: FailureFacts): Found {
   const isOther = told === 'another answer' && (!endsInErrorType || (isDone && namesRefusal(oddStep?.result ?? '')));
   // The test vouches that the customer saw no success, and nothing has happened since.
   const hasFailed = oddStep === undefined ? facts.steps.at(-1)?.endsWith(testFailed) : oddStep.said === testFailed;
-  if (hasFailed && sinceOddStep.length + missing.length + extra.length === 0) return undefined;
+  // But the other calls of a tRPC batch have promised their effects.
+  const isPartial = oddStep?.result?.startsWith('calls ') === true && !isRead(oddStep.name);
+  if (hasFailed && !isPartial && sinceOddStep.length + missing.length + extra.length === 0) return undefined;
   const left = sinceOddStep.filter((one) => isNewRecord(one) && !movesMoney(one));
   // A row with an id of the customer, such as its order, says more than the lines of that.
   const staying = listed(tablesOf(worstFirst([...left.filter((one) => lineOf(one).includes('$')), ...left])));

@@ -14,6 +14,10 @@ import type { RaceObservation } from './serial-orders.ts';
 /** What the judge is given: plain data, which is stored with an ending. */
 export interface Observation extends Circumstances {
   readonly journey: string;
+  /** The name that the journey and the other tests of its command have together. */
+  readonly suite?: string | undefined;
+  /** How its command has failed, which passes without faults. */
+  readonly failedTest?: string | undefined;
   readonly steps: readonly ToldStep[];
   readonly effects: readonly Effect[];
   /** Then its orders take the place of the journey's baseline. */
@@ -80,7 +84,7 @@ export function findingOf(
     seen,
     ...(seen.race && { isOfRace: true as const }),
   };
-  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found, seen.leftOut);
+  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found, seen.leftOut, seen.suite);
   return { ...found, ...(ruling && { ruling }) };
 }
 

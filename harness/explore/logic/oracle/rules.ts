@@ -7,7 +7,7 @@
  */
 
 import type { EndingKind } from '../../../../core/evidence/exploration.ts';
-import { linesOf } from '../model/index.ts';
+import { linesOf, tablesOf } from '../model/index.ts';
 import { danglingReferences } from './dangling.ts';
 import type { Facts, FailureFacts, Found, RaceFacts } from './facts.ts';
 import {
@@ -24,7 +24,7 @@ import {
 import { lostWrites } from './lost-writes.ts';
 import { lostUpdates, rowsLostInRace, staleKeys, surplusRows, twoWinners, unlikeAnyOrder } from './race-rules.ts';
 import { oddReadsInWords } from './read-back.ts';
-import { differenceIn } from './summary.ts';
+import { differenceIn, listed, worstFirst } from './summary.ts';
 
 export interface Rule {
   readonly id: string;
@@ -247,6 +247,22 @@ export const rules: readonly Rule[] = [
     means: 'The stores are as expected, but a read of the customer differs in another way.',
     example: 'A total that the API keeps in memory is twice as high.',
     afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'other'),
+  },
+  {
+    id: 'changed-body',
+    kind: 'review',
+    means: "The stores are as expected, but the response to a command's write says something else than without faults.",
+    example: 'The seat is booked, and the response is 200 with `"booked": false`.',
+    afterFailure: ({ objections, effects }) =>
+      objections?.body &&
+      `the customer got another answer than without faults: ${objections.body}${effects.length > 0 ? `; but it has left ${listed(tablesOf(worstFirst(effects)))}` : ''}`,
+  },
+  {
+    id: 'failed-test',
+    kind: 'review',
+    means: 'The stores are as expected, and the command got its usual statuses, but then it failed.',
+    example: 'The test asserts a total that the API keeps in memory.',
+    afterFailure: ({ objections }) => objections?.test && 'the statuses and the stores are as without faults',
   },
   {
     id: 'no-answer',

@@ -50,8 +50,8 @@ export interface Rulings {
   namesCallsOf(server: string): boolean;
   /** Takes the id of an excuse. */
   isOverruled(excuse: string): boolean;
-  /** `leftOut`: the tables that the readers of stores have left out on purpose. */
-  rulingOn(ending: Ruled, leftOut?: readonly string[]): Ending['ruling'];
+  /** `leftOut`: the tables that the readers of stores have left out on purpose. An entry for the `suite` holds for each of its tests. */
+  rulingOn(ending: Ruled, leftOut?: readonly string[], suite?: string): Ending['ruling'];
   /** The keys under `ignore`. */
   readonly ignored: readonly string[];
   /** The tables and columns that entries under `reject` speak of. */
@@ -113,10 +113,12 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
     isNamed: (name) => named.has(name),
     isIgnored: (name) => isCovered(name.replaceAll('*', star)),
     stillIgnores: (key) => isCovered(withStars(key)),
-    rulingOn(ending, leftOut = []) {
+    rulingOn(ending, leftOut = [], suite = ending.journey) {
+      const fits = (entry: Entry, without: readonly string[]): boolean =>
+        matches(entry, entry.journey === suite ? { ...ending, journey: suite } : ending, without, secrets);
       // What was rejected may have been harmless without the rows that are left out now.
-      const rejected = first(reject ?? [], (entry) => matches(entry, ending, [], secrets));
-      const entry = rejected ?? first(accept ?? [], (one) => matches(one, ending, leftOut, secrets));
+      const rejected = first(reject ?? [], (entry) => fits(entry, []));
+      const entry = rejected ?? first(accept ?? [], (one) => fits(one, leftOut));
       return entry && { is: rejected ? 'rejected' : 'accepted', because: entry.because };
     },
     unused: () =>
@@ -127,6 +129,11 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
         ...[...idle].map((id) => `overrule: ${id}`),
       ].map((what) => `nothing matched ${what} in ${file}`),
   };
+}
+
+export function journeysRuledIn(file: string): readonly string[] {
+  const { accept, reject } = open(file).content;
+  return [...(accept ?? []), ...(reject ?? [])].flatMap(({ journey }) => journey ?? []);
 }
 
 const namesIn = (entries: readonly Entry[]): readonly string[] =>

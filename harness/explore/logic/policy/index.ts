@@ -1,6 +1,13 @@
 /** What people have said, and evidence alone does not: the accept file, known libraries, and lists of names. */
 
-export { acceptanceOf, addRuling, type Rulings, readAcceptFile, usualAcceptFile } from './accept-file.ts';
+export {
+  acceptanceOf,
+  addRuling,
+  journeysRuledIn,
+  type Rulings,
+  readAcceptFile,
+  usualAcceptFile,
+} from './accept-file.ts';
 export { withoutKnown } from './known.ts';
 export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 export { libraryOf, libraryOfRow, withoutLibraryData } from './libraries.ts';

@@ -71,6 +71,17 @@ export const namesRefusal = (result: string): boolean => /(?:Declined|Denied|Rej
 export const isErrorType = (result: string): boolean => /^\w*Error$/.test(result);
 export const hasErrorType = (result: string): boolean => /Error\b/.test(result);
 
+const ofFailure = anyOf('err errors? errno errcode fail failed failure declined denied rejected refused');
+const ofDelay = anyOf('pending queued processing accepted');
+
+/** These three take a field of a response, such as `data.success=false`. */
+export const reportsSuccess = (field: string): boolean => /^(?:ok|success)=true$/i.test(field);
+export const reportsDelay = (field: string): boolean => ofDelay.test(wordsOf(field.slice(field.indexOf('='))));
+export const reportsFailure = (field: string): boolean =>
+  /=(?:false|0)$/.test(field)
+    ? / (?:ok|success|successful|succeeded)(?: false)? $/.test(wordsOf(field))
+    : ofFailure.test(wordsOf(field));
+
 /** For columns that no fault-free run writes, so that nothing can be learned of them. */
 export const namesId = (column: string): boolean =>
   /(?:^|[_.])(?:id|key|token|seq|at)$|[a-z](?:Id|ID|Key|At)$/.test(column);

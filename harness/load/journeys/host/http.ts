@@ -3,9 +3,10 @@
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
 import { Cookie, CookieJar } from 'tough-cookie';
 import { Agent, type Dispatcher } from 'undici';
+import type { Gist } from '../../../../core/evidence/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
-import { answerIn, firstErrorIn, type GraphqlRequest, masked } from '../../../../proxy/index.ts';
+import { answerIn, fieldsIn, firstErrorIn, type GraphqlRequest, masked } from '../../../../proxy/index.ts';
 import type { Attempted, HttpRequest, HttpResponse } from '../messages.ts';
 
 /** One customer's browser. */
@@ -167,3 +168,7 @@ export function saidIn(body: string, location: string | undefined): string {
     location !== undefined && URL.canParse(location, site) ? [masked(new URL(location, site).pathname, '/').text] : [];
   return [...page, ...fields.map(([, name, text, word]) => `${name}=${text ?? word}`)].join(' ');
 }
+
+export const gistOf = ({ body, headers }: HttpResponse): Gist => ({
+  fields: fieldsIn(new TextDecoder().decode(body), Object.fromEntries(headers)),
+});

@@ -1,6 +1,6 @@
 /** Performs journeys on the side of the harness. See `../messages.ts`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { idLengths, type JourneyRecord } from '../../../../core/evidence/journeys.ts';
+import { idLengths, type JourneyRecord, journeyHeader } from '../../../../core/evidence/journeys.ts';
 import type { Recorder } from '../../../../core/history/index.ts';
 import type { Remote } from '../../../../core/util/channel.ts';
 import { deferred } from '../../../../core/util/deferred.ts';
@@ -51,8 +51,6 @@ export interface Actor {
   act(): Promise<readonly ToldStep[]>;
 }
 
-/** The proxies find the journey of a request by its ids, and not every step has one. */
-const journeyHeader = 'x-seamproof-journey';
 const stillAlone = Number.MAX_SAFE_INTEGER;
 
 export class JourneyHost implements Host {

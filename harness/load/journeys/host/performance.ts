@@ -1,13 +1,15 @@
 /** One journey while it runs: its steps, each an operation of the history. */
+import type { Gist } from '../../../../core/evidence/index.ts';
 import type { JourneyRecord } from '../../../../core/evidence/journeys.ts';
 import { isDefinite, type Recorder } from '../../../../core/history/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { Draft } from '../../../../core/util/draft.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import type { StepOutcome } from '../definition.ts';
+import { isRead } from '../is-read.ts';
 import type { JourneyOutline } from '../messages.ts';
 import type { Attempts, Trying } from './attempts.ts';
-import { type Session, saidBy } from './http.ts';
+import { gistOf, type Session, saidBy } from './http.ts';
 import type { KeptRead } from './kept-reads.ts';
 
 export interface Browser extends Session {
@@ -22,7 +24,7 @@ export interface Performance extends Browser {
   /** In the order in which they began. */
   readonly steps: StepOutcome[];
   /** By position in `steps`: see `saidBy`. Only while it is alone. */
-  readonly said: Map<number, string>;
+  readonly said: Map<number, Pick<ToldStep, 'said' | 'gist'>>;
   /** The names of the steps that may be repeated. */
   readonly repeatable: Set<string>;
   /** A step that may be repeated has ended without an answer. */
@@ -44,12 +46,13 @@ export interface Performance extends Browser {
 /** `said`: what the response says of the outcome beside its status, such as `state=paid`. */
 export type ToldStep = StepOutcome & {
   readonly said?: string;
+  readonly gist?: Gist;
   /** It is of a command that may be a whole suite, so what follows may be the next test. */
   readonly mayEndTest?: true;
 };
 
 export const toldIn = ({ steps, said }: Performance): readonly ToldStep[] =>
-  steps.map((step, at) => ({ ...step, ...defined({ said: said.get(at) }) }));
+  steps.map((step, at) => ({ ...step, ...said.get(at) }));
 
 export type RecordStep = (
   journey: Performance,
@@ -77,7 +80,8 @@ export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
     if (type !== 'info') free.push(process);
     steps[at] = result ? { name, outcome, result, ...value } : { name, outcome, ...value };
     if (actor !== undefined) Object.assign(steps[at], { actor });
-    if (alone !== undefined && response !== undefined) said.set(at, saidBy(response));
+    if (alone !== undefined && response !== undefined)
+      said.set(at, { said: saidBy(response), ...(!isRead(name) && { gist: gistOf(response) }) });
     return ended;
   };
 }

@@ -6,6 +6,8 @@
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { ObjectEvent } from '../../../../core/contracts/objects.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { journeyHeader } from '../../../../core/evidence/journeys.ts';
+import { isTrpcBatch, Mentions } from '../../../bodies/index.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
 import type { JourneySearch } from '../../../journey-search.ts';
 import type { UnnumberedRecord } from '../../../protocol.ts';
@@ -29,6 +31,8 @@ export interface ProxiedCall {
   readonly requestDigest: BodyDigest;
   /** Only in runs with journeys. */
   readonly journeys: JourneySearch | undefined;
+  /** Only if its record gets a `gist`. */
+  readonly mentions: Mentions | undefined;
   readonly s3: S3Reader | undefined;
   readonly response: ResponseReader;
   readonly requestArrival: Arrival;
@@ -62,17 +66,19 @@ export function startCall(
   asked?: Asked,
 ): ProxiedCall {
   const s3 = S3Reader.of(request);
-  const isForm = request.loadedAs === 'page' && request.mayWrite === true;
+  // `t.fetch` reads its responses itself.
+  const hasGist = journeys !== undefined && request.edge.from === 'client' && !(journeyHeader in request.headers);
   return {
     request,
     journeys,
+    mentions: hasGist ? new Mentions() : undefined,
     s3,
     action,
     requestBody: createBodyReader(framing),
     requestDigest: new BodyDigest(),
     response: new ResponseReader(
       request.method,
-      asked ?? (isForm ? 'form' : undefined),
+      asked ?? askedBy(request, hasGist),
       s3 && ((part) => s3.addToResponse(part)),
     ),
     requestArrival: awaitArrival(),
@@ -90,6 +96,13 @@ export function startCall(
     forwardedAt: undefined,
     respondedAt: undefined,
   };
+}
+
+function askedBy(request: RequestView, hasGist: boolean): Asked | undefined {
+  if (isTrpcBatch(request)) return request.mayWrite === true ? 'tRPC mutations' : 'tRPC queries';
+  if (request.mayWrite !== true) return undefined;
+  if (request.loadedAs === 'page') return 'form';
+  return hasGist ? 'write' : undefined;
 }
 
 /** Has the whole response arrived, and has the proxy passed all of it to the caller? */
@@ -113,12 +126,14 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
   const status = call.injected?.status ?? response.status;
   const problem = response.problem();
   const answer = response.answer();
+  const fields = call.mentions && request.mayWrite === true ? response.fields() : undefined;
   return trafficRecord(request, {
     requestDigest,
     responseDigest,
     status,
     problem,
     answer,
+    gist: call.mentions && { ...call.mentions.of(request), ...(fields && { fields }) },
     effect:
       response.status === undefined
         ? effectOf(request, undefined, call.begun)

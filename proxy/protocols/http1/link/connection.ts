@@ -219,6 +219,7 @@ export class Connection implements CallerConnection {
     const end = call.requestBody.read(bytes, from, (part) => {
       call.requestDigest.add(part);
       call.journeys?.addChunk(part);
+      call.mentions?.add(part);
       call.copy?.add(part);
       call.s3?.addToRequest(part);
     });

@@ -1,4 +1,9 @@
-import { describe, expect, it } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { Secrets } from '../../../../../core/secrets/index.ts';
+import { temporaryDirectory } from '../../../../../tests/test-support/whole-run.ts';
+import { failureOf } from './failed-test.ts';
 import { Forms } from './forms.ts';
 import { Pace } from './pace.ts';
 import { failedPageData, type Sent, stepsOf } from './steps.ts';
@@ -47,6 +52,14 @@ describe('a command', () => {
     pace.learn(run, true);
     return pace;
   };
+
+  it('that fails is quoted with its assertion, unless a request has failed', () => {
+    const lastLines = ['^', 'AssertionError [ERR_ASSERTION]: total', '24 !== 12', 'at main', '{', 'code: 1', '}'];
+    const failureAfter = (sent: Sent[]) =>
+      failureOf({ isSuccess: false, exit: '1', how: 'ended with 1', lastLines }, sent, new Secrets());
+    expect(failureAfter(inOrder(page))).toContain('total ⏎ 24 !== 12');
+    expect(failureAfter(inOrder(page, data('news', 503)))).toBeUndefined();
+  });
 
   it('gets a deadline by its runs without faults, unless one is stated', () => {
     const paces = [new Pace(undefined), paceAfter(), paceAfter({ ...usual, ownMs: 50 }), paceAfter(usual, 4000)];
@@ -98,6 +111,26 @@ describe('the tests of a suite', () => {
         { name: 'a' },
         { argv: ['only', 'test_pay'] },
       ]);
+    });
+
+    it('are one journey if there are too many', async () =>
+      expect(
+        await commandsIn(argv, { only: [] }, listing(...Array.from({ length: 201 }, (_, at) => `t${at}`))),
+      ).toEqual([{ name: 'test_pay', argv, notice: expect.stringContaining('there are 201') }]));
+
+    it.each([
+      [['test_pay'], [{ name: 'test_pay', argv }]],
+      [
+        ['test_pay', 'b'],
+        [{ name: 'a', suite: { name: 'test_pay', mayBeWhole: false } }, { name: 'b' }],
+      ],
+      [['other'], [{ name: 'a', suite: { mayBeWhole: true } }, { name: 'b' }]],
+    ])('are the journeys that an accept file with %j means', async (names, expected) => {
+      const directory = temporaryDirectory();
+      onTestFinished(directory.remove);
+      const acceptFile = path.join(directory.path, 'accepted.yaml');
+      writeFileSync(acceptFile, JSON.stringify({ accept: names.map((journey) => ({ journey, because: 'x' })) }));
+      expect(await commandsIn(argv, { only: [], acceptFile }, listing('a', 'b'))).toMatchObject(expected);
     });
 
     it('run alone also if there is only one', async () =>

@@ -15,6 +15,7 @@ import { nameOfPart, partOf, testFailed, withoutPart } from '../../../logic/inde
 import { type Executed, execute } from '../execute.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
+import { failureOf } from './failed-test.ts';
 import { noticeOnFixtures, onlyStores, questionOnStores } from './fixtures.ts';
 import { Forms } from './forms.ts';
 import { Gate } from './gate.ts';
@@ -198,6 +199,7 @@ function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | 'subject
     ...defined({
       isOfSuite,
       failedExit,
+      failedTest: failureOf(executed, sent, run.secrets),
       mistake: isIdle ? whyIdle(ran, executed) : undefined,
       firstError: executed.isSuccess || isIdle ? undefined : `the command ${inWords(executed, run)}`,
     }),

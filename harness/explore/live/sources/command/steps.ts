@@ -8,9 +8,9 @@ import type { Customer } from '../source.ts';
 
 /** One that has no response yet has only its head. */
 export type Sent = Pick<TrafficRecord, 'receivedAt'> &
-  Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer' | 'loadedAs'>>;
+  Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer' | 'gist' | 'loadedAs'>>;
 
-export interface SeenStep extends StepOutcome {
+export interface SeenStep extends StepOutcome, Pick<Sent, 'gist'> {
   readonly graphqlError: string | undefined;
   /** Of its first attempt. */
   readonly receivedAt: number;
@@ -35,7 +35,15 @@ export function stepsOf(all: readonly Sent[]): readonly SeenStep[] {
     const outcome = told.outcome === 'refused' && retried !== undefined ? 'no answer' : told.outcome;
     const graphqlError = request.outcome === 'completed' ? request.answer?.error : undefined;
     const { receivedAt } = retried ?? request;
-    steps.push({ name, ...told, outcome, graphqlError, receivedAt, attempts: (retried?.attempts ?? 0) + 1 });
+    steps.push({
+      name,
+      ...told,
+      ...defined({ gist: request.gist }),
+      outcome,
+      graphqlError,
+      receivedAt,
+      attempts: (retried?.attempts ?? 0) + 1,
+    });
   }
   return steps;
 }

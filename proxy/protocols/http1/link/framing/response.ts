@@ -58,6 +58,10 @@ export class ResponseReader {
     return this.#state === 'complete' ? this.#answer?.answer() : undefined;
   }
 
+  fields(): readonly string[] | undefined {
+    return this.#state === 'complete' ? this.#answer?.fields() : undefined;
+  }
+
   /** Returns the index after the last byte of `bytes` that belongs to this response. */
   read(bytes: Buffer): number {
     let at = 0;

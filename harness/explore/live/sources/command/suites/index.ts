@@ -6,13 +6,15 @@ import { defined } from '../../../../../../core/util/defined.ts';
 import { messageOf } from '../../../../../../core/util/message-of.ts';
 import { UsageError } from '../../../../../config/index.ts';
 import type { ExploreOptions } from '../../../../logic/index.ts';
+import type { JourneySource } from '../../source.ts';
 import { playwright } from './playwright.ts';
 import { pytest } from './pytest.ts';
 import type { ListedTest, Program, TestRunner } from './runner.ts';
+import { type Naming, whatNames } from './whole.ts';
 
 const runners: readonly TestRunner[] = [playwright, pytest];
 
-export interface Command extends Program {
+export interface Command extends Program, Pick<JourneySource, 'suite'> {
   /** Of its journey. */
   readonly name: string;
   /** It is left out if it writes nothing. */
@@ -29,7 +31,7 @@ const nameLengthMax = 60;
 
 export async function commandsIn(
   argv: readonly string[],
-  { test = [], only }: Pick<ExploreOptions, 'test' | 'only'>,
+  { test = [], ...naming }: Pick<ExploreOptions, 'test'> & Naming,
   known = runners,
 ): Promise<readonly Command[]> {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
@@ -40,27 +42,25 @@ export async function commandsIn(
   const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-suite-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   const tests = await runner.list(argv, folder).catch(messageOf);
-  if (typeof tests === 'string')
-    return [
-      {
-        ...whole,
-        notice: `all tests are one journey, since the command has not listed them (${tests}); --test can name them`,
-      },
-    ];
+  const asWhole = (why: string): readonly Command[] => [
+    { ...whole, notice: `all tests are one journey, since ${why}` },
+  ];
+  if (typeof tests === 'string') return asWhole(`the command has not listed them (${tests}); --test can name them`);
+  if (tests.length > testsMax)
+    return asWhole(`there are ${tests.length}; if the command chooses at most ${testsMax}, each is a journey`);
   const commands = named(tests);
   const [first = whole, second] = commands;
   if (second === undefined)
     return [{ ...whole, argv: first.argv, ...defined({ variables: first.variables, isOneTest: first.isOneTest }) }];
+  const names = commands.map(({ name }) => name);
+  // As with `test_pay` in test_pay.py. The name then means that test.
+  const name = names.includes(whole.name) ? `${whole.name}-suite` : whole.name;
+  const namer = whatNames([name], naming);
   // The command that repeats a trial of the whole suite goes on working.
-  const isWhole = only.some((pattern) => pattern.startsWith(`${whole.name}: `));
-  if (isWhole && !commands.some(({ name }) => name === whole.name)) return [whole];
-  if (tests.length > testsMax)
-    throw new UsageError({
-      code: 'invalid-arguments',
-      happened: `the suite has ${tests.length} tests, and explore takes at most ${testsMax}`,
-      advice: 'let the command choose those that matter, by their files or their tags',
-    });
-  return commands;
+  if (namer === '--only') return [{ ...whole, name }];
+  const mayBeWhole = whatNames(names, naming) === undefined;
+  if (namer !== undefined && mayBeWhole) return asWhole(`${namer} names ${name}`).map((one) => ({ ...one, name }));
+  return commands.map((one) => ({ ...one, suite: { name, mayBeWhole } }));
 }
 
 function testNamed(title: string, argv: readonly string[]): ListedTest {
