@@ -18,6 +18,7 @@ import type {
   Preparation,
   RunDriver,
 } from '../core/contracts/driver.ts';
+import type { SqliteFile } from '../core/contracts/sqlite-files.ts';
 import type { Volume } from '../core/contracts/volumes.ts';
 import { defined } from '../core/util/defined.ts';
 import { InfrastructureError } from '../core/util/infrastructure-error.ts';
@@ -34,7 +35,8 @@ import { runBeside } from './run-beside.ts';
 import { findCaller } from './socket-owner.ts';
 import { askToStop, isIdle, isOneProgram, remarkOnPid1 } from './stop-service.ts';
 import { killStrays } from './strays.ts';
-import { volumesOfProcesses } from './volumes/of-processes.ts';
+import { type ProcessFolders, volumesOfProcesses } from './volumes/of-processes.ts';
+import { sqliteOfProcesses } from './volumes/sqlite-of-processes.ts';
 
 export interface LocalDriverOptions {
   /** Each node's log is `logs/<node>.log` in this directory. */
@@ -193,12 +195,23 @@ class LocalProcesses implements RunDriver {
   }
 
   async openVolumes(nodes: readonly string[]): Promise<readonly Volume[]> {
-    if (this.#services === undefined) return [];
-    return volumesOfProcesses(nodes, {
+    return volumesOfProcesses(nodes, this.#folders);
+  }
+
+  async findSqlite(names: readonly string[]): Promise<readonly SqliteFile[]> {
+    const nodes = names.map((name) => this.#find(name));
+    return sqliteOfProcesses(
+      nodes.map((node) => ({ ...node.spec, pid: isRunning(node) ? node.process?.pid : undefined })),
+      this.#folders,
+    );
+  }
+
+  get #folders(): ProcessFolders {
+    return {
       services: this.#services,
       dataDirectoryOf: (node) => this.#dataDirectoryOf(node),
       inView: (file) => this.#networking.inView?.(file) ?? file,
-    });
+    };
   }
 
   async emptyDisk(name: string): Promise<void> {

@@ -8,6 +8,7 @@ import type { Attaching } from './found.ts';
 import type { Arrival, Callee } from './links.ts';
 import type { Outside } from './outside.ts';
 import type { ServiceFiles, ServiceHost } from './service-host.ts';
+import type { SqliteFile } from './sqlite-files.ts';
 import type { Volume } from './volumes.ts';
 
 export interface NodeSpec {
@@ -146,6 +147,8 @@ export interface Driver {
   spares?(node: string, verb: 'pause' | 'kill' | 'stop'): boolean;
   /** The volumes of these running nodes. Only the services of a compose file have any. Absent: none can be read. */
   openVolumes?(nodes: readonly string[]): Promise<readonly Volume[]>;
+  /** Searches for the databases of SQLite of the nodes whose volumes were opened. */
+  findSqlite?(nodes: readonly string[]): Promise<readonly SqliteFile[]>;
   /** Present only if each node has a network of its own. */
   readonly network?: NodeNetwork | undefined;
   /** Present only in runs with a fault that breaks the disks of any program. */

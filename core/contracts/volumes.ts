@@ -13,6 +13,8 @@ export interface Volume {
 export interface Listing {
   /** Those that are new or have changed since the first call. */
   readonly files: readonly ListedFile[];
+  /** The same for databases of SQLite. Neither they nor their journals are among `files`. */
+  readonly databases?: readonly string[];
   /** Folders that were not entered, because their names suggest no lasting data. */
   readonly skipped: readonly string[];
   /** It has more files and folders than this, so the listing is not complete. */

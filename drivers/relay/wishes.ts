@@ -22,7 +22,7 @@ export type Question =
   | { readonly does: 'try-rules'; readonly for: 'packets' | 'calls' }
   | { readonly does: 'add-table'; readonly name: string; readonly body: string }
   | { readonly does: 'list-table' | 'remove-table'; readonly name: string }
-  | { readonly does: 'list-files'; readonly root: string; readonly leftOut: readonly string[] }
+  | { readonly does: 'list-files' | 'find-sqlite'; readonly root: string; readonly leftOut: readonly string[] }
   | { readonly does: 'list-ports' };
 
 export interface RelaySettings {

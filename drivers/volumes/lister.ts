@@ -2,9 +2,11 @@
  * Lists the files of a volume again and again, in the harness or in a container. An exploration does that several times
  * in each trial, so a folder is read again only if its time has changed, and old files are looked at in turns.
  */
-import { type Dirent, lstatSync, readdirSync, type Stats } from 'node:fs';
+import type { Dirent } from 'node:fs';
 import path from 'node:path';
 import { type ListedFile, type Listing, namesTransientData } from '../../core/contracts/volumes.ts';
+import { entriesOf, isOfTools, statsOf } from './entries.ts';
+import { isSqlite, mainFileOf } from './find-sqlite.ts';
 
 /** Files and folders of one volume: at the first listing, and later. */
 interface Limits {
@@ -18,8 +20,6 @@ const usualLimits: Limits = { first: 20_000, later: 100_000 };
 const recentMs = 3000;
 const oldFilesPerListing = 100;
 
-const ofTools = /^(?:node_modules|__pycache__|\.git|\.?venv)$/;
-
 interface Folder {
   readonly changedMs: number;
   readonly isSettled: boolean;
@@ -31,6 +31,7 @@ interface File extends ListedFile {
   readonly changedMs: number;
   /** It is as the first listing found it. */
   readonly isOriginal: boolean;
+  readonly isOfSqlite: boolean;
 }
 
 export class Lister {
@@ -73,7 +74,13 @@ export class Lister {
     this.#files = files;
     this.#listings += 1;
     const changed = [...files.values()].filter(({ isOriginal }) => !isOriginal);
-    return { skipped, files: changed.map(({ path, size, isRewritten }) => ({ path, size, isRewritten })) };
+    const databases = changed.flatMap(({ path, isOfSqlite }) => (isOfSqlite ? mainFileOf(path) : []));
+    const others = changed.filter(({ path }) => !databases.includes(mainFileOf(path)));
+    return {
+      skipped,
+      files: others.map(({ path, size, isRewritten }) => ({ path, size, isRewritten })),
+      ...(databases.length > 0 && { databases }),
+    };
   }
 
   #folderAt(place: string, nowMs: number): Folder | undefined {
@@ -85,7 +92,7 @@ export class Lister {
     if (known?.isSettled === true && known.changedMs === stats.ctimeMs) return known;
     const entries = entriesOf(folder);
     const pathOf = ({ name }: Dirent): string => (place === '' ? name : `${place}/${name}`);
-    const inner = entries.filter((entry) => entry.isDirectory() && !ofTools.test(entry.name)).map(pathOf);
+    const inner = entries.filter((entry) => entry.isDirectory() && !isOfTools(entry.name)).map(pathOf);
     return {
       changedMs: stats.ctimeMs,
       isSettled: nowMs - stats.ctimeMs > recentMs,
@@ -101,21 +108,8 @@ export class Lister {
     if (stats === undefined) return undefined;
     const { size, ctimeMs: changedMs } = stats;
     if (known?.changedMs === changedMs && known.size === size) return known;
-    return { path: place, size, changedMs, isOriginal: this.#listings === 0, isRewritten: known !== undefined };
+    const isOriginal = this.#listings === 0;
+    const isOfSqlite = !isOriginal && isSqlite(`${this.#root}/${mainFileOf(place)}`);
+    return { path: place, size, changedMs, isOriginal, isOfSqlite, isRewritten: known !== undefined };
   }
 }
-
-/** A service removes files at any time, and the harness may lack the right to read some. */
-function unlessGone<Result>(read: () => Result): Result | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (/^(?:ENOENT|ENOTDIR|EACCES)$/.test(String((error as NodeJS.ErrnoException).code))) return undefined;
-    throw error;
-  }
-}
-
-const statsOf = (file: string): Stats | undefined => unlessGone(() => lstatSync(file));
-
-const entriesOf = (folder: string): readonly Dirent[] =>
-  unlessGone(() => readdirSync(folder, { withFileTypes: true })) ?? [];

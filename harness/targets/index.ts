@@ -26,6 +26,7 @@ export { kindAtPort } from './stores/login.ts';
 export { objectReader } from './stores/objects.ts';
 export { type StoreNode, whyForeign, withoutWrites } from './stores/origin.ts';
 export { openReader } from './stores/reader.ts';
+export { sqliteReader } from './stores/sqlite/index.ts';
 export {
   differingRows,
   type Row,

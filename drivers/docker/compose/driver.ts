@@ -7,6 +7,7 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import type { NodeExit, NodeNetwork, NodeStatus, RelayedNode } from '../../../core/contracts/driver.ts';
 import type { ComposeProject, ProjectDriver, ProjectStart } from '../../../core/contracts/project.ts';
+import type { SqliteFile } from '../../../core/contracts/sqlite-files.ts';
 import type { Volume } from '../../../core/contracts/volumes.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { withDeadline, within } from '../../../core/util/deadline.ts';
@@ -153,6 +154,10 @@ export class ComposeDriver implements ProjectDriver {
     const opened = await within(engineWorksMs, opening);
     this.#volumes.push(opened);
     return opened.volumes;
+  }
+
+  async findSqlite(): Promise<readonly SqliteFile[]> {
+    return this.#volumes.at(-1)?.findSqlite() ?? [];
   }
 
   onExit(listener: (node: string, exit: NodeExit) => void): () => void {

@@ -4,12 +4,14 @@
  */
 import path from 'node:path';
 import type Docker from 'dockerode';
+import type { SqliteFile } from '../../../core/contracts/sqlite-files.ts';
 import type { Listing, Volume } from '../../../core/contracts/volumes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { isWithin, real } from '../../../core/util/paths.ts';
 import { Relay } from '../../relay/relay.ts';
 import { isOfSystem } from '../../volumes/system-folders.ts';
 import { execRelay } from '../relay-stream.ts';
+import { fileInContainer, searchOfOwnFiles } from './sqlite.ts';
 
 export interface VolumesOptions {
   readonly docker: Docker;
@@ -22,6 +24,7 @@ export interface VolumesOptions {
 
 export interface OpenVolumes {
   readonly volumes: readonly Volume[];
+  findSqlite(): Promise<readonly SqliteFile[]>;
   /** The container stays, until the run is removed. */
   close(): void;
 }
@@ -41,7 +44,9 @@ export async function openVolumes(
     for (const mount of (await container.inspect()).Mounts) if (holdsFiles(mount)) mounts.push({ ...mount, node });
   const groups = [...groupBy(mounts, ({ Source }) => Source).values()];
   const distinct = groups.flatMap((same) => same.slice(0, 1));
-  if (distinct.length === 0) return { volumes: [], close: nothing };
+  const searches = [...containers].map(([node, container]) => searchOfOwnFiles(node, container));
+  const findSqlite: OpenVolumes['findSqlite'] = async () => (await Promise.all(searches.map((one) => one()))).flat();
+  if (distinct.length === 0) return { volumes: [], findSqlite, close: nothing };
   const container = await docker.createContainer({
     Image: image,
     Labels: { ...labels },
@@ -57,16 +62,31 @@ export async function openVolumes(
   await container.start();
   const relay = new Relay(await execRelay(container), { arrived: nothing, refusedName: nothing, lost: nothing });
   const others = [real(runsDirectory), ...distinct.map(({ Source }) => Source)];
-  const volumes = distinct.map(({ Source, Destination }, index): Volume => {
+  const volumes = distinct.map(({ Source, Destination, node }, index): Volume => {
     const leftOut = others.filter((other) => isWithin(other, Source)).map((other) => path.relative(Source, other));
-    return {
+    const volume: Volume = {
       nodes: [...new Set(groups[index]?.map(({ node }) => node))],
       name: path.posix.basename(Destination),
       isShared: mountAsIs.some((one) => isWithin(Source, real(one))),
       list: async () => JSON.parse(await relay.ask({ does: 'list-files', root: placeOf(index), leftOut })) as Listing,
     };
+    searches.push(async () => {
+      const found = JSON.parse(await relay.ask({ does: 'find-sqlite', root: placeOf(index), leftOut })) as string[];
+      const { nodes, isShared } = volume;
+      // Through the service's container: if a single file is mounted, its journal lies outside the mount.
+      return found
+        .map((place) => path.posix.join(Destination, place))
+        .map((file) => ({
+          ...fileInContainer(containers.get(node) as Docker.Container, file),
+          id: `${node}:${file}`,
+          nodes,
+          isShared,
+          volume,
+        }));
+    });
+    return volume;
   });
-  return { volumes, close: () => relay.close() };
+  return { volumes, findSqlite, close: () => relay.close() };
 }
 
 const holdsFiles = ({ Type, RW, Source }: Mounted): boolean =>

@@ -10,6 +10,7 @@ import { connect, createServer, Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { serveNames } from '../../networks/name-server.ts';
+import { findSqlite } from '../../volumes/find-sqlite.ts';
 import { Lister } from '../../volumes/lister.ts';
 import { splice } from '../splice.ts';
 import { Tunnel } from '../tunnel.ts';
@@ -72,6 +73,8 @@ async function answer(question: Question): Promise<string> {
       return JSON.stringify(listeningPorts());
     case 'list-files':
       return JSON.stringify(listerOf(question.root, question.leftOut).list());
+    case 'find-sqlite':
+      return JSON.stringify(findSqlite(question.root, question.leftOut));
     case 'try-rules':
       return tryTable(question.for === 'calls' ? relayRules(own, false) : 'chain lose { counter drop; }');
     case 'add-table':

@@ -12,6 +12,7 @@ export interface FileOptions {
   isIgnored(name: string): boolean;
   /** Other lanes run on this machine. */
   readonly hasLanes: boolean;
+  readonly sqlite?: { searchAgain(): void; tablesOf(role: string): readonly string[] };
 }
 
 interface NamedVolume extends Volume {
@@ -23,14 +24,17 @@ const ofProcess = /\.(?:log|pid|lock)$/;
 /** Of the folders that were skipped in one volume. */
 const namedMax = 5;
 
+export const tableOfVolume = ({ nodes, name }: Pick<Volume, 'nodes' | 'name'>, roleOf: FileOptions['roleOf']): string =>
+  `${roleOf(nodes[0] ?? '')}/${name}`.replace(/\s/g, '_');
+
 /** Never rejects. A volume that can't be listed at first is not compared, or all its files would look new. */
 export async function openFiles(given: readonly Volume[], options: FileOptions): Promise<FileReader> {
-  const { roleOf, isStore, isIgnored, hasLanes } = options;
+  const { roleOf, isStore, isIgnored, hasLanes, sqlite } = options;
   const leftOut = new Map<string, string>();
   const latest = new Map<NamedVolume, Listing>();
   for (const one of given) {
     const roles = one.nodes.map(roleOf);
-    const volume = { ...one, roles, table: `${roles[0]}/${one.name}`.replace(/\s/g, '_') };
+    const volume = { ...one, roles, table: tableOfVolume(one, roleOf) };
     if (isIgnored(volume.table)) continue;
     const why = hasLanes && one.isShared ? 'other lanes write there too' : await obstacleTo(volume);
     if (why === undefined) latest.set(volume, { files: [], skipped: [] });
@@ -41,6 +45,7 @@ export async function openFiles(given: readonly Volume[], options: FileOptions):
   const readOne = async (volume: NamedVolume): Promise<Snapshot> => {
     try {
       const listing = await listWhole(volume);
+      if (listing.databases?.some((file) => !latest.get(volume)?.databases?.includes(file))) sqlite?.searchAgain();
       latest.set(volume, listing);
       return { tables: [tableOf(volume, listing)], unread: [] };
     } catch (error) {
@@ -67,7 +72,7 @@ export async function openFiles(given: readonly Volume[], options: FileOptions):
     volumesWithAllOf(role) {
       const files = ofRole(role).flatMap((volume) => latest.get(volume)?.files ?? []);
       const mayHaveDatabase = files.some(({ path, isRewritten }) => isRewritten && !ofProcess.test(path));
-      return mayHaveDatabase ? [] : ofRole(role).map(({ table }) => table);
+      return mayHaveDatabase ? [] : [...ofRole(role).map(({ table }) => table), ...(sqlite?.tablesOf(role) ?? [])];
     },
   };
 }

@@ -61,8 +61,22 @@ export interface StateReader extends StoreReader {
   primariesOf?(store: string): readonly string[];
   /** Are the requests of S3 at this stand-in compared as calls, and not as objects? */
   readsAsCalls?(standIn: string): boolean;
-  /** The tables of this role's volumes, unless it also keeps data in a file that it writes to again. */
+  /** The tables of this role's volumes and of its SQLite, unless it writes again to some other file. */
   volumesWithAllOf?(role: string): readonly string[];
+  readonly sqlite?: SqliteState;
+}
+
+/** Of the databases of SQLite that were written to during the run, as of the last read. */
+export interface SqliteState {
+  names(): readonly string[];
+  /** A further lane would write to the same file. */
+  isShared(): boolean;
+  /** It grows whenever one of them has changed. */
+  version(): number;
+  /** In another store, they would be aged. */
+  tablesWithTimes(): readonly string[];
+  /** The next read searches for new files first. */
+  searchAgain(): void;
 }
 
 export interface StoreReader {

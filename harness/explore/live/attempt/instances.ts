@@ -167,6 +167,10 @@ export class Instances {
     instance.polls.stop();
     for (const { name, why } of instance.system.state.notCompared?.() ?? []) this.#leftUnread.set(name, why);
     this.unread.push(...changeLog.unread.filter(({ isTooLarge }) => isTooLarge));
+    for (const name of instance.system.state.sqlite?.names() ?? [])
+      recorder.notice(
+        `${name} is a database of SQLite: its rows are compared, but its statements pass no proxy and get no faults, and it is neither aged nor restored`,
+      );
     for (const table of instance.system.state.unaged?.() ?? [])
       recorder.notice(
         `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,

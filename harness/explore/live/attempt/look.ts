@@ -85,6 +85,9 @@ export function seenIn(
     ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
     leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
     ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
+    unaged: instance.system.state.sqlite
+      ?.tablesWithTimes()
+      .filter((name) => changes.some(({ table }) => table === name)),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: rolesThat('died'),

@@ -105,8 +105,13 @@ async function runUntilCleanUp(
     return pausing;
   };
   const isPaced = mode === 'paced' || mode === 'traced';
-  const look = async (isOfOneTransaction: boolean): Promise<void> =>
-    void path.push({ changes: await changeLog.read(), isOfOneTransaction });
+  const { sqlite } = instance.system.state;
+  let sqliteVersion = sqlite?.version();
+  const look = async (isAloneOnLinks: boolean): Promise<void> => {
+    const changes = await changeLog.read();
+    path.push({ changes, isOfOneTransaction: isAloneOnLinks && sqlite?.version() === sqliteVersion });
+    sqliteVersion = sqlite?.version();
+  };
   const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, changeLog, look) : undefined;
   instance.seams.begin();
   instance.names.run = mode === 'cold' ? 'warm-up' : 'without faults';
@@ -135,6 +140,7 @@ async function runUntilCleanUp(
     instance.names.run = undefined;
     await stopLooking?.();
   }
+  if (!isPaced) sqlite?.searchAgain();
   const changes = await changeLog.take(visit.ids);
   const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
   return {

@@ -73,7 +73,8 @@ export class ChangeLog<Owner> {
   /** Watches the idle state. Resolves with what can't be read. */
   async open(): Promise<Snapshot['unread']> {
     this.#before = this.#latest = await this.#instance.snapshot();
-    if (this.#instance.system.state.stores.length === 0) return this.#before.unread;
+    const { stores, sqlite } = this.#instance.system.state;
+    if (stores.length === 0 && !sqlite?.names().length) return this.#before.unread;
     await this.#instance.system.clock.sleep(idleMs);
     for (const change of await this.take())
       if (change.is === 'changed') this.idle.learn(change, 'it changes with no customer');

@@ -1,6 +1,6 @@
 /**
  * Finds the stores of a target by the protocol or the number of their main ports. Brokers and S3 show in the traffic,
- * and services may keep files.
+ * and services may keep files, among them databases of SQLite.
  */
 import path from 'node:path';
 import { within } from '../../../../core/util/deadline.ts';
@@ -21,6 +21,7 @@ import {
   type StoreNode,
   type StorePlace,
   type Survival,
+  sqliteReader,
   type Target,
   together,
   whyForeign,
@@ -117,7 +118,20 @@ export async function openState(
     running.some(({ store }) => store === role) || queues.brokers.has(role) || objects.servers.has(role);
   const services = nodes.flatMap(({ name, role }) => (isStore(role) || isIgnored(role) ? [] : name));
   const volumes = await driver.openVolumes?.(services).catch(() => undefined);
-  const files = await openFiles(volumes ?? [], { roleOf, isStore, isIgnored, hasLanes });
+  const sqlite = sqliteReader(async () => driver.findSqlite?.(services) ?? [], {
+    roleOf,
+    isIgnored,
+    hasLanes,
+    hasServers: found.length > 0,
+    startedMs: Date.now() - msOf(run.clock.now() - run.openedAt),
+  });
+  const files = await openFiles(volumes ?? [], { roleOf, isStore, isIgnored, hasLanes, sqlite });
+  // The listing of the volumes comes first, since it may show a new database.
+  const readFiles: StateReader['read'] = async () => {
+    const [listed, { tables, unread }] = [await files.read(), await sqlite.read()];
+    return { tables: [...listed.tables, ...tables], unread: [...listed.unread, ...unread] };
+  };
+  const onDisk = { ...together([files, sqlite]), read: readFiles };
   const notCompared: StateReader['notCompared'] = () => [
     ...[...queues.ofBackground].map((name) => ({ name, why: 'messages of background traffic' })),
     ...[...settings].flatMap(([role, { keepsFiles }]) =>
@@ -126,7 +140,7 @@ export async function openState(
         : [],
     ),
   ];
-  const all = together([{ ...stored, read }, { ...queues, notCompared }, objects, files, providers]);
+  const all = together([{ ...stored, read }, { ...queues, notCompared }, objects, onDisk, providers]);
   const survivalOf = async (one: FoundStore): Promise<readonly [string, Survival]> => {
     const asked = async (): Promise<Survival | undefined> => one.kind.survivalOf?.(placeOf(one));
     return [one.store, (await within(askMs, asked()).catch(() => undefined)) ?? 'a kill'];
@@ -134,6 +148,7 @@ export async function openState(
   return {
     ...rememberingAgeing(all),
     foreign,
+    sqlite,
     readsAsCalls,
     primariesOf(store) {
       const kindOf = (role: string): StoreKind | undefined => running.find((one) => one.store === role)?.kind;

@@ -68,6 +68,7 @@ function plan({ options, instances, recorder, planner }: Lane, context: AttemptC
     );
   const estimate = estimateIn(recorder.log);
   for (const text of planInWords(estimate, options)) recorder.announce({ name: text, text });
-  if (waiting.length > 0) others?.planned(Math.min(estimate.leftMs, options.budgetMs ?? estimate.leftMs));
+  if (waiting.length > 0 && !instance.system.state.sqlite?.isShared())
+    others?.planned(Math.min(estimate.leftMs, options.budgetMs ?? estimate.leftMs));
   planner.remarkOnChoice(false);
 }

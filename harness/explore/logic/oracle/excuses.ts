@@ -52,6 +52,14 @@ export const excuses: readonly Excuse[] = [
     applies: (_, { isRetrying }) => isRetrying === true,
   },
   {
+    id: 'not-aged',
+    rules: ofStoppedWork,
+    because: "an unfinished row in SQLite can't be aged, so a job may still recover it",
+    example: 'The mail is missing, and its row in `outbox` has a `claimed_at`.',
+    applies: (_, { race, extra, unaged = [] }) =>
+      race === undefined && extra.some(({ is, table }) => is === 'added' && unaged.includes(table)),
+  },
+  {
     id: 'work-item',
     rules: ['lost-write'],
     because: 'the row may be only a job, since an idle worker polls its table',

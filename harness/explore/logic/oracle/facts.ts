@@ -26,6 +26,8 @@ export interface Circumstances {
   readonly failedCalls?: readonly string[];
   /** A store that the trial has killed, and that was not told to keep its data. */
   readonly forgetful?: string | undefined;
+  /** The tables of SQLite that have timestamps, which can't be set back. */
+  readonly unaged?: readonly string[] | undefined;
   /** The tables in which idle workers look for work. */
   readonly polled?: readonly string[];
   /** Those in which no change has an id of this customer, or refers to one of their rows. */
