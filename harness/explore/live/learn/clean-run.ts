@@ -142,13 +142,14 @@ async function runUntilCleanUp(
   }
   if (!isPaced) sqlite?.searchAgain();
   const changes = await changeLog.take(visit.ids);
-  const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids);
+  const renumbered = changeLog.serials.renumbering(changes);
+  const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids).map(renumbered);
   return {
     visit,
     wentOn,
     ms: msOf(clock.now() - beganAt),
     seams: instance.seams.seen,
-    changes,
+    changes: changes.map(renumbered),
     earlier: earlier.map(named),
     readsBefore,
     path: path.map((one) => ({ ...one, changes: named(one.changes) })),

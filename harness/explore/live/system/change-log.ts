@@ -9,6 +9,7 @@ import type { Visit } from '../sources/index.ts';
 import { Halt } from './halt.ts';
 import { type IdleChanges, rowOf } from './idle-changes.ts';
 import type { Instance } from './instance.ts';
+import { Serials } from './serials.ts';
 
 export interface LateChange<Owner> {
   readonly change: Change;
@@ -30,6 +31,7 @@ const rereadMs = 250;
 
 export class ChangeLog<Owner> {
   readonly idle: IdleChanges;
+  readonly serials = new Serials();
   /** Is called after each read. */
   onInterval: ((interval: Interval) => void) | undefined;
   readonly #instance: Instance;
