@@ -2,7 +2,7 @@
 import { harms } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { areAlike, columnsBetween, type Effect, isNewRecord, isOutside, tablesOf } from '../model/index.ts';
-import { namesMoney, namesQuery } from '../policy/index.ts';
+import { isAtPaymentProvider, namesMoney, namesQuery } from '../policy/index.ts';
 import type { Differences } from './compare.ts';
 
 const namesMax = 3;
@@ -11,7 +11,9 @@ export const times = (count: number): string => ['never', 'once', 'twice'][count
 
 /** Its place among `harms`. */
 export function harmOf(effect: Effect): number {
-  if (effect.kind !== 'mail' && namesMoney(effect.table) && !namesQuery(effect.table)) return harms.indexOf('money');
+  const { kind, table } = effect;
+  const isMoney = (kind !== 'mail' && namesMoney(table)) || (kind === 'call' && isAtPaymentProvider(table));
+  if (isMoney && !namesQuery(table)) return harms.indexOf('money');
   return harms.indexOf(isOutside(effect) ? 'outside effect' : 'record');
 }
 

@@ -42,10 +42,10 @@ describe('a known ending', () => {
   it.each<[string, Exploration, string]>([
     ['comes again', doubling([lost('POST /charges #2')]), 'valid'],
     ['comes at another number', doubling([lost('POST /charges #3')]), 'valid'],
-    ['has a new column', doubling([lost('POST /charges')], { with: ['payments fee=1 kind=capture'] }), 'valid'],
+    ['has a new column', doubling([lost('POST /charges')], { with: [`${endingOf(lost('')).with[0]} fee=1`] }), 'valid'],
     ['is now only to review', doubling([lost('POST /charges')], { kind: 'review' }), 'valid'],
     ['comes at a further request too', doubling([lost('POST /charges'), lost('POST /refunds')]), 'invalid'],
-    ['moves no money, and comes at another request', doubling([lost('POST /refunds')], { harm: 'record' }), 'valid'],
+    ['moves no money, and comes at another request', doubling([lost('POST /refunds')], { harm: 'record' }), 'invalid'],
     [
       'names no table, and comes at another request',
       doubling([lost('POST /refunds')], { harm: 'record', with: [] }),
@@ -63,6 +63,34 @@ describe('a known ending', () => {
   it('that was only to review covers no harm', async () => {
     const { verdictsOf } = recorded(doubling([lost('POST /charges')], { kind: 'review' }));
     expect(await verdictsOf(doubling([lost('POST /charges')]))).toEqual(['invalid', 'invalid']);
+  });
+
+  const counting = (column: string, trial = lost('UPDATE users'), table = 'users') =>
+    doubling([trial], {
+      harm: 'record',
+      summary: `another value in ${table}.${column}`,
+      without: [`${table} balance=1 logins=1`],
+      with: [`${table} balance=1 logins=1`.replace(`${column}=1`, `${column}=2`)],
+    });
+  const killed = trialOf('kill-caller', 'UPDATE users', { endings: ['a'] });
+
+  it.each<[string, Exploration, boolean[]]>([
+    ['itself', counting('logins'), [true, true]],
+    ['another failure of its request', counting('logins', killed), [true, true]],
+    ['another column', counting('balance', lost('UPDATE users #2')), [false, false]],
+    ['another request', counting('logins', lost('POST /logins')), [false, true]],
+  ])('is held against %s, with and without `columns`', (_, later, areKnown) => {
+    const { file, mark } = recorded(counting('logins'));
+    const isKnown = () => mark(later).endings[0]?.knownBecause !== undefined;
+    const withColumns = isKnown();
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/ +columns:\n.*\n/, ''));
+    expect([withColumns, isKnown()]).toEqual(areKnown);
+  });
+
+  it('at a payment provider covers no other failure', () => {
+    const table = 'api.stripe.com/subscriptions';
+    const { mark } = recorded(counting('logins', undefined, table));
+    expect(mark(counting('logins', killed, table)).endings[0]?.knownBecause).toBeUndefined();
   });
 
   it('names the trials that are new', () =>

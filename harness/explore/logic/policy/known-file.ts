@@ -11,6 +11,7 @@ const entrySchema = z.strictObject({
   kind: z.enum(Object.keys(endingKinds)),
   trials: z.array(z.string().regex(/^[\w-]+: /, 'expected the name of a trial')).min(1),
   tables: z.array(z.string()),
+  columns: z.array(z.string()).optional(),
   because: z.string().nullish(),
 });
 const fileSchema = z.strictObject({

@@ -1,6 +1,6 @@
 /**
  * Tells the endings that a team knows of, and doesn't mend today, from new ones. Unlike the accept file, this changes
- * no verdict, only the exit code. An entry names trials without their numbers, and tables without their columns, so it
+ * no verdict, only the exit code. An entry names trials without their numbers, and columns without their values, so it
  * outlasts a change of either.
  */
 import {
@@ -11,21 +11,22 @@ import {
   verdictOfEnding,
   wouldBeInvalid,
 } from '../../../../core/evidence/exploration.ts';
-import { parseLine } from '../model/index.ts';
+import { columnsIn, movesMoney, tablesIn } from './known-columns.ts';
 
 interface Entry {
   readonly what?: string | undefined;
   readonly kind: string;
   readonly trials: readonly string[];
   readonly tables: readonly string[];
+  /** Files of version 0.2.0 lack them. */
+  readonly columns?: readonly string[] | undefined;
   readonly because?: string | null | undefined;
 }
 
 const withoutNumbers = (trial: string): string => trial.replace(/ #\d+/g, '');
 const journeyOf = (trial: string): string => trial.split(':', 1).join();
-const tablesIn = (ending: Ending): readonly string[] => [
-  ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
-];
+/** Without the kind of failure: `place: api>db UPDATE users`. */
+const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
 const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): readonly string[] => [
   ...new Set(
     [ending.trial, ...trials.flatMap(({ name, endings }) => (endings.includes(ending.id) ? name : []))].map(
@@ -49,21 +50,25 @@ export class KnownEndings {
   readonly has = (ending: Ending, trial: string): boolean => this.#entryOf(ending, trial) !== undefined;
 
   /**
-   * Which trials lead to an ending varies with the timing, as after a kill, and so does the kind of one that is only to
-   * review. So its tables tell it. The trial counts too if it has none, or if money has moved.
+   * Which failure of a request leads to an ending varies with the timing, and so does the kind of one that is only to
+   * review. So the failure counts only if the ending names no table, or if money has moved.
    */
   #entryOf(ending: Ending, trial: string): Entry | undefined {
     const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
-    const tables = tablesIn(ending);
+    const columns = columnsIn(ending);
     const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
+    const hasRequest = (entry: Entry): boolean =>
+      entry.trials.map(requestOf).includes(requestOf(trial)) ||
+      // Version 0.2.0 did not record the further requests that led to a known ending.
+      (entry.columns === undefined && entry.trials.map(journeyOf).includes(ending.journey));
     const fitting = this.#entries
-      .filter(
-        ({ kind, trials }) =>
-          (kind === ending.kind || !isHarm) && trials.some((one) => journeyOf(one) === ending.journey),
-      )
-      .filter((entry) => (tables.length > 0 && ending.harm !== 'money') || hasTrial(entry));
-    if (!tables.every((table) => fitting.some((entry) => entry.tables.includes(table)))) return undefined;
-    return fitting.find(hasTrial) ?? fitting.find((entry) => entry.tables.some((table) => tables.includes(table)));
+      .filter(({ kind }) => kind === ending.kind || !isHarm)
+      .filter(columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest);
+    const covers = (entry: Entry, column: string): boolean =>
+      entry.columns?.includes(column) ?? coversByTable(entry, column, ending);
+    if (!columns.every((column) => fitting.some((entry) => covers(entry, column)))) return undefined;
+    const own = fitting.filter((entry) => columns.length === 0 || columns.some((column) => covers(entry, column)));
+    return own.find(hasTrial) ?? own[0];
   }
 
   /** Says which endings and questions are known, and which entries nothing matches any longer. */
@@ -103,11 +108,28 @@ export class KnownEndings {
       .endings.filter((one) => verdictOfEnding(one) !== 'valid' && one.knownBecause === undefined)
       .map((ending): Entry => {
         const { summary: what, kind } = ending;
-        return { what, kind, trials: trialsOf(ending, exploration), tables: tablesIn(ending), because: '' };
+        return {
+          what,
+          kind,
+          trials: trialsOf(ending, exploration),
+          tables: tablesIn(ending),
+          columns: columnsIn(ending),
+          because: '',
+        };
       });
     const questions = questionsOf(exploration).flatMap(({ name }) => (this.#questions.includes(name) ? [] : name));
     return { entries, questions };
   }
+}
+
+/** For an entry without `columns`. If its `what` names columns of the table, the ending must differ in one of them. */
+function coversByTable({ tables, what = '' }: Entry, column: string, ending: Ending): boolean {
+  const wordsOf = (text: string): readonly string[] => text.split(/[\s,;]+/);
+  const all = [...columnsIn(ending), ...wordsOf(ending.summary)];
+  return tables.some((table) => {
+    const named = wordsOf(what).filter((word) => word.startsWith(`${table}.`) && !tables.includes(word));
+    return column.startsWith(`${table}.`) && (named.length === 0 || named.some((one) => all.includes(one)));
+  });
 }
 
 /** A trial that was not made says nothing. One that is not planned any more is gone with its request. */

@@ -56,8 +56,20 @@ const ofNumber = anyOf('number num no nr seq sequence serial code ref reference'
 /** Of a `table.column`: its value names its row, as the number of an invoice does. */
 export const namesNumber = (name: string): boolean => ofNumber.test(wordsOf(name.slice(name.lastIndexOf('.') + 1)));
 
-/** It only decides what is named first. The host of a stand-in says nothing of its routes. */
+/** It only decides what is named first. */
 export const namesMoney = (table: string): boolean => ofMoney.test(wordsOf(table.slice(table.indexOf('/') + 1)));
+
+const ofPaymentProvider = anyOf(`pay payments? psp stripe paypal adyen braintree\\w* mollie klarna squareup\\w* paddle
+  razorpay paystack gocardless chargebee recurly lemonsqueezy mercadopago worldpay`);
+
+/** By the host of a stand-in's table. */
+export const isAtPaymentProvider = (table: string): boolean =>
+  ofPaymentProvider.test(wordsOf(/^[^/]*(?=\/)/.exec(table)?.[0] ?? ''));
+
+const ofTrace = anyOf('caches? cached last seen accessed updated expires');
+
+/** Of a table or a `table.column`: a mere read may write it. */
+export const namesTrace = (name: string): boolean => ofTrace.test(wordsOf(name));
 
 export const namesQuantity = (column: string): boolean =>
   [ofValue, ofCount].some((words) => words.test(wordsOf(column)));

@@ -1,0 +1,37 @@
+/** Where an ending differs, in words that outlast a change of its values. An entry of the known file has them. */
+import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { columnsBetween, type Form, pairsOf, parseLine } from '../model/index.ts';
+import { isAtPaymentProvider } from './names.ts';
+
+const ofSort = /^(?:kind|type|template|subject|action|event)$/i;
+const ofAmount = /^(?:amount|cents|total)$/i;
+
+export const tablesIn = (ending: Ending): readonly string[] => [
+  ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
+];
+
+export const movesMoney = (ending: Ending): boolean =>
+  ending.harm === 'money' || tablesIn(ending).some(isAtPaymentProvider);
+
+/**
+ * `users.logins` for a row with another value. A whole row more or less is `orders.*`, so that a new column makes
+ * nothing new, with what tells it from the other rows of its table: `payments.* kind=refund`.
+ */
+export function columnsIn(ending: Ending): readonly string[] {
+  const [more, less] = [ending.with.map(parseLine), ending.without.map(parseLine)];
+  const isMoney = movesMoney(ending);
+  const namesOf = (form: Form, other: Form | undefined): readonly string[] => {
+    const { table, is, cells } = form;
+    const columns = other ? columnsBetween(form, other) : is === 'changed' ? [...cells.keys()] : [];
+    if (columns.length > 0) return columns.map((column) => `${table}.${column}`);
+    const telling = [...cells].filter(([column]) => ofSort.test(column) || (isMoney && ofAmount.test(column)));
+    return [[`${table}.*`, ...telling.map((cell) => cell.join('='))].join(' ')];
+  };
+  const pairs = pairsOf(more, less);
+  const paired = new Set(pairs.values());
+  const names = [
+    ...more.flatMap((form, at) => namesOf(form, less[pairs.get(at) ?? -1])),
+    ...less.flatMap((form, at) => (paired.has(at) ? [] : namesOf(form, undefined))),
+  ];
+  return [...new Set(names)];
+}
