@@ -28,6 +28,7 @@ describe('an excuse', () => {
     ['only-a-stamp', 'lost', success, { ...done, seen: undefined }],
     ['names-nothing', 'doubled', success, done, { sameNumbers: ['hooks.payload.open_issues_count'] }],
     ['volatile-store', 'lost', success, running, { forgetful: 'redis' }],
+    ['not-aged', 'lost', success, running, { unaged: ['jobs'] }],
     ['route-only-asks', 'refused but done', refusal, asked, { failedCalls: [asked.call] }],
   ])('%s is named, and without it the ending is %s', (id, kind, steps, state, rest) => {
     const { finding } = assess(steps, state, rest);

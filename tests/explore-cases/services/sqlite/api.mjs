@@ -1,0 +1,38 @@
+// Its only store is SQLite, in a file that the first customer makes. Unless FIX is on, a retried charge adds an order.
+import { rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
+import library from 'node-sqlite3-wasm';
+
+const file = `${process.env.FOLDER}/shop.dat`;
+let database;
+
+function open() {
+  // The library's lock outlasts a kill.
+  rmSync(`${file}.lock`, { recursive: true, force: true });
+  const opened = new library.Database(file);
+  const unique = process.env.FIX === 'on' ? 'unique on conflict ignore' : '';
+  opened.exec(`pragma locking_mode = exclusive; pragma journal_mode = wal;
+    create table if not exists orders (id integer primary key, cart text ${unique}, at default current_timestamp)`);
+  return opened;
+}
+
+async function place(cart) {
+  database ??= open();
+  database.run('insert into orders (cart) values (?)', [cart]);
+  await fetch('http://pay.example/charges', {
+    method: 'POST',
+    headers: { 'Idempotency-Key': cart },
+    signal: AbortSignal.timeout(3000),
+  });
+}
+
+createServer(async (request, response) => {
+  try {
+    const { id } = await json(request);
+    await place(id).catch(() => place(id));
+    response.writeHead(201).end();
+  } catch {
+    response.writeHead(503).end();
+  }
+}).listen(8080);

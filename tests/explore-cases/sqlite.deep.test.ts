@@ -1,0 +1,44 @@
+/** SQLite as the only store, wherever its file lies. */
+import { cpSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { hasCompose } from '../test-support/engine.ts';
+import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import { patient, projectOf, type Report } from './support/project.ts';
+import { expectFinding, expectVerdict } from './support/verdicts.ts';
+
+const library = 'node_modules/node-sqlite3-wasm';
+
+async function explore(options: Record<string, string>, ...more: string[]): Promise<Report> {
+  const project = await projectOf('sqlite');
+  cpSync(new URL(`../../${library}`, import.meta.url), project.file(library), { recursive: true });
+  const only = ['lost-response api>pay.example'];
+  return project.explore({
+    target: 'target.ts',
+    command: 'sh journey.sh',
+    horizon: '2s',
+    failFast: true,
+    only,
+    options,
+    more,
+  });
+}
+
+describe.runIf(hasOwnNetworksAnd('curl'))('of a process', patient, () => {
+  it('shows a doubled order', async () => expectFinding(await explore({}), 'doubled', /shop\/orders/));
+
+  it('is valid if it is right, and its files are not named as left out', async () => {
+    const report = await explore({ FIX: 'on' });
+    expectVerdict(report, 'valid');
+    expect(JSON.stringify(report.exploration.notCompared ?? [])).not.toContain('files in');
+  });
+});
+
+describe.runIf(hasCompose())('of a container', patient, () => {
+  it.each([
+    ['its own file system', '/tmp'],
+    ['a volume', '/data'],
+    ['a bind mount', '/app'],
+  ])('shows a doubled order in %s', async (_, FOLDER) =>
+    expectFinding(await explore({ FOLDER }, '--driver', 'docker'), 'doubled', /shop\/orders/),
+  );
+});
