@@ -34,7 +34,9 @@ export interface RequestFacts {
   readonly messages?: readonly string[];
 }
 
-/** What the body of a 2xx response says of an operation of GraphQL or a batch of tRPC, or where a browser's form leads. */
+/**
+ * What the body of a 2xx response says of an operation of GraphQL or a batch of tRPC, or where a browser's form leads.
+ */
 export interface GraphqlAnswer {
   /** `no answer`: errors without data. */
   readonly outcome: 'ok' | 'refused' | 'no answer';

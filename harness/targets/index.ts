@@ -15,7 +15,14 @@ export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByNam
 export { isReady } from './readiness.ts';
 export { requestsFor } from './requests-for.ts';
 export type { HealthCheck, RestartPolicy, ServiceLife } from './services.ts';
-export { isOutsideName, type StartedStandIns, startStandIns, trustInPython } from './stand-ins/index.ts';
+export {
+  type AwaitedWebhooks,
+  awaitedWebhooks,
+  isOutsideName,
+  type StartedStandIns,
+  startStandIns,
+  trustInPython,
+} from './stand-ins/index.ts';
 export { claimStrayError } from './stand-ins/stray-errors.ts';
 export { isStoreProtocol, isStoreRole } from './store-roles.ts';
 export { rememberingAgeing, withoutAgeing } from './stores/ageing.ts';

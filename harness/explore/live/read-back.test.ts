@@ -37,7 +37,7 @@ const request: HttpRequest = {
 };
 
 const withPage =
-  (page: Page) =>
+  (page: Page, named: readonly string[] = []) =>
   (system: RunningSystem): RunningSystem => {
     let customers = 0;
     let failures = 0;
@@ -51,6 +51,7 @@ const withPage =
         customers += 1;
         const reads: Reads = {
           requests: new Map([['GET /order', request]]),
+          named,
           ids: new Map(),
           async send() {
             const { tables } = await system.state.read();
@@ -110,6 +111,11 @@ it('says what is cached if nothing reads it', async () => {
   expect(await unseenWith(withCache)).toEqual([expect.stringContaining('what is cached in cache/order:*')]);
   expect(await unseenWith((one) => withPage(right)(withCache(one)))).toEqual([]);
   expect(await unseenWith((one) => one)).toEqual([]);
+});
+
+it.each([0, 401])('asks about a read that the user has named, if its status is %d', async (status) => {
+  const found = await exploreSimulated(shop, { system: withPage(() => status, ['GET /order']), only: [lostAnswer] });
+  expect([found.verdict, found.questions?.map(({ name }) => name)]).toEqual(['unknown', ['GET:/order']]);
 });
 
 describe('a read that is sent again', () => {

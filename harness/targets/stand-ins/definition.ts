@@ -54,6 +54,8 @@ export interface Dialect {
   keeps(status: number): boolean;
   readonly reusedKey: { readonly status: number; readonly body: object };
   readonly replayHeader: string;
+  /** The role to which it sends its events. */
+  readonly webhooksTo?: string | undefined;
   /** What the user is told of a route that is missing. */
   adviceOn(route: string): string;
 }

@@ -5,7 +5,7 @@ import { learningCalmMs } from '../../../run/index.ts';
 import { type Change, type Form, isNewRecord, isOutside, minus, suspectsIn, withoutPolls } from '../../logic/index.ts';
 import type { Reads, Visit } from '../sources/index.ts';
 import { awaitCalm, type CleanRun, type LearningContext } from './clean-run.ts';
-import type { UsualReads } from './usual-reads.ts';
+import { type UsualReads, unanswered } from './usual-reads.ts';
 
 /** It is a long poll, and would make every trial wait. */
 const slowMs = 3000;
@@ -65,7 +65,7 @@ export async function learnReadEffects(
     );
     if (written !== undefined) usual.leaveOut(name, `each such request adds to ${written.table}`);
     else changed.push(...changes);
-    if (Math.min(...tookMs) > slowMs) usual.leaveOut(name, 'it waits when it is sent again');
+    if (Math.min(...tookMs) > slowMs) usual.leaveOut(name, unanswered.slowly);
   }
   if (settler.activity.hasOwnReads && customers.some(({ visit }) => visit.check !== undefined))
     changed.push(...(await twice(async ({ visit }) => visit.check?.())));

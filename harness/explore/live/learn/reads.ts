@@ -4,8 +4,9 @@
  * cache. They finish their journeys, since an abandoned order would wake a sweeper later.
  */
 
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import { isRead } from '../../../load/index.ts';
-import { type Change, withoutPolls } from '../../logic/index.ts';
+import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, type Pause, runClean } from './clean-run.ts';
@@ -13,6 +14,7 @@ import type { Lateness } from './lateness.ts';
 import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
 import { UsualReads } from './usual-reads.ts';
 import type { FaultFreeRuns } from './variation.ts';
+import { writingReads } from './writing-reads.ts';
 
 export interface LearnedReads {
   readonly usual: UsualReads;
@@ -24,6 +26,8 @@ export interface LearnedReads {
   readonly suspected: readonly string[];
   /** Columns that have changed within a horizon after a read. They are not compared, and each is a question. */
   readonly late?: readonly string[];
+  /** About the reads that the user has named, and that get no answer. */
+  readonly questions?: readonly Question[];
 }
 
 interface Runs extends FaultFreeRuns {
@@ -38,15 +42,21 @@ const earlierStatesMax = 4;
 export async function learnReads(context: LearningContext, runs: Runs): Promise<LearnedReads | undefined> {
   const { name, warmUp, plain, paced, lateness } = runs;
   const steps = withoutPolls(plain[0].visit.steps);
-  const writes = steps.flatMap((step, at) => (isRead(step.name) ? [] : at));
+  const ofSqlite = runs.hasLateWork ? [] : (context.instance.system.state.sqlite?.names() ?? []);
+  const writing = writingReads(context, paced, (table) => ofSqlite.some((store) => table.startsWith(`${store}/`)));
+  const writes = steps.flatMap((step, at) => (isRead(step.name) && !writing.has(withoutCodes(step.name)) ? [] : at));
   const customers = [warmUp, ...plain, ...paced].flatMap(({ visit }) =>
     visit.reads ? { visit, reads: visit.reads } : [],
   );
   if (customers.length === 0 || writes.length === 0) return undefined;
   const all = customers.map(({ reads }) => reads);
   const usual = new UsualReads(all, steps.length + 1, (table) => context.masks.leavesOut(table));
+  for (const read of usual.names) {
+    const table = writing.get(read.replace(/ #\d+$/, ''));
+    if (table !== undefined) usual.leaveOut(read, `in the journey it writes to ${table}, so it is not sent again`);
+  }
   const effects = await learnReadEffects(context, usual, customers.slice(-2), paced[0]);
-  if (usual.names.length === 0) return { usual, ...effects };
+  if (usual.names.length === 0) return { usual, ...effects, questions: questionsOn(usual, all) };
 
   // The warm-up is older than a horizon, so what changes with time is masked.
   await changesBy(context, async () => {
@@ -73,7 +83,17 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
   const last = (await runWith())?.visit.reads;
   if (last !== undefined) await changesBy(context, async () => usual.learn(await usual.read(last)));
   const late = runs.hasLateWork && last !== undefined ? await learnLateCounts(context) : [];
-  return { usual, ...effects, late };
+  return { usual, ...effects, late, questions: questionsOn(usual, all) };
+}
+
+function questionsOn(usual: UsualReads, customers: readonly Reads[]): readonly Question[] {
+  return [...new Set(customers.flatMap(({ named = [] }) => named))].flatMap((read) => {
+    const why = usual.whyUnanswered(read);
+    const name = tableOfRead(read);
+    return why === undefined
+      ? []
+      : { name, text: `${read} is to be read back, but ${why}, so it shows nothing; mend it, or ignore ${name}` };
+  });
 }
 
 async function readInPause(

@@ -21,6 +21,12 @@ export interface ReadsLesson {
 
 const namesMax = 3;
 
+export const unanswered = {
+  never: 'it gets no response when it is sent again',
+  slowly: 'it waits when it is sent again',
+  unsteadily: 'its status varies without faults',
+} as const;
+
 export class UsualReads {
   /** The tables and columns that these reads, or the journey's check, change. */
   readonly changed = new Set<string>();
@@ -92,6 +98,13 @@ export class UsualReads {
     return [...[...this.#leftOut].map(([name, why]) => ({ name: `the response to ${name}`, why })), ...partly];
   }
 
+  /** Why this read can show nothing. A 404 may be what it is meant to show, as for a refund that must not exist. */
+  whyUnanswered(name: string): string | undefined {
+    const [{ status } = { status: 200 }] = this.#reads.get(name)?.samples.get(this.#states - 1) ?? [];
+    if (status >= 400 && status !== 404 && status !== 410) return `without faults it gets ${status}`;
+    return Object.values(unanswered).find((why) => why === this.#leftOut.get(name));
+  }
+
   leaveOut(name: string, why: string): void {
     this.#reads.delete(name);
     this.#leftOut.set(name, why);
@@ -119,11 +132,11 @@ export class UsualReads {
     for (const [name, reading] of readings) {
       const read = this.#reads.get(name);
       read?.add(state, reading);
-      if (read?.hasVaryingStatus) this.leaveOut(name, 'its status varies without faults');
+      if (read?.hasVaryingStatus) this.leaveOut(name, unanswered.unsteadily);
       // Its own ids have been replaced by their names.
       const text = JSON.stringify(reading.leaves);
       if (this.#ids.some((id) => text.includes(id))) this.leaveOut(name, 'it shows other customers too');
-      if (reading.status === 0) this.leaveOut(name, 'it gets no response when it is sent again');
+      if (reading.status === 0) this.leaveOut(name, unanswered.never);
     }
   }
 

@@ -7,6 +7,8 @@ import { withoutCodes } from '../../logic/index.ts';
 export interface Reads {
   /** By name, with its occurrence from the second on: `GET /orders/:id #2`. */
   readonly requests: ReadonlyMap<string, HttpRequest>;
+  /** Those of them that the user has asked for. */
+  readonly named?: readonly string[];
   /** See `Visit`. */
   readonly ids: ReadonlyMap<string, string>;
   /** Past all faults. `undefined`: it got no response. */
@@ -27,12 +29,15 @@ export function readsOf(
   const distinct = new Map(meant.map((read) => [JSON.stringify(read.request), read]));
   const counts = new Map<string, number>();
   const requests = new Map<string, HttpRequest>();
+  const named: string[] = [];
   for (const read of distinct.values()) {
     if (isToStandIn(read.request)) continue;
     const name = withoutCodes(read.name);
     const count = (counts.get(name) ?? 0) + 1;
     counts.set(name, count);
-    requests.set(count === 1 ? name : `${name} #${count}`, read.request);
+    const numbered = count === 1 ? name : `${name} #${count}`;
+    requests.set(numbered, read.request);
+    if (read.isNamed) named.push(numbered);
   }
-  return { requests, ids, send: async (request) => (await host.read('', request, 0)).response };
+  return { requests, named, ids, send: async (request) => (await host.read('', request, 0)).response };
 }

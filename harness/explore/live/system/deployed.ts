@@ -17,6 +17,7 @@ import {
   type RunPlace,
   withTwinsAsReplicas,
 } from '../../../run/index.ts';
+import { awaitedWebhooks, optionValuesOf } from '../../../targets/index.ts';
 import type { JourneySource } from '../sources/index.ts';
 import { reteller } from './retell.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
@@ -92,6 +93,10 @@ export async function connect(
     visit,
     settler: stage.settler,
     standIns: stage.standIns,
+    awaitedWebhooks: awaitedWebhooks(
+      run.target.standIns ?? {},
+      run.target.services?.(optionValuesOf(run.target, run.config.targetOptions)).settings,
+    ),
     plane: run.links,
     arm: openAimedFaults(run, deployment, isSparing).arm,
     isAttached: run.config.attach !== undefined,

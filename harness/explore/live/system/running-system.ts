@@ -4,7 +4,7 @@ import type { StandIns } from '../../../../core/contracts/stand-ins.ts';
 import type { Subject } from '../../../../core/evidence/journeys.ts';
 import type { ProxyPlane } from '../../../../proxy/index.ts';
 import type { AimedFaults, Clock, Remark, Settler } from '../../../run/index.ts';
-import type { StateReader } from '../../../targets/index.ts';
+import type { AwaitedWebhooks, StateReader } from '../../../targets/index.ts';
 import type { OpenSource } from '../sources/index.ts';
 
 export interface NodeEnd {
@@ -28,6 +28,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   >;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save' | 'mistakes' | 'pendingWork'>;
+  readonly awaitedWebhooks?: readonly AwaitedWebhooks[];
   readonly state: StateReader;
   /** When its nodes began to start. */
   readonly startedAt: number;

@@ -9,6 +9,7 @@ import { describeBlindSpots } from './blind-spots.ts';
 import { expectedMsOf, type Pace, planInWords } from './expected-time.ts';
 import type { Lane } from './lane.ts';
 import { trialsOf } from './planner.ts';
+import { questionsOnWebhooks } from './unsent-webhooks.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
 
 export async function learnAndPlan(lane: Lane): Promise<void> {
@@ -33,6 +34,7 @@ async function learn({ options, instances, recorder, planner }: Lane, context: A
   planner.lacksJourney = doubts.length > 0;
   const blind = await describeBlindSpots(journeys, context, instances.unread);
   recorder.add({ is: 'learned', journeys: journeys.map(journeyOf), masks: instances.masks.names });
+  recorder.ask([...questionsOnWebhooks(journeys, context), ...journeys.flatMap(({ reads }) => reads?.questions ?? [])]);
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)
     if (preventsValid) recorder.doubtAtOnce(text);

@@ -50,7 +50,10 @@ export interface Rulings {
   namesCallsOf(server: string): boolean;
   /** Takes the id of an excuse. */
   isOverruled(excuse: string): boolean;
-  /** `leftOut`: the tables that the readers of stores have left out on purpose. An entry for the `suite` holds for each of its tests. */
+  /**
+   * `leftOut`: the tables that the readers of stores have left out on purpose. An entry for the `suite` holds for each
+   * of its tests.
+   */
   rulingOn(ending: Ruled, leftOut?: readonly string[], suite?: string): Ending['ruling'];
   /** The keys under `ignore`. */
   readonly ignored: readonly string[];

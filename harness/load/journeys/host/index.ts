@@ -166,7 +166,7 @@ export class JourneyHost implements Host {
   readBack(key: string, request: HttpRequest): void {
     const journey = this.#current(key);
     const url = this.#options.routes.resolve(request.url, journey.position);
-    keep(journey, meaningOf(request, url).name, request, url);
+    keep(journey, meaningOf(request, url).name, request, url, true);
   }
 
   step(order: StepOrder, name: string): Promise<Attempted> {
@@ -283,6 +283,6 @@ function meaningOf(request: HttpRequest, url: URL): { name: string; graphql: Gra
   return { name: graphql?.name ?? `${method} ${masked(url.pathname, '/').text}`, graphql };
 }
 
-function keep(journey: Performance, name: string, request: HttpRequest, url: URL): void {
-  journey.reads?.push({ name, request: frozen(request, url, journey), afterSteps: journey.steps.length });
+function keep(journey: Performance, name: string, request: HttpRequest, url: URL, isNamed = false): void {
+  journey.reads?.push({ name, request: frozen(request, url, journey), afterSteps: journey.steps.length, isNamed });
 }

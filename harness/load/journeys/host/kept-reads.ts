@@ -8,6 +8,8 @@ export interface KeptRead {
   readonly request: HttpRequest;
   /** How many steps the customer had begun before it. */
   readonly afterSteps: number;
+  /** By `t.readBack` or `--read-back`. */
+  readonly isNamed?: boolean;
 }
 
 /** They ask for less than the whole response, or belong to one connection. */

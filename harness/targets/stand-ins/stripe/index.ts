@@ -128,5 +128,9 @@ export function stripeStandIn(options: StripeOptions = {}): StandIn {
     ...Object.fromEntries(operations.map(([route, one]) => [route, handlerOf(one)])),
     ...options.routes,
   };
-  return standIn({ idempotency: 'Idempotency-Key', routes, dialect });
+  return standIn({
+    idempotency: 'Idempotency-Key',
+    routes,
+    dialect: { ...dialect, webhooksTo: options.webhooks?.role },
+  });
 }

@@ -8,7 +8,7 @@ import { isPageData, type SeenStep } from './steps.ts';
 export const namedReads = (paths: readonly string[], id: string): readonly KeptRead[] =>
   paths.map((given) => {
     const url = given.replace(/\$SEAMPROOF_ID|\$\{SEAMPROOF_ID\}/g, id);
-    return readOf(url, {}, 0);
+    return { ...readOf(url, {}, 0), isNamed: true };
   });
 
 /** `views`: the requests that no fault has hit. */
