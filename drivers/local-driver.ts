@@ -234,6 +234,11 @@ class LocalProcesses implements RunDriver {
     return ending && process !== undefined && isIdle(process.group);
   }
 
+  async isComputing(name: string): Promise<boolean> {
+    const { process, exit } = this.#nodes.get(name) ?? {};
+    return process !== undefined && exit === undefined && !(await isIdle(process.group));
+  }
+
   async kill(name: string): Promise<void> {
     const node = this.#find(name);
     // Sent without waiting for the queue: a stop may still be in its grace period. The queued verbs then find that the

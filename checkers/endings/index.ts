@@ -71,8 +71,13 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   const [leftOut = 0, alike = 0] = ['flag', 'sample'].map(
     (by) => trials.filter(({ leftOutBy }) => leftOutBy === by).length,
   );
+  const unmade = trials.filter(
+    ({ status, isOptional, leftOutBy }) =>
+      status === 'not reached' || (status === 'skipped' && isOptional && !leftOutBy),
+  ).length;
   const parts = [
     counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
+    ...(unmade > 0 ? [counted`${unmade} optional trial[s] [was|were] not made`] : []),
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
     ...(alike > 0 ? [counted`${alike} [was|were] taken to be like [its|their] neighbours`] : []),
     ...(part === undefined ? [] : [part]),

@@ -130,6 +130,8 @@ export interface Driver {
    * the CPU or the disk? Absent: the driver can't tell.
    */
   isDraining?(node: string): Promise<boolean>;
+  /** Does a thread of the node run at this moment, or wait for the CPU or the disk? Absent: the driver can't tell. */
+  isComputing?(node: string): Promise<boolean>;
   kill(node: string): Promise<void>;
   /** Stops the node if it runs, and starts it again with the same data directory. */
   restart(node: string): Promise<void>;

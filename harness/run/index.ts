@@ -36,6 +36,7 @@ export { setUp, stageInThread } from './stage/in-thread.ts';
 export { openStage, type Stage, statedHorizonMs } from './stage/index.ts';
 export { lastRound } from './stage/last-round.ts';
 export {
+  answerMs,
   delayMs,
   everyAttemptMs,
   lastLookAfterMs,

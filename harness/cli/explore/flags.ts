@@ -57,7 +57,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
     kind: 'value',
     placeholder: 'duration',
     description: 'How long a customer waits for one answer, or a command may take',
-    defaultText: '5; for a command, by its runs without faults',
+    defaultText: 'by the runs without faults, and at least 5',
   },
   {
     name: 'horizon',

@@ -10,6 +10,7 @@ import { watchCrashLoops } from './crash-loops.ts';
 import { wrongPlaceOf } from './listeners.ts';
 import { collectLog, lastLogLines } from './logs.ts';
 import type { DeployOptions } from './options.ts';
+import { overtimeFactor, untilIdle } from './overtime.ts';
 import type { Readiness } from './readiness.ts';
 import type { Stage } from './site.ts';
 import { noteWaiting } from './waiting-notes.ts';
@@ -91,7 +92,18 @@ export async function awaitHealth(
     options,
     waited.signal,
   );
-  await withDeadline(signal, timeoutMs, ask).finally(() => waited.abort());
+  // Under load, the time that a node takes to recover is a part of the test. An exploration only needs it to run.
+  const hasOvertime = options.awaitsSilent === true && !options.signal.aborted;
+  const giveUp = (): void => waited.abort();
+  if (hasOvertime)
+    void untilIdle(
+      options,
+      () => [...waiting.keys()],
+      timeoutMs,
+      AbortSignal.any([waited.signal, options.signal]),
+    ).then(giveUp, giveUp);
+  const longestMs = hasOvertime ? overtimeFactor * timeoutMs : timeoutMs;
+  await withDeadline(AbortSignal.any([signal, waited.signal]), longestMs, ask).finally(giveUp);
   signal.throwIfAborted();
   // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at
   // fault.

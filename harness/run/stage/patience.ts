@@ -34,6 +34,13 @@ export const proofWaitMs = { inTest: 60_000, inTrial: 5000 };
 /** A request is late, or unanswered, for longer than most callers wait, and not as long as the customer does. */
 export const delayMs = 3000;
 
+/** How long an explorer's customer waits for one answer, unless the user says. */
+export const answerMs = {
+  withoutFaults: 25_000,
+  /** `slowestMs`: what the journey's slowest step takes without faults. */
+  inTrial: (slowestMs: number): number => Math.max(5000, Math.round(3 * slowestMs + delayMs)),
+};
+
 /** How long a fault lasts that hits every attempt. */
 export const everyAttemptMs = {
   /** While the customer waits for the response. */
@@ -51,6 +58,10 @@ export const raceMs = {
   look: 5,
   /** An actor that sends nothing for so long is blocked. `gapMs`: its longest pause when it is alone. */
   silence: (gapMs: number): number => Math.min(1500, Math.max(150, 3 * gapMs)),
+  /** An actor that has opened a connection may be silent for so long, since a handshake is no request. */
+  handshake: 600,
+  /** In place of `silence`, if the actor was taken for blocked in an earlier try, and went on after `silentMs`. */
+  patience: (silentMs: number): number => Math.min(delayMs, Math.max(1000, 2 * silentMs)),
   /** One turn of an actor that takes `usualMs` when it is alone. */
   turn: (usualMs: number): number => 1500 + 3 * usualMs,
   /** For the work that the set-up has left. */

@@ -14,8 +14,15 @@ export interface Injected {
   readonly missed?: string;
   /** Why an expected ending would show nothing. */
   readonly missedIfExpected?: string;
-  /** Why the two sides of a race did not meet, or there was nothing to close. Another try would end alike. */
+  /** Why the two sides of a race did not meet, or there was nothing to close. */
   readonly apart?: string;
+  /**
+   * One side of a race was let go because the other was silent, for so long in all. That one may only have been slow,
+   * so the next try has more patience.
+   */
+  readonly silentMs?: number;
+  /** A caller has given up on a request that a race held. That is a time-out, for which there are other trials. */
+  readonly wasHeldTooLong?: true;
   readonly story?: Story;
 }
 

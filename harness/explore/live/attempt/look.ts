@@ -90,7 +90,8 @@ export function seenIn(
       .filter((name) => changes.some(({ table }) => table === name)),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
-    died: rolesThat('died'),
+    died: [...rolesThat('died'), ...instance.lifeless],
+    ...(instance.lifeless.length > 0 && { hasNoExit: true }),
     crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
     forgetful: planned
       .map(killedBy)

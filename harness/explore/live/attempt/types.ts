@@ -37,6 +37,8 @@ export interface Attempt {
    */
   readonly mode?: 'watched' | 'left alone';
   readonly watchMs?: number;
+  /** That of an earlier attempt at this race. See `Injected`. */
+  readonly silentMs?: number | undefined;
   /** It only prepares the attempt that counts. */
   readonly isUnjudged?: boolean;
   /** Once it has begun. */

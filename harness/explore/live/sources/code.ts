@@ -6,12 +6,14 @@ import { askAll, type Check, checksOf, stageInThread, totalsOf } from '../../../
 import { reportsFailure, reportsSuccess } from '../../logic/index.ts';
 import { type Reads, readsOf } from './reads.ts';
 import type { JourneySource } from './source.ts';
+import { StepTimes } from './step-times.ts';
 
 export function codeSource(
   workload: Workload,
   outlines: readonly JourneyOutline[],
   stageOf = stageInThread,
 ): JourneySource {
+  const times = new StepTimes();
   return {
     workload,
     journeys: outlines.map(({ name }) => name),
@@ -29,6 +31,7 @@ export function codeSource(
             race: () => Promise.resolve(),
             ...customer,
             ...(beforeStep && { beforeStep: (step, soFar) => beforeStep(step, () => readsIn(soFar)) }),
+            ...(run.config.opDeadlineMs === undefined && times.mannerOf(name, customer.isFaultFree === true)),
             keepsReads: true,
             isFaultFree: () => customer.isFaultFree === true,
           });

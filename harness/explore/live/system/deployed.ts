@@ -19,6 +19,7 @@ import {
 } from '../../../run/index.ts';
 import { awaitedWebhooks, optionValuesOf } from '../../../targets/index.ts';
 import type { JourneySource } from '../sources/index.ts';
+import { watchPorts } from './closed-ports.ts';
 import { reteller } from './retell.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { openState, type StoreAccess } from './state.ts';
@@ -82,6 +83,9 @@ export async function connect(
   // One that only listens may also be a worker with a port for its metrics, which was not waited for.
   const isSilent = (node: string, kind: Remark['kind']): boolean =>
     kind === 'node-only-listens' ? !run.links.wasCalled(node) : kind === 'node-silent' && !run.links.hasCalled(node);
+  // MySQL blocks a host that keeps connecting without logging in.
+  const services = nodes.filter(({ role }) => !state.stores.includes(role) && run.config.attach === undefined);
+  const urls = new Map(services.map(({ name }) => [name, deployment.addresses.get(name) ?? '']));
   signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
   return {
     clock,
@@ -103,6 +107,7 @@ export async function connect(
     restartsSlowly: driver.restartsNodes !== undefined,
     kill: (node) => driver.kill(node),
     stop: (node) => driver.stop(node),
+    closedNodes: await watchPorts(urls, signal),
     silentNodes: () =>
       run.remarks.all.flatMap(({ kind, node = '' }) =>
         nodes.some(({ name }) => name === node) && isSilent(node, kind) ? node : [],

@@ -5,6 +5,7 @@ import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { s3RequestIn } from '../../../../proxy/index.ts';
 import type { Busy, ToldStep, Waiting } from '../../../load/index.ts';
+import { lookPauseMs, patienceMsOf } from '../../../run/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
 import { RequestNames, SeamWatch, tablesOfCalls } from '../../logic/index.ts';
 import type { Customer, Visit } from '../sources/index.ts';
@@ -33,7 +34,9 @@ export class Instance {
   readonly #visits: { readonly journey: string; readonly from: number; to: number; attempts: number }[] = [];
   /** So many ends of nodes were followed by healing, and so many were handed to the explorer. */
   readonly #ends = { healed: 0, taken: 0 };
-  #isWhole = true;
+  /** Why a node is not ready. It stays so, however quiet the others become. */
+  #down: Busy | undefined;
+  #lifeless: readonly string[] = [];
 
   constructor(system: RunningSystem) {
     const { plane, settler, clock, isSparing } = system;
@@ -56,7 +59,12 @@ export class Instance {
 
   /** `false`: a node was not ready in time. That may be a slow machine, so it proves nothing. */
   get isWhole(): boolean {
-    return this.#isWhole;
+    return this.#down === undefined;
+  }
+
+  /** The roles of nodes that have stopped listening for good, although their processes have not ended. */
+  get lifeless(): readonly string[] {
+    return this.#lifeless;
   }
 
   /** Those that have not been taken yet. */
@@ -129,14 +137,35 @@ export class Instance {
   async settle(waiting?: Waiting): Promise<Busy | undefined> {
     const { settler, ends, signal } = this.system;
     // To ask an engine or a cluster about each node would take longer than most trials.
-    if (this.#ends.healed < ends.length) {
-      this.#ends.healed = ends.length;
-      const { isWhole, remarks } = await settler.heal('the faults');
-      this.#isWhole = isWhole;
-      if (!isWhole) return { kind: 'node-down', text: remarks.at(-1)?.text ?? 'a node is down' };
-    }
-    const busy = await settler.untilQuiet(signal, waiting);
+    if (this.#ends.healed < ends.length) await this.#heal();
+    const busy = this.#down ?? (await settler.untilQuiet(signal, waiting));
+    if (this.#down === undefined && (await this.#staysClosed())) await this.#heal(true);
     signal.throwIfAborted();
-    return busy;
+    return this.#down ?? busy;
+  }
+
+  /** A port also closes just before an exit is reported, or while a supervisor starts its program again. */
+  async #staysClosed(): Promise<boolean> {
+    const { settler, ends, clock, signal } = this.system;
+    const beganAt = clock.now();
+    while ((await this.system.closedNodes?.())?.length && this.#ends.healed === ends.length) {
+      if (msOf(clock.now() - beganAt) > patienceMsOf(settler.horizonMs)) return true;
+      await clock.sleep(lookPauseMs.max, signal);
+      settler.activity.markChanged();
+    }
+    return false;
+  }
+
+  /** `isClosed`: a port has stayed closed. A sign of readiness, such as a line of the log, may not show that. */
+  async #heal(isClosed = false): Promise<void> {
+    const { settler, ends } = this.system;
+    this.#ends.healed = ends.length;
+    const { isWhole, remarks } = await settler.heal('the faults');
+    const closed = isWhole && !isClosed ? [] : ((await this.system.closedNodes?.()) ?? []);
+    const text = isWhole ? `${closed.join(', ')} no longer listens` : (remarks.at(-1)?.text ?? 'a node is down');
+    this.#down = isWhole && closed.length === 0 ? undefined : { kind: 'node-down', text };
+    // One that has ended in this attempt may only be slow to start.
+    const restarted = ends.slice(this.#ends.taken).map(({ node }) => node);
+    this.#lifeless = [...new Set(closed.filter((node) => !restarted.includes(node)).map(this.roleOf))];
   }
 }

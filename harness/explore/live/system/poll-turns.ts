@@ -11,14 +11,17 @@ import type { RunningSystem } from './running-system.ts';
 const turnMs = { silent: 300, most: 1200 };
 
 export class PollTurns {
-  isSuspended = false;
   readonly stop: () => void;
+  /** The turns that are not over, by the arrival of their polls. */
+  readonly #open = new Map<number, Deferred>();
+  #isSuspended = false;
+  #gathering: { readonly signature: string; readonly withinMs: number; company?: Deferred } | undefined;
 
   constructor({ plane, settler, clock }: RunningSystem) {
     const { background } = settler.activity;
-    /** By signature, by the arrival of the poll, and by the node that has found work. */
+    /** By signature, and by the node that has found work. */
     const last = new Map<string, Deferred>();
-    const open = new Map<number, Deferred>();
+    const open = this.#open;
     const claiming = new Map<string, { readonly turn: Deferred; readonly store: string }>();
     const activeAt = new Map<string, number>();
     const limit = async (worker: string): Promise<void> => {
@@ -31,14 +34,21 @@ export class PollTurns {
     const removeRule = plane.addRule({
       id: 'poll-turns',
       decide: (request) => {
-        if (this.isSuspended || request.mayWrite === true || !background.isPoll(request)) return undefined;
+        if (this.#isSuspended || !background.isPoll(request)) return undefined;
         const signature = background.signatureOf(request);
-        const before = last.get(signature);
+        const gathering = this.#gathering?.signature === signature ? this.#gathering : undefined;
+        if (request.mayWrite === true && gathering === undefined) return undefined;
+        let before = last.get(signature);
+        gathering?.company?.resolve();
+        if (gathering !== undefined && before === undefined) {
+          before = gathering.company = deferred();
+          void clock.sleep(gathering.withinMs).then(before.resolve, before.resolve);
+        }
         const turn = deferred();
         last.set(signature, turn);
         open.set(request.receivedAt, turn);
         void (before?.promise ?? Promise.resolve())
-          .then(() => limit(request.edge.from))
+          .then(() => (gathering ? clock.sleep(turnMs.most) : limit(request.edge.from)))
           .then(turn.resolve, turn.resolve);
         void turn.promise.then(() => {
           open.delete(request.receivedAt);
@@ -61,5 +71,27 @@ export class PollTurns {
       removeRule();
       stopListening();
     };
+  }
+
+  /**
+   * Each such poll waits until another stands behind it. The worker has no job yet, so this wait can't outlast a lease,
+   * or the time-out of a write.
+   */
+  gather(signature: string, withinMs: number): void {
+    this.#gathering = { signature, withinMs };
+  }
+
+  /** Also lets the polls go that wait. */
+  suspend(): void {
+    this.#isSuspended = true;
+    this.#gathering?.company?.resolve();
+    for (const turn of this.#open.values()) turn.resolve();
+  }
+
+  /** Ends `gather` and `suspend`. */
+  resume(): void {
+    this.#gathering?.company?.resolve();
+    this.#gathering = undefined;
+    this.#isSuspended = false;
   }
 }

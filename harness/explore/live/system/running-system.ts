@@ -42,6 +42,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   kill(node: string): Promise<unknown>;
   /** The same by its stop signal. */
   stop(node: string): Promise<unknown>;
+  /** Services that listened at the start, and don't now. */
+  closedNodes?(): Promise<readonly string[]>;
   /** Nodes that have shown no sign of life: no port, no health check, no connection. */
   silentNodes(): readonly string[];
   /** Hosts that nodes have called past the proxies. */

@@ -28,6 +28,7 @@ const insert = (db: Clients, table: string, id: string, key: string, row: Row = 
 
 const isFree = (row: Row): boolean => row['owner'] === undefined;
 const running = new Map<string, { count: number; hadCompany: boolean }>();
+const connected = new WeakSet<Process>();
 const locks = new WeakMap<Process, Promise<unknown>>();
 
 const job: Racing = {
@@ -48,6 +49,18 @@ const job: Racing = {
         await db.post(id, '/mails', fresh());
   },
 };
+
+/** A request beside another first needs a connection of its own, which takes so long. */
+const slowToConnect = (connectMs: number): Racing => ({
+  async serve({ db, process, isRepaired, fresh }, id) {
+    if (connected.has(process)) await process.sleep(connectMs);
+    connected.add(process);
+    if ((await get(db, 'payments', id)) === undefined) await db.post(id, '/charges', isRepaired ? id : fresh());
+    await insert(db, 'payments', id, id);
+    connected.delete(process);
+    return 200;
+  },
+});
 
 const races = {
   ...kinds,
@@ -130,7 +143,10 @@ const races = {
       return 200;
     },
   },
+  'second connection': slowToConnect(600),
+  'very slow connection': slowToConnect(4000),
   job,
+  'job of replicas': { ...job, hasTwoWorkers: true, pollsAtMs: [0] },
   'job in step': { ...job, pollsAtMs: [0, 0] },
   'early publish': {
     async serve({ db, isRepaired }, id) {

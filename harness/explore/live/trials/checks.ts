@@ -1,9 +1,9 @@
 /** The task for each check that `next` can name. */
 import { type Check, type Fact, type Standing, standingIn } from '../../logic/index.ts';
 import type { Task } from '../attempt/index.ts';
+import { confirm } from './confirm.ts';
 import { controlCrashes } from './crashes.ts';
 import { awaitHorizon } from './horizon.ts';
-import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
 import { checkRepair, lookAgain } from './repairs.ts';
@@ -32,10 +32,10 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
   options.status?.(phaseOf[check.is]);
   switch (check.is) {
     case 'confirmation':
+      return record(yield* confirm(lane, standing(check.of.attempt)));
     case 'late change': {
       const outcome = yield* makeAndProbe(lane, { ...attemptOf(lane, check.of), mode: 'watched' });
-      const isClean = (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
-      return record(isClean || check.is === 'late change' ? { again: outcome.number } : {});
+      return record({ again: outcome.number });
     }
     case 'cut timers':
       yield* makeAmongSuspects(lane, attemptOf(lane, check.of), false);

@@ -18,7 +18,8 @@ export async function* awaitHorizon(lane: Lane): Task {
   const context = await instances.open();
   const { settler, clock, signal } = context.instance.system;
   await recorder.timesheet.during('horizon', () => settler.outlastTimers(clock.now(), signal));
-  await context.instance.settle();
+  const busy = await context.instance.settle();
+  if (busy?.kind === 'node-down') recorder.doubt(`in the end, a service was down: ${busy.text}`, 'any trial');
   await readLateChanges(context);
   await recordLateEnds(context);
   yield* checkAgain(lane, context);

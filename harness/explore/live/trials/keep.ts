@@ -6,8 +6,12 @@ import { type Outcome, type Task, type TrialAttempt, watchKey } from '../attempt
 import { withoutReset } from '../system/index.ts';
 import type { Lane } from './lane.ts';
 
-/** Late work of an earlier trial may also have added rows that carry no id. */
-export const isDisturbed = ({ finding, late }: Outcome): boolean => finding !== undefined && late.length > 0;
+/**
+ * Late work of an earlier trial may also have added rows that carry no id. And after a time-out, a correct worker sends
+ * its mail again too.
+ */
+export const isDisturbed = ({ finding, late, wasHeldTooLong }: Outcome): boolean =>
+  finding !== undefined && (late.length > 0 || (wasHeldTooLong === true && finding.kind === 'review'));
 
 /** Returns the outcome that it is given. */
 export async function* keep(lane: Lane, attempt: TrialAttempt, outcome: Outcome): Task<Outcome> {

@@ -3,7 +3,13 @@ import assert from 'node:assert';
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import type { Clock } from '../../../run/index.ts';
-import type { AttemptOfTrial, Earlier, ExploreOptions, PlannedTrial } from '../../logic/index.ts';
+import {
+  type AttemptOfTrial,
+  type Earlier,
+  type ExploreOptions,
+  entriesOf,
+  type PlannedTrial,
+} from '../../logic/index.ts';
 import type { Instances, Outcome, ReadControl, RestartControl, TrialAttempt } from '../attempt/index.ts';
 import type { OtherLanes, Recorder } from '../record/index.ts';
 import type { Planner } from './planner.ts';
@@ -46,5 +52,6 @@ export function attemptOf(lane: Lane, { trial: name, retries }: Omit<AttemptOfTr
   const trial = lane.planner.planned.get(name);
   const learned = lane.instances.journeys.find((one) => one.name === trial?.journey);
   assert(trial !== undefined && learned !== undefined, `${name} is due, but was never planned`);
-  return { purpose: 'repetition', learned, trial, retries };
+  const hasty = entriesOf(lane.recorder.log, 'tried').find((one) => one.trial === name && one.silentMs !== undefined);
+  return { purpose: 'repetition', learned, trial, retries, silentMs: hasty?.silentMs };
 }

@@ -3,9 +3,18 @@
  * counts.
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
-import { parseLine, type Race, raceInWords, type Standing, serialSchedulesOf, standingIn } from '../../logic/index.ts';
+import {
+  isSentTwice,
+  parseLine,
+  type Race,
+  raceInWords,
+  type Standing,
+  serialSchedulesOf,
+  standingIn,
+} from '../../logic/index.ts';
 import {
   CheckBrokenForGood,
+  NoRace,
   type Orders,
   RaceLearner,
   recordEnds,
@@ -37,7 +46,7 @@ export class Races {
     const { instances } = this.#lane;
     if (instances.orders.has(race) || this.#refused.has(race)) return this.#refused.get(race);
     if (instances.options.source.checksEverything && !instances.options.canReset)
-      return this.#refuse(race, 'it might make a check fail for good, and no --reset renews the system');
+      return this.#refuse(race, 'it might make a check fail for good, and no --reset renews the system', false);
     const context = await instances.open();
     try {
       await context.sameStart.forget(false);
@@ -60,17 +69,25 @@ export class Races {
       const { instance } = context;
       const isSpoilt = error instanceof CheckBrokenForGood || instances.isMisled;
       if (instances.options.canReset && (isSpoilt || (await instance.settle()) !== undefined)) yield 'reset';
-      return this.#refuse(race, error.message);
+      return this.#refuse(race, error.message, !(error instanceof NoRace));
     } finally {
       // Two requests in a row are no fault, but a released exploration must not become unknown by them.
       await recordEnds(context);
     }
   }
 
-  #refuse(race: Race, why: string): string {
+  /** Any customer may click twice, so `valid` needs a double click judged, or the user's word that it is harmless. */
+  askAbout(race: Race, why: string): void {
+    const name = `${race.repeated?.request} sent twice`;
+    if (isSentTwice(race) && !this.#lane.instances.options.rulings.isIgnored(name))
+      this.#recorder.ask([{ name, text: `${raceInWords(race)} can't be judged: ${why}` }]);
+  }
+
+  #refuse(race: Race, why: string, isQuestion = true): string {
     this.#refused.set(race, `its orders can't be learned`);
     const text = `${raceInWords(race)} can't be judged: ${why}`;
     if (race.repeated === undefined) this.#recorder.doubt(text);
+    else if (isQuestion) this.askAbout(race, why);
     // That two requests may race was only a guess, and the table has its trials as not reached.
     else if (race.second === undefined) this.#recorder.notice(text);
     return this.#refused.get(race) as string;

@@ -1,9 +1,9 @@
 /** The task that makes one try of a trial. */
-import { breaksPromise } from '../../../../core/evidence/exploration.ts';
+import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { type DueTry, entriesOf, type Fact, type NodeCount, Pairs, type PlannedTrial } from '../../logic/index.ts';
-import { DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
+import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimOf } from '../record/index.ts';
 import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
@@ -58,15 +58,22 @@ export class Tries {
     const { recorder } = this.#lane;
     const { missed, mistake, apart, finding } = outcome;
     const counts = (missed ?? mistake ?? apart) === undefined && !(mayRepeat && isDisturbed(outcome));
-    if (counts) this.#learnFrom(attempt, outcome);
     const isSpoilt = entriesOf(recorder.log, 'spoilt').length > 0;
+    const hasFound = counts && finding !== undefined && wouldBeInvalid(finding);
+    const mayWaitLonger = (attempt.silentMs ?? missed ?? mistake) === undefined && !hasFound && !isSpoilt;
+    const silentMs = mayWaitLonger ? outcome.silentMs : undefined;
+    if (counts && silentMs === undefined) this.#learnFrom(attempt, outcome);
+    const race = attempt.trial.schedule?.race;
+    const wasApart = entriesOf(recorder.log, 'tried').some((one) => one.trial === trial && one.apart !== undefined);
+    const obstacle = mistake ?? (apart === apartForNoReason && wasApart ? apart : undefined);
+    if (race !== undefined && obstacle !== undefined) this.#races.askAbout(race, obstacle);
     recorder.add({
       is: 'tried',
       trial,
       retries,
       ms: recorder.nowMs - beganMs,
       spentMs: recorder.timesheet.take(),
-      ...defined({ missed, mistake, apart }),
+      ...defined({ missed, mistake, apart, silentMs }),
       isDisturbed: isDisturbed(outcome),
       mayRetry: outcome.visit.mayRetry && !attempt.trial.planned[0]?.kind.isRepeated && !isSpoilt,
       isAged: counts && outcome.hasAged && finding === undefined,

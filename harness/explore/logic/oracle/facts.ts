@@ -18,6 +18,8 @@ export interface Circumstances {
   /** Roles whose nodes have ended for good, and those that have crashed if the accept file forbids that. */
   readonly died?: readonly string[];
   readonly crashed?: readonly string[];
+  /** One that has died has only closed its port. */
+  readonly hasNoExit?: true;
   /** The step that a customer who retries could not get through. */
   readonly unanswered?: string | undefined;
   /** A sender of mail may not know whether it has sent one, so it is right to send it again. */

@@ -76,10 +76,13 @@ export const rules: readonly Rule[] = [
   {
     id: 'death',
     kind: 'died',
-    means: 'A service without a restart policy has ended, and no check has failed.',
+    means:
+      'A service without a restart policy has ended, or one has stopped listening for good, and no check has failed.',
     example: 'A worker exits when the broker closes its connection.',
-    always: ({ died = [], failedCheck }) =>
-      died.length > 0 && !failedCheck && `${died.join(', ')} ends, and has no restart policy`,
+    always: ({ died = [], hasNoExit, failedCheck }) =>
+      died.length > 0 &&
+      !failedCheck &&
+      `${died.join(', ')} ${hasNoExit ? 'stops listening for good, although its process lives on, as under a file watcher' : 'ends, and has no restart policy'}`,
   },
   {
     id: 'endless-work',

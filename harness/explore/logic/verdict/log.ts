@@ -65,6 +65,8 @@ interface Kinds {
     readonly missed?: string;
     readonly mistake?: string;
     readonly apart?: string;
+    /** An actor that was silent for so long was taken for blocked, so a try with more patience follows. */
+    readonly silentMs?: number;
     /** Late work of an earlier trial may have caused its ending. */
     readonly isDisturbed: boolean;
     /** A customer who retries would have gone on. */

@@ -86,9 +86,13 @@ function progressOf(
   };
   for (const retries of [false, true]) {
     const own = tries.filter((one) => one.retries === retries);
-    const last = own.at(-1);
-    if (last === undefined || ((last.missed !== undefined || last.isDisturbed) && own.length < triesMax))
+    const latest = own.at(-1);
+    const isInVain = (latest?.missed !== undefined && latest.missed !== latest.apart) || latest?.isDisturbed;
+    if (latest === undefined || latest.silentMs !== undefined || (isInVain && own.length < triesMax))
       return { nextTry: { retries, mayRepeat: own.length + 1 < triesMax } };
+    // A longer hold may make both actors of a race time out. That doesn't undo the try in which they met.
+    const met = own.find((one) => one.silentMs !== undefined && one.apart === undefined && !one.isDisturbed);
+    const last = (latest.missed ?? latest.apart) === undefined ? latest : (met ?? latest);
     if (last.mistake !== undefined)
       return { result: { ...counts, status: 'skipped', why: `the journey's own code failed: ${last.mistake}` } };
     if (last.missed !== undefined) return { result: { ...counts, status: 'not reached', why: last.missed } };
@@ -126,8 +130,8 @@ function withSamples(states: readonly TrialState[]): readonly TrialState[] {
 }
 
 /** Its two sides did not overlap. */
-export const wasApart = ({ race, tries }: TrialState): boolean =>
-  race !== undefined && tries.at(-1)?.apart !== undefined;
+export const wasApart = ({ race, trial, tries }: TrialState): boolean =>
+  race !== undefined && trial.status !== 'made' && tries.at(-1)?.apart !== undefined;
 
 /** A lock in the service may cover a part of a step. Only a race that never overlapped was not tried. */
 function withRacesThatMet(states: readonly TrialState[]): readonly TrialState[] {

@@ -5,6 +5,7 @@ import type { Recorder } from '../../../../core/history/index.ts';
 import type { Remote } from '../../../../core/util/channel.ts';
 import { deferred } from '../../../../core/util/deferred.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type GraphqlRequest, graphqlIn, masked } from '../../../../proxy/index.ts';
 import { isRead } from '../is-read.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
@@ -37,6 +38,10 @@ export interface Manner {
   readonly retries?: boolean;
   /** No fault has hit so far, so the errors of GraphQL that it gets are ones that it expects. */
   isFaultFree?(): boolean;
+  /** For one attempt of a step, in place of the host's. */
+  readonly deadlineMs?: number;
+  /** A step was answered at its first attempt, after this time. */
+  onAnswer?(ms: number): void;
   /** Its reads are kept, to be sent again. */
   readonly keepsReads?: boolean;
   beforeStep?(name: string, journey: Performance): Promise<void>;
@@ -256,21 +261,30 @@ export class JourneyHost implements Host {
     attempt: Attempt,
     afterRetries?: (ended: Attempts) => Attempts,
   ): Promise<Attempted> {
-    const { retries = true, beforeStep, onNoAnswer } = this.#running.get(journey) ?? {};
+    const {
+      retries = true,
+      beforeStep,
+      onNoAnswer,
+      onAnswer,
+      deadlineMs = this.#options.deadlineMs,
+    } = this.#running.get(journey) ?? {};
     if (beforeStep !== undefined) await beforeStep(names.name, journey);
     const { step, actor } = order;
     if (actor === undefined && journey.open.size > 0) journey.hasOverlap = true;
     const retryMs = retries || journey.spared > 0 ? order.retryMs : 0;
+    const beganAt = this.#options.now();
     let giveUp = (_reason: string): void => undefined;
     const result = this.#recordStep(journey, actor === undefined ? names : { ...names, actor }, () => {
-      const trying = keepTrying(attempt, { retryMs, deadlineMs: this.#options.deadlineMs, onNoAnswer });
+      const trying = keepTrying(attempt, { retryMs, deadlineMs, onNoAnswer });
       giveUp = trying.giveUp;
       return afterRetries ? trying.result.then(afterRetries) : trying.result;
     }).finally(() => journey.open.delete(step));
     if (order.retryMs > 0) journey.repeatable.add(names.name);
     journey.retryMs = Math.max(journey.retryMs, retryMs);
     journey.open.set(step, { result, giveUp });
-    if ((await result).outcome === 'no answer' && order.retryMs > 0) journey.mayRetry = true;
+    const { outcome, attempts } = await result;
+    if (outcome === 'no answer' && order.retryMs > 0) journey.mayRetry = true;
+    if (outcome !== 'no answer' && attempts === 1) onAnswer?.(msOf(this.#options.now() - beganAt));
     return result;
   }
 }

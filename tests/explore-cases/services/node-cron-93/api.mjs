@@ -4,8 +4,8 @@ import nodemailer from 'nodemailer';
 import { db, fixed, transaction } from '../lib/db.mjs';
 import { serve } from '../lib/serve.mjs';
 
-// A race may hold a mail until the next tick. With a timeout as short as that, even the repair would send it again.
-const mailer = nodemailer.createTransport({ host: 'smtp.example', port: 25, ignoreTLS: true, socketTimeout: 10_000 });
+// If a race held a mail until the next tick, it would time out, and even the repair would send it again.
+const mailer = nodemailer.createTransport({ host: 'smtp.example', port: 25, ignoreTLS: true, socketTimeout: 2000 });
 
 // With MODE=window, a replica takes what has become due since its last tick, so each mail is always sent twice.
 const byWindow = process.env.MODE === 'window';

@@ -8,14 +8,17 @@ import type { AttemptKind } from './kind.ts';
 /** One write of the journey waits for a worker. */
 export const overlap: AttemptKind = {
   isFor: ({ trial }) => trial?.overlap !== undefined,
-  visit: ({ instance }, { learned, trial }) => visitWithOverlap(instance, learned, trial?.overlap as Overlap),
+  visit: ({ instance }, { learned, trial, silentMs }) =>
+    visitWithOverlap(instance, learned, trial?.overlap as Overlap, silentMs !== undefined),
 };
 
 /** The harness sends a request of the journey beside another, as in a double click. */
 export const repeatedRequest: AttemptKind = {
   isFor: (attempt) => scheduleOf(attempt)?.race.repeated !== undefined,
   async visit(context, attempt) {
-    const raced = unrestored(await visitInRace(context.instance, attempt.learned, scheduleOf(attempt) as Schedule));
+    const raced = unrestored(
+      await visitInRace(context.instance, attempt.learned, scheduleOf(attempt) as Schedule, attempt),
+    );
     const isShifted = answerOf(raced.visit.steps) !== ordersOf(context, attempt)?.setUp;
     return isShifted ? { missed: 'it came at another step of the journey', ...raced } : raced;
   },
@@ -28,7 +31,7 @@ export const repeatedRequest: AttemptKind = {
 export const declaredRace: AttemptKind = {
   isFor: (attempt) => scheduleOf(attempt) !== undefined,
   async visit({ instance, sameStart }, attempt) {
-    const raced = await visitInRace(instance, attempt.learned, scheduleOf(attempt) as Schedule);
+    const raced = await visitInRace(instance, attempt.learned, scheduleOf(attempt) as Schedule, attempt);
     return sameStart.obstacle === undefined ? raced : unrestored(raced);
   },
   isReadBack: false,

@@ -1,5 +1,6 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
+import { clients } from '../../../../../nemesis/index.ts';
 import { learningCalmMs } from '../../../../run/index.ts';
 import {
   type Answers,
@@ -51,6 +52,11 @@ interface OrderRun {
 
 /** A check that looks at everything has failed, and would fail in all later trials. */
 export class CheckBrokenForGood extends Unrepeatable {}
+
+/**
+ * A request that is sent twice changes nothing that is compared, or is a webhook with no steady place in the journey.
+ */
+export class NoRace extends Unrepeatable {}
 
 export class RaceLearner {
   readonly #context: AttemptContext;
@@ -155,10 +161,16 @@ export class RaceLearner {
     const nobody: Order = { told: [null, null], effects: masks.effectsOf(alone[0]?.before ?? []) };
     const all = [...own, ...(isSentTwice(race) ? mirrored : []), nobody];
     const hasCheck = [...serial.flat(), ...alone].every(({ holds }) => holds);
-    if (own.every(({ effects }) => areSameState(effects, nobody.effects)))
-      throw this.#refusal(`its serial runs change nothing: ${toldInWords(all[0]?.told)}`, isRepeat);
+    if (own.every(({ effects }) => areSameState(effects, nobody.effects))) {
+      const text = `its serial runs change nothing: ${toldInWords(all[0]?.told)}`;
+      const isAsEver = isRepeat && all[0]?.told[0]?.[0]?.status === race.repeated?.record?.status;
+      throw isAsEver ? new NoRace(text) : this.#refusal(text, isRepeat);
+    }
     const [setUp = '', other] = new Set([...serial.flat(), ...alone].map(({ visit }) => answerOf(visit.steps)));
-    if (isRepeat && other !== undefined) throw this.#refusal('it comes at another step of the journey each time', true);
+    if (isRepeat && other !== undefined) {
+      const text = 'it comes at another step of the journey each time';
+      throw race.repeated?.from === clients ? new Unrepeatable(text) : new NoRace(text);
+    }
     // A restore sets counters back, and what a double click numbers twice is doubled anyway.
     const numbered = numberedIn(race.second?.by === 'another customer' ? changesOf(serial.flat()) : []);
     return { orders: { all, masks, varying, numbered, setUp, hasCheck }, serial };
@@ -222,7 +234,7 @@ export class RaceLearner {
     const look = async (): Promise<void> => {
       if (schedule.order.length === 1) before = await changeLog.read();
     };
-    const { visit, played, missed } = await visitInRace(instance, learned, schedule, look);
+    const { visit, played, missed } = await visitInRace(instance, learned, schedule, { atStart: look });
     const isWhole = !isRepeat && schedule.order.length === 2;
     const busy = isWhole ? undefined : await instance.settle();
     const problem = isWhole

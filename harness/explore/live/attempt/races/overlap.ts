@@ -11,17 +11,32 @@ import type { Instance } from '../../system/index.ts';
 import type { Injected } from '../inject.ts';
 import { Story } from './story.ts';
 
-export async function visitWithOverlap(instance: Instance, learned: Learned, overlap: Overlap): Promise<Injected> {
+/** A poll may wait for a lock of the worker that is held. Or the store is only slow, and it would find the job done. */
+const pollAnswerMs = 750;
+
+export async function visitWithOverlap(
+  instance: Instance,
+  learned: Learned,
+  overlap: Overlap,
+  isPatient: boolean,
+): Promise<Injected> {
   const { plane, settler, clock, signal } = instance.system;
   const { background } = settler.activity;
   const { held, nth, awaited, counts, actors, withinMs = delayMs } = overlap;
   const signature = background.signatureOf(awaited);
+  const isPoll = (request: RequestView): boolean => counts === 'poll' && background.signatureOf(request) === signature;
+  const comesWithinMs = Math.min(delayMs, withinMs + raceMs.silence(0));
+  const hasReplica = instance.nodesOf(held.from) > 1;
+  // What was learned as the period of replicas may be only the gap between their timers.
+  const companyMs = isPatient && hasReplica ? delayMs : comesWithinMs;
+  const gatherMs = counts === 'poll' && (isPatient || hasReplica) ? companyMs : 0;
   const story = new Story(actors, instance);
   const release = deferred();
   const now = {
     alike: 0,
     hasCome: false,
     hasEnded: false,
+    hasGivenUp: false,
     activeAt: 0,
     hit: undefined as RequestView | undefined,
     releasedAt: Number.POSITIVE_INFINITY,
@@ -33,6 +48,7 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
     return isAlike && ++now.alike === nth;
   };
   const note = (record: TrafficRecord): void => {
+    now.hasGivenUp ||= record.receivedAt === now.hit?.receivedAt && record.outcome !== 'completed';
     const isFruitful =
       background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
     if (
@@ -53,7 +69,7 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
     plane.addRule({
       id: 'overlap',
       decide(request) {
-        if (now.hit !== undefined && counts === 'poll' && !now.hasCome && background.signatureOf(request) === signature)
+        if (now.hit !== undefined && !now.hasCome && isPoll(request))
           Object.assign(now, { hasCome: true, activeAt: clock.now() });
         if (!isHeld(request)) {
           const { from, to } = instance.seams.seamOf(request) ?? {};
@@ -63,7 +79,9 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
           return undefined;
         }
         Object.assign(now, { hit: request, activeAt: clock.now() });
-        instance.polls.isSuspended = true;
+        // The other worker's poll may be waiting for its turn already.
+        now.hasCome ||= plane.inFlight().some(isPoll);
+        instance.polls.suspend();
         story.waits(0);
         return { label: 'held', does: 'hold', until: release.promise };
       },
@@ -72,24 +90,25 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
   const hold = async (): Promise<void> => {
     const isWaiting = (): boolean => now.hit === undefined;
     await settler.waitWhile(() => isWaiting() && !now.hasEnded, Number.POSITIVE_INFINITY, signal);
-    await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(held.atMs), learned.pauseMs), signal);
+    await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(held.atMs), learned.pauseMs) + gatherMs, signal);
     if (now.hit === undefined) return;
     if (counts === 'work again') disconnect(instance, now.hit.edge.from, instance.roleOf(awaited.to));
     const { gapMs } = traceIn(learned.seams, awaited.endedAt, learned.seams.at(-1)?.record?.endedAt ?? 0);
     const since = (at: number): number => msOf(clock.now() - at);
     const hitAt = now.hit.receivedAt;
-    while (!now.hasCome && since(hitAt) < Math.min(delayMs, withinMs + raceMs.silence(0)))
-      await clock.sleep(pollMs, signal);
-    while (now.hasCome && since(now.activeAt) < raceMs.silence(gapMs) && since(hitAt) < delayMs)
+    while (!now.hasCome && since(hitAt) < comesWithinMs) await clock.sleep(pollMs, signal);
+    const silenceMs = (): number => Math.max(raceMs.silence(gapMs), plane.inFlight().some(isPoll) ? pollAnswerMs : 0);
+    while (now.hasCome && since(now.activeAt) < silenceMs() && since(hitAt) < delayMs)
       await clock.sleep(pollMs, signal);
   };
   const letGo = (): void => {
     now.releasedAt = clock.now();
-    instance.polls.isSuspended = false;
+    instance.polls.resume();
     story.goesOn(0);
     release.resolve();
   };
   instance.seams.begin();
+  if (gatherMs > 0) instance.polls.gather(signature, gatherMs);
   try {
     const visiting = instance
       .visit(learned.name, { retries: false })
@@ -106,6 +125,8 @@ export async function visitWithOverlap(instance: Instance, learned: Learned, ove
     return {
       visit: { ...visit, mayRetry: false },
       story,
+      ...(now.hasGivenUp && { wasHeldTooLong: true }),
+      ...(counts === 'poll' && (!hasMet || now.hasGivenUp) && { silentMs: comesWithinMs }),
       ...(now.hit === undefined && { missed: `${held.request} did not come` }),
       ...(now.hit !== undefined &&
         !hasMet && {

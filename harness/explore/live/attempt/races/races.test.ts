@@ -13,10 +13,12 @@ const explore = (name: RaceName, isRepaired: boolean, more: Simulation = {}, lat
 describe.each([
   ['signup', 'two winners', 'race POST /orders after api>db SELECT users'],
   ['pay', 'doubled', 'race POST /orders after api>db SELECT payments'],
+  ['second connection', 'doubled', 'race POST /orders after api>db SELECT payments'],
   ['deposit', 'lost update', 'race ann after api>db SELECT accounts'],
   ['seat', 'two winners', 'race ann after api>db SELECT seats'],
   ['job', 'doubled', 'race-workers worker>db UPDATE jobs'],
   ['job in step', 'doubled', 'race-workers worker>db UPDATE jobs'],
+  ['job of replicas', 'doubled', 'race-workers worker>db UPDATE jobs'],
   ['early publish', 'lost', 'race-consumer api>db INSERT orders'],
 ] as const)('the race %s', (name, kind, trial) => {
   it.each([1, 5])('is invalid, with %i ms of latency', async (latencyMs) => {
@@ -88,16 +90,48 @@ describe('a race', () => {
     const { verdict, trials } = await explore('mutex', false);
     expect(verdict).toBe('unknown');
     expect(trials.map(({ status, why }) => `${status}: ${why}`)).toEqual(
-      Array(2).fill(expect.stringMatching(/^not reached: they never overlapped/)),
+      Array(2).fill(expect.stringMatching(/^not reached: they never overlapped.*mutex/)),
     );
   });
 
+  it('is a question, and no mutex, if the second click may only be slow', async () => {
+    const { verdict, questions } = await explore('very slow connection', false);
+    expect([verdict, questions]).toEqual([
+      'unknown',
+      [{ name: 'POST /orders sent twice', text: expect.stringContaining('may only have been slow') }],
+    ]);
+  });
+
+  it('is counted as not made once that question is answered', async () => {
+    const { verdict, summary } = await explore('very slow connection', true, {
+      only: ['race', 'lost-response client'],
+      rulings: { ...rulings, isIgnored: (name) => name === 'POST /orders sent twice' },
+    });
+    expect([verdict, summary]).toEqual(['valid', expect.stringContaining('2 optional trials were not made')]);
+  });
+
+  it('is confirmed although its first repetition takes another course', async () => {
+    let holds = 0;
+    const { verdict, log } = await explore('job', false, {
+      only: ['race-workers'],
+      system: (one) => ({
+        ...one,
+        plane: {
+          ...one.plane,
+          addRule: (rule) => (rule.id === 'overlap' && ++holds === 2 ? () => undefined : one.plane.addRule(rule)),
+        },
+      }),
+    });
+    const repetitions = log.filter((entry) => entry.is === 'attempted' && entry.purpose === 'repetition');
+    expect([verdict, repetitions.length]).toEqual(['invalid', 2]);
+  });
+
   it('is not blamed for what its serial order does later too', async () => {
-    const { verdict, summary, endings, notices } = await explore('late second', false, {
+    const { verdict, summary, endings } = await explore('late second', false, {
       only: ['race', 'lost-request api>db SELECT orders'],
     });
-    expect([verdict, endings], summary).toEqual(['valid', []]);
-    expect(notices).toContainEqual(expect.stringContaining("can't be judged: also one after the other"));
+    expect([verdict, endings], summary).toEqual(['unknown', []]);
+    expect(summary).toContain("can't be judged: also one after the other");
   });
 
   it('for a seeded item is refused where the stores are not ours, which stay as they are', async () => {

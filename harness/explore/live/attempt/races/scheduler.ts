@@ -14,7 +14,15 @@ import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { requestName, type ToldStep } from '../../../../load/index.ts';
 import { raceMs } from '../../../../run/index.ts';
-import { type Answers, keyOf, otherSide, type Point, type Schedule, type Side } from '../../../logic/index.ts';
+import {
+  type Answers,
+  hasFailed,
+  keyOf,
+  otherSide,
+  type Point,
+  type Schedule,
+  type Side,
+} from '../../../logic/index.ts';
 import type { Instance } from '../../system/index.ts';
 import { Story } from './story.ts';
 
@@ -29,10 +37,18 @@ export interface Played {
   readonly missed?: string;
   /** The second actor did nothing while the first was held. */
   readonly isApart: boolean;
+  /** See `Injected`. */
+  readonly silentMs?: number;
+  /** The first timed out in a patient hold, when the second had been kept out for so long. */
+  readonly timedOutAfterMs?: number;
 }
+
+type Course = Pick<Played, 'missed' | 'isApart' | 'timedOutAfterMs'>;
 
 /** Two that wait for each other, or spin, are let go after so many turns. */
 const turnsMax = 8;
+/** The only block that a store attests. The others are guesses. */
+const atLock = 'waits for a lock at';
 
 class Actor {
   told: readonly ToldStep[] | undefined;
@@ -54,6 +70,16 @@ class Actor {
   /** The request whose response was held at its point. */
   heldAt: Actor['work'][number] | undefined;
   activeAt = 0;
+  /** When it opened a connection, if it has done nothing since. */
+  connectedAt: number | undefined;
+  /** The silence for which it was taken for blocked, when it should have overtaken the other. */
+  silence: { readonly from: number; to?: number } | undefined;
+
+  markActive(at: number): void {
+    this.activeAt = at;
+    this.connectedAt = undefined;
+    if (this.silence !== undefined) this.silence.to ??= at;
+  }
 
   freeze(): void {
     this.thaw ??= deferred();
@@ -87,12 +113,15 @@ export class Scheduler {
   readonly #transactions = new Map<string, Side>();
   /** The roles that work for the actors. The requests of others, such as a worker, pass freely. */
   readonly #roles: ReadonlySet<string>;
+  readonly #patienceMs: number;
   #running: Side = 0;
   #isFree = false;
   #mayAskStore = false;
   #change = deferred();
 
-  constructor(instance: Instance, schedule: Schedule, acts: readonly [Act, Act]) {
+  /** `patienceMs`: the actor that is to overtake may be silent for at least so long. */
+  constructor(instance: Instance, schedule: Schedule, acts: readonly [Act, Act], patienceMs: number) {
+    this.#patienceMs = patienceMs;
     this.#instance = instance;
     this.#schedule = schedule;
     this.#acts = acts;
@@ -108,22 +137,41 @@ export class Scheduler {
     this.#mayAskStore = points.length > 0 && (await state.hasWaiter?.()) === false;
     const beganAt = clock.now();
     const remove = plane.addRule({ id: 'race', does: 'lose-response', decide: (request) => this.#decide(request) });
-    let course: Pick<Played, 'missed' | 'isApart'> = { isApart: false };
+    const stopWatching = this.#watchConnections();
+    let course: Course = { isApart: false };
     try {
       if (points.length > 0) course = await this.#interleave(first, points);
       else for (const side of order) await this.#inSeries(side, side !== first);
     } finally {
+      stopWatching();
       this.#isFree = true;
       for (const actor of this.#actors) actor.release();
       await Promise.all(this.#actors.flatMap(({ ending }) => ending ?? [])).finally(remove);
     }
     const [a, b] = this.#actors;
+    const { silence, endedAt } = this.#actors[otherSide(first)];
     return {
       ...course,
+      ...(silence && { silentMs: msOf((silence.to ?? endedAt) - silence.from) }),
       told: [a.told ?? null, b.told ?? null],
       first: [beganAt, this.#actors[first].endedAt],
       story: this.#story,
     };
+  }
+
+  /** A fault that chooses no connection still hears of each. */
+  #watchConnections(): () => void {
+    const { system, roleOf } = this.#instance;
+    return system.plane.breakConnections({
+      direction: 'request',
+      afterBytes: 0,
+      oneWay: false,
+      chooses: ({ edge, isNew }) => {
+        if (isNew && this.#roles.has(roleOf(edge.from))) this.#actors[this.#running].connectedAt ??= system.clock.now();
+        return false;
+      },
+      broke: () => undefined,
+    });
   }
 
   async #inSeries(side: Side, isSecond: boolean): Promise<void> {
@@ -132,13 +180,25 @@ export class Scheduler {
     await this.#turn(side);
   }
 
-  async #interleave(first: Side, [point, secondPoint]: readonly Point[]): Promise<Pick<Played, 'missed' | 'isApart'>> {
+  async #interleave(first: Side, [point, secondPoint]: readonly Point[]): Promise<Course> {
     const second = otherSide(first);
     const leader = this.#actors[first];
     const follower = this.#actors[second];
     await this.#turn(first, point);
     const hasMissed = leader.stop !== 'at its point';
-    await this.#turn(second, secondPoint);
+    const { clock, plane } = this.#instance.system;
+    let timedOut: Pick<Played, 'timedOutAfterMs'> | undefined;
+    const noteTimeOut = (): void => {
+      if (this.#patienceMs > 0 && !hasMissed)
+        timedOut ??= { timedOutAfterMs: hasMet(follower, leader) ? 0 : msOf(clock.now() - follower.activeAt) };
+    };
+    void leader.ending?.then(() => hasFailed(leader.told ?? null) && noteTimeOut());
+    const stop = plane.onTraffic(({ receivedAt, outcome }) => {
+      if (receivedAt === leader.heldAt?.request.receivedAt && outcome !== 'completed') noteTimeOut();
+    });
+    const block = await this.#turn(second, secondPoint, this.#patienceMs).finally(stop);
+    if (timedOut !== undefined) return { isApart: true, ...timedOut };
+    if (block !== undefined && !block.startsWith(atLock)) follower.silence = { from: follower.activeAt };
     const isApart = !hasMissed && !hasMet(follower, leader);
     const lacking = hasMissed ? point : follower.stop !== 'at its point' ? secondPoint : undefined;
     let turns = 0;
@@ -152,8 +212,8 @@ export class Scheduler {
     return { isApart, ...(lacking && { missed: `${lacking.key} did not come` }) };
   }
 
-  /** Lets this actor run until it ends, comes to the point, or waits for the other. */
-  async #turn(side: Side, point?: Point): Promise<void> {
+  /** Lets this actor run until it ends, comes to the point, or waits for the other. Resolves with how it waits. */
+  async #turn(side: Side, point?: Point, patienceMs = 0): Promise<string | undefined> {
     const { clock, signal } = this.#instance.system;
     const actor = this.#actors[side];
     const other = this.#actors[otherSide(side)];
@@ -165,15 +225,16 @@ export class Scheduler {
     actor.release();
     actor.ending ??= this.#start(side);
     while (actor.told === undefined && actor.stop === undefined) {
-      const block = other.thaw === undefined ? undefined : await this.#blockOf(side, beganAt);
+      const block = other.thaw === undefined ? undefined : await this.#blockOf(side, beganAt, patienceMs);
       if (block !== undefined && actor.told === undefined && actor.stop === undefined) {
         actor.freeze();
         this.#story.waits(side, block);
-        return;
+        return block;
       }
       await Promise.race([this.#change.promise, clock.sleep(raceMs.look)]);
       signal.throwIfAborted();
     }
+    return undefined;
   }
 
   async #start(side: Side): Promise<void> {
@@ -191,12 +252,12 @@ export class Scheduler {
   }
 
   /** Completes "it …". `undefined`: it may still be at work. */
-  async #blockOf(side: Side, turnBeganAt: number): Promise<string | undefined> {
+  async #blockOf(side: Side, turnBeganAt: number, patienceMs: number): Promise<string | undefined> {
     const { clock, state } = this.#instance.system;
     const actor = this.#actors[side];
     const other = this.#actors[otherSide(side)];
     const { gapMs, durationMs } = this.#schedule.race.traces[side];
-    if (msOf(clock.now() - turnBeganAt) > raceMs.turn(durationMs)) return 'takes too long';
+    if (msOf(clock.now() - turnBeganAt) > raceMs.turn(durationMs) + patienceMs) return 'takes too long';
     const [open] = actor.open;
     const { activeAt } = actor;
     const waiting = open === undefined ? 'waits inside the service' : `waits at ${this.#story.nameOf(open)}`;
@@ -204,10 +265,11 @@ export class Scheduler {
     // The store doesn't say who waits, so its word counts only while the other actor has no request there.
     if (this.#mayAskStore && isAtSql && other.open.size === 0 && msOf(clock.now() - activeAt) >= raceMs.look) {
       const hasWaiter = await state.hasWaiter?.();
-      if (hasWaiter === true && actor.activeAt === activeAt) return `waits for a lock at ${this.#story.nameOf(open)}`;
+      if (hasWaiter === true && actor.activeAt === activeAt) return `${atLock} ${this.#story.nameOf(open)}`;
       if (hasWaiter === false && open.protocol === 'postgres') return undefined;
     }
-    return msOf(clock.now() - actor.activeAt) > raceMs.silence(gapMs) ? waiting : undefined;
+    if (actor.connectedAt !== undefined && msOf(clock.now() - actor.connectedAt) < raceMs.handshake) return undefined;
+    return msOf(clock.now() - actor.activeAt) > Math.max(patienceMs, raceMs.silence(gapMs)) ? waiting : undefined;
   }
 
   #ownerOf(request: RequestView): Side | undefined {
@@ -236,7 +298,7 @@ export class Scheduler {
       count(actor.inTurn, key) > usual + 1 &&
       request.purpose === 'work' &&
       this.#actors[otherSide(side)].thaw !== undefined;
-    actor.activeAt = system.clock.now();
+    actor.markActive(system.clock.now());
     if (request.purpose === 'work') actor.work.push({ key, request });
     if (request.isOneWay === true) return void this.#story.did(side, request);
     const mayStop = (): boolean =>
@@ -251,7 +313,7 @@ export class Scheduler {
     } else actor.open.add(request);
     const choose = (seen: SeenResponse | undefined): Promise<Choice> | undefined => {
       actor.open.delete(request);
-      actor.activeAt = system.clock.now();
+      actor.markActive(system.clock.now());
       // A lock is released before the response to its COMMIT comes, so a frozen actor's row waits with its response.
       if (actor.thaw === undefined) this.#story.did(side, request, seen);
       else void actor.thaw.promise.then(() => this.#story.did(side, request, seen));

@@ -3,7 +3,7 @@
 import type { Deliver, Delivered, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { saidIn, type ToldStep } from '../../../../load/index.ts';
-import { requestWaitMs } from '../../../../run/index.ts';
+import { raceMs, requestWaitMs } from '../../../../run/index.ts';
 import { type Race, type Schedule, type SeenSeam, seamName } from '../../../logic/index.ts';
 import type { Learned } from '../../learn/index.ts';
 import { toldBy } from '../../sources/index.ts';
@@ -16,22 +16,30 @@ export interface Raced extends Injected {
   readonly played?: Played;
 }
 
-const neverOverlapped =
+const waitsForOther =
   'they never overlapped, since one waited for the other inside a service, as with a mutex, one thread or one connection';
+export const apartForNoReason = 'they never overlapped, and the second may only have been slow';
 
-/** `atStart` is awaited between the set-up and the race. */
+interface Manner {
+  /** Is awaited between the set-up and the race. */
+  readonly atStart?: () => Promise<unknown>;
+  /** See `Attempt`. */
+  readonly silentMs?: number | undefined;
+}
+
 export async function visitInRace(
   instance: Instance,
   { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
   schedule: Schedule,
-  atStart?: () => Promise<unknown>,
+  { atStart, silentMs }: Manner,
 ): Promise<Raced> {
+  const patienceMs = silentMs === undefined ? 0 : raceMs.patience(silentMs);
   const { repeated, second } = schedule.race;
   let playing: Promise<Played> | undefined;
   const play = async (acts: readonly [Act, Act]): Promise<Played> => {
     await untilCalm(instance);
     await atStart?.();
-    return new Scheduler(instance, schedule, acts).play();
+    return new Scheduler(instance, schedule, acts, patienceMs).play();
   };
   const isFaultFree = schedule.points.length === 0;
   instance.seams.begin();
@@ -44,13 +52,19 @@ export async function visitInRace(
         });
   const played = await playing;
   instance.system.settler.activity.markChanged();
+  const keptOutMs = played?.timedOutAfterMs ?? patienceMs;
+  // A slow actor takes the same time in each try. If its silence grows with the other's hold, it waits for that one.
+  const whyApart = silentMs !== undefined && keptOutMs > 1.2 * silentMs ? waitsForOther : apartForNoReason;
+  // What a time-out leaves is for other trials to judge.
+  const astray = played?.timedOutAfterMs === undefined ? played?.missed : whyApart;
   const missed =
-    played === undefined ? `the journey did not come as far as ${repeated?.request ?? 'its race'}` : played.missed;
+    played === undefined ? `the journey did not come as far as ${repeated?.request ?? 'its race'}` : astray;
   return {
     visit: { ...visit, mayRetry: false },
     ...(played && { played, story: played.story }),
     ...(missed !== undefined && { missed }),
-    ...(played?.isApart && { apart: neverOverlapped }),
+    ...(played?.isApart && { apart: whyApart }),
+    ...(played?.silentMs !== undefined && { silentMs: played.silentMs }),
   };
 }
 

@@ -124,7 +124,7 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
     // A proxy that the environment names would take the requests to loopback elsewhere.
     variables: { ...command.variables, SEAMPROOF_ID: id, SEAMPROOF_URL: url, no_proxy: '*', NO_PROXY: '*' },
     signal: run.signal,
-    deadlineMs: pace.deadlineMs,
+    deadlineMs: isFaultFree ? pace.faultFreeDeadlineMs : pace.deadlineMs,
     elapsedMs: () => watch.ownMs,
     mayBeEnded: () => !isFaultFree && pace.onlyWaits(watch),
   });

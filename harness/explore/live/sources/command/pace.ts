@@ -37,6 +37,11 @@ export class Pace {
     return this.#statedMs ?? (this.#runs === 0 ? firstDeadlineMs : Math.round(learnedMs / 1000) * 1000);
   }
 
+  /** No fault can make such a run hang, and the machine may be busier than in the last one. */
+  get faultFreeDeadlineMs(): number {
+    return this.#statedMs ?? Math.max(this.deadlineMs, this.passes ? firstDeadlineMs : 0);
+  }
+
   /** Whether it passes without faults. */
   get passes(): boolean {
     return this.#usual !== undefined;
