@@ -55,7 +55,7 @@ export interface Visit {
   readonly notice?: string;
   /**
    * Its command waits before its clean-up. This lets it go on, and resolves with the visit as it is once the command
-   * has ended. `isAsExpected`: the state was, so a failure after a long wait is only the test's own time-out.
+   * has ended. `isAsExpected`: the state was, so a time-out of the test after a long wait is no finding.
    */
   cleanUp?(isAsExpected: boolean): Promise<Visit>;
   /** Is called once the work of a visit without faults is done. */

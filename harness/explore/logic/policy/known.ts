@@ -11,6 +11,7 @@ import {
   verdictOfEnding,
   wouldBeInvalid,
 } from '../../../../core/evidence/exploration.ts';
+import { withoutPart } from '../model/index.ts';
 import { columnsIn, movesMoney, tablesIn } from './known-columns.ts';
 
 interface Entry {
@@ -60,7 +61,7 @@ export class KnownEndings {
     const hasRequest = (entry: Entry): boolean =>
       entry.trials.map(requestOf).includes(requestOf(trial)) ||
       // Version 0.2.0 did not record the further requests that led to a known ending.
-      (entry.columns === undefined && entry.trials.map(journeyOf).includes(ending.journey));
+      (entry.columns === undefined && entry.trials.map(journeyOf).includes(withoutPart(ending.journey)));
     const fitting = this.#entries
       .filter(({ kind }) => kind === ending.kind || !isHarm)
       .filter(columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest);

@@ -15,7 +15,9 @@ export const onlyStores =
 export function questionOnStores(name: string, { surveyed }: Gate): Question | undefined {
   const requests = surveyed.map(({ request }) => request);
   const callsService = requests.some((one) => !isToStore(one) && !backendProtocols.includes(one.protocol ?? ''));
-  if (callsService || !requests.some(isToStore)) return undefined;
+  // No customer sends mail by SMTP. The test's requests may then only read the mailbox.
+  const sendsMail = requests.some(({ protocol }) => protocol === 'smtp');
+  if ((callsService && !sendsMail) || !requests.some(isToStore)) return undefined;
   const key = `only-stores-of-${name}`;
   return { name: key, text: `${name} ${onlyStores}; if it only hands jobs to a worker, ignore ${key}` };
 }
