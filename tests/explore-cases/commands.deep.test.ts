@@ -1,6 +1,7 @@
 /** A command as the journey, and no target. The service charges twice if a response of Redis is lost. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { hasPythonModule } from '../test-support/needs.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { explore, type Flags, type Project, patient, projectOf, type Report } from './support/project.ts';
 import { expectFinding, expectVerdict, questionsIn } from './support/verdicts.ts';
@@ -53,6 +54,28 @@ describe.runIf(canRun)('a suite that goes on after a failed test', patient, () =
 
   it('still finds the bug in its second test', async () => {
     expectSecondCharge(await suite('lost-response api>cache INCRBY'));
+  });
+});
+
+describe.runIf(canRun)('what statuses alone would hide', patient, () => {
+  const withTest = (command: string, trial: string) => explore('answers', { horizon: '1s', only: [trial], command });
+
+  it.each([
+    ['refusal', 'lost-response api>cache', /success=false.*has left cache\/seat/],
+    ['assertion', 'lost-response api>cache', /the test failed: .*expected 1 point/],
+    ['shipping', 'lost-request api>cache SET cart', /cache\/cart/],
+  ])('is to review: %s', async (test, trial, summary) => {
+    const { verdict, exploration } = await withTest(`sh tests.sh ${test}`, trial);
+    expect([verdict, exploration.endings]).toMatchObject(['unknown', [{ summary: expect.stringMatching(summary) }]]);
+  });
+
+  it.runIf(hasPythonModule('pytest')).each([
+    ['build on each other are one journey', 'test_broken', 'valid', ['test_steps']],
+    ['fail together too stay apart', 'test_order', 'unknown', ['test_cart', 'test_broken']],
+  ])('tests that %s', async (_, leftOut, expected, names) => {
+    const command = `python3 -B -m pytest test_steps.py --deselect test_steps.py::${leftOut}`;
+    const { verdict, exploration } = await withTest(command, 'lost-response api>cache SET order');
+    expect([verdict, exploration.journeys.map(({ name }) => name)]).toEqual([expected, names]);
   });
 });
 

@@ -6,7 +6,7 @@ import { breaksPromise, ignoreKeyOf } from '../../../../core/evidence/exploratio
 import { type Effect, type Form, type IsLeftOut, isAmong, isNewRecord, leavingOut } from '../model/index.ts';
 import { countsTries, holdsRetries, type Rulings, suspectsIn } from '../policy/index.ts';
 import { assessRace } from './assess-race.ts';
-import { hasUsualStatuses, readBodies } from './bodies.ts';
+import { hasUsualStatuses, readBodies, withRefusedEffects } from './bodies.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
 import { compensationIn } from './compensation.ts';
 import { danglingIn } from './dangling.ts';
@@ -88,7 +88,13 @@ export class Oracle {
     const hasRetryRow = mayRetry && whole.differences.extra.some(isNewRecord);
     // After a refund, a read is right to show the state before the purchase.
     const isTakenBack = oddReads.length > 0 && compensationIn(facts).some(({ kind }) => kind === 'call');
-    const raised = raisedBy(oddReads, judged, judgeWith([], judged), hasRetryRow || isTakenBack, judgeWith);
+    const raised = raisedBy(
+      oddReads,
+      judged,
+      judgeWith([], withRefusedEffects(judged)),
+      hasRetryRow || isTakenBack,
+      judgeWith,
+    );
     // They come last, because a read that differs says more than the test that has failed on it.
     const objected =
       raised === undefined ? objections && judge({ ...facts, objections }, this.#rulings.isOverruled) : undefined;

@@ -32,6 +32,12 @@ describe('a response with the usual status', () => {
     ['asks for patience', answer('state=pending', 'id=*'), ['review', undefined, 'doubled']],
   ])('that %s is judged with no, one and two charges', (_, steps, kinds) => expect(kindsOf(steps)).toEqual(kinds));
 
+  it('may be accepted as a true refusal, which accepts none that has charged', () => {
+    const entry = 'accept: [{ told: another answer, because: nothing has happened }]';
+    const rulings = [{}, once].map((state) => findingOf(answer('success=false'), state, {}, entry)?.ruling?.is);
+    expect(rulings).toEqual(['accepted', undefined]);
+  });
+
   it('is another answer if it reports a failure, but an entry about its status still holds', () => {
     const entry = 'accept: [{ told: success, without: [charges], because: the body says so }]';
     expect(findingOf(answer('error=no'), {})?.told).toBe('another answer');

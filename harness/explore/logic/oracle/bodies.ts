@@ -3,8 +3,9 @@
  * left out, because one that differs is a symptom of a lost write, and must not excuse it.
  */
 import type { ToldStep } from '../../../load/index.ts';
-import { stepInWords, withoutPolls } from '../model/index.ts';
+import { linesOf, minus, stepInWords, withoutPolls } from '../model/index.ts';
 import { reportsDelay, reportsFailure, reportsSuccess } from '../policy/index.ts';
+import type { Comparison } from './compare.ts';
 
 const shownMax = 3;
 const varies = '?';
@@ -81,6 +82,21 @@ export function readBodies(given: readonly ToldStep[], usual: readonly ToldStep[
     return { ...step, said: said || other.words };
   });
   return { steps, otherBody };
+}
+
+/**
+ * Shows the effects of a step whose body has reported a failure as extra rows. Otherwise a true refusal and one that
+ * has charged the customer would be one ending, and to accept the first would accept the second.
+ */
+export function withRefusedEffects(comparison: Comparison): Comparison {
+  const { compared, differences } = comparison;
+  const { oddStep, sinceOddStep, effects, missing, extra } = differences;
+  const isRefused = fieldsOf(oddStep).some(reportsFailure) && oddStep?.result?.includes('=') === true;
+  if (!isRefused || missing.length + extra.length > 0) return comparison;
+  return {
+    compared: { ...compared, same: linesOf(minus(effects, sinceOddStep)), with: linesOf(sinceOddStep) },
+    differences: { ...differences, extra: sinceOddStep, unfamiliar: sinceOddStep },
+  };
 }
 
 /** As far as the customer has come, and each at the first attempt. */
