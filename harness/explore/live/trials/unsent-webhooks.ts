@@ -19,7 +19,7 @@ export function questionsOnWebhooks(
   return (instance.system.awaitedWebhooks ?? []).flatMap(({ standIn, sign, advice }) => {
     const name = `webhooks:${standIn}`;
     const isOneWay = seams.some(({ to }) => to === standIn) && !seams.some(({ from }) => from === standIn);
-    const text = `${sign}, but ${standIn} has sent no webhooks, so their handler is not tried; ${advice}, or ignore ${name}`;
+    const text = `${standIn} has sent no webhooks although ${sign}, so their handler is not tried; ${advice}, or ignore ${name}`;
     return isOneWay && !rulings.isIgnored(name) ? { name, text } : [];
   });
 }
