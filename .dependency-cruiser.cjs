@@ -160,7 +160,7 @@ module.exports = {
       from: { path: '^harness/explore/logic/', pathNot: aTest },
       to: { path: '^harness/(explore/live|run)/' },
     },
-    ...layered('harness/explore/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'verdict']),
+    ...layered('harness/explore/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight', 'verdict']),
     ...layered('harness/explore/live', ['sources', 'system', 'learn', 'record', 'attempt', 'trials']),
     {
       name: 'no-cycles',

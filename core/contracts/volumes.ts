@@ -25,6 +25,8 @@ export interface ListedFile {
   /** From the root of the volume. */
   readonly path: string;
   readonly size: number;
+  /** A database rewrites its file at the same size. */
+  readonly changedMs: number;
   /** It was written to after it was first seen. */
   readonly isRewritten: boolean;
 }

@@ -198,6 +198,8 @@ export interface ExploredJourney {
   readonly effects: readonly string[];
   /** Those that it has only in passing, such as a job that is running. */
   readonly passing?: readonly string[];
+  /** Of how many of its writes the loss and the repetition would be noticed. Older runs don't say. */
+  readonly sight?: { readonly writes: number; readonly seen: number };
   /** What its endings are compared with: a `Baseline` of the explorer. */
   readonly reference?: object;
 }

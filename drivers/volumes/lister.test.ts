@@ -30,7 +30,7 @@ test('lists what has been written since the first listing, also in folders that 
       mkdirSync(path.join(root, 'tick'));
       return lister.list().files;
     })
-    .toEqual([
+    .toMatchObject([
       { path: 'app.db', size: 4, isRewritten: true },
       { path: 'uploads/new.txt', size: 3, isRewritten: false },
     ]);

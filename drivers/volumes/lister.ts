@@ -28,7 +28,6 @@ interface Folder {
 }
 
 interface File extends ListedFile {
-  readonly changedMs: number;
   /** It is as the first listing found it. */
   readonly isOriginal: boolean;
   readonly isOfSqlite: boolean;
@@ -78,7 +77,7 @@ export class Lister {
     const others = changed.filter(({ path }) => !databases.includes(mainFileOf(path)));
     return {
       skipped,
-      files: others.map(({ path, size, isRewritten }) => ({ path, size, isRewritten })),
+      files: others.map(({ path, size, changedMs, isRewritten }) => ({ path, size, changedMs, isRewritten })),
       ...(databases.length > 0 && { databases }),
     };
   }
@@ -103,7 +102,7 @@ export class Lister {
 
   #fileAt(place: string, nowMs: number, hasTurn: boolean): File | undefined {
     const known = this.#files.get(place);
-    if (known !== undefined && !hasTurn && nowMs - known.changedMs > recentMs) return known;
+    if (known?.isRewritten === false && !hasTurn && nowMs - known.changedMs > recentMs) return known;
     const stats = statsOf(`${this.#root}/${place}`);
     if (stats === undefined) return undefined;
     const { size, ctimeMs: changedMs } = stats;

@@ -66,7 +66,7 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
   const isPart = shards !== undefined && shards.made.length < shards.of;
   return {
     headline: worst === undefined ? headlineWithoutEnding : headlineOf(worst),
-    figures: figuresOf(exploration, endings, run.durationMs),
+    figures: figuresOf(exploration, endings, run.durationMs) + sightOf(exploration),
     endings,
     worst,
     cells,
@@ -114,6 +114,11 @@ function crashesOf({ crashes = [], trials }: Exploration): ExplorationView['cras
 /** What is not proven must not read like a fact. */
 function headlineOf(ending: ShownEnding): string {
   return ending.verdict === 'invalid' ? sentenceOf(ending) : `${upperFirst(ending.label)}: ${sentenceOf(ending)}`;
+}
+
+function sightOf({ journeys }: Exploration): string {
+  const total = (of: 'writes' | 'seen'): number => journeys.reduce((sum, { sight }) => sum + (sight?.[of] ?? 0), 0);
+  return total('writes') === 0 ? '' : ` Sees ${formatCount(total('seen'))} of ${plural(total('writes'), 'write')}.`;
 }
 
 function figuresOf({ trials }: Exploration, endings: readonly ShownEnding[], durationMs: number): string {

@@ -6,6 +6,7 @@ import { endingsPage } from './endings.ts';
 import { faultsPage } from './faults.ts';
 import { checkersPage, modelsPage, workloadsPage } from './judging.ts';
 import { generatedMark } from './markdown.ts';
+import { sightPage } from './sight.ts';
 
 const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   commands: commandsPage,
@@ -13,6 +14,7 @@ const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   workloads: workloadsPage,
   checkers: checkersPage,
   endings: endingsPage,
+  sight: sightPage,
   models: modelsPage,
   'exit-codes': exitCodesPage,
   api: apiPage,

@@ -6,7 +6,8 @@
  * 3. `effects/`: from the changes of stores and the calls of stand-ins to masked effects.
  * 4. `plan/`: seams, failures and races, and which trials are made in which order.
  * 5. `oracle/`: the allowed endings, and the rules that name a difference from them.
- * 6. `verdict/`: the log of observations, what is due by it, and what it has found.
+ * 6. `sight/`: whether the oracle would notice if a write were lost, or made twice.
+ * 7. `verdict/`: the log of observations, what is due by it, and what it has found.
  */
 
 export * from './effects/index.ts';
@@ -14,4 +15,5 @@ export * from './model/index.ts';
 export * from './oracle/index.ts';
 export * from './plan/index.ts';
 export * from './policy/index.ts';
+export * from './sight/index.ts';
 export * from './verdict/index.ts';

@@ -92,5 +92,7 @@ async function obstacleTo(volume: Volume): Promise<string | undefined> {
 const tableOf = ({ table, nodes }: NamedVolume, { files }: Listing): Table => ({
   name: table,
   kind: 'file',
-  rows: new Map(files.map(({ path, size }) => [`${nodes[0]}/${path}`, { path, size }])),
+  rows: new Map(
+    files.map(({ path, size, changedMs }) => [`${nodes[0]}/${path}`, { path, size, changed: `at ${changedMs}` }]),
+  ),
 });

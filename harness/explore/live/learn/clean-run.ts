@@ -3,7 +3,15 @@
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { ToldStep } from '../../../load/index.ts';
 import { isBrokenStep, learningCalmMs } from '../../../run/index.ts';
-import { type Change, type Masks, repeatsRead, type SeenSeam, stepInWords, withNames } from '../../logic/index.ts';
+import {
+  type Change,
+  type Masks,
+  type Rulings,
+  repeatsRead,
+  type SeenSeam,
+  stepInWords,
+  withNames,
+} from '../../logic/index.ts';
 import type { Reads, Visit } from '../sources/index.ts';
 import { type ChangeLog, type Instance, Unrepeatable } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
@@ -13,6 +21,7 @@ export interface LearningContext {
   readonly instance: Instance;
   readonly changeLog: ChangeLog<unknown>;
   readonly masks: Masks;
+  readonly rulings: Rulings;
   /** Gets each visit, as soon as that has ended. */
   onVisit?(visit: Visit, mode: RunMode): void;
 }
@@ -34,7 +43,11 @@ export interface CleanRun {
   readonly earlier: readonly (readonly Change[])[];
   readonly readsBefore: readonly (Reads | undefined)[];
   /** After each write, if it was traced. */
-  readonly path: readonly { readonly changes: readonly Change[]; readonly isOfOneTransaction: boolean }[];
+  readonly path: readonly {
+    readonly changes: readonly Change[];
+    readonly isOfOneTransaction: boolean;
+    readonly step: number;
+  }[];
 }
 
 /** Is awaited before the step with this position, once the system is quiet. `changes`: of the run so far. */
@@ -109,7 +122,8 @@ async function runUntilCleanUp(
   let sqliteVersion = sqlite?.version();
   const look = async (isAloneOnLinks: boolean): Promise<void> => {
     const changes = await changeLog.read();
-    path.push({ changes, isOfOneTransaction: isAloneOnLinks && sqlite?.version() === sqliteVersion });
+    const step = earlier.length - 1;
+    path.push({ changes, step, isOfOneTransaction: isAloneOnLinks && sqlite?.version() === sqliteVersion });
     sqliteVersion = sqlite?.version();
   };
   const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, changeLog, look) : undefined;

@@ -15,6 +15,7 @@ import {
   type Race,
   type RequestNames,
   type SeenSeam,
+  type Sight,
   seamName,
   steadySteps,
   stepInWords,
@@ -27,6 +28,7 @@ import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
+import { sightOf } from './sight.ts';
 import { doubtTurns } from './turns.ts';
 import type { ReadsLesson } from './usual-reads.ts';
 import { type FaultFreeRuns, questionsAbout, toldIn, whyOdd, whyUnrepeatable } from './variation.ts';
@@ -47,6 +49,7 @@ export interface Learned extends Baseline {
   /** How long a run takes until the system is quiet. */
   readonly runMs: number;
   readonly reads?: LearnedReads | undefined;
+  readonly sight?: Sight;
   /** Of its `t.race`. Such a journey gets no other trials. */
   readonly race?: Race;
 }
@@ -136,7 +139,11 @@ export async function learn(context: LearningContext, names: readonly string[]):
   if (steady.length + racing.size === 0)
     throw new Unrepeatable(doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
-  const journeys = steady.map((runs) => learnedFrom(runs, masks));
+  const journeys = steady.map((runs): Learned => {
+    const learned = learnedFrom(runs, masks);
+    return { ...learned, sight: sightOf(context, learned, [...runs.paced, ...runs.plain]) };
+  });
+  questions.push(...journeys.flatMap(({ sight }) => sight?.questions ?? []));
   const ofJourneys = steady.map(({ plain, lateness }, at): Lesson => {
     const { reads, ...learned } = journeys[at] as Learned;
     const ofReads = reads && { ...reads, usual: reads.usual.lesson };

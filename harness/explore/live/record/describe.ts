@@ -4,7 +4,7 @@ import { briefly, distinct, formsOn, isAmong, linesOf, type SeenSeam, storeBasel
 import type { Learned } from '../learn/index.ts';
 import { contextOf } from './seam-context.ts';
 
-export function journeyOf({ name, seams, steps, states, path }: Learned): ExploredJourney {
+export function journeyOf({ name, seams, steps, states, path, sight }: Learned): ExploredJourney {
   const final = states.at(-1) ?? [];
   const passing = distinct(formsOn(path)).filter((form) => !isAmong(form, final));
   const transactions = seams.map(({ record }) => record?.transaction);
@@ -20,6 +20,7 @@ export function journeyOf({ name, seams, steps, states, path }: Learned): Explor
     })),
     effects: linesOf(final),
     passing: [...new Set(passing.flatMap((form) => briefly([form], final)))],
+    ...(sight && { sight: { writes: sight.writes, seen: sight.seen } }),
     reference: storeBaseline({ steps, states, path }),
   };
 }

@@ -88,6 +88,10 @@ export class ChangeLog<Owner> {
     return this.#latest.unread;
   }
 
+  get latest(): Snapshot {
+    return this.#latest;
+  }
+
   /** Everything since the last `close`. */
   async read(ids: Visit['ids'] = new Map()): Promise<readonly Change[]> {
     for (let left = rereads; ; left -= 1) {

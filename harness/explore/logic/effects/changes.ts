@@ -21,8 +21,9 @@ import { hasSlid, offsetOf, type Period, stepBetween, timeOf } from './offsets.t
 import { byColumn, type RowDifference, type Values } from './row-difference.ts';
 
 const depthMax = 4;
-const fresh =
-  /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|s0[\da-f]{14}|[\da-f]{24,}|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/gi;
+const freshId = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|s0[\da-f]{14}|[\da-f]{24,}/gi;
+const isoTime = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/;
+const fresh = new RegExp(`${freshId.source}|${isoTime.source}`, 'gi');
 
 export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
   const old = byId(before);
@@ -43,7 +44,8 @@ export function changesBetween(before: Snapshot, after: Snapshot): readonly Chan
   const cursorsOf = cursorsAmong(differences);
   return differences
     .map((difference): Change => {
-      const { table, key, is, values } = difference;
+      const { table, key, is, values, messages } = difference;
+      const freshIds = byColumn(values, (value) => String(value.is).match(freshId)?.join());
       const cursors = cursorsOf(difference);
       const epochs = byColumn(values, (value, column) => epochOf(value, column, period));
       return {
@@ -54,6 +56,8 @@ export function changesBetween(before: Snapshot, after: Snapshot): readonly Chan
         cells: byColumn(values, (value, column) => cellOf(value, column, period)),
         ...(cursors.size > 0 && { cursors }),
         ...(epochs.size > 0 && { epochs }),
+        ...(freshIds.size > 0 && { freshIds }),
+        ...(messages !== undefined && { messages }),
       };
     })
     .filter(({ is, cells, epochs }) => is !== 'changed' || cells.size > 0 || epochs !== undefined);
@@ -77,8 +81,10 @@ function differencesOf(
   valuesAt: (key: string, earlier: Row, row: Row) => RowDifference['values'],
 ): readonly RowDifference[] {
   const { kind, isKeyless } = table;
-  if (kind === 'topic')
-    return [...is.keys()].some((key) => !was.has(key)) ? [{ table, key: '', is: 'added', values: new Map() }] : [];
+  if (kind === 'topic') {
+    const messages = [...is.keys()].filter((key) => !was.has(key)).length;
+    return messages === 0 ? [] : [{ table, key: '', is: 'added', values: new Map(), messages }];
+  }
   // Keys of a cache go by themselves.
   const gone = new Map(kind === 'cache' ? [] : [...was].filter(([key]) => !is.has(key)));
   const differences: RowDifference[] = [];

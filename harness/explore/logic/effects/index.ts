@@ -3,4 +3,5 @@
 export { brokerReader } from './brokers.ts';
 export { changesBetween, tableOfCall, tableOfEffect, tablesOfCalls, withNames } from './changes.ts';
 export { Masks } from './masks.ts';
+export { differenceOf } from './numbers.ts';
 export { providerReader } from './providers.ts';

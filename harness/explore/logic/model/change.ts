@@ -15,6 +15,10 @@ export interface Change {
   readonly cursors?: ReadonlyMap<string, Cursor>;
   /** The numbers that `cells` takes for times, by column. They may be quantities, so `cells` may be empty. */
   readonly epochs?: ReadonlyMap<string, Epoch>;
+  /** The UUIDs and digests that `cells` shows as `*`, by column. They only tell that the column was written. */
+  readonly freshIds?: ReadonlyMap<string, string>;
+  /** Of a topic: how many it has got. */
+  readonly messages?: number;
 }
 
 export interface Cursor {

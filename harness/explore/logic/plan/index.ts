@@ -25,6 +25,17 @@ export {
 export { Ranking } from './ranking.ts';
 export { gapMax, type SampleGroup, sample } from './sampling.ts';
 export { traitsOf } from './seam-kinds.ts';
-export { fanOutNs, isDurable, SeamWatch, type SeenSeam, seamName, stepOf, turnName, turnsMax } from './seams.ts';
+export {
+  fanOutNs,
+  isDurable,
+  isTableOf,
+  objectsOf,
+  SeamWatch,
+  type SeenSeam,
+  seamName,
+  stepOf,
+  turnName,
+  turnsMax,
+} from './seams.ts';
 export * from './selection.ts';
 export { changedSince, type Earlier } from './since.ts';

@@ -31,6 +31,10 @@ const wordsOf = (name: string): string =>
 export const namesLog = (table: string): boolean =>
   [ofTries, ofTables].some((words) => words.test(wordsOf(table.slice(table.indexOf('/') + 1))));
 
+/** Also a rotated one, and the files that only say which process runs. */
+export const namesLogFile = (path: string): boolean =>
+  /[./_-](?:logs?|out|err|trace|pid|lock)(?:[._-](?:\d[\d-]*|txt|jsonl?))*$/i.test(path);
+
 export function isSuspectedTable(table: string): boolean {
   const words = wordsOf(table.slice(table.indexOf('/') + 1));
   // A table of `refund_requests` has records, and a key such as `order:id` hands out numbers.

@@ -1,0 +1,57 @@
+/**
+ * Every way in which a difference in the state is dropped before the rules see it. Code that drops one adds its row.
+ *
+ * `npm run docs` writes docs/reference/sight.md from this table.
+ */
+
+/** Why a dropped difference doesn't make a wrong `valid`. */
+export const guards = {
+  sight: 'The sight test asks if that hides a write.',
+  question: 'It is a question of its own.',
+  ruling: 'You or the library have ruled it out.',
+  harmless: 'A correct system may differ in this.',
+  limit: 'None. Only a `check` or a read can see it.',
+} as const;
+
+export interface Drop {
+  /** Completes "It is not seen, because …". */
+  readonly because: string;
+  readonly guard: keyof typeof guards;
+}
+
+export const drops = {
+  'masked-value': { guard: 'sight', because: 'its value differs in every run, and follows nothing that was sent' },
+  'fresh-id': { guard: 'sight', because: 'it replaces one UUID or digest by another, and all of those count as equal' },
+  'removed-later': { guard: 'sight', because: 'a later step removes the row, and leaves nothing in its place' },
+  idle: { guard: 'sight', because: 'the same changes with no customer, or at each start of a service' },
+  'unread-write': { guard: 'sight', because: 'no table that is read has that name, and nothing else changes with it' },
+  'removed-key': { guard: 'sight', because: 'a key of a cache that has gone may have expired' },
+  'file-content': { guard: 'sight', because: 'only files count that every run adds, and only by path and size' },
+  'same-effect': { guard: 'sight', because: 'another write has an equal effect, and they count once' },
+  'unread-store': { guard: 'question', because: "the store or the table can't be read, or is too large" },
+  varying: { guard: 'question', because: 'the table or column varies among the fault-free runs' },
+  flushed: { guard: 'question', because: 'the number is counted in memory, and written on a timer' },
+  suspected: { guard: 'question', because: 'its name suggests bookkeeping, or it is a key that expires' },
+  late: { guard: 'question', because: "it is a late change of an earlier customer's row, and counts for that trial" },
+  ignored: { guard: 'ruling', because: 'the accept file has it under `ignore`' },
+  library: { guard: 'ruling', because: 'it belongs to a known job queue, of which only the state of each job counts' },
+  provider: { guard: 'ruling', because: 'a service under `outside` has got the same idempotency key before' },
+  'repeated-message': { guard: 'harmless', because: 'a broker promises no more than at least once' },
+  'repeated-put': {
+    guard: 'harmless',
+    because: 'it is an equal PUT or DELETE at a provider, or the same object again',
+  },
+  'missing-key': { guard: 'harmless', because: 'a cache may lose a key at any time' },
+  'short-lived-key': { guard: 'harmless', because: 'the key expires within the horizon' },
+  'sequence-gap': { guard: 'harmless', because: 'a reference counts by the rows that it has passed, without gaps' },
+  'reply-address': { guard: 'harmless', because: 'the message is the reply to a request' },
+  'changed-by-reads': { guard: 'limit', because: 'a mere read changes it too, and its name suggests bookkeeping' },
+  time: { guard: 'limit', because: 'a time is rounded, and one that follows the clock is no change' },
+  'which-id': { guard: 'limit', because: 'ids are masked, so a row may refer to the wrong one' },
+  'failure-text': { guard: 'limit', because: 'it is an id or a long text in a column that only failures write' },
+  'message-content': { guard: 'limit', because: 'messages are counted, and mails go by recipient and subject' },
+  'transient-folder': { guard: 'limit', because: 'the file is a log, or lies in a folder such as `cache` or `tmp`' },
+  memory: { guard: 'limit', because: 'a service keeps it in memory, or in a file outside its volumes' },
+} as const satisfies Record<string, Drop>;
+
+export type DropId = keyof typeof drops;

@@ -1,0 +1,3 @@
+/** The sight test: would the oracle notice if a write of a fault-free run were lost, or made twice? */
+
+export { type Sight, testSight } from './sight.ts';
