@@ -5,6 +5,7 @@ import {
   type Change,
   isAmong,
   isSentTwice,
+  keysThatStay,
   leaveSenderInDoubt,
   type Observation,
   tableOfCall,
@@ -66,12 +67,14 @@ export function seenIn(
   const rolesThat = (ended: Crash['how']): readonly string[] => [
     ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
   ];
+  const effects = (orders ?? context).masks.effectsOf(changes);
+  const staying = race ? [] : keysThatStay(learned, { steps: visit.steps, changes, effects }, context.changeLog.latest);
   return {
     journey: learned.name,
     suite: context.source.suite?.name,
     steps: visit.steps,
     failedTest: learned.failedExit === undefined ? visit.failedTest : undefined,
-    effects: (orders ?? context).masks.effectsOf(changes),
+    effects: [...effects, ...staying],
     ...(race &&
       orders && {
         race: {

@@ -109,7 +109,8 @@ async function runUntilCleanUp(
     const changes = await changeLog.read();
     const reads = await readsSoFar?.();
     if (reads !== undefined) await onPause?.(earlier.length, reads, changes);
-    earlier.push(changes);
+    const by = instance.sent.author(true);
+    earlier.push(changes.map((change) => ({ ...change, by })));
     readsBefore.push(reads);
   };
   const beforeStep = (step: string, readsSoFar?: () => Promise<Reads>): Promise<void> => {

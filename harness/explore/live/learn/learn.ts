@@ -8,6 +8,9 @@ import { clients } from '../../../../nemesis/index.ts';
 import { type BackgroundLessons, isRead } from '../../../load/index.ts';
 import {
   type Baseline,
+  type Change,
+  type Invalidation,
+  invalidationsIn,
   isOutside,
   isRecord,
   type Masks,
@@ -21,6 +24,7 @@ import {
   stepInWords,
   suspectsIn,
   tablesOfCalls,
+  withoutPolls,
   writesAfterAnswers,
 } from '../../logic/index.ts';
 import { type IdleChanges, isUnrepeatable, Unrepeatable } from '../system/index.ts';
@@ -28,7 +32,7 @@ import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
-import { sightOf } from './sight.ts';
+import { looksOf, sightOf } from './sight.ts';
 import { doubtTurns } from './turns.ts';
 import type { ReadsLesson } from './usual-reads.ts';
 import { type FaultFreeRuns, questionsAbout, toldIn, whyOdd, whyUnrepeatable } from './variation.ts';
@@ -50,6 +54,7 @@ export interface Learned extends Baseline {
   readonly runMs: number;
   readonly reads?: LearnedReads | undefined;
   readonly sight?: Sight;
+  readonly invalidations?: readonly Invalidation[];
   /** Of its `t.race`. Such a journey gets no other trials. */
   readonly race?: Race;
 }
@@ -87,6 +92,7 @@ export interface Lesson {
 interface JourneyRuns extends FaultFreeRuns {
   readonly paced: readonly CleanRun[];
   readonly lateness: Lateness;
+  readonly invalidations: readonly Invalidation[];
   readonly reads?: LearnedReads | undefined;
   withDoubt(seam: SeenSeam): SeenSeam;
 }
@@ -226,7 +232,17 @@ async function runWithoutFaults(
   );
   masks.learn(plain.map(({ changes }) => changes));
   masks.learnPassing(paced.map(({ earlier, path }) => [...earlier, ...path.map(({ changes }) => changes)].flat()));
-  return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork };
+  const traced = paced.map((run) => ({ looks: looksOf(run), seams: run.seams }));
+  const paths = traced.map(({ looks }) => looks.flatMap(({ changes }) => changes));
+  masks.learnValues(
+    [...plain, ...paced].map(({ changes }) => changes),
+    paths,
+    warmUp.changes,
+  );
+  const invalidations = invalidationsIn(traced, withoutPolls(first.visit.steps), context.changeLog.latest).filter(
+    ({ table }) => !masks.isOfLibrary(table),
+  );
+  return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork, invalidations };
 }
 
 /** Its trials would only try how a login fails. */
@@ -271,7 +287,21 @@ async function runTraced(
   return runClean(context, name, 'paced', lateness);
 }
 
-function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }: JourneyRuns, masks: Masks): Learned {
+/** The first of these states. Its run may have repeated a message. */
+function withFewestMessages([first = [], ...others]: readonly (readonly Change[])[]): readonly Change[] {
+  return first.map((change) => {
+    if (change.messages === undefined) return change;
+    const counts = others.map(
+      (state) => state.find(({ table, kind }) => table === change.table && kind === 'topic')?.messages ?? 1,
+    );
+    return { ...change, messages: Math.min(change.messages, ...counts) };
+  });
+}
+
+function learnedFrom(
+  { name, warmUp, plain, paced, lateness, withDoubt, reads, invalidations }: JourneyRuns,
+  masks: Masks,
+): Learned {
   const seams = [...new Map(plain.flatMap((run) => run.seams).map((seam) => [seamName(seam), seam])).values()];
   const isSteady = (seam: SeenSeam): boolean =>
     plain.every((run) => run.seams.some((one) => seamName(one) === seamName(seam)));
@@ -280,7 +310,10 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }:
   );
   const alike = paced.filter(({ changes }) => !masks.differ([plain[0].changes, changes]));
   const steps = steadySteps([...plain, ...alike].map(({ visit }) => visit.steps));
-  const states = [...steps.map((_, at) => (alike[0] ?? paced[0])?.earlier[at] ?? []), plain[0].changes];
+  const states = [
+    ...steps.map((_, at) => (alike.length > 0 ? alike : paced).map(({ earlier }) => earlier[at] ?? [])),
+    [...plain, ...alike].map(({ changes }) => changes),
+  ].map(withFewestMessages);
   return {
     name,
     steps,
@@ -303,6 +336,7 @@ function learnedFrom({ name, warmUp, plain, paced, lateness, withDoubt, reads }:
     failedExit: plain.find(({ visit }) => visit.failedExit)?.visit.failedExit,
     pauseMs: pauseMsOf(lateness),
     runMs: plain[0].ms,
+    invalidations,
     reads,
   };
 }

@@ -1,22 +1,38 @@
 /** Hands the fault-free runs of a journey to the sight test. */
-import { type Baseline, type SeenSeam, type Sight, testSight } from '../../logic/index.ts';
+import {
+  type Baseline,
+  type Invalidation,
+  type Look,
+  type SeenSeam,
+  type Sight,
+  testSight,
+} from '../../logic/index.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
+
+/** After each write and each step, in their order. */
+export function looksOf({ path, earlier, changes }: CleanRun): readonly Look[] {
+  const atStepEnds = [...earlier.slice(1), changes].map((ended, step) => ({ changes: ended, step }));
+  return [...path, ...atStepEnds].sort((a, b) => a.step - b.step);
+}
 
 export function sightOf(
   { instance, changeLog, masks, rulings }: LearningContext,
-  learned: Baseline & { readonly name: string; readonly seams: readonly SeenSeam[] },
+  learned: Baseline & {
+    readonly name: string;
+    readonly seams: readonly SeenSeam[];
+    readonly invalidations?: readonly Invalidation[];
+  },
   [run, ...others]: readonly CleanRun[],
 ): Sight {
   const { state } = instance.system;
-  const { path = [], earlier = [], changes = [] } = run ?? {};
-  const atStepEnds = [...earlier.slice(1), changes].map((ended, step) => ({ changes: ended, step }));
   const { tables, unread } = changeLog.latest;
   const leftOut = state.notCompared?.() ?? [];
   const trace = {
     journey: learned.name,
     baseline: learned,
     seams: learned.seams,
-    looks: [...path, ...atStepEnds].sort((a, b) => a.step - b.step),
+    looks: run === undefined ? [] : looksOf(run),
+    invalidations: learned.invalidations ?? [],
     others: others.map((other) => [...other.path.flatMap((look) => look.changes), ...other.changes]),
     stores: {
       roles: state.stores.filter((role) => !unread.some(({ name }) => name === role)),

@@ -109,7 +109,8 @@ export class ChangeLog<Owner> {
       await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
     const recent = this.#isAside ? [] : this.idle.without(changesBetween(this.#before, this.#latest));
-    return withNames([...this.#carried, ...recent], ids);
+    const by = this.#instance.sent.author();
+    return withNames([...this.#carried, ...recent], ids).map((change) => ({ ...change, by }));
   }
 
   /** Reads and closes. */

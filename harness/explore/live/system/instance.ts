@@ -11,6 +11,7 @@ import { RequestNames, SeamWatch, tablesOfCalls } from '../../logic/index.ts';
 import type { Customer, Visit } from '../sources/index.ts';
 import { PollTurns } from './poll-turns.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
+import { SentValues } from './sent-values.ts';
 
 /** A node has ended by itself. */
 export interface Crash extends NodeEnd {
@@ -24,6 +25,7 @@ export class Instance {
   readonly system: RunningSystem;
   readonly seams: SeamWatch;
   readonly polls: PollTurns;
+  readonly sent: SentValues;
   readonly names = new RequestNames();
   /** The mistakes of stand-ins that came up in optional trials, such as a route that only a race needs. */
   readonly optionalMistakes = new Set<string>();
@@ -50,6 +52,7 @@ export class Instance {
       isSparing,
       steady: this.names.steady,
     });
+    this.sent = new SentValues(plane);
     this.polls = new PollTurns(system);
   }
 
@@ -100,6 +103,7 @@ export class Instance {
     const { clock } = this.system;
     const made = { journey, from: clock.now(), to: Number.POSITIVE_INFINITY, attempts: 1 };
     this.#visits.push(made);
+    this.sent.begin(journey);
     const visit = await this.system.visit(journey, {
       ...customer,
       afterSpared: () => this.settle(),

@@ -1,22 +1,36 @@
 /**
  * Turns changes into effects that can be compared. A mask can blind the judge, so a column is masked only if it differs
- * in *all* fault-free runs, and only its digits if that is enough.
+ * in *all* fault-free runs, and only its digits if that is enough. `steady-cells.ts` and `echoes.ts` take masks off.
  */
 
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
 import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
 import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
 import { References } from './cursors.ts';
+import { Echoes } from './echoes.ts';
 import { quantitiesIn, withQuantities } from './epochs.ts';
 import { SteadyFiles } from './files.ts';
+import { isNumber } from './fit.ts';
 import { IdKeys } from './id-keys.ts';
+import { SteadyCells } from './steady-cells.ts';
 
 const valueLengthMax = 40;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
 
 type MaskLessons = Collections<
-  'masks' | 'written' | 'touched' | 'suspected' | 'quantities' | 'followed' | 'layouts' | 'objects' | 'libraries'
+  | 'masks'
+  | 'written'
+  | 'touched'
+  | 'suspected'
+  | 'quantities'
+  | 'followed'
+  | 'layouts'
+  | 'objects'
+  | 'libraries'
+  | 'naming'
+  | 'steady'
+  | 'echoes'
 >;
 
 export class Masks {
@@ -32,6 +46,8 @@ export class Masks {
   readonly #references = new References();
   readonly #files = new SteadyFiles();
   readonly #keys = new IdKeys();
+  readonly #steady = new SteadyCells();
+  readonly #echoes = new Echoes();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
   /** By the accept file, or because a person is asked about it. */
@@ -46,7 +62,7 @@ export class Masks {
   }
 
   get names(): readonly string[] {
-    return [...this.#masks.keys()].sort();
+    return [...this.#masks.keys()].filter((name) => !this.#echoes.shows(name)).sort();
   }
 
   /** As plain data. */
@@ -70,13 +86,17 @@ export class Masks {
       layouts: this.#files.layouts,
       objects: this.#keys.objects,
       libraries: this.libraries,
+      naming: this.#steady.naming,
+      steady: this.#steady.places,
+      echoes: this.#echoes.known,
     };
   }
 
   /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
-  fork(): Masks {
+  fork(isOfOneCustomer: boolean): Masks {
     const copy = new Masks(this.isIgnored, this.#comparesLibraries, this.isNamed);
     copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set() });
+    if (!isOfOneCustomer) copy.#echoes.maskAll();
     return copy;
   }
 
@@ -103,6 +123,18 @@ export class Masks {
     this.#files.learn(runs);
     this.#keys.learn(runs);
     this.#learn(runs, (values) => values);
+    this.#steady.learn(runs.map((changes) => this.compared(changes)));
+  }
+
+  /**
+   * `ends`: of all fault-free runs of a journey. `paths`: all that some have changed at any moment, the end last. Other
+   * journeys have run since `warmUp`, so it shows what depends on them.
+   */
+  learnValues(ends: readonly (readonly Change[])[], paths: typeof ends, warmUp: readonly Change[]): void {
+    const compared = (runs: typeof ends): typeof ends => runs.map((changes) => this.compared(changes));
+    this.#echoes.learn(compared(ends), compared(paths));
+    this.#steady.narrow(compared([...ends, warmUp]));
+    this.#steady.narrow(compared(paths));
   }
 
   /** `runs`: all that it has changed at some moment. Two runs can differ by chance, so they overrule nothing. */
@@ -163,6 +195,16 @@ export class Masks {
     return names;
   }
 
+  /** As `table.column`: the numbers that these changes move by an amount that is masked. */
+  maskedSums(changes: readonly Change[]): readonly string[] {
+    return this.compared(changes).flatMap((row) =>
+      [...row.cells].flatMap(([column, value]) => {
+        const isSum = row.kind === 'rows' && row.is === 'changed' && isNumber(value) && !namesId(column);
+        return isSum && this.#shown(row, column, value, new Set()) === '*' ? `${row.table}.${column}` : [];
+      }),
+    );
+  }
+
   /** Takes tables and `table.column`, about which a person is asked. */
   leaveOut(names: readonly string[]): void {
     for (const name of names) this.#suspected.add(name);
@@ -190,14 +232,20 @@ export class Masks {
   /** Has nothing but `cells` then, so that a column which is taken out of those stays out. */
   #withNumbersRead(change: Change): Change {
     if (change.cursors === undefined && change.epochs === undefined) return this.#keys.masked(change);
-    const { table, kind, key, is } = change;
+    const { cursors: _, epochs: __, ...plain } = change;
     const cells = this.#references.withoutGaps(withQuantities(change, this.#quantities), this.isNamed);
-    return this.#keys.masked({ table, kind, key, is, cells });
+    return this.#keys.masked({ ...plain, cells });
   }
 
   /** Without keys, which may be secrets such as the token of a session. */
   effectsOf(changes: readonly Change[]): readonly Effect[] {
-    return this.keyedEffectsOf(changes).map(({ table, kind, is, cells }) => ({ table, kind, is, cells }));
+    return this.keyedEffectsOf(changes).map(({ table, kind, is, cells, messages = 1 }) => ({
+      table,
+      kind,
+      is,
+      cells,
+      ...(messages > 1 && { messages }),
+    }));
   }
 
   keyedEffectsOf(changes: readonly Change[]): readonly (Effect & Pick<Change, 'key'>)[] {
@@ -205,18 +253,21 @@ export class Masks {
     const effects = this.compared(changes).map((change) => {
       const cells = [...change.cells]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([column, value]) => [column, this.#shown(change.table, column, value, newKeys)] as const);
+        .map(([column, value]) => [column, this.#shown(change, column, value, newKeys)] as const);
       return { ...change, cells: new Map(cells) };
     });
     return effects.filter((effect, at) => effect.kind !== 'topic' || !isAmong(effect, effects.slice(0, at)));
   }
 
   /** `newKeys`: of the rows that were added with it. A value that equals one is that row's id. */
-  #shown(table: string, column: string, given: string, newKeys: ReadonlySet<string>): string {
-    const name = `${table}.${column}`;
+  #shown(row: Change, column: string, given: string, newKeys: ReadonlySet<string>): string {
+    const name = `${row.table}.${column}`;
+    const isSteady = this.#steady.has(row, column);
+    const echo = isSteady ? undefined : this.#echoes.shown(row, column, given);
+    if (echo !== undefined) return echo;
     const isId = newKeys.has(given) || namesId(column);
     const isGuessed = !this.#written.has(name) && (isId || /\s/.test(given) || given.length > valueLengthMax);
-    const mask = this.#masks.get(name);
+    const mask = isSteady ? undefined : this.#masks.get(name);
     if (mask === 'all' || isGuessed) return '*';
     const value = (mask === 'digits' ? withoutDigits(given) : given).replace(/\s/g, '_');
     return value.length > valueLengthMax

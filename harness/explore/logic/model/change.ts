@@ -19,6 +19,14 @@ export interface Change {
   readonly freshIds?: ReadonlyMap<string, string>;
   /** Of a topic: how many it has got. */
   readonly messages?: number;
+  readonly by?: Author;
+}
+
+/** The customer whose visit was the latest when a change was read. */
+export interface Author {
+  readonly journey: string;
+  /** What it had sent by then, by name. */
+  readonly sent: ReadonlyMap<string, string>;
 }
 
 export interface Cursor {

@@ -8,7 +8,16 @@ export interface Form extends Pick<Change, 'table' | 'is'> {
   readonly cells: ReadonlyMap<string, string>;
 }
 
-export interface Effect extends Form, Pick<Change, 'kind'> {}
+/** Two that differ only in their `messages` are equal, since a broker may deliver more than once. */
+export interface Effect extends Form, Pick<Change, 'kind' | 'messages'> {}
+
+/** The topics of `state` that have got fewer messages. */
+export const topicsShortOf = (state: readonly Effect[], effects: readonly Effect[]): readonly Effect[] =>
+  state.filter(
+    (usual) =>
+      (usual.messages ?? 0) > 1 &&
+      effects.some((one) => areEqual(one, usual) && (one.messages ?? 1) < (usual.messages ?? 1)),
+  );
 
 /** It can't be taken back. */
 export const isOutside = ({ kind }: Pick<Effect, 'kind'>): boolean => kind === 'call' || kind === 'mail';

@@ -1,10 +1,11 @@
 /** What the other folders pass each other: plain data, and how it is printed. */
 
 export { answerInWords, repeatsRead, stepInWords, testFailed, withoutPolls } from './answers.ts';
-export type { Change, Cursor, Epoch } from './change.ts';
+export type { Author, Change, Cursor, Epoch } from './change.ts';
 export { RequestNames, withoutCodes } from './codes.ts';
 export { digestOf } from './digest.ts';
 export * from './effect.ts';
+export * from './formula.ts';
 export { asShown, lineOf, linesOf, parseLine } from './lines.ts';
 export { type ExploreOptions, type ExploreSettings, exploreOptionsSchema } from './options.ts';
 export { nameOfPart, partOf, withoutPart } from './parts.ts';

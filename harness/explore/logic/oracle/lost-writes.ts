@@ -63,7 +63,7 @@ function inWords({ usual, found }: Behind, column: string): string {
   const name = `${usual.table}.${column}`;
   const wanted = usual.cells.get(column);
   const value = found?.cells.get(column);
-  const isStep = usual.is === 'changed' && /^[+-]\d/.test(wanted ?? '');
+  const isStep = usual.is === 'changed' && /^[+-][\d$]/.test(wanted ?? '');
   if (isStep)
     return value === undefined
       ? `${name} has not moved by ${wanted}`

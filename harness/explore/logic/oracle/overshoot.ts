@@ -1,7 +1,7 @@
 /**
  * Finds a number or a time that has made a step of its path too often: stock that is taken twice, or a month too many.
  */
-import { areAlike, columnsBetween, type Effect, type Form } from '../model/index.ts';
+import { areAlike, columnsBetween, type Effect, exampleOf, type Form, isFormula } from '../model/index.ts';
 import { namesQuantity, namesState } from '../policy/index.ts';
 import type { Path } from './path.ts';
 
@@ -44,7 +44,7 @@ function hasOvershot(effect: Effect, column: string, forms: readonly Form[], at:
   // Within the range of its path, a number may as well have missed a step.
   if (values.some((one) => one >= value) && values.some((one) => one <= value)) return false;
   // Offsets of times are rounded.
-  const tolerance = /[a-z]$/.test(given[at] ?? '') ? 0.1 : 1e-6;
+  const tolerance = /^[+-]?[\d.]+[a-z]$/.test(given[at] ?? '') ? 0.1 : 1e-6;
   return passed.slice(1).some((after, step) => {
     const times = (value - (passed.at(-1) ?? 0)) / (after - (passed[step] ?? 0));
     return times > 0.5 && Math.abs(times - Math.round(times)) < tolerance;
@@ -53,8 +53,9 @@ function hasOvershot(effect: Effect, column: string, forms: readonly Form[], at:
 
 const secondsIn: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
-/** A number, or an offset such as `+30d` in seconds. Otherwise NaN. */
+/** A number, a formula, or an offset such as `+30d` in seconds. Otherwise NaN. */
 function quantityOf(text: string | undefined): number {
+  if (text !== undefined && isFormula(text)) return exampleOf(text);
   const [, number, unit = ''] = /^([+-]?\d+(?:\.\d+)?)([smhd]?)$/.exec(text ?? '') ?? [];
   return Number(number) * (secondsIn[unit] ?? Number.NaN);
 }

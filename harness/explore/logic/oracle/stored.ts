@@ -25,7 +25,10 @@ type WithRows<Data, NewEffect, NewForm> = Data extends Effect
 export type Stored<Data> = WithRows<Data, StoredEffect, string>;
 
 const storeEffects = (effects: readonly Effect[]): readonly StoredEffect[] =>
-  effects.map((effect) => ({ table: effect.table, kind: effect.kind, is: effect.is, text: lineOf(effect) }));
+  effects.map((effect) => {
+    const { cells: _, ...rest } = effect;
+    return { ...rest, text: lineOf(effect) };
+  });
 
 const loadEffects = (effects: readonly StoredEffect[]): readonly Effect[] =>
   effects.map(({ text, ...effect }) => ({ ...effect, cells: parseLine(text).cells }));

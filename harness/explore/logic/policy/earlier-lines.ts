@@ -2,7 +2,7 @@
  * Accept files outlive the version that printed their lines. The first version showed some effects in another form, so
  * an entry also matches in the form that it would be printed in today.
  */
-import { type Form, withColumns } from '../model/index.ts';
+import { type Form, isFormula, withColumns } from '../model/index.ts';
 
 /** Such as `$1,200.50`, as PostgreSQL prints `money` in the locales C and en_US. */
 const money = /^(-?)\$([\d,]+\.\d\d)$/;
@@ -12,10 +12,11 @@ const difference = /^[+-][\d.]+$/;
 
 /**
  * Is `value` what an entry's `given` is today? A number in text or of type `money` used to show as its new value, which
- * was masked because it differs in each run. Now it shows as a difference.
+ * was masked because it differs in each run. Now it shows as a difference. So was a value that the test makes up.
  */
 export function wasShownAs(value: string, given: string, isChange: boolean): boolean {
-  if (maskedNumber.test(given)) return value === '*' || (isChange && difference.test(value));
+  if (maskedNumber.test(given))
+    return value === '*' || isFormula(value) || /^\$\w+$/.test(value) || (isChange && difference.test(value));
   const [, sign, amount] = money.exec(given) ?? [];
   return amount !== undefined && value === String(Number(sign + amount.replaceAll(',', '')));
 }

@@ -45,7 +45,13 @@ export const drops = {
   'short-lived-key': { guard: 'harmless', because: 'the key expires within the horizon' },
   'sequence-gap': { guard: 'harmless', because: 'a reference counts by the rows that it has passed, without gaps' },
   'reply-address': { guard: 'harmless', because: 'the message is the reply to a request' },
+  fixture: { guard: 'harmless', because: 'the test has made it itself, in its set-up or its clean-up' },
+  'other-response': {
+    guard: 'harmless',
+    because: 'a response only has further fields or other masked values, and all effects are there',
+  },
   'changed-by-reads': { guard: 'limit', because: 'a mere read changes it too, and its name suggests bookkeeping' },
+  'two-amounts': { guard: 'limit', because: 'two customers of a race have each moved a number by a random amount' },
   time: { guard: 'limit', because: 'a time is rounded, and one that follows the clock is no change' },
   'which-id': { guard: 'limit', because: 'ids are masked, so a row may refer to the wrong one' },
   'failure-text': { guard: 'limit', because: 'it is an id or a long text in a column that only failures write' },

@@ -10,6 +10,7 @@ import { type Baseline, Oracle } from '../oracle/index.ts';
 import type { SeenSeam } from '../plan/index.ts';
 import { isSuspectedTable, libraryOfRow, type Rulings } from '../policy/index.ts';
 import { type DropId, drops } from './drops.ts';
+import { type Invalidation, isOfKey } from './invalidations.ts';
 import { type Stores, type Unseen, unseenFiles, unseenStatements } from './unaccounted.ts';
 import { idOf, type Look, type Mutant, mutantsOf, type Write, writesIn } from './writes.ts';
 
@@ -30,6 +31,7 @@ export interface Trace {
   /** What further runs have changed, at any moment. */
   readonly others: readonly (readonly Change[])[];
   readonly stores: Stores;
+  readonly invalidations: readonly Invalidation[];
 }
 
 export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
@@ -86,7 +88,8 @@ function oracleFor(trace: Trace, masks: Masks, rulings: Rulings): (write: Write,
   const answers = new Map<string, boolean>();
   return ({ row, after, final: usual }, { is, rows, columns }) => {
     // A key that all customers share may be there before the journey. If it then stays, nothing has changed.
-    if (row.kind === 'cache' && after === undefined && shared.has(idOf(row))) return false;
+    if (row.kind === 'cache' && after === undefined && shared.has(idOf(row)))
+      return row.is === 'changed' || trace.invalidations.some((one) => isOfKey(row, one));
     const shown = (forms: readonly Change[]): ReturnType<Masks['effectsOf']> =>
       masks.effectsOf(forms).map((effect) => withColumns(effect, (column) => columns.includes(column)));
     const isMasked = columns.length > 0 && areSameState(shown(rows), shown(usual ? [usual] : []));

@@ -68,6 +68,7 @@ export function startCall(
   const s3 = S3Reader.of(request);
   // `t.fetch` reads its responses itself.
   const hasGist = journeys !== undefined && request.edge.from === 'client' && !(journeyHeader in request.headers);
+  if (journeys !== undefined && request.edge.from === 'client' && request.mayWrite === true) request.body = [];
   return {
     request,
     journeys,
@@ -96,6 +97,18 @@ export function startCall(
     forwardedAt: undefined,
     respondedAt: undefined,
   };
+}
+
+const keptBodyBytes = 65_536;
+
+/** Hands a part of the request's body to all who read it. */
+export function readPart(call: ProxiedCall, part: Buffer): void {
+  call.requestDigest.add(part);
+  call.journeys?.addChunk(part);
+  call.mentions?.add(part);
+  call.copy?.add(part);
+  call.s3?.addToRequest(part);
+  if (call.requestBytes < keptBodyBytes) call.request.body?.push(Buffer.from(part));
 }
 
 function askedBy(request: RequestView, hasGist: boolean): Asked | undefined {

@@ -33,7 +33,7 @@ import {
   withholdsRequest,
   withholdsResponse,
 } from './actions/index.ts';
-import { isAnswered, objectEventsOf, type ProxiedCall, recordOf, startCall } from './call.ts';
+import { isAnswered, objectEventsOf, type ProxiedCall, readPart, recordOf, startCall } from './call.ts';
 import { CallerLink } from './caller-link.ts';
 import { endingOf } from './ending.ts';
 import { regulate } from './flow.ts';
@@ -216,13 +216,7 @@ export class Connection implements CallerConnection {
 
   /** `bytes` begins with bytes of this request. `from` is the index after its head, or 0 if the head came earlier. */
   #readRequest(call: ProxiedCall, bytes: Buffer, from: number): void {
-    const end = call.requestBody.read(bytes, from, (part) => {
-      call.requestDigest.add(part);
-      call.journeys?.addChunk(part);
-      call.mentions?.add(part);
-      call.copy?.add(part);
-      call.s3?.addToRequest(part);
-    });
+    const end = call.requestBody.read(bytes, from, (part) => readPart(call, part));
     call.requestBytes += end;
     call.requestArrival.received(call.requestBytes, call.requestBody.state === 'complete');
     if (this.#ended.has('request')) call.begun = true;

@@ -134,7 +134,7 @@ export class RaceLearner {
   }
 
   async #orders(learned: Learned, race: Race): Promise<{ orders: Orders; serial: readonly (readonly OrderRun[])[] }> {
-    const masks = this.#context.masks.fork();
+    const masks = this.#context.masks.fork(isSentTwice(race));
     const isRepeat = race.repeated !== undefined;
     const run = (order: readonly Side[]): Promise<OrderRun> => this.#run(learned, race, order);
     const changesOf = (runs: readonly OrderRun[]): readonly (readonly Change[])[] => runs.map(({ changes }) => changes);
@@ -151,7 +151,11 @@ export class RaceLearner {
       serial.push(runs);
     }
     for (const runs of serial) this.#refuseVarying(learned.name, runs, masks);
-    const varying = serial.flatMap((runs) => masks.suspect(changesOf(runs)));
+    const varying = [
+      ...new Set(
+        serial.flatMap((runs) => [...masks.suspect(changesOf(runs)), ...masks.maskedSums(changesOf(runs).flat())]),
+      ),
+    ];
     const alone = isSentTwice(race) ? [await run([0])] : [await run([0]), await run([1])];
     const own = [...serial.map(([first]) => first as OrderRun), ...alone].map(({ told, changes }) => ({
       told,
