@@ -4,7 +4,10 @@ import { type FileReader, openFiles } from './files.ts';
 
 const empty: Listing = { files: [], skipped: [] };
 const tooMany: Listing = { ...empty, exceeds: 20_000 };
-const having = (path: string, isRewritten: boolean): Listing => ({ ...empty, files: [{ path, size: 1, isRewritten }] });
+const having = (path: string, isRewritten: boolean): Listing => ({
+  ...empty,
+  files: [{ path, size: 1, changedMs: 0, isRewritten }],
+});
 
 function readerOf(listings: Listing[], more: Partial<Volume> = {}): Promise<FileReader> {
   const volume = {

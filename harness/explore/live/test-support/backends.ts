@@ -14,6 +14,8 @@ export type Rows = Map<string, { at?: number; [column: string]: unknown }>;
 export type Write = (rows: Rows) => boolean;
 /** Its name, such as `INSERT orders`, ends with its table. */
 export type Statement = readonly [name: string, write: Write];
+/** Applies a statement in place of the database. */
+export type Tamper = (statement: Statement, rows: Rows) => boolean;
 
 /** The client libraries of one process. Each call rejects if it gets no response, or an error. */
 export interface Clients {
@@ -55,13 +57,13 @@ const done = (isApplied: boolean): Response<boolean> => ({
   value: isApplied,
 });
 
-export function createBackends(time: Time, network: Network, nodes: Nodes): Backends {
+export function createBackends(time: Time, network: Network, nodes: Nodes, tamper?: Tamper): Backends {
   const tables = new Map<string, Rows>();
   const rowsOf = (name: string): Rows => {
     const table = name.split(' ').at(-1) ?? '';
     return tables.get(table) ?? (tables.set(table, new Map()).get(table) as Rows);
   };
-  const apply = ([name, write]: Statement): boolean => write(rowsOf(name));
+  const apply = ([name, write]: Statement): boolean => tamper?.([name, write], rowsOf(name)) ?? write(rowsOf(name));
   let lagging: typeof tables | undefined;
   const calls: StandInCall[] = [];
   const keptCalls: StandInCall[] = [];

@@ -4,6 +4,8 @@
  */
 import fc from 'fast-check';
 import type { EndingKind } from '../../../../core/evidence/exploration.ts';
+import type { Tamper } from './backends.ts';
+import { type Habit, seenHabits } from './habits.ts';
 import type { RaceName } from './racing.ts';
 
 /**
@@ -91,7 +93,9 @@ export interface Blueprint {
   /** What must happen once for each order: a call of the provider, or a row. A saga always charges. */
   readonly effect: 'charge' | 'invoice';
   readonly noise: readonly (typeof noises)[number][];
+  readonly habits?: readonly Habit[];
   readonly mistake?: Mistake;
+  readonly tamper?: Tamper;
   /** The customer may repeat the step that orders. */
   readonly hasRetry: boolean;
   /** When a worker takes a pending order for abandoned. Beyond the horizon, only ageing shows the recovery. */
@@ -139,6 +143,7 @@ const shops = (among: readonly HandOver[]): fc.Arbitrary<Blueprint> =>
     handOver: fc.constantFrom(...among),
     effect: fc.constantFrom('charge', 'invoice'),
     noise: fc.subarray([...noises], { maxLength: 3 }),
+    habits: fc.subarray([...seenHabits], { maxLength: 2 }),
     hasRetry: fc.boolean(),
     abandonedAfterMs: fc.constantFrom(600_000, 3000),
     latencyMs: fc.constantFrom(1, 5, 30),

@@ -5,6 +5,7 @@
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
 import type { Clients, Rows, Statement } from './backends.ts';
 import type { Blueprint, Mistake } from './blueprints.ts';
+import { cleanUp, habits } from './habits.ts';
 import type { Process } from './nodes.ts';
 
 /** Seconds since 1970, as it would seem: some days ago. */
@@ -92,8 +93,9 @@ export class Service {
     return 201;
   }
 
-  /** `POST /orders`. */
-  async order(order: string): Promise<number> {
+  /** `POST /orders`, unless another step is named. */
+  async order(order: string, step?: string): Promise<number> {
+    if (step === 'clean-up') return this.#clients.write(order, cleanUp).then(() => 200);
     if (this.#isBroken && !this.#shop.losesItsClient) return 503;
     this.#orders += 1;
     this.#unflushed += 1;
@@ -193,6 +195,7 @@ export class Service {
     if (this.#has('statement after rollback')) statements.push(['INSERT lines', (rows) => put(rows, order, { order })]);
     if (noise.includes('counter')) statements.push(count('totals', 'orders', 1));
     if (noise.includes('cursor')) statements.push(['UPDATE streams', (rows) => put(rows, 'all', { newest: number })]);
+    statements.push(...(this.#shop.habits ?? []).flatMap((habit) => habits[habit](order, this.#fresh)));
     if (noise.includes('credits')) statements.push(debit);
     if (noise.includes('first use'))
       statements.push(['UPDATE channels', (rows) => put(rows, 'main', { health: 'good' })]);

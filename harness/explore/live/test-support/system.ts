@@ -16,6 +16,7 @@ import type { Customer, Visit } from '../sources/source.ts';
 import type { RunningSystem } from '../system/running-system.ts';
 import { carrying, createBackends } from './backends.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
+import { amountOf } from './habits.ts';
 import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
 import { type Program, racing, racingProgram } from './racing.ts';
@@ -55,7 +56,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     onEnd: (node) => queues.nodeEnded(node),
   });
   const serviceOf = (process: Process): Program => services.get(process) as Program;
-  const backends = createBackends(time, network, nodes);
+  const backends = createBackends(time, network, nodes, shop.tamper);
   const queues = brokerReader(plane, roleOf, () => false);
   backends.consume('worker-1', (process, order, ack) => serviceOf(process).consume(order, ack));
   await nodes.untilReady();
@@ -71,7 +72,8 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       const status = await nodes.runOn('api-1', (process) => handle(serviceOf(process)).catch(() => 503));
       return { status, effect: !mayWrite ? 'none' : status < 300 ? 'applied' : 'unknown' } as const;
     };
-    const request = { name, from, to: 'api-1', protocol: 'http1', mayWrite, ...carrying(order), serve };
+    const body = name === 'POST /orders' ? [Buffer.from(`amount=${amountOf(order)}`)] : [];
+    const request = { name, body, from, to: 'api-1', protocol: 'http1', mayWrite, ...carrying(order), serve };
     return time.within(customerMs.deadline, network.send(request)).then((response) => response?.status);
   };
   let webhooks = 0;
@@ -168,7 +170,7 @@ function armOn({ plane }: Network, { driver }: Nodes, clock: Clock): RunningSyst
 
 /** The customer stops at the first step that fails. */
 async function visit(
-  { noise, hasRetry, race: ofRace }: Blueprint,
+  { noise, habits, hasRetry, race: ofRace }: Blueprint,
   order: string,
   { retries, beforeStep, onNoAnswer, race }: Customer,
   time: Time,
@@ -210,6 +212,7 @@ async function visit(
       await time.sleep(thinksMs);
     }
   else if (hasCart) await step('POST /orders', (api) => api.order(order));
+  if (habits?.includes('clean-up')) await step('DELETE /notes', (api) => api.order(order, 'clean-up'));
   return {
     steps,
     ...(actors && { actors }),
