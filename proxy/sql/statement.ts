@@ -185,10 +185,11 @@ function queryOf(tokens: readonly Token[], first: number, command: string, diale
   const isCheck = verb === 'SELECT' && !isUncertain && (!has('FROM') || follows('FROM', 'DUAL'));
   // An application sets its tenant so, with a connection that it has just taken from its pool.
   const setsSession = isCheck && follows('SET_CONFIG', '(');
+  const isUpsert = follows('DO', 'UPDATE') || follows('DUPLICATE', 'KEY');
   const names = new Set(changes.map((change) => named(change.verb, change.table)));
   return {
     command,
-    otherKinds: [...changes.map((change) => change.verb), verb],
+    otherKinds: [...changes.map((change) => change.verb), verb, ...(isUpsert ? ['UPSERT'] : [])],
     name:
       names.size > 0 ? [...names].join(', ') : named(verb, source ?? call ?? (setsSession ? 'set_config' : undefined)),
     role: isWrite ? 'write' : 'read',

@@ -87,6 +87,7 @@ export function seenIn(
     ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
     ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
     leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
+    unmasked: context.masks.unmaskedIn(learned.states.flat()),
     ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
     unaged: instance.system.state.sqlite
       ?.tablesWithTimes()

@@ -35,9 +35,12 @@ async function learnUnlessFailing(
 ): Promise<Learning | string> {
   const { masks, changeLog } = context;
   const undo = [masks.adopt(masks.lessons), changeLog.idle.adopt(changeLog.idle.lessons)];
-  const onVisit: LearningContext['onVisit'] = ({ failedExit, firstError, subject }, mode) => {
-    if (failedExit && firstError && modes.includes(mode) && !masks.isIgnored(failedExit.name))
+  const onVisit: LearningContext['onVisit'] = (visit, mode) => {
+    const { failedExit, firstError, mistake, subject } = visit;
+    // A test that lacks an earlier one's variable fails before its first request.
+    if (failedExit && (firstError ?? mistake) && modes.includes(mode) && !masks.isIgnored(failedExit.name))
       throw new TestFailed(subject.title);
+    context.onVisit?.(visit, mode);
   };
   try {
     return await learn({ ...context, onVisit }, names);

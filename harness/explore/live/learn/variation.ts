@@ -78,6 +78,7 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
       name: what,
       text: `${what} changes some time after the reads of ${name}, as a count does that is flushed from memory, so it is not compared`,
     })),
+    ...(plain[0].visit.questions ?? []).filter((question) => !masks.isIgnored(question.name)),
     ...sentByTwo(plain[0], masks)
       .map(({ table, nodes }) => ({
         name: `${table} twice`,

@@ -5,4 +5,4 @@ export { codeSource } from './code.ts';
 export { kindOfForm, toldBy } from './command/index.ts';
 export { execute } from './execute.ts';
 export type { Reads } from './reads.ts';
-export type { Customer, JourneySource, OpenSource, Visit } from './source.ts';
+export type { Customer, EndOfAside, JourneySource, OpenSource, Visit } from './source.ts';

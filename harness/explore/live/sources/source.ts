@@ -5,6 +5,9 @@ import type { Actor, ToldStep, Workload } from '../../../load/index.ts';
 import type { Deployment, Run, Stage } from '../../../run/index.ts';
 import type { Reads } from './reads.ts';
 
+/** `hadOnlyStores`: no service was called meanwhile, so an outside effect is the late work of a journey. */
+export type EndOfAside = (hadOnlyStores: boolean) => Promise<void>;
+
 /** How the customer of one trial behaves. */
 export interface Customer {
   /** Otherwise it gives up at the first step without an answer. */
@@ -20,7 +23,7 @@ export interface Customer {
   /** Is awaited when the steps that only prepare are over, while `isSparing` still holds. */
   afterSpared(): Promise<unknown>;
   /** What changes until its result is called is no effect of the journey. Absent: nobody judges the visit. */
-  readonly setAside?: ((ids: Visit['ids']) => Promise<() => Promise<void>>) | undefined;
+  readonly setAside?: ((ids: Visit['ids']) => Promise<EndOfAside>) | undefined;
 }
 
 export interface Visit {
@@ -46,6 +49,8 @@ export interface Visit {
   readonly failedExit?: Question;
   /** How its command has failed, if every request has got an answer. */
   readonly failedTest?: string;
+  /** About what the user has given, and no trial of it will cover. */
+  readonly questions?: readonly Question[];
   /** What its first step that was not ok got. */
   readonly firstError?: string;
   /** The other journeys of its command, if that has several parts. */

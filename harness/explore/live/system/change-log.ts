@@ -4,8 +4,8 @@
  */
 
 import type { Snapshot } from '../../../targets/index.ts';
-import { type Change, changesBetween, withNames } from '../../logic/index.ts';
-import type { Visit } from '../sources/index.ts';
+import { type Change, changesBetween, isOutside, withNames } from '../../logic/index.ts';
+import type { EndOfAside, Visit } from '../sources/index.ts';
 import { Halt } from './halt.ts';
 import { type IdleChanges, rowOf } from './idle-changes.ts';
 import type { Instance } from './instance.ts';
@@ -56,14 +56,17 @@ export class ChangeLog<Owner> {
     return this.#isAside;
   }
 
-  async #setAside(ids: Visit['ids']): Promise<() => Promise<void>> {
+  async #setAside(ids: Visit['ids']): Promise<EndOfAside> {
     this.#carried = await this.read();
     this.#before = this.#latest;
     this.#isAside = true;
-    return async () => {
+    return async (hadOnlyStores) => {
       await this.read();
       const changes = withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
-      const late = changes.filter((change) => change.is === 'added' && this.ownerOf(change) !== undefined);
+      const late = changes.filter(
+        (change) =>
+          (change.is === 'added' && this.ownerOf(change) !== undefined) || (hadOnlyStores && isOutside(change)),
+      );
       this.#carried = [...this.#carried, ...late];
       // A fixture may use the same keys in every run, so these rows are no earlier trial's any more.
       for (const change of changes) this.#rows.delete(rowOf(change));

@@ -42,6 +42,13 @@ it.each<[string, (sent: typeof later) => number, number, string]>([
   expect([of(later), twice].map((value) => shown(masks, row(value, later)))).toEqual([usual, doubled]);
 });
 
+it('tells two rows apart whose quantities are equal by chance', () => {
+  const rowsOf = (sent: typeof later) => [row(-sent.a, sent), { ...row(-sent.b, sent), key: 'other' }];
+  const masks = new Masks(() => false);
+  masks.learnValues(draws.map(rowsOf), draws.slice(3).map(rowsOf), []);
+  expect(rowsOf({ a: 3, b: 3 }).map((one) => shown(masks, one))).toEqual(['-$a', '-$b']);
+});
+
 it('takes no serial number for an amount', () => {
   const masks = learned([1, 2, 3, 4, 5].map((order) => [row(order + 7, { order }, 'added')]));
   expect(shown(masks, row(13, { order: 6 }, 'added'))).toBe('*');

@@ -16,7 +16,12 @@ const multiples = [1, 0, 2, 3];
 const valuesMax = 8;
 
 const nothing: Sent = new Map();
-const placeOf = ({ by, table }: Change, column: string): string => `${by?.journey}\n${table}.${column}`;
+
+/** A row that all customers share has a formula of its own, since two quantities may be equal by chance. */
+function placesOf({ by, table, is, key }: Change, column: string): readonly string[] {
+  const place = `${by?.journey}\n${table}.${column}`;
+  return is === 'changed' ? [`${key}\n${place}`, place] : [place];
+}
 
 const gives = (echo: Echo, value: string, sent = nothing): boolean =>
   typeof echo === 'string' ? sent.get(echo) === value : evaluate(echo, sent) === Number(value);
@@ -29,7 +34,7 @@ interface Cell {
 
 function cellsByPlace(changes: readonly Change[]): ReadonlyMap<string, readonly Cell[]> {
   const cells = changes.flatMap((row) =>
-    [...row.cells].map(([column, value]) => ({ row, value, place: placeOf(row, column) })),
+    [...row.cells].flatMap(([column, value]) => placesOf(row, column).map((place) => ({ row, value, place }))),
   );
   return groupBy(cells, ({ place }) => place);
 }
@@ -58,7 +63,9 @@ export class Echoes {
 
   /** `undefined`: this column follows nothing. */
   shown(row: Change, column: string, value: string): string | undefined {
-    const usual = this.known.get(placeOf(row, column));
+    const usual = placesOf(row, column)
+      .map((place) => this.known.get(place))
+      .find(Boolean);
     if (usual === undefined) return undefined;
     const fits = (echo: Echo): boolean => gives(echo, value, row.by?.sent);
     const echo = usual.find(fits) ?? usual.flatMap(variantsOf).find(fits);

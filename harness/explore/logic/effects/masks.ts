@@ -195,6 +195,14 @@ export class Masks {
     return names;
   }
 
+  /** As `table.column`: the masks that were taken off in these effects. */
+  unmaskedIn(effects: readonly Effect[]): readonly string[] {
+    const names = effects.flatMap(({ table, cells }) =>
+      [...cells].flatMap(([column, value]) => (value.includes('*') ? [] : `${table}.${column}`)),
+    );
+    return [...new Set(names)].filter((name) => this.#masks.has(name));
+  }
+
   /** As `table.column`: the numbers that these changes move by an amount that is masked. */
   maskedSums(changes: readonly Change[]): readonly string[] {
     return this.compared(changes).flatMap((row) =>

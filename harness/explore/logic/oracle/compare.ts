@@ -107,9 +107,13 @@ export function compare(
   const nearest = (begun.length > 0 ? begun : allowed).reduce((best, state) =>
     distance(state) <= distance(best) ? state : best,
   );
-  // Beside another difference, a topic counts once, as it does in the entries of accept files.
+  // Work that has stopped halfway lacks messages anyway. There a topic counts once, as in the entries of accept files.
   const shortfalls = allowed.filter((state) => distance(state) === 0).map((state) => topicsShortOf(state, effects));
-  const missing = shortfalls.find(({ length }) => length === 0) ?? shortfalls[0] ?? missingOf(nearest, effects, tables);
+  const missing = shortfalls.find(({ length }) => length === 0) ??
+    shortfalls[0] ?? [
+      ...missingOf(nearest, effects, tables),
+      ...(told === 'success' ? topicsShortOf(nearest, effects) : []),
+    ];
   const extra = minus(effects, nearest);
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
   const doubled = extra.filter((one) => isNewRecord(one) && usual(one) > 0 && countOf(one, effects) > usual(one));

@@ -24,6 +24,8 @@ export interface Observation extends Circumstances {
   readonly race?: RaceObservation;
   /** The tables that the readers of stores have left out on purpose. */
   readonly leftOut?: readonly string[];
+  /** As `table.column`: those that show a value here, and are masked in other rows or journeys. */
+  readonly unmasked?: readonly string[];
   /** Tables and columns that a mere read changes too. */
   readonly changedByReads?: readonly string[];
   readonly readBack?: ReadsBack;

@@ -12,18 +12,24 @@ const difference = /^[+-][\d.]+$/;
 
 /**
  * Is `value` what an entry's `given` is today? A number in text or of type `money` used to show as its new value, which
- * was masked because it differs in each run. Now it shows as a difference. So was a value that the test makes up.
+ * was masked because it differs in each run. Now it shows as a difference.
  */
 export function wasShownAs(value: string, given: string, isChange: boolean): boolean {
-  if (maskedNumber.test(given))
-    return value === '*' || isFormula(value) || /^\$\w+$/.test(value) || (isChange && difference.test(value));
+  if (maskedNumber.test(given)) return value === '*' || isFormula(value) || (isChange && difference.test(value));
   const [, sign, amount] = money.exec(given) ?? [];
   return amount !== undefined && value === String(Number(sign + amount.replaceAll(',', '')));
 }
 
-/** `leftOut`: tables that are no longer compared, such as keys of Redis that expire within the horizon. */
+/**
+ * `leftOut`: tables that are no longer compared, such as keys of Redis that expire within the horizon. As
+ * `table.column`, the masks that once covered all rows of all journeys.
+ */
 export function inTodaysForm(forms: readonly Form[], leftOut: readonly string[]): readonly Form[] {
-  const rest = forms.filter(({ table }) => !leftOut.includes(table));
+  const rest = forms
+    .filter(({ table }) => !leftOut.includes(table))
+    .map((form) =>
+      withColumns(form, (column, value) => !(value.includes('*') && leftOut.includes(`${form.table}.${column}`))),
+    );
   // In a table without a primary key, a changed row used to be one that was removed and one that was added.
   for (const removed of rest.filter(({ is }) => is === 'removed')) {
     const added = rest.find(({ table, is }) => table === removed.table && is === 'added');

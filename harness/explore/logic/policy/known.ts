@@ -57,7 +57,11 @@ export class KnownEndings {
   #entryOf(ending: Ending, trial: string): Entry | undefined {
     const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
     const columns = columnsIn(ending);
-    const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
+    const hasTrial = (entry: Entry): boolean =>
+      // Version 0.2.0 did not cut a test into parts.
+      entry.trials
+        .map(withoutNumbers)
+        .includes(withoutNumbers(entry.columns ? trial : trial.replace(/^[^:]+/, withoutPart)));
     const hasRequest = (entry: Entry): boolean =>
       entry.trials.map(requestOf).includes(requestOf(trial)) ||
       // Version 0.2.0 did not record the further requests that led to a known ending.

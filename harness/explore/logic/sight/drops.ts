@@ -52,6 +52,8 @@ export const drops = {
   },
   'changed-by-reads': { guard: 'limit', because: 'a mere read changes it too, and its name suggests bookkeeping' },
   'two-amounts': { guard: 'limit', because: 'two customers of a race have each moved a number by a random amount' },
+  'during-fixture': { guard: 'limit', because: 'late work changes a shared row just while a fixture runs' },
+  'new-sum': { guard: 'limit', because: 'a masked number in a new row is added to by a trigger, a script or SQLite' },
   time: { guard: 'limit', because: 'a time is rounded, and one that follows the clock is no change' },
   'which-id': { guard: 'limit', because: 'ids are masked, so a row may refer to the wrong one' },
   'failure-text': { guard: 'limit', because: 'it is an id or a long text in a column that only failures write' },

@@ -55,6 +55,13 @@ describe('the sight test', () => {
     expect(askedAbout([[order]], { seams })).toEqual(['stock.left', 'hidden']);
   });
 
+  it('asks about a masked sum in a new row, if a second write would add to it', () => {
+    const runs = ['17', '4', '95'].map((value) => [change('points', { cells: new Map([['value', value]]) })]);
+    masks.learn(runs);
+    expect(askedAbout(runs.slice(-1), { seams: [statement('INCRBY points')] })).toEqual(['points.value']);
+    expect(askedAbout(runs.slice(-1), { seams: [statement('SET points')] })).toEqual([]);
+  });
+
   it('asks about a file that every customer changes, unless it is a log', () => {
     const files = ['db/shop.json', 'access.log'].map((path) =>
       change('api/data', { kind: 'file', is: 'changed', key: `api-1/${path}` }),

@@ -5,13 +5,13 @@
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Masks } from '../effects/index.ts';
-import { areSameState, type Change, isRecord, withColumns } from '../model/index.ts';
+import { areSameState, type Change, isRecord, tablesOf, withColumns } from '../model/index.ts';
 import { type Baseline, Oracle } from '../oracle/index.ts';
 import type { SeenSeam } from '../plan/index.ts';
 import { isSuspectedTable, libraryOfRow, type Rulings } from '../policy/index.ts';
 import { type DropId, drops } from './drops.ts';
 import { type Invalidation, isOfKey } from './invalidations.ts';
-import { type Stores, type Unseen, unseenFiles, unseenStatements } from './unaccounted.ts';
+import { isUpserted, type Stores, type Unseen, unseenFiles, unseenStatements } from './unaccounted.ts';
 import { idOf, type Look, type Mutant, mutantsOf, type Write, writesIn } from './writes.ts';
 
 export interface Sight {
@@ -42,6 +42,7 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
     (row.kind === 'file' && masks.compared([row]).length === 0);
   const all = writesIn(looks);
   const writes = all.filter(({ row }) => !isRuledOut(row));
+  const upserted = tablesOf(writes.map(({ row }) => row)).filter((table) => isUpserted(table, seams));
   const notices = oracleFor(trace, masks, rulings);
   const unaccounted = [
     ...unseenStatements(
@@ -55,7 +56,7 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
     const { table } = write.row;
     if (isWipedOut(write, all, trace.baseline))
       return [{ name: `${table} removed`, mishap: `a write to ${table} were made twice`, drop: 'removed-later' }];
-    for (const mutant of mutantsOf(write)) {
+    for (const mutant of mutantsOf(write, upserted.includes(table))) {
       const columns = mutant.columns.filter((column) => !rulings.isIgnored(`${table}.${column}`));
       if ((columns.length === 0 && mutant.columns.length > 0) || notices(write, mutant)) continue;
       const names = columns.map((column) => `${table}.${column}`);

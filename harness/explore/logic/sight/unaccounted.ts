@@ -49,6 +49,14 @@ export function unseenStatements(
   });
 }
 
+/** Does a statement of SQL, Redis or MongoDB write there that makes its row if that is missing? */
+export const isUpserted = (table: string, seams: readonly SeenSeam[]): boolean =>
+  seams.some(
+    (seam) =>
+      (seam.view?.otherKinds?.includes('UPSERT') || /^(?:[HZ]?(?:INCR|DECR)|findAndModify )/.test(seam.name)) &&
+      objectsOf(seam).some((object) => isNameOf(object, table)),
+  );
+
 /** SQL names a table in any case, and with or without its schema. */
 const isNameOf = (object: string, table: string): boolean =>
   [object, object.replace(/^\w+\./, '')].some((name) => isTableOf(name.toLowerCase(), table.toLowerCase()));

@@ -60,8 +60,11 @@ function columnsOf({ row, before, after }: Write): readonly string[] {
   return [...new Set([...columnsBetween(before ?? untouched, after ?? untouched), ...renewed])];
 }
 
-/** None for what is harmless when it is repeated, or whose loss a later write makes good. */
-export function mutantsOf(write: Write): readonly Mutant[] {
+/**
+ * None for what is harmless when it is repeated, or whose loss a later write makes good. `isUpserted`: a second write
+ * would meet the row of the first, and may add to any of its numbers.
+ */
+export function mutantsOf(write: Write, isUpserted: boolean): readonly Mutant[] {
   const { row, before, after, final, later } = write;
   const lost = (...rows: Change[]): Mutant => ({ is: 'lost', rows, columns: [] });
   if (row.kind === 'topic') return [countIn(final) > 1 ? lost({ ...row, messages: countIn(final) - 1 }) : lost()];
@@ -70,7 +73,14 @@ export function mutantsOf(write: Write): readonly Mutant[] {
   if (row.is === 'removed' || final?.is === 'removed' || (final === undefined && row.is === 'added')) return [];
   if (row.is === 'changed' || before !== undefined) return ofCells(write, final ?? { ...row, cells: new Map() });
   if (row.kind === 'cache' || final === undefined) return [];
-  return [lost(), { is: 'made twice', rows: [final, final], columns: [] }];
+  const sums = [...final.cells].filter(
+    ([column, value]) => isUpserted && !namesId(column) && Math.abs(Number(value)) > 0,
+  );
+  const doubled = sums.map(([column, value]): Mutant => {
+    const cells = new Map(final.cells).set(column, String(2 * Number(value)));
+    return { is: 'made twice', rows: [{ ...final, cells }], columns: [column] };
+  });
+  return [lost(), { is: 'made twice', rows: [final, final], columns: [] }, ...doubled];
 }
 
 function ofCells(write: Write, final: Change): readonly Mutant[] {

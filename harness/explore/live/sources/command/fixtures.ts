@@ -5,6 +5,8 @@ import type { Gate } from './gate.ts';
 import { isToStore } from './outline.ts';
 
 const shownMax = 5;
+/** Each needs about six runs of the whole command before its first trial. */
+export const partsMax = 20;
 /** An application calls these too. */
 const backendProtocols: readonly string[] = ['smtp', 'amqp', 'kafka', 'nats'];
 
@@ -20,6 +22,19 @@ export function questionOnStores(name: string, { surveyed }: Gate): Question | u
   if ((callsService && !sendsMail) || !requests.some(isToStore)) return undefined;
   const key = `only-stores-of-${name}`;
   return { name: key, text: `${name} ${onlyStores}; if it only hands jobs to a worker, ignore ${key}` };
+}
+
+/** `unread`: the paths of `--read-back` that a clean-up keeps from being read. */
+export function questionsOnParts(name: string, { parts }: Gate, unread: readonly string[]): readonly Question[] {
+  const ofReads = {
+    name: `reads-of-${name}`,
+    text: `${unread.join(', ')} can't be read back, since ${name} cleans up; let it keep its data, or ignore reads-of-${name}`,
+  };
+  const ofRest = {
+    name: `rest-of-${name}`,
+    text: `only ${partsMax} of the ${parts} parts of ${name} are explored; name its tests with --test, or ignore rest-of-${name}`,
+  };
+  return [...(unread.length > 0 ? [ofReads] : []), ...(parts > partsMax ? [ofRest] : [])];
 }
 
 /** `hasWaited`: something has followed its first part. */

@@ -7,6 +7,7 @@ import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { deferred } from '../../../../../core/util/deferred.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { patienceMsOf, type Stage } from '../../../../run/index.ts';
+import type { EndOfAside } from '../source.ts';
 import { isToStore, type Outline, type Place, type Position, positionAfter, type Surveyed } from './outline.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
 import type { Watch } from './watch.ts';
@@ -18,7 +19,7 @@ interface GateOptions {
   readonly signal: AbortSignal;
   readonly watch: Watch;
   /** See `Customer`. */
-  readonly setAside: (() => Promise<() => Promise<void>>) | undefined;
+  readonly setAside: (() => Promise<EndOfAside>) | undefined;
   /** Waits for as long as the work of this part goes on after its last step. */
   outlast(part: number): Promise<void>;
 }
@@ -40,7 +41,7 @@ export class Gate {
   /** Requests of this place pass. */
   #openFor: Place | undefined;
   #waiting: Promise<void> | undefined;
-  #endAside: (() => Promise<void>) | undefined;
+  #endAside: EndOfAside | undefined;
   #failure: { readonly error: unknown } | undefined;
   #isInPart = false;
 
@@ -63,6 +64,10 @@ export class Gate {
   /** A request before or after the part that got no answer, as from a pool that an earlier fault has broken. */
   get failedElsewhere(): SeenStep | undefined {
     return stepsOf(this.#others).find(({ outcome, graphqlError }) => outcome === 'no answer' && !graphqlError);
+  }
+
+  get #hadOnlyStores(): boolean {
+    return this.#others.length === 0 && this.parts <= 1 && this.#options.part === 1;
   }
 
   decide(request: RequestView): FaultAction | undefined {
@@ -94,7 +99,7 @@ export class Gate {
     if (this.#failure !== undefined) throw this.#failure.error;
     if (this.#endAside === undefined) return;
     await this.#untilQuiet();
-    await this.#endAside();
+    await this.#endAside(this.#hadOnlyStores);
   }
 
   /** Returns what the request must wait for, before it asks again. */
@@ -137,7 +142,7 @@ export class Gate {
     // After a failed set-up, the part would begin in another state than it does without faults.
     this.#isInPart = place === this.#options.part && this.failedElsewhere === undefined;
     if (this.#isInPart) {
-      await this.#endAside?.();
+      await this.#endAside?.(this.#hadOnlyStores);
       this.#endAside = undefined;
     } else this.#endAside ??= await setAside();
   }

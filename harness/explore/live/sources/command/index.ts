@@ -14,7 +14,7 @@ import { nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
 import { execute } from '../execute.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
-import { noticeOnFixtures } from './fixtures.ts';
+import { noticeOnFixtures, questionsOnParts } from './fixtures.ts';
 import { Forms } from './forms.ts';
 import { Gate } from './gate.ts';
 import { Pace } from './pace.ts';
@@ -30,6 +30,8 @@ export { commandsIn } from './suites/index.ts';
 
 /** Test runners give a hook 2 s or more. */
 const hookLeastMs = 1500;
+/** Not the `timeout=5` of a line of code that a failed test prints. */
+const timeOut = /timed out|timeout of \d+ ?ms|timeout \d+ms exceeded|Failed: Timeout|TimeoutError|ReadTimeout/i;
 
 /** `readBack`: the paths of further reads. */
 export function commandSource(commands: readonly Command[], readBack: readonly string[]): JourneySource {
@@ -139,12 +141,15 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
       gates.splice(gates.indexOf(gate), 1);
     });
     const hasTimedOut =
-      hasWaitedLong && (hasGivenUp || executed.lastLines.some((line) => /timed?[ -]?out/i.test(line)));
+      hasWaitedLong &&
+      (hasGivenUp || executed.lastLines.some((line) => timeOut.test(line))) &&
+      !executed.lastLines.some((line) => line.includes('AssertionError'));
     const isExcused = pace.passes && (hasTimedOut || (!isFaultFree && gate.failedElsewhere !== undefined));
     return {
       ...always,
       ...toldIn(ran, isExcused ? passed : executed),
       ...(isFaultFree && learnParts(ran)),
+      questions: questionsOnParts(name, gate, waits ? readBack : []),
       ...defined({ notice: part === 1 ? noticeOnFixtures(name, gate, waits) : undefined }),
     };
   };

@@ -32,6 +32,8 @@ describe('the parts of a command', () => {
     ['keep a checkout that empties the cart', 'POST /a; POST /buy > INSERT b > DELETE a', '11'],
     ['keep the deletion of what a fixture has made', 'INSERT a; DELETE /a > DELETE a; POST /b', 'f12'],
     ['leave out the deletion of what an earlier run has left', 'DELETE /a; POST /a', 'f1'],
+    ['keep a first deletion that refunds', 'DELETE /a > DELETE a > POST /refunds; POST /a', '11'],
+    ['know a deletion only by a whole word', 'POST /cleanings; POST /a', '11'],
     ['leave out a reset', 'POST /reset > TRUNCATE a; POST /a; POST /test/cleanup', 'f1f'],
     ['keep the reset of a password', 'POST /reset > DELETE codes > INSERT codes; POST /a', '11'],
     ['keep a write that gives a worker its job', 'TRUNCATE a; INSERT jobs > INSERT a; GET /a', 'f11'],

@@ -29,7 +29,7 @@ const storeProtocols: readonly string[] = ['postgres', 'mysql', 'mongodb', 'redi
 const removes = /(?:^|\(|, )(?:delete|truncate|drop\w*|[hx]?del|unlink|[lsz]rem|flush(?:db|all))\b/i;
 const wipes = /(?:^|\(|, )(?:truncate|drop\w*|flush(?:db|all))\b/i;
 const endsTransaction = /^(?:commit|rollback|abort|exec\b)/i;
-const ofDeletion = /delete|remove|destroy|purge|clean|clear|teardown/i;
+const ofDeletion = /(?:DELETE|[Dd]elete|[Rr]emove|[Dd]estroy|[Pp]urge|[Cc]lean(?:up)?|[Cc]lear|[Tt]eardown)(?![a-z])/;
 const ofReset = /reset|clean|clear|teardown|truncate|wipe|seed|fixture/i;
 const ofTests = /\/_*(?:test|testing|e2e)_*\//i;
 const ofSession = /(?:log|sign)[-_]?(?:in|out)|\/(?:sessions?|token)$/i;
@@ -52,9 +52,12 @@ function isDeletion({ request: { name = '' }, caused }: Surveyed): boolean {
 export function outlineOf(all: readonly Surveyed[]): Outline {
   const writes = all.filter(({ request }) => isWritingStep(request));
   const steps = writes.filter((one) => !isReset(one));
-  const first = steps.findIndex((one) => !isDeletion(one));
+  // At the beginning it would be a fixture, and get no trials. So it must do nothing else, such as a refund.
+  const first = steps.findIndex(
+    (one) => !isDeletion(one) || !one.caused.every((name) => removes.test(name) && !name.includes('/')),
+  );
   const last = steps.findLastIndex((one) => !isDeletion(one));
-  const deletions = first === -1 ? [] : [...steps.slice(0, first), ...steps.slice(last + 1)];
+  const deletions = last === -1 ? [] : [...steps.slice(0, first), ...steps.slice(last + 1)];
   return new Map([
     ...writes.filter(isReset).map(({ request }) => [request.name ?? '', 'reset'] as const),
     ...deletions.map(({ request }) => [request.name ?? '', 'deletion'] as const),

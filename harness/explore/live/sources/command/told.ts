@@ -9,7 +9,7 @@ import { nameOfPart, testFailed } from '../../../logic/index.ts';
 import type { Executed } from '../execute.ts';
 import type { Customer, Visit } from '../source.ts';
 import { failureOf } from './failed-test.ts';
-import { onlyStores, questionOnStores } from './fixtures.ts';
+import { onlyStores, partsMax, questionOnStores } from './fixtures.ts';
 import type { Forms } from './forms.ts';
 import type { Gate } from './gate.ts';
 import { type Outline, outlineOf } from './outline.ts';
@@ -95,7 +95,9 @@ export function learnParts({ command, gate, seen }: Ran): Partial<Visit> {
   command.partCount ??= gate.parts;
   if (gate.parts > command.partCount)
     return { mistake: 'it has more fixtures between its steps than in its first run' };
-  const laterParts = Array.from({ length: gate.parts - 1 }, (_, at) => nameOfPart(command.name, at + 2));
+  const laterParts = Array.from({ length: Math.min(gate.parts, partsMax) - 1 }, (_, at) =>
+    nameOfPart(command.name, at + 2),
+  );
   return laterParts.length > 0 ? { laterParts, isOfSuite: true } : {};
 }
 
