@@ -3,6 +3,7 @@
  * else stays as it was, the files and the terminal for example. The networks end with the last process in them.
  */
 import { spawnSync } from 'node:child_process';
+import { pathOfTools } from './tools.ts';
 
 /** Set for the harness inside. */
 const insideVariable = 'SEAMPROOF_OWN_NETWORKS';
@@ -47,7 +48,11 @@ export interface Obstacle {
 export function obstacleToOwnNetworks(): Obstacle | undefined {
   if (process.platform !== 'linux') return { reason: 'only Linux has them' };
   const [program = '', ...args] = entranceFor(['sh', '-c', trial]).argv;
-  const { error, status, stderr } = spawnSync(program, args, { encoding: 'utf8', timeout: trialWithinMs });
+  const { error, status, stderr } = spawnSync(program, args, {
+    env: { ...process.env, PATH: pathOfTools() },
+    encoding: 'utf8',
+    timeout: trialWithinMs,
+  });
   if (status === 0) return undefined;
   const reason = (error?.message ?? stderr.trim().split('\n')[0]) || `the trial ended with ${status}`;
   if (/not found|ENOENT/.test(reason)) return { reason, advice: 'install util-linux, iproute2, nftables and hostname' };

@@ -1,4 +1,5 @@
 /** Runs the user's own `docker compose`. */
+import { errorExcerpt } from '../../../core/util/error-excerpt.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { runIdVariable } from '../../process-table.ts';
 import type { Model } from './model.ts';
@@ -73,9 +74,7 @@ export async function requireCompose(): Promise<string> {
 
 /** Indented, for the advice of an error. */
 export function lastLines(output: string): string {
-  const lines = output.split(/[\r\n]+/).filter((line) => line.trim() !== '');
-  return lines
-    .slice(-linesShown)
+  return errorExcerpt(output, linesShown)
     .map((line) => `\n  ${line.slice(0, 300)}`)
     .join('');
 }

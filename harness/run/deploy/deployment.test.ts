@@ -37,6 +37,13 @@ describe('a deployment', () => {
     });
   });
 
+  it('shows the error above a stack, and what to do about it', async () => {
+    const { healthy } = await open({ a: serves, broken: `import('left-out-package')` });
+    await expect(healthy()).rejects.toMatchObject({
+      advice: expect.stringMatching(/^install the packages of .*Cannot find package 'left-out-package'/s),
+    });
+  });
+
   it('waits for a node that the harness stopped', async () => {
     const { driver, healthy } = await open({ a: serves });
     await healthy();

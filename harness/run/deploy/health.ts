@@ -8,7 +8,8 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import type { TargetNode } from '../../targets/index.ts';
 import { watchCrashLoops } from './crash-loops.ts';
 import { wrongPlaceOf } from './listeners.ts';
-import { collectLog, lastLogLines } from './logs.ts';
+import { collectLog, errorInLog } from './logs.ts';
+import { nextStepFor } from './next-step.ts';
 import type { DeployOptions } from './options.ts';
 import { overtimeFactor, untilIdle } from './overtime.ts';
 import type { Readiness } from './readiness.ts';
@@ -135,18 +136,16 @@ async function failure(
   advice: readonly string[],
   { driver, runDirectory, lives }: DeployOptions,
 ): Promise<InfrastructureError> {
-  const nodes = failed.map(({ name }) => name);
-  const unbuilt = failed
-    .filter(({ role }) => 'prepare' in driver && lives.get(role)?.dockerfile?.givesCommand === true)
-    .map(
-      ({ role }) =>
-        `${role} runs the command of its Dockerfile, but not its RUN steps: build it here, or give \`compose\` the option \`commands: { ${inspect(role)}: 'exec …' }\``,
-    );
-  await Promise.all(nodes.map((node) => collectLog(driver, node)));
-  const logs = [...advice, ...unbuilt, `their output is in ${path.join(runDirectory, 'logs')}`].join('; ');
-  const lines = nodes.flatMap((node) =>
-    lastLogLines(runDirectory, node).map(({ line }) => `\n  ${node.padEnd(9)} ${line}`),
-  );
+  await Promise.all(failed.map(({ name }) => collectLog(driver, name)));
+  const errors = failed.map((node) => ({ ...node, error: errorInLog(runDirectory, node.name) }));
+  const steps = errors.flatMap(({ role, error }) => {
+    const dockerfile = 'prepare' in driver ? lives.get(role)?.dockerfile : undefined;
+    if (dockerfile?.givesCommand === true)
+      return `${role} runs the command of its Dockerfile, but not its RUN steps: build it here, add --driver docker, or give \`compose\` the option \`commands: { ${inspect(role)}: 'exec …' }\``;
+    return nextStepFor(role, error.join('\n'), dockerfile !== undefined) ?? [];
+  });
+  const logs = [...advice, ...new Set(steps), `their output is in ${path.join(runDirectory, 'logs')}`].join('; ');
+  const lines = errors.flatMap(({ name, error }) => error.map((line) => `\n  ${name.padEnd(9)} ${line}`));
   return new InfrastructureError(
     'deploy',
     message,

@@ -2,6 +2,7 @@
 import { closeSync, createReadStream, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
+import { errorExcerpt } from '../../../core/util/error-excerpt.ts';
 import type { Driver } from '../../../drivers/index.ts';
 
 const fileOf = (runDirectory: string, node: string): string => path.join(runDirectory, 'logs', `${node}.log`);
@@ -30,7 +31,7 @@ export function lastLogLines(
     const { size } = fstatSync(descriptor);
     const bytes = Buffer.alloc(Math.min(size, tailBytes));
     readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
-    const lines = bytes.toString('utf8').split('\n');
+    const lines = stripVTControlCharacters(bytes.toString('utf8')).split('\n');
     // The tail may begin in the middle of a line.
     if (size > tailBytes) lines.shift();
     return lines
@@ -42,6 +43,15 @@ export function lastLogLines(
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);
   }
+}
+
+/** Stacks of Spring and Rails have hundreds of frames. */
+const searchedLines = 500;
+
+/** The lines that say why a node has failed. */
+export function errorInLog(runDirectory: string, node: string): readonly string[] {
+  const lines = lastLogLines(runDirectory, node, searchedLines).map(({ line }) => line);
+  return errorExcerpt(lines.join('\n'), 5);
 }
 
 const lineBytesMax = 64 * 1024;

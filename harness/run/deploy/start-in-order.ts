@@ -2,12 +2,14 @@
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { DeploymentOptions, ServiceLife, StartCommand, Target, TargetNode } from '../../targets/index.ts';
+import { errorInLog } from './logs.ts';
 import type { AwaitReady } from './site.ts';
 
 export interface Starting {
   readonly target: Target;
   readonly driver: RunDriver;
   readonly deployment: DeploymentOptions;
+  readonly runDirectory: string;
   /** See `DeployOptions`. */
   readonly lives: ReadonlyMap<string, ServiceLife>;
 }
@@ -53,11 +55,18 @@ export async function startInOrder(
 /** Prepares one node, if its target says how, and starts it. */
 export async function startNode(
   node: TargetNode,
-  { target, driver, deployment }: Starting,
+  { target, driver, deployment, runDirectory }: Starting,
   specOf: SpecOf,
 ): Promise<void> {
   const preparation = specOf(node, (placement) => target.prepare?.(node, placement, deployment));
-  if (preparation !== undefined) await driver.run?.(preparation);
+  try {
+    if (preparation !== undefined) await driver.run?.(preparation);
+  } catch (cause) {
+    const lines = errorInLog(runDirectory, node.name).map((line) => `\n  ${line}`);
+    if (!(cause instanceof InfrastructureError) || lines.length === 0) throw cause;
+    const advice = [cause.advice ?? [], `the last lines:${lines.join('')}`].flat().join('; ');
+    throw new InfrastructureError(cause.failure, cause.message, advice, { cause });
+  }
   await driver.start(specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
 }
 

@@ -1,0 +1,14 @@
+/** What to do about a node that didn't start, by the error that it has printed. */
+
+const missingPackage =
+  /Cannot find package|Cannot find module '[^./]|No module named|GemNotFound|cannot load such file|vendor\/autoload\.php/;
+const missingFile = /Cannot find module|can't open file|: (?:command )?not found$|No such file or directory|ENOENT/m;
+const missingTable = /relation \S+ does not exist|Table \S+ doesn't exist|no such table/;
+
+/** `isProcessOfImage`: it runs on this machine, although its service has an image. */
+export function nextStepFor(role: string, output: string, isProcessOfImage: boolean): string | undefined {
+  const otherwise = isProcessOfImage ? ' on this machine, or add --driver docker' : '';
+  if (missingPackage.test(output)) return `install the packages of ${role}${otherwise}`;
+  if (missingTable.test(output)) return `run the migrations before ${role} starts, because a run's stores begin empty`;
+  return missingFile.test(output) ? `build or install what ${role} is missing${otherwise}` : undefined;
+}
