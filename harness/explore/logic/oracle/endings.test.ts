@@ -223,6 +223,11 @@ describe('the accept file', () => {
       expect(ruling(`with: [${lines}]`, { with: [line], brief })).toBe(expected);
     });
 
+    it.each(['accept', 'reject'])('may %s by a mask that now covers only other rows', (list) => {
+      const rest = { without: ['meta name=state value=paid'], unmasked: ['meta.value'] };
+      expect(ruling("without: ['meta name=state value=*']", rest, [], list)).toBe(`${list}ed`);
+    });
+
     it('may list keys that are no longer compared, but then rejects nothing', () => {
       const entry = "without: [invoices, 'cache/lock:* value=1']";
       const rest = { without: ['invoices'] };

@@ -86,7 +86,9 @@ export function findingOf(
     seen,
     ...(seen.race && { isOfRace: true as const }),
   };
-  const ruling = hasFailedCheck ? undefined : rulings.rulingOn(found, seen.leftOut, seen.suite);
+  const ruling = hasFailedCheck
+    ? undefined
+    : rulings.rulingOn({ ...found, unmasked: seen.unmasked }, seen.leftOut, seen.suite);
   return { ...found, ...(ruling && { ruling }) };
 }
 

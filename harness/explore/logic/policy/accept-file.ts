@@ -35,7 +35,9 @@ const fileSchema = z.strictObject({
 });
 
 type Entry = z.infer<typeof entrySchema>;
-type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief'>;
+type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief'> & {
+  readonly unmasked?: readonly string[] | undefined;
+};
 
 export interface Rulings {
   /** Takes a store, a table, or `table.column`. */
@@ -169,7 +171,7 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
     const mayBeEarlier = side === 'without' || !ending.with.some(isUnusual);
     return (
       pairUp(given, ending[side], secrets, isLike) ||
-      (mayBeEarlier && pairUp(inTodaysForm(given, leftOut), ending[side], secrets, wasLike))
+      (mayBeEarlier && pairUp(inTodaysForm(given, leftOut, ending.unmasked), ending[side], secrets, wasLike))
     );
   });
 }

@@ -24,11 +24,15 @@ export function wasShownAs(value: string, given: string, isChange: boolean): boo
  * `leftOut`: tables that are no longer compared, such as keys of Redis that expire within the horizon. As
  * `table.column`, the masks that once covered all rows of all journeys.
  */
-export function inTodaysForm(forms: readonly Form[], leftOut: readonly string[]): readonly Form[] {
+export function inTodaysForm(
+  forms: readonly Form[],
+  leftOut: readonly string[],
+  unmasked: readonly string[] = [],
+): readonly Form[] {
   const rest = forms
     .filter(({ table }) => !leftOut.includes(table))
     .map((form) =>
-      withColumns(form, (column, value) => !(value.includes('*') && leftOut.includes(`${form.table}.${column}`))),
+      withColumns(form, (column, value) => !(value.includes('*') && unmasked.includes(`${form.table}.${column}`))),
     );
   // In a table without a primary key, a changed row used to be one that was removed and one that was added.
   for (const removed of rest.filter(({ is }) => is === 'removed')) {
