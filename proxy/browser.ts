@@ -14,6 +14,13 @@ export function loadedAs(method: string, headers: Headers): RequestFacts['loaded
   return method === 'OPTIONS' || (destination !== 'empty' && method === 'GET') ? 'asset' : 'data';
 }
 
+const hotReloadPath =
+  /\/(?:_next\/(?:webpack-)?hmr|__nextjs_[\w-]+|__webpack_hmr|sockjs-node|ng-cli-ws|livereload|live_reload|__reload__)(?:[/?]|$)/;
+
+/** A development server tells the page there that code has changed. That is no work for a customer. */
+export const isHotReload = (path: string, headers: Headers): boolean =>
+  headers['sec-websocket-protocol']?.startsWith('vite-') === true || hotReloadPath.test(path);
+
 const site = 'http://site.example';
 const headingLengthMax = 60;
 

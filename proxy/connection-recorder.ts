@@ -160,6 +160,8 @@ export class ConnectionRecorder {
     const { link, rules } = this.#options;
     const { edge, target, headerNames, classify, now, record, refused, isOpen, opened, closed, shared } = link;
     let hasCallerSpoken = false;
+    /** A request that is no work has asked for an upgrade, as hot reload does. So what follows is none either. */
+    let isIdle = false;
     // Spelled out, because `...` in front of other properties takes V8 much longer.
     return {
       edge,
@@ -182,13 +184,14 @@ export class ConnectionRecorder {
       },
       decide: (request, isAnswered = false) => {
         seen.bytesAt = undefined;
+        isIdle = request.purpose === 'idle' && request.headers['upgrade'] === 'websocket';
         const action = isAnswered ? rules.decideAtResponse(request) : rules.decide(request, seen.spoken);
         if (action !== undefined) faults.add(action.label);
         return action;
       },
       decideBytes: (direction, bytes, isUnderstood = false) => {
-        seen.bytesAt = now();
-        const endsTurn = hasCallerSpoken && direction === 'response' && !isUnderstood;
+        if (!isIdle) seen.bytesAt = now();
+        const endsTurn = hasCallerSpoken && direction === 'response' && !isUnderstood && !isIdle;
         hasCallerSpoken = direction === 'request' && !isUnderstood;
         const action = faults.has(byteLabels.lose)
           ? undefined

@@ -1,7 +1,7 @@
 /** The name and the effect of a request in HTTP, of whichever version. */
 import type { RequestMeaning, RequestView } from '../core/contracts/links.ts';
 import type { Effect, GraphqlAnswer } from '../core/evidence/index.ts';
-import { loadedAs } from './browser.ts';
+import { isHotReload, loadedAs } from './browser.ts';
 import type { GraphqlRequest } from './graphql/index.ts';
 import { masked } from './masked.ts';
 
@@ -17,6 +17,7 @@ export function meaningOfHttp(
   const { text, ids } = masked(query === -1 ? path : path.slice(0, query), '/');
   const loaded = loadedAs(method, headers);
   if (loaded === 'asset') return { name: `${method} ${text}`, purpose: 'setup', ids };
+  if (isHotReload(text, headers)) return { name: `${method} ${text}`, purpose: 'idle', ids };
   const ofBrowser = loaded && { loadedAs: loaded };
   if (graphql?.name !== undefined)
     return { name: graphql.name, alias: `${method} ${text}`, mayWrite: graphql.mayWrite, ids, ...ofBrowser };

@@ -145,6 +145,27 @@ describe('a port without a declared protocol', () => {
     await link.arrived('ruok');
   });
 
+  it.each([
+    ['/chat', ''],
+    ['/_next/hmr?id=1', 'pong'],
+  ])('has turns on the WebSocket %s, unless it is for hot reload', async (path, passed) => {
+    const link = await linked();
+    link.plane.addRule({ id: 'turn', decide: () => undefined, decideTurn: () => ({ how: 'close' }) });
+    const caller = link.dial();
+    const upgrade = 'connection: upgrade\r\nupgrade: websocket\r\n\r\n';
+    const request = `GET ${path} HTTP/1.1\r\n${upgrade}`;
+    const response = `HTTP/1.1 101 Switching Protocols\r\n${upgrade}`;
+    caller.write(request);
+    await link.arrived(request);
+    const callee = await link.calleeSocket();
+    callee.write(response);
+    await once(caller, 'readable');
+    caller.write('ping');
+    await link.arrived(`${request}ping`);
+    callee.end('pong');
+    expect((await buffer(caller)).toString()).toBe(response + passed);
+  });
+
   it('says that an upgrade to a WebSocket hides no requests', async () => {
     const link = await linked();
     const caller = link.dial();
