@@ -33,6 +33,6 @@ export type { DriverKind, DriverOptions } from './driver-kind.ts';
 export { type Guardian, startGuardian } from './guardian.ts';
 export { type Journal, type JournalEntry, openJournal } from './journal.ts';
 export type { LocalDriverOptions } from './local-driver.ts';
-export type { Obstacle } from './networks/enter.ts';
+export { isInside, type Obstacle } from './networks/enter.ts';
 export { type RecoveredProcess, type Recovery, recoverAll } from './recover.ts';
 export { controlDirectoryName } from './run-entries.ts';

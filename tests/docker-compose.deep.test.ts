@@ -1,4 +1,5 @@
 /** Compose projects in containers: every kind of fault, bad input, killed harnesses, and nothing but the socket. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -9,6 +10,7 @@ import { isExpected } from '../examples/runner/outcome.ts';
 import { composeProject, inContainers, runWithOnlyTheSocket } from './test-support/compose-project.ts';
 import { docker, hasCompose, labelledThings } from './test-support/engine.ts';
 import { impossible } from './test-support/needs.ts';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { makeStandInImages, mayTakeOfficialNames } from './test-support/stand-in-images.ts';
 import { processesOf, readTrafficOf, runHarness, startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
@@ -95,6 +97,28 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     expect(readFileSync(path.join(runDirectory, 'logs/slow.log'), 'utf8')).toMatch(/early.*open/s);
   });
 
+  it.runIf(hasOwnNetworksAnd())("is chosen without a target, and explored beside the team's stack despite a rare health check", async () => {
+    let calls = 0;
+    const theirs = createServer((_, response) => response.end(String(++calls)));
+    await once(theirs.listen(18_433, '127.0.0.1'), 'listening');
+    onTestFinished(() => void theirs.close());
+    const project = composeProject({
+      services: {
+        api: { ...api, healthcheck: { test: 'true', interval: '1h' }, volumes: ['/anonymous'] },
+        // Processes can't have so many ports.
+        store: { expose: ['7345-7445'] },
+        agent: { image: 'seamproof-base', network_mode: 'host' },
+      },
+    });
+    writeFileSync(path.join(project.path, 'visit.mjs'), "await fetch('http://127.0.0.1:18433/set');");
+    const volumes = docker('volume', 'ls', '--quiet');
+    const run = await runHarness(project.path, 'explore --without agent --horizon 1s --only lost-request --json -- node visit.mjs');
+    expect(run.stderr).toMatch(/services run in containers.*because store has 101 ports/);
+    expect([run.stdout, calls], run.stderr).toEqual([expect.stringContaining('api>store'), 0]);
+    expect(docker('volume', 'ls', '--quiet')).toBe(volumes);
+    project.expectUntouched();
+  });
+
   const sick = { test: ['CMD-SHELL', 'echo no tables yet; exit 1'], retries: 2 };
   it.each([
     [
@@ -132,7 +156,7 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
   it('names a bind mount that is too large to copy, with the option for it', async () => {
     const project = composeProject({ services: { api: { volumes: ['./large:/large'] } } });
     mkdirSync(path.join(project.path, 'large'));
-    writeFileSync(path.join(project.path, 'large/file'), Buffer.alloc(201 << 20));
+    execFileSync('fallocate', ['--length', '5121M', path.join(project.path, 'large/file')]);
     const { code, stderr } = await runHarness(project.path, inContainers);
     expect([code, stderr]).toEqual([4, expect.stringMatching(/large, and that is too large.*mountAsIs/s)]);
     project.expectUntouched();

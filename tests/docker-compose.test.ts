@@ -47,12 +47,12 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
       project.expectUntouched();
     });
 
-  it('is refused while one of its published ports is taken', async () => {
+  it('is refused while one of its published ports is taken, if it must share the network', async () => {
     const project = composeProject();
     const server = createServer((socket) => socket.destroy()).listen(18_433, '127.0.0.1');
     onTestFinished(() => void server.close());
     await once(server, 'listening');
-    const { code, stderr } = await runHarness(project.path, inContainers);
+    const { code, stderr } = await runHarness(project.path, `${inContainers} --network shared`);
     expect([code, stderr]).toEqual([4, expect.stringMatching(/18433 of api.*`docker compose stop`/s)]);
     project.expectUntouched();
   });

@@ -46,4 +46,6 @@ export interface ProjectDriver extends WatchedDriver {
   createProject(start: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>>;
   /** Resolves once all nodes were started, which for some means that others are healthy or have ended. */
   up(signal: AbortSignal, timeoutMs: number): Promise<void>;
+  /** Runs the health check of a node now, unless the engine soon will. */
+  passesHealthCheck?(node: string): Promise<boolean>;
 }

@@ -63,17 +63,23 @@ function promise(ports: readonly number[]): readonly number[] {
   return ports;
 }
 
-/** Rejects if nodes can't listen on all of these ports. The message names each port that is not free. */
-export async function assertPortsFree(ports: readonly number[], host: string = loopback): Promise<void> {
-  const repeated = ports.filter((port, index) => ports.indexOf(port) !== index);
-  if (repeated.length > 0)
-    throw new Error(`Port ${repeated.join(', ')} is wanted by more than one node; each needs a port of its own.`);
+/** Those at which this process can't listen, each with its reason: `80 (not permitted)`. */
+export async function busyPorts(ports: readonly number[], host: string = loopback): Promise<readonly string[]> {
   const busy: string[] = [];
   for (const port of ports) {
     const server = await listen(port, host);
     if (server.listening) await close(server);
     else busy.push(`${port} (${server.reason})`);
   }
+  return busy;
+}
+
+/** Rejects if nodes can't listen on all of these ports. The message names each port that is not free. */
+export async function assertPortsFree(ports: readonly number[], host: string = loopback): Promise<void> {
+  const repeated = ports.filter((port, index) => ports.indexOf(port) !== index);
+  if (repeated.length > 0)
+    throw new Error(`Port ${repeated.join(', ')} is wanted by more than one node; each needs a port of its own.`);
+  const busy = await busyPorts(ports, host);
   if (busy.length > 0) {
     throw new Error(
       `Cannot listen on ${host}, port ${busy.join(', port ')}. Stop what uses it (\`harness recover\` stops nodes that an earlier run left), or choose another port.`,

@@ -37,8 +37,18 @@ export async function removeRun(docker: Docker, runId: string): Promise<Removal>
   const networks = await docker.listNetworks({ filters });
   await Promise.all(networks.map(({ Id, Name }) => remove(`network ${Name}`, () => docker.getNetwork(Id).remove())));
   const { Volumes } = await docker.listVolumes({ filters });
-  await Promise.all((Volumes ?? []).map(({ Name }) => remove(`volume ${Name}`, () => docker.getVolume(Name).remove())));
+  const volumes = new Set([...(Volumes ?? []).map(({ Name }) => Name), ...containers.flatMap(anonymousVolumesOf)]);
+  await Promise.all([...volumes].map((name) => remove(`volume ${name}`, () => docker.getVolume(name).remove())));
   return { removed, left };
+}
+
+/**
+ * They have no label, and outlive their container if another still mounts them, such as the one that lists their files.
+ * The services of a run mount no volume of the user's.
+ */
+function anonymousVolumesOf({ Labels, Mounts }: Docker.ContainerInfo): readonly string[] {
+  if (Labels['com.docker.compose.config-hash'] === undefined) return [];
+  return Mounts.flatMap(({ Name = '' }) => (/^[0-9a-f]{64}$/.test(Name) ? Name : []));
 }
 
 const passesMax = 10;

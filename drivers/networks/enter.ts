@@ -68,3 +68,14 @@ export function obstacleToOwnNetworks(): Obstacle | undefined {
           'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0, which Ubuntu needs; or run the harness as root',
       };
 }
+
+/** A new network namespace has its loopback interface switched off. */
+export const loopbackUp = ['ip', 'link', 'set', 'lo', 'up'];
+
+/** That needs less than the networks of nodes do. */
+export function canHaveOwnLoopback(): boolean {
+  const [program = '', ...args] = entranceFor(loopbackUp).argv;
+  return (
+    spawnSync(program, args, { env: { ...process.env, PATH: pathOfTools() }, timeout: trialWithinMs }).status === 0
+  );
+}

@@ -23,8 +23,9 @@ import {
   targetFileIn,
 } from '../config/index.ts';
 import { defaultWorkloadOf, type Registry, readSchedule, scheduleSettings, withDefinitions } from '../run/index.ts';
-import { findTarget } from '../targets/index.ts';
+import { findTarget, type Target } from '../targets/index.ts';
 import { describeTarget, loadCatalogue } from './catalogue.ts';
+import { withChosenDriver } from './choose-driver.ts';
 import type { Arguments, Flag, RegistryContext } from './command.ts';
 import { loadConfigFile } from './load-config-file.ts';
 
@@ -46,15 +47,19 @@ export const settingFlags: readonly Flag[] = [
 export async function configOf(args: Arguments, context: RegistryContext): Promise<ResolvedConfig> {
   const sources = await sourcesOf(args, context);
   const { registry, use } = await knownTo(sources, context);
-  return resolveConfig({
+  const own = await targetFileOf(sources, { ...context, registry });
+  const config = resolveConfig({
     ...sources,
-    targetFile: await targetEntryOf(sources, { ...context, registry }),
+    targetFile: own?.entry,
     use,
     catalogue: await loadCatalogue(registry, context.known.catalogue.bugs),
     drawSeed: () => randomInt(2 ** 32),
     readText: (file) => decodeText(readFileSync(path.resolve(context.workingDirectory, file))),
     readSchedule: (file) => scheduleSettings(readSchedule(file, registry)),
   });
+  const { driver, network, basePort } = readSettings(sources).values;
+  const isOpen = driver === undefined && basePort === undefined && network !== 'own';
+  return own !== undefined && isOpen ? withChosenDriver(config, own.target, context) : config;
 }
 
 /** Everything that a configuration can name, including what the user's own files define. */
@@ -84,15 +89,15 @@ async function knownTo(
 /**
  * Loads the target's file together with the settings, so that a mistake in either is reported before the run starts.
  */
-async function targetEntryOf(
+async function targetFileOf(
   sources: ConfigSources,
   { workingDirectory, registry }: RegistryContext,
-): Promise<TargetEntry | undefined> {
+): Promise<{ readonly target: Target; readonly entry: TargetEntry } | undefined> {
   const given = targetFileIn(sources);
   if (given === undefined) return undefined;
   const name = path.resolve(workingDirectory, given);
   const target = await findTarget(name, registry, given);
-  return { ...describeTarget(target), name, workload: defaultWorkloadOf(target, registry) };
+  return { target, entry: { ...describeTarget(target), name, workload: defaultWorkloadOf(target, registry) } };
 }
 
 async function configFileOf(flag: unknown, context: RegistryContext): Promise<Pick<ConfigSources, 'file'>> {

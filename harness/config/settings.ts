@@ -210,7 +210,7 @@ export const settings = {
     kind: 'value',
     placeholder: 'name',
     description: 'Where the nodes run; see `harness list drivers`',
-    defaultText: 'local',
+    defaultText: 'local, or docker if a compose file needs it',
     schema: text,
     expected: 'a name from `harness list drivers`',
   },

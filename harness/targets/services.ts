@@ -48,4 +48,6 @@ export interface Services {
    * Throws an `InfrastructureError` if the processes would be another system.
    */
   checkAsProcesses(): readonly string[];
+  /** What keeps services from running as processes here. `undefined`: the target is written for processes. */
+  reasonsForContainers?(): readonly string[] | undefined;
 }

@@ -2,6 +2,7 @@
 import { errorExcerpt } from '../../../core/util/error-excerpt.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { runIdVariable } from '../../process-table.ts';
+import { connectEngine } from '../engine.ts';
 import type { Model } from './model.ts';
 
 export interface ComposeSettings {
@@ -70,6 +71,10 @@ export async function requireCompose(): Promise<string> {
     code === 'ENOENT' ? 'there is no command `docker`' : 'the command `docker` has no plugin `compose`',
     'install Docker with its compose plugin, version 2 or newer; or use --driver local, which needs neither',
   );
+}
+
+export async function canStartProjects(): Promise<boolean> {
+  return (await Promise.allSettled([connectEngine(), requireCompose()])).every(({ status }) => status === 'fulfilled');
 }
 
 /** Indented, for the advice of an error. */

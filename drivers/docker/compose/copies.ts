@@ -10,7 +10,9 @@ import { isWithin, real } from '../../../core/util/paths.ts';
 import { readLog } from '../evidence.ts';
 import { escaped, type Model, type Mount, mapValues, unescaped } from './model.ts';
 
-const megabytesMax = 200;
+/** A project with its packages fits. More is probably data, which each fresh system would copy again. */
+const gigabytesMax = 5;
+const slowCopyMs = 10_000;
 
 export interface CopyOptions {
   readonly docker: Docker;
@@ -21,6 +23,7 @@ export interface CopyOptions {
   readonly mountAsIs: readonly string[];
   /** Folders that are never copied. */
   readonly leftOut: readonly string[];
+  readonly note: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -29,7 +32,12 @@ export async function withCopies(model: Model, options: CopyOptions): Promise<Mo
   if (roots.length === 0) return model;
   const { docker, name, labels, mountAsIs } = options;
   await docker.createVolume({ Name: name, Labels: { ...labels } });
-  await copy(roots, options);
+  const advice = 'a mount with `:ro` is not copied, nor is one that --mount-as-is or `mountAsIs` names';
+  const slow = setTimeout(
+    () => options.note(`copying ${roots.map((root) => root.path).join(', ')}; ${advice}`),
+    slowCopyMs,
+  );
+  await copy(roots, options).finally(() => clearTimeout(slow));
   const { Mountpoint } = await docker.getVolume(name).inspect();
   // Also mounts that only read, so that they see what other services write.
   const redirected = (mount: Mount): Mount => {
@@ -114,11 +122,13 @@ function holdsSockets(source: string): boolean {
  */
 const openToAll = "find /to ! -type l ! -name '*.cnf' ! -name '*.key' ! -name '*.pem' -exec chmod a+rwX {} +";
 
-/** Prints the number of the first root that is too large, and copies nothing then. */
+/** Prints the number of the first root that is too large, and stops there. */
 const script = `for n in "$@"; do
-  if [ -e /from/$n ] && [ "$(du -sk /from/$n | cut -f1)" -gt ${megabytesMax * 1024} ]; then echo $n; exit 3; fi
-done
-for n in "$@"; do if [ -e /from/$n ]; then cp -a /from/$n /to/$n; else mkdir /to/$n; fi; done`;
+  if [ ! -e /from/$n ]; then mkdir /to/$n; continue; fi
+  size=$(du -sk /from/$n | cut -f1) free=$(df -Pk /to | tail -n 1 | tr -s ' ' | cut -d ' ' -f4)
+  if [ "$size" -gt ${gigabytesMax * 1024 ** 2} ] || [ "$size" -gt $((free / 2)) ]; then echo $n; exit 3; fi
+  cp -a /from/$n /to/$n
+done`;
 const tooLarge = 3;
 
 async function copy(roots: readonly Root[], { docker, image, name, labels, signal }: CopyOptions): Promise<void> {
@@ -155,12 +165,19 @@ async function copy(roots: readonly Root[], { docker, image, name, labels, signa
   const output = (await readLog(container)).toString().trim().slice(-1000);
   if (StatusCode !== tooLarge) throw refusal(`the bind mounts could not be copied: ${output}`, roots[0]?.path ?? '');
   const source = roots[Number(output.split('\n').at(-1))]?.path ?? '';
-  throw refusal(`a service can write to ${source}, and that is too large to copy: over ${megabytesMax} MB`, source);
+  throw refusal(
+    `a service can write to ${source}, and that is too large to copy: over ${gigabytesMax} GB, or half of the engine's free space`,
+    source,
+  );
 }
 
 function refusal(happened: string, source: string): InfrastructureError {
   const option = `compose(file, { mountAsIs: [${JSON.stringify(source)}] })`;
-  return new InfrastructureError('deploy', happened, `${option} lets the run use it, and change it, as it is`);
+  return new InfrastructureError(
+    'deploy',
+    happened,
+    `--mount-as-is ${source} lets the run use it, and change it, as it is; in a target: ${option}`,
+  );
 }
 
 /** `undefined` for a mount that is none of the user's files, or may stay as it is. */

@@ -16,6 +16,7 @@ import { withCopies } from './copies.ts';
 import { type HeldNode, withHolders } from './holders.ts';
 import { emptiedVolumes, isolate } from './isolate.ts';
 import { type Model, modelSchema } from './model.ts';
+import { withRoutes } from './traefik.ts';
 
 export interface Creation {
   readonly engine: Engine;
@@ -64,12 +65,18 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
     labels,
     mountAsIs: project.mountAsIs,
     leftOut: [creation.runsDirectory],
+    note,
     signal,
   });
   const copied = await within(copyWithinMs, copying);
   for (const volume of emptiedVolumes(given)) note(`the external volume ${volume} is replaced by an empty one`);
   await build(copied, creation);
-  const held = hold(copied, image);
+  const routed = await withRoutes(copied, {
+    given,
+    labels,
+    exposedBy: (name) => exposedAfterPull(copied, name, creation),
+  });
+  const held = hold(routed, image);
   const created =
     outside === undefined ? held : { ...held, model: withAuthority(held.model, held.nodes, outside, labels) };
   const { failed, all } = await runCompose(settings, ['create'], signal, created.model);
@@ -113,6 +120,27 @@ async function build(model: Model, { engine, settings, note, signal }: Creation)
     `the build of ${built.join(', ')} failed`,
     `\`docker compose build\` shows all of it; its last lines:${lastLines(all)}`,
   );
+}
+
+/** The TCP ports of an image. */
+export async function exposedBy(docker: Engine['docker'], image: string): Promise<readonly number[]> {
+  const { Config } = await docker.getImage(image).inspect();
+  return Object.keys(Config?.ExposedPorts ?? {})
+    .filter((port) => port.endsWith('/tcp'))
+    .map((port) => Number.parseInt(port, 10));
+}
+
+function exposedAfterPull(
+  model: Model,
+  name: string,
+  { engine, settings, signal }: Creation,
+): Promise<readonly number[]> {
+  const image = model.services[name]?.image ?? '';
+  return exposedBy(engine.docker, image).catch(async () => {
+    const { failed } = await runCompose(settings, ['pull', name], signal, model);
+    // `compose create` will say why.
+    return failed ? [] : exposedBy(engine.docker, image);
+  });
 }
 
 /** Faults were planned for the target's nodes. */

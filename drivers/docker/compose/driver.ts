@@ -12,6 +12,8 @@ import type { Volume } from '../../../core/contracts/volumes.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { withDeadline, within } from '../../../core/util/deadline.ts';
 import type { Journal } from '../../journal.ts';
+import { isInside, loopbackUp } from '../../networks/enter.ts';
+import { runTool } from '../../networks/tools.ts';
 import { Relays } from '../../relay/relays.ts';
 import { connectEngine, type Engine } from '../engine.ts';
 import { explainEngineError } from '../engine-error.ts';
@@ -22,8 +24,9 @@ import { execRelay, placeOf } from '../relay-stream.ts';
 import { removeProject, removeRun } from '../removal.ts';
 import { writeAuthority } from './authority.ts';
 import { type ComposeSettings, requireCompose, runCompose } from './command.ts';
-import { type CreatedProject, createProject } from './create.ts';
+import { type CreatedProject, createProject, exposedBy } from './create.ts';
 import { explainFailedStart } from './failed-start.ts';
+import { passesHealthCheck } from './health-checks.ts';
 import { holderOf, nameServer } from './holders.ts';
 import { type OpenVolumes, openVolumes } from './volumes.ts';
 
@@ -69,6 +72,7 @@ export class ComposeDriver implements ProjectDriver {
     const { nodes, variables, signal, arrive, outside } = start;
     const { project, journal } = this.#options;
     const { runId } = journal;
+    if (isInside(process.env)) await runTool(loopbackUp);
     const [engine] = await Promise.all([connectEngine(), requireCompose()]);
     const { address } = engine;
     journal.append({ entry: 'made', driver: this.name, thing: { runId, engine: address, holds: 'project' } });
@@ -131,6 +135,12 @@ export class ComposeDriver implements ProjectDriver {
 
   status(node: string): Promise<NodeStatus> {
     return this.#watched.status(node);
+  }
+
+  async passesHealthCheck(node: string): Promise<boolean> {
+    const container = this.#containers.get(node);
+    // The container may end meanwhile, or the check may hang.
+    return container !== undefined && passesHealthCheck(container).catch(() => false);
   }
 
   async collectLog(node: string): Promise<void> {
@@ -241,13 +251,11 @@ export class ComposeDriver implements ProjectDriver {
     for (const [node, { owner, names, published }] of nodes) {
       if (owner === undefined) continue;
       relays.share(node, owner);
-      const { Config } = await docker.getImage(infoOf(node).ImageID).inspect();
-      const exposed = Object.keys(Config?.ExposedPorts ?? {}).filter((port) => port.endsWith('/tcp'));
       relayed.set(node, {
         ...relays.reach(node),
         names,
         published,
-        exposed: exposed.map((port) => Number.parseInt(port, 10)),
+        exposed: await exposedBy(docker, infoOf(node).ImageID),
       });
     }
     return relayed;

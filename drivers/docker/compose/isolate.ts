@@ -81,7 +81,7 @@ function refuseWaysOut(services: Model['services']): void {
   throw new InfrastructureError(
     'deploy',
     `a run can't keep these services to itself, or see their connections: ${found.join('; ')}`,
-    'change that in a second compose file for tests, or leave the service out: compose(file, { without: [...] })',
+    'change that in a second compose file for tests, or leave the service out: --without, or in a target compose(file, { without: [...] })',
   );
 }
 

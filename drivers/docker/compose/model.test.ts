@@ -8,6 +8,7 @@ import { rootsToCopy } from './copies.ts';
 import { withHolders } from './holders.ts';
 import { isolate } from './isolate.ts';
 import { modelSchema } from './model.ts';
+import { withRoutes } from './traefik.ts';
 
 const labels = { 'seamproof.run': 'r' };
 const modelOf = (parts: object) => modelSchema.parse({ name: 'shop', networks: { default: {} }, ...parts });
@@ -178,5 +179,34 @@ describe('bind mounts', () => {
     } finally {
       server.close();
     }
+  });
+});
+
+describe('a project behind Traefik', () => {
+  const port = (name: string) => `traefik.http.services.${name}.loadbalancer.server.port`;
+
+  it('has the ports and networks of its routes in labels, and routes only to the run', async () => {
+    const parts = {
+      networks: { front: { name: 'public' } },
+      services: {
+        proxy: { image: 'traefik:3', command: ['--providers.docker.constraints=A || B'] },
+        api: { expose: ['8000/tcp'], labels: { 'traefik.docker.network': 'public' } },
+        web: { labels: { 'traefik.http.services.site.loadbalancer.passhostheader': 'true' } },
+        docs: { healthcheck: { interval: '1m30s', retries: 2 }, labels: { [port('docs')]: '9999' } },
+      },
+    };
+    const { services } = await withRoutes(isolated(parts), {
+      given: modelOf(parts),
+      labels,
+      exposedBy: async () => [9000],
+    });
+    expect(services).toMatchObject({
+      proxy: {
+        command: expect.arrayContaining(['--providers.docker.constraints=(A || B) && Label(`seamproof.run`,`r`)']),
+      },
+      api: { labels: { [port('api-shop')]: '8000', 'traefik.docker.network': 'run_front' } },
+      web: { labels: { [port('site')]: '9000' } },
+      docs: { healthcheck: { interval: '1s', retries: 180 }, labels: { [port('docs')]: '9999' } },
+    });
   });
 });

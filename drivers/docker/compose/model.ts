@@ -22,6 +22,8 @@ const serviceSchema = z.looseObject({
   ports: z
     .array(z.looseObject({ target: z.int(), published: z.coerce.string().optional(), protocol: z.string().optional() }))
     .optional(),
+  expose: z.array(z.coerce.string()).optional(),
+  healthcheck: z.looseObject({ interval: z.string().optional(), retries: z.int().optional() }).optional(),
   volumes: z.array(mountSchema).optional(),
   volumes_from: z.array(z.string()).optional(),
   depends_on: z.record(z.string(), z.unknown()).optional(),

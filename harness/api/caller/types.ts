@@ -46,6 +46,8 @@ export const ofExplore = [
   'test',
   'crashPoints',
   'acceptFile',
+  'without',
+  'mountAsIs',
 ] as const satisfies readonly (keyof ExploreOptions)[];
 
 /** The flags of `harness explore`. */
@@ -82,6 +84,10 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly crashPoints?: boolean;
   /** The file of accepted endings. Default: `explore.accepted.yaml`. */
   readonly acceptFile?: string;
+  /** For a command without a target: services of the compose file to leave out. */
+  readonly without?: readonly string[];
+  /** For a command without a target: sources of bind mounts that services get as they are, and may change. */
+  readonly mountAsIs?: readonly string[];
 }
 
 /** The settings of `run`, as in `harness.config.ts`. */

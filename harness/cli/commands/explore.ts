@@ -6,6 +6,7 @@ import { judgeAgain, ofStoredRun } from '../explore/judge-again.ts';
 import { lanesFor } from '../explore/lanes.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
+import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 
 const lanesMax = 32;
@@ -38,7 +39,9 @@ export const exploreCommand: Command = {
       });
     const settings = await exploreSettingsOf(args, context);
     const others = lanesFor(settings, lanes, context);
-    const elsewhere = await runInOwnNetworks([settings.config], context);
+    const elsewhere =
+      (await runInOwnNetworks([settings.config], context)) ??
+      (settings.options.lane === undefined ? await runWithOwnLoopback(settings.config, context) : undefined);
     if (elsewhere !== undefined) return elsewhere;
     // A lane ends with the command that started it, which holds its input open. A second signal would cut
     // its clean-up short.

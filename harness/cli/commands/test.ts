@@ -8,6 +8,7 @@ import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
 import { describeSchedule } from '../describe-schedule.ts';
+import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { runRepeatedly } from '../run-repeatedly.ts';
 
@@ -56,7 +57,7 @@ export const testCommand: Command = {
     const config = await configOf(args, context);
     if (args['dry-run'] === true) return printSchedule(args, config, context);
     const run = async (): Promise<number> => {
-      const elsewhere = await runInOwnNetworks([config], context);
+      const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
       if (elsewhere !== undefined) return elsewhere;
       const { prepare } = await import('../../run/prepare/index.ts');
       const { flagsWithoutEffect } = await import('../../run/prepare/without-effect.ts');

@@ -80,6 +80,18 @@ const own: readonly Omit<Flag, 'group'>[] = [
     defaultText: 'those of Playwright or pytest',
   },
   {
+    name: 'without',
+    kind: 'list',
+    placeholder: 'services',
+    description: 'Without --target: services of the compose file to leave out, separated by commas',
+  },
+  {
+    name: 'mount-as-is',
+    kind: 'list',
+    placeholder: 'path',
+    description: 'Without --target: services get this bind mount itself, and may change it. Can be given several times',
+  },
+  {
     name: 'read-back',
     kind: 'list',
     placeholder: 'path',
@@ -147,7 +159,7 @@ const reworded: Readonly<Record<string, Partial<Flag>>> = {
 
 /** A setting that is not named here stays under the heading that it has in `harness test`. */
 const headings: Readonly<Record<string, readonly string[]>> = {
-  'Your system': ['target', 'test', 'driver', 'horizon', 'op-deadline', 'target-option'],
+  'Your system': ['target', 'test', 'driver', 'horizon', 'op-deadline', 'target-option', 'without', 'mount-as-is'],
   Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
   Endings: ['review', 'rejudge', 'record-known', 'accept-file', 'read-back', 'compare-libraries'],
   Results: [],

@@ -16,6 +16,7 @@ import {
 } from '../../explore/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
+import { code } from '../init/target-text.ts';
 import { shardOf } from '../shard.ts';
 import { writeTarget } from './write-target.ts';
 
@@ -43,7 +44,8 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
   const settings = { ...args, name: args['name'] ?? 'explore', nemesis: 'none', control: false };
   const { target, runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
   const hasNoTargetFile = args['command'] !== undefined && target === undefined;
-  const made = hasNoTargetFile && { target: writeTarget(context.workingDirectory, runsDirectory) };
+  const ofCompose = composeOptionsIn(args, hasNoTargetFile);
+  const made = hasNoTargetFile && { target: writeTarget(context.workingDirectory, runsDirectory, ofCompose) };
   const given = await configOf({ ...settings, ...made }, context);
   if (args['resume'] !== undefined) {
     const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !withResume.includes(flag));
@@ -108,6 +110,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       since,
     }),
     hasNoTargetFile,
+    ...ofCompose,
     acceptFile,
     only: listOf(args['only']),
     skip: listOf(args['skip']),
@@ -118,4 +121,18 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     allowWrites: args['allow-writes'] === true,
   };
   return { config: given, options, done: [] };
+}
+
+function composeOptionsIn(args: Arguments, hasNoTargetFile: boolean): { without?: string[]; mountAsIs?: string[] } {
+  const without = listOf(args['without']).flatMap((names) => names.split(','));
+  const mountAsIs = listOf(args['mount-as-is']);
+  // An empty path would stand for the whole project.
+  if (mountAsIs.includes('')) throw wrong('mount-as-is', '', 'the source of a bind mount, such as ./models');
+  const options = { ...(without.length > 0 && { without }), ...(mountAsIs.length > 0 && { mountAsIs }) };
+  if (hasNoTargetFile || Object.keys(options).length === 0) return options;
+  throw new UsageError({
+    code: 'conflicting-settings',
+    happened: `--${without.length > 0 ? 'without' : 'mount-as-is'} is for a command without a target file`,
+    advice: `in the target, write: compose(file, ${code(options)})`,
+  });
 }

@@ -25,6 +25,14 @@ describe('the target of a command without a target file', () => {
     );
   });
 
+  it('takes the options of compose, and lets clients call a service that is left', () => {
+    const file = writeTarget(directory, 'runs', { without: ['api'], mountAsIs: ['./models'] });
+    expect(readFileSync(file, 'utf8')).toMatch(
+      /without: \['api'\].*mountAsIs: \['.\/models'\].*clientRole: 'adminer'/s,
+    );
+    expect(() => writeTarget(directory, 'runs', { without: ['apy'] })).toThrow(/"apy" to leave out, only adminer, api/);
+  });
+
   it('keeps the folder that it makes out of git', () => {
     writeTarget(directory, 'runs');
     expect(readFileSync(path.join(directory, 'runs/.gitignore'), 'utf8')).toBe('*\n');

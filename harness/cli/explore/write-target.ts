@@ -5,12 +5,17 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { UsageError } from '../../config/index.ts';
+import type { ExploreOptions } from '../../explore/index.ts';
 import { type ProjectSurvey, surveyProject } from '../../targets/index.ts';
 import { composeFiles } from '../compose-files.ts';
 import { targetText } from '../init/target-text.ts';
 
 /** Writes the target of the working directory's compose file beside the runs, and returns its path. */
-export function writeTarget(directory: string, runsDirectory: string): string {
+export function writeTarget(
+  directory: string,
+  runsDirectory: string,
+  { without: leftOut = [], mountAsIs = [] }: Pick<ExploreOptions, 'without' | 'mountAsIs'> = {},
+): string {
   const advice = 'run it in the folder of your compose file, or add --target';
   const compose = composeFiles.map((name) => path.join(directory, name)).find(existsSync);
   if (compose === undefined)
@@ -19,7 +24,7 @@ export function writeTarget(directory: string, runsDirectory: string): string {
       happened: `there is no compose file in ${directory}`,
       advice,
     });
-  const { callable, replaced, viewers, outside: hosts } = surveyOf(compose);
+  const { callable, replaced, viewers, outside: hosts } = surveyOf(compose, leftOut);
   // Whether a provider honours keys decides verdicts, so only a person can write a stand-in that is not ready.
   const outside = hosts.filter(({ isMail, stripe }) => isMail || stripe);
   const clientRole = callable[0]?.name ?? '';
@@ -30,14 +35,17 @@ export function writeTarget(directory: string, runsDirectory: string): string {
   mkdirSync(path.dirname(file), { recursive: true });
   // Runs have secrets in clear, and without `harness init` nothing else keeps them out of the user's repository.
   if (isNew) writeFileSync(path.join(runs, '.gitignore'), '*\n');
-  const [url, without] = [pathToFileURL(compose).href, [...replaced, ...viewers]];
-  writeFileSync(file, targetText({ name, url, clientRole, without, outside, obstacles: [], isForCommand: true }));
+  const [url, without] = [pathToFileURL(compose).href, [...replaced, ...viewers, ...leftOut]];
+  writeFileSync(
+    file,
+    targetText({ name, url, clientRole, without, mountAsIs, outside, obstacles: [], isForCommand: true }),
+  );
   return file;
 }
 
-function surveyOf(compose: string): ProjectSurvey {
+function surveyOf(compose: string, without: readonly string[]): ProjectSurvey {
   try {
-    const survey = surveyProject(compose);
+    const survey = surveyProject(compose, without);
     if (survey.callable.length === 0)
       throw new Error(`no service of ${path.basename(compose)} has \`ports\` that the command could call`);
     return survey;

@@ -8,6 +8,7 @@ interface Parts extends Pick<ProjectSurvey, 'outside'> {
   readonly url: string;
   readonly clientRole: string;
   readonly without: readonly string[];
+  readonly mountAsIs?: readonly string[];
   readonly obstacles: readonly Obstacle[];
   /** A command is its journey. */
   readonly isForCommand?: boolean;
@@ -22,7 +23,16 @@ const indented = (lines: readonly string[]): readonly string[] => lines.map((lin
 const block = (head: string, lines: readonly string[], end = '},'): readonly string[] =>
   lines.length === 0 ? [] : [head, ...indented(lines), end];
 
-export function targetText({ name, url, clientRole, without, outside, obstacles, isForCommand }: Parts): string {
+export function targetText({
+  name,
+  url,
+  clientRole,
+  without,
+  mountAsIs = [],
+  outside,
+  obstacles,
+  isForCommand,
+}: Parts): string {
   const imports = [
     'compose, defineJourney, defineTarget',
     ...(outside.some(({ isMail }) => isMail) ? ['mailStandIn'] : []),
@@ -35,6 +45,7 @@ export function targetText({ name, url, clientRole, without, outside, obstacles,
   const options = [
     'privateFiles: true,',
     ...(without.length === 0 ? [] : [`without: [${without.map(code).join(', ')}],`]),
+    ...(mountAsIs.length === 0 ? [] : [`mountAsIs: [${mountAsIs.map(code).join(', ')}],`]),
     ...block('commands: {', commands),
   ];
   const target = [

@@ -1,4 +1,5 @@
 /** Tells whether one node is ready: by its port or its log, by its health check, or by its first connection. */
+import { once } from 'node:events';
 import { adviceOnTime } from '../../../core/util/advice-on-time.ts';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
@@ -25,6 +26,7 @@ const notHere =
 interface Progress {
   readonly ends: number;
   hasMatched?: boolean;
+  hasPassedCheck?: boolean;
   runsSinceMs?: number;
   connectedAtMs?: number;
 }
@@ -74,6 +76,20 @@ export function createReadiness(
     }
     await sleep(slowPollMs, signal).catch(() => undefined);
     return `its health check ended with ${exit}${output.trim() === '' ? '' : `: ${lines.at(-1)}`}`;
+  };
+
+  const byEngine = async (name: string, { health }: NodeStatus, signal: AbortSignal): Promise<string | undefined> => {
+    const progress = progressOf(name);
+    if (health === 'healthy' || (health === 'starting' && progress.hasPassedCheck)) return undefined;
+    if ('up' in driver && driver.passesHealthCheck !== undefined && !signal.aborted) {
+      progress.hasPassedCheck = await Promise.race([
+        driver.passesHealthCheck(name),
+        once(signal, 'abort').then(() => false),
+      ]);
+      if (progress.hasPassedCheck) return undefined;
+      await sleep(slowPollMs, signal).catch(() => undefined);
+    }
+    return `its health check says: ${health}`;
   };
 
   const byWaiting = async (
@@ -155,8 +171,7 @@ export function createReadiness(
     const life = lives.get(role);
     if (stage === 'started' || life === undefined) return undefined;
     const status = await driver.status(name);
-    if (status.health !== undefined)
-      return status.health === 'healthy' ? undefined : `its health check says: ${status.health}`;
+    if (status.health !== undefined) return byEngine(name, status, signal);
     if (sign !== undefined) return undefined;
     if (life.healthCheck !== undefined && 'prepare' in driver && !uncheckable.has(name))
       return byCommand(name, life.healthCheck, signal);

@@ -5,6 +5,7 @@ import type { Arrival, Callee } from '../../../core/contracts/links.ts';
 import type { ProjectDriver } from '../../../core/contracts/project.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { isInside } from '../../../drivers/index.ts';
 import { issueCertificate } from '../../../proxy/index.ts';
 import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../targets/index.ts';
 import { clientCaller } from './client-links.ts';
@@ -53,7 +54,7 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
     const port = mainPort(name);
     addresses.set(name, (port === undefined ? undefined : await relayed.get(name)?.openDoor(port)) ?? nowhere);
   }
-  if (options.ports?.areLeftOut !== true) await publish(relayed, linkTo, options);
+  if (options.ports?.areLeftOut !== true || isInside(process.env)) await publish(relayed, linkTo, options);
   return {
     addresses,
     identityOf,

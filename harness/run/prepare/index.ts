@@ -77,7 +77,7 @@ function refuseServiceNamedClient(target: Target, config: ResolvedConfig): void 
     code: 'target-file-unreadable',
     happened: `a service of ${target.name} is named client, as the harness's own clients are on links`,
     expected: 'another name for that service',
-    advice: "leave it out: compose(file, { without: ['client'] })",
+    advice: "leave it out: --without client, or in a target compose(file, { without: ['client'] })",
   });
 }
 

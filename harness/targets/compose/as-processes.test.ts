@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -27,6 +27,45 @@ const scripts = '/docker-entrypoint-initdb.d';
 const app = { name: 'app', role: 'app' };
 const given = { targetOptions: {} } as StartOptions;
 const placement = { host: '198.18.7.10', dataDirectory: root, hostOf: (node: string) => node } as NodePlacement;
+
+describe('containers are needed', () => {
+  const reasons = (services: string, options?: ComposeOptions) =>
+    composed(services, options).services({}).reasonsForContainers?.();
+
+  it('only by what could not start here', () => {
+    expect(reasons('app: { command: node }')).toEqual([]);
+    expect(reasons('app: { image: httpd }')).toEqual(['only the image of app knows its command']);
+    expect(reasons('app: { command: bin/app }')).toHaveLength(1);
+    const afterJob = 'depends_on: { make: { condition: service_completed_successfully } }';
+    expect(reasons(`make: { command: sh }, app: { command: bin/app, ${afterJob} }`)).toEqual([]);
+    expect(reasons('app: { image: httpd }', { commands: { app: 'exec httpd' } })).toBeUndefined();
+  });
+
+  it('until the packages of a service are installed', () => {
+    mkdirSync(path.join(root, 'web'));
+    writeFileSync(path.join(root, 'web/Dockerfile'), 'FROM node\nRUN npm ci');
+    writeFileSync(path.join(root, 'web/package.json'), '{ "dependencies": { "left-out": "1" } }');
+    const web = 'web: { build: web, command: node web.js }';
+    expect(reasons(web)).toEqual(['the packages of web are not installed on this machine']);
+    mkdirSync(path.join(root, 'node_modules/left-out'), { recursive: true });
+    expect(reasons(web)).toEqual([]);
+  });
+});
+
+describe('the login of a database', () => {
+  it('is read from the files that its variables name', () => {
+    writeFileSync(path.join(root, 'password'), 'secret\n');
+    const variables = 'MYSQL_PASSWORD_FILE: /keys/password, MYSQL_USER_FILE: /text, MYSQL_DATABASE_FILE: /keys/none';
+    const { services } = composed(
+      `db: { image: mysql, volumes: ['.:/keys'], configs: [text], environment: { ${variables} } }`,
+    );
+    expect(services({}).settings?.get('db')?.environment).toEqual({
+      MYSQL_PASSWORD: 'secret',
+      MYSQL_USER: 'select 1',
+      MYSQL_DATABASE_FILE: '/keys/none',
+    });
+  });
+});
 
 describe('services as processes', () => {
   it.each([

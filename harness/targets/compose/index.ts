@@ -18,6 +18,8 @@ import { withMountedFiles } from './images/image.ts';
 import { imageOf, serverOf, usualCommandOf, usualPortOf } from './images/index.ts';
 import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
+import { withLoginFiles } from './login-files.ts';
+import { reasonsForContainers } from './obstacles.ts';
 import { type Location, openProject } from './project.ts';
 import { hostsOf, nodesOf, twinOf } from './replicas.ts';
 import { type Service, wordsRun } from './services.ts';
@@ -99,7 +101,8 @@ export function compose(location: Location | readonly Location[], options: Compo
         Object.hasOwn(commands, service.name)
           ? { ...service, ...service.withoutBuild, hasOwnCommand: true }
           : { ...service, hasOwnCommand: false },
-      );
+      )
+      .map((service) => (serverOf(service) === undefined ? service : withLoginFiles(service)));
   const usual = servicesWith();
   const serviceOf = (name: string, values: OptionValues): Service => {
     const [before, chosen] = [usual, servicesWith(values)].map((among) => among.find((one) => one.name === name));
@@ -125,7 +128,7 @@ export function compose(location: Location | readonly Location[], options: Compo
       lives: new Map(servicesWith(values).map((service) => [service.name, lifeOf(service)])),
       settings: new Map(
         servicesWith(values).map((service, _, all) => {
-          const { name, environment, given } = service;
+          const { name, environment, given } = withLoginFiles(service);
           const keepsFiles = given.volumes.some(({ type, read_only }) => type === 'volume' && read_only !== true);
           return [
             name,
@@ -133,6 +136,7 @@ export function compose(location: Location | readonly Location[], options: Compo
           ];
         }),
       ),
+      reasonsForContainers: () => reasonsForContainers(servicesWith(values)),
       checkAsProcesses() {
         refuseOtherSystem(servicesWith(values));
         return notApplied(servicesWith(values));

@@ -1,6 +1,10 @@
-/** For `harness init`: what keeps each service from running as a process of this machine, and what would mend it. */
+/** What keeps each service from running as a process of this machine, and what would mend it. */
 import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import path from 'node:path';
 import { hasNoCommand, obstacleTo, portsMax } from './as-processes.ts';
+import { stageOf } from './dockerfile.ts';
 import { isProgram, startInComposeFile, startInDockerfile, toInstall } from './from-dockerfile.ts';
 import { scriptWith } from './images/image.ts';
 import { serverOf, usualCommandOf } from './images/index.ts';
@@ -24,6 +28,39 @@ export function obstaclesIn(services: readonly Service[]): readonly Obstacle[] {
     const mayBeLeftOut = !one.given.build && !services.some((other) => calls(other, one.name));
     return obstacle === undefined ? [] : { service: one.name, mayBeLeftOut, ...obstacle };
   });
+}
+
+/** Only what is sure to fail, so that a project which runs as processes keeps doing so. */
+export function reasonsForContainers(services: readonly Service[]): readonly string[] | undefined {
+  if (services.some(({ hasOwnCommand }) => hasOwnCommand)) return undefined;
+  return services.flatMap((one) => {
+    // A job may build the program, or install the packages.
+    const followsJob = [...one.dependsOn.values()].includes('service_completed_successfully');
+    return (followsJob && !hasNoCommand(one) ? obstacleTo(one) : (obstacleOf(one)?.why ?? whyUninstalled(one))) ?? [];
+  });
+}
+
+/** Of a service in Node.js whose packages only its Dockerfile installs. */
+function whyUninstalled(service: Service): string | undefined {
+  const { command, directory } = startInDockerfile(service) ?? startInComposeFile(service);
+  if (stageOf(service) === undefined || !/^(?:node|npm (?:run|start))\b/.test(command.join(' '))) return undefined;
+  const file = path.join(directory, 'package.json');
+  const { resolve } = createRequire(file);
+  const isInstalled = (name: string): boolean =>
+    resolve.paths(name)?.some((folder) => existsSync(path.join(folder, name))) === true;
+  const names = dependenciesIn(file);
+  return names.length === 0 || names.some(isInstalled)
+    ? undefined
+    : `the packages of ${service.name} are not installed on this machine`;
+}
+
+function dependenciesIn(file: string): readonly string[] {
+  try {
+    return Object.keys((JSON.parse(readFileSync(file, 'utf8')) as { dependencies?: object }).dependencies ?? {});
+  } catch {
+    // The service has no such file, or will say itself what is wrong with it.
+    return [];
+  }
 }
 
 export const calls = ({ dependsOn, environment }: Service, name: string): boolean =>

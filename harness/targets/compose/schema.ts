@@ -52,7 +52,14 @@ const grant = z.preprocess(
   (given) => (typeof given === 'string' ? { source: given } : given),
   z.looseObject({ source: z.string(), target: z.string().optional() }),
 );
-const granted = z.record(z.string(), z.looseObject({ file: z.string().optional() }).nullable()).nullish();
+const granted = z
+  .record(
+    z.string(),
+    z
+      .looseObject({ file: z.string().optional(), environment: z.string().optional(), content: scalar.optional() })
+      .nullable(),
+  )
+  .nullish();
 const dependency = z.looseObject({
   condition: z
     .enum(['service_started', 'service_healthy', 'service_completed_successfully'])

@@ -14,6 +14,8 @@ export interface Mount {
   /** A file or folder of this machine. `undefined`: the engine provides it, as it does a named volume. */
   readonly source: string | undefined;
   readonly isWritable?: boolean;
+  /** Of a secret or config that is no file. */
+  readonly content?: string;
 }
 
 export interface Service {
@@ -82,7 +84,7 @@ export function servicesIn(merged: unknown, context: Context): ReadServices {
       directory: path.resolve(directory, given.build?.context ?? '.'),
       environment: environmentOf(given, context),
       ports: [...new Set([...given.ports, ...given.expose].flatMap((port) => portsIn(name, port)))],
-      mounts: mountsOf(given, file, directory),
+      mounts: mountsOf(given, file, context),
       dependsOn,
       given,
       ...(given !== file.services[name] && { withoutBuild: { directory, given: { ...given, build: undefined } } }),
@@ -161,18 +163,28 @@ function portsIn(service: string, text: string): readonly number[] {
   return protocol.toLowerCase() === 'tcp' ? Array.from({ length: count }, (_, index) => Number(first) + index) : [];
 }
 
-function mountsOf(given: GivenService, file: GivenFile, directory: string): Service['mounts'] {
+function mountsOf(given: GivenService, file: GivenFile, { directory, values }: Context): Service['mounts'] {
   const mounts = new Map<string, Mount>();
-  const add = (key: Mount['key'], target: string, source: string | undefined, isWritable = false): void =>
+  const add = (
+    key: Mount['key'],
+    target: string,
+    source: string | undefined,
+    isWritable = false,
+    content?: string,
+  ): void =>
     void mounts.set(path.posix.resolve(key === 'secrets' ? '/run/secrets' : '/', target), {
       key,
       isWritable,
+      ...(content !== undefined && { content }),
       source: source === undefined ? undefined : path.resolve(directory, source.replace(/^~(?=\/|$)/, homedir)),
     });
   for (const { type, source, target, read_only: isReadOnly } of given.volumes)
     add('volumes', target, type === 'bind' ? source : undefined, isReadOnly !== true);
   for (const key of ['configs', 'secrets'] as const)
-    for (const { source, target = source } of given[key]) add(key, target, file[key]?.[source]?.file);
+    for (const { source, target = source } of given[key]) {
+      const { file: origin, environment = '', content = values[environment] } = file[key]?.[source] ?? {};
+      add(key, target, origin, false, content);
+    }
   return mounts;
 }
 

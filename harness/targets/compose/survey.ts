@@ -35,11 +35,12 @@ function viewersAmong(services: readonly Service[]): readonly Service[] {
 }
 
 /** Throws if the file can't be used. */
-export function surveyProject(file: string): ProjectSurvey {
-  const started = openProject(file)
-    .read({})
-    .started.filter(({ replicas }) => replicas > 0);
-  const kept = started.filter((service) => !catchesMail(service));
+export function surveyProject(file: string, without: readonly string[] = []): ProjectSurvey {
+  const { names, started: all } = openProject(file).read({});
+  const unknown = without.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new Error(`there is no service "${unknown}" to leave out, only ${names.join(', ')}`);
+  const started = all.filter(({ replicas }) => replicas > 0);
+  const kept = started.filter((service) => !catchesMail(service) && !without.includes(service.name));
   const viewers = viewersAmong(kept);
   const services = kept.filter((service) => !viewers.includes(service));
   const replaced = started.filter(catchesMail).map(({ name }) => name);

@@ -14,6 +14,9 @@ export const exploreOptionsSchema = z.strictObject({
   readBack: z.string().optional(),
   /** The target was made from the compose file of the working directory. */
   hasNoTargetFile: z.boolean(),
+  /** Options of `compose()` in that target. */
+  without: z.array(z.string()).optional(),
+  mountAsIs: z.array(z.string()).optional(),
   budgetMs: z.number().optional(),
   only: z.array(z.string()),
   skip: z.array(z.string()),

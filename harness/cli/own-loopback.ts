@@ -1,0 +1,34 @@
+/**
+ * A project in containers needs only the engine's socket. So if it can't have its published ports on this machine, the
+ * command runs in a network namespace. There `localhost:3000` leads to the run, and never to the team's own stack.
+ */
+import { busyPorts } from '../../core/util/ports.ts';
+import { engineAddress } from '../../drivers/docker/engine-address.ts';
+import { canHaveOwnLoopback, entranceFor, isInside } from '../../drivers/networks/enter.ts';
+import type { ResolvedConfig } from '../config/index.ts';
+import { withDefinitions } from '../run/index.ts';
+import { findTarget, optionValuesOf } from '../targets/index.ts';
+import type { CommandContext } from './command.ts';
+
+/** Resolves with the exit code of that run; with `undefined` if the command should go on here. */
+export async function runWithOwnLoopback(
+  config: ResolvedConfig,
+  { environment, registry, runAgain, io }: CommandContext,
+): Promise<number | undefined> {
+  const { driver, attach, network, targetOptions, quiet } = config;
+  if (driver !== 'docker' || attach !== undefined || network === 'shared' || isInside(environment)) return undefined;
+  const target = await findTarget(config.target, await withDefinitions(registry, config));
+  // No route leads out of the namespace.
+  if (target.project?.outside.length !== 0 || !engineAddress(environment).startsWith('unix://')) return undefined;
+  const hosts = target.project.hostsOf?.(optionValuesOf(target, targetOptions)).values() ?? [];
+  const busy = await busyPorts([...hosts].flatMap(({ published }) => published.map(({ port }) => port)));
+  if (busy.length === 0 || !canHaveOwnLoopback()) return undefined;
+  if (!quiet)
+    io.stderr(`note: the run gets a localhost of its own, with no route out, because of port ${busy.join(', ')}\n`);
+  const { argv: entrance, environment: inside } = entranceFor([]);
+  return runAgain({
+    wrap: (argv) => [...entrance, ...argv],
+    // BuildKit would let the command `docker` fetch the tokens of registries, and not the engine.
+    environment: { ...inside, SEAMPROOF_DRIVER: driver, BUILDKIT_NO_CLIENT_TOKEN: 'true' },
+  });
+}
