@@ -97,27 +97,33 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
     expect(readFileSync(path.join(runDirectory, 'logs/slow.log'), 'utf8')).toMatch(/early.*open/s);
   });
 
-  it.runIf(hasOwnNetworksAnd())("is chosen without a target, and explored beside the team's stack despite a rare health check", async () => {
-    let calls = 0;
-    const theirs = createServer((_, response) => response.end(String(++calls)));
-    await once(theirs.listen(18_433, '127.0.0.1'), 'listening');
-    onTestFinished(() => void theirs.close());
-    const project = composeProject({
-      services: {
-        api: { ...api, healthcheck: { test: 'true', interval: '1h' }, volumes: ['/anonymous'] },
-        // Processes can't have so many ports.
-        store: { expose: ['7345-7445'] },
-        agent: { image: 'seamproof-base', network_mode: 'host' },
-      },
-    });
-    writeFileSync(path.join(project.path, 'visit.mjs'), "await fetch('http://127.0.0.1:18433/set');");
-    const volumes = docker('volume', 'ls', '--quiet');
-    const run = await runHarness(project.path, 'explore --without agent --horizon 1s --only lost-request --json -- node visit.mjs');
-    expect(run.stderr).toMatch(/services run in containers.*because store has 101 ports/);
-    expect([run.stdout, calls], run.stderr).toEqual([expect.stringContaining('api>store'), 0]);
-    expect(docker('volume', 'ls', '--quiet')).toBe(volumes);
-    project.expectUntouched();
-  });
+  it.runIf(hasOwnNetworksAnd())(
+    "is chosen without a target, and explored beside the team's stack despite a rare health check",
+    async () => {
+      let calls = 0;
+      const theirs = createServer((_, response) => response.end(String(++calls)));
+      await once(theirs.listen(18_433, '127.0.0.1'), 'listening');
+      onTestFinished(() => void theirs.close());
+      const project = composeProject({
+        services: {
+          api: { ...api, healthcheck: { test: 'true', interval: '1h' }, volumes: ['/anonymous'] },
+          // Processes can't have so many ports.
+          store: { expose: ['7345-7445'] },
+          agent: { image: 'seamproof-base', network_mode: 'host' },
+        },
+      });
+      writeFileSync(path.join(project.path, 'visit.mjs'), "await fetch('http://127.0.0.1:18433/set');");
+      const volumes = docker('volume', 'ls', '--quiet');
+      const run = await runHarness(
+        project.path,
+        'explore --without agent --horizon 1s --only lost-request --json -- node visit.mjs',
+      );
+      expect(run.stderr).toMatch(/services run in containers.*because store has 101 ports/);
+      expect([run.stdout, calls], run.stderr).toEqual([expect.stringContaining('api>store'), 0]);
+      expect(docker('volume', 'ls', '--quiet')).toBe(volumes);
+      project.expectUntouched();
+    },
+  );
 
   const sick = { test: ['CMD-SHELL', 'echo no tables yet; exit 1'], retries: 2 };
   it.each([

@@ -24,7 +24,8 @@ export async function passesHealthCheck(container: Docker.Container): Promise<bo
 /** For a service whose health another reads from the engine. It may fail for as long as before. */
 export function everySecond(check: Service['healthcheck'] = {}): Service['healthcheck'] {
   // Compose prints a duration as Go does.
-  const [, hours = 0, minutes = 0, seconds = 0] = /^(?:(\d+)h)?(?:(\d+)m)?([\d.]+)s$/.exec(check.interval ?? '30s') ?? [];
+  const [, hours = 0, minutes = 0, seconds = 0] =
+    /^(?:(\d+)h)?(?:(\d+)m)?([\d.]+)s$/.exec(check.interval ?? '30s') ?? [];
   const factor = Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds);
   return factor <= 1 ? check : { ...check, interval: '1s', retries: Math.ceil((check.retries || 3) * factor) };
 }
