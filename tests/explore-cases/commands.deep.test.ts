@@ -103,7 +103,7 @@ describe.runIf(canRun)('a service of the compose file', patient, () => {
 
   it('is refused by name if it has an unknown image and no command', async () => {
     const project = await withServices('revenue', { ledger: { image: 'example/ledger' } });
-    const { code, stderr } = await project.run(flags);
+    const { code, stderr } = await project.run({ ...flags, more: ['--driver', 'local'] });
     expect(code).toBeOneOf([4, 64]);
     expect(stderr).toContain('ledger');
   });
