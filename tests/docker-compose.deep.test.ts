@@ -108,7 +108,7 @@ describe.runIf(hasCompose())('a compose project in containers', () => {
         services: {
           api: { ...api, healthcheck: { test: 'true', interval: '1h' }, volumes: ['/anonymous'] },
           // Processes can't have so many ports.
-          store: { expose: ['7345-7445'] },
+          store: { expose: ['7345-7445'], healthcheck: { interval: '1h' } },
           agent: { image: 'seamproof-base', network_mode: 'host' },
         },
       });

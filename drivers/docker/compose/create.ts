@@ -13,6 +13,7 @@ import { labelsOf, nameOf } from '../labels.ts';
 import { withAuthority } from './authority.ts';
 import { type ComposeSettings, lastLines, runCompose } from './command.ts';
 import { withCopies } from './copies.ts';
+import { withTimelyChecks } from './health-checks.ts';
 import { type HeldNode, withHolders } from './holders.ts';
 import { emptiedVolumes, isolate } from './isolate.ts';
 import { type Model, modelSchema } from './model.ts';
@@ -76,7 +77,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
     labels,
     exposedBy: (name) => exposedAfterPull(copied, name, creation),
   });
-  const held = hold(routed, image);
+  const held = hold(withTimelyChecks(routed), image);
   const created =
     outside === undefined ? held : { ...held, model: withAuthority(held.model, held.nodes, outside, labels) };
   const { failed, all } = await runCompose(settings, ['create'], signal, created.model);

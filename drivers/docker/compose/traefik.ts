@@ -2,7 +2,7 @@
  * Traefik makes its routes from what the engine says about containers. In a run, a service has no ports of its own,
  * since its holder has the network, and networks have other names. So labels say both.
  */
-import { everySecond } from './health-checks.ts';
+import { atLeastEvery } from './health-checks.ts';
 import { type Model, mapValues, type Service } from './model.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -41,7 +41,7 @@ export async function withRoutes(model: Model, { given, labels, exposedBy }: Rou
       // Of several ports, Traefik takes the lowest.
       labels: { ...own, ...Object.fromEntries(missing.map((label) => [label, String(Math.min(...ports))])) },
       // It has no route to a container until the engine calls that healthy.
-      healthcheck: everySecond(service.healthcheck),
+      healthcheck: atLeastEvery(1, service.healthcheck),
     };
   }
   return { ...model, services };

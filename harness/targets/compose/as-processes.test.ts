@@ -33,11 +33,12 @@ describe('containers are needed', () => {
     composed(services, options).services({}).reasonsForContainers?.();
 
   it('only by what could not start here', () => {
-    expect(reasons('app: { command: node }')).toEqual([]);
+    expect(reasons('app: { image: a, command: node }')).toEqual([]);
     expect(reasons('app: { image: httpd }')).toEqual(['only the image of app knows its command']);
-    expect(reasons('app: { command: bin/app }')).toHaveLength(1);
+    expect(reasons('app: { build: ., command: bin/app }')).toBeUndefined();
+    expect(reasons('app: { image: a, command: bin/app }')).toHaveLength(1);
     const afterJob = 'depends_on: { make: { condition: service_completed_successfully } }';
-    expect(reasons(`make: { command: sh }, app: { command: bin/app, ${afterJob} }`)).toEqual([]);
+    expect(reasons(`make: { image: a, command: sh }, app: { image: a, command: bin/app, ${afterJob} }`)).toEqual([]);
     expect(reasons('app: { image: httpd }', { commands: { app: 'exec httpd' } })).toBeUndefined();
   });
 

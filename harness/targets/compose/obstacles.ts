@@ -32,12 +32,23 @@ export function obstaclesIn(services: readonly Service[]): readonly Obstacle[] {
 
 /** Only what is sure to fail, so that a project which runs as processes keeps doing so. */
 export function reasonsForContainers(services: readonly Service[]): readonly string[] | undefined {
-  if (services.some(({ hasOwnCommand }) => hasOwnCommand)) return undefined;
+  if (services.some((one) => one.hasOwnCommand || !hasImage(one))) return undefined;
   return services.flatMap((one) => {
     // A job may build the program, or install the packages.
     const followsJob = [...one.dependsOn.values()].includes('service_completed_successfully');
     return (followsJob && !hasNoCommand(one) ? obstacleTo(one) : (obstacleOf(one)?.why ?? whyUninstalled(one))) ?? [];
   });
+}
+
+/** A file that is written for processes may have `build: .` and no Dockerfile. */
+function hasImage({ directory, given: { image, build } }: Service): boolean {
+  if (!build) return image !== undefined;
+  const isRemote = /^(?:\w+:\/\/|git@)/.test(build.context);
+  return (
+    isRemote ||
+    Boolean(build.dockerfile_inline) ||
+    existsSync(path.resolve(directory, build.dockerfile ?? 'Dockerfile'))
+  );
 }
 
 /** Of a service in Node.js whose packages only its Dockerfile installs. */
