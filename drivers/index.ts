@@ -34,5 +34,6 @@ export { type Guardian, startGuardian } from './guardian.ts';
 export { type Journal, type JournalEntry, openJournal } from './journal.ts';
 export type { LocalDriverOptions } from './local-driver.ts';
 export { isInside, type Obstacle } from './networks/enter.ts';
+export { runIdVariable } from './process-table.ts';
 export { type RecoveredProcess, type Recovery, recoverAll } from './recover.ts';
 export { controlDirectoryName } from './run-entries.ts';

@@ -333,6 +333,8 @@ export interface OwnAddresses {
    * system's code as its message. Present only for the services of a compose file.
    */
   publish?(address: NodeAddress, accept: (caller: Socket) => void): Promise<void>;
+  /** The words that start a command which sees files and Unix sockets as the nodes do. */
+  readonly enterView?: readonly string[];
   /** Where the node listens for TCP. Present only if each node has a network of its own. */
   listenersOf?(node: string): readonly NodeAddress[];
   /** The node that has opened this connection, given as the harness sees it; `undefined` if it is gone already. */

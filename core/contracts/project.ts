@@ -18,6 +18,8 @@ export interface ComposeProject {
   readonly mountAsIs: readonly string[];
   /** By service, in place of what the files say. */
   readonly replicas?: Readonly<Record<string, number>>;
+  /** Present if some nodes are commands that no compose file has. `plan`: what starts, for people. */
+  readonly application?: { readonly directory: string; readonly plan: readonly string[] };
   /** The variables that these options of the target set. They win over the environment. */
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
   /** By node. Only for nodes that are processes: with an engine, compose reads this itself. */

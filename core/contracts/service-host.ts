@@ -8,6 +8,10 @@ export interface ServiceHost {
   /** Names under which only this service finds others. */
   readonly links: readonly { readonly alias: string; readonly service: string }[];
   readonly published: readonly PublishedPort[];
+  /**
+   * For a program that expects its peers on `localhost`: their ports and its own, with the node or stand-in of each.
+   */
+  readonly loopback?: readonly (PublishedPort & { readonly to: string })[];
 }
 
 /** A TCP port on the machine's loopback that leads to the port `target` of a service. */

@@ -13,7 +13,8 @@ import type { View, ViewOptions } from '../view/index.ts';
 import { cutter } from './cut.ts';
 import { hostnameOf } from './host-names.ts';
 import { listenersBeside } from './listeners.ts';
-import { addressesOf, harnessAddress, nodesMax, type Wire, wireOf } from './names.ts';
+import { shareLoopback } from './loopback.ts';
+import { addressesOf, harnessAddress, nodesMax, standInAddresses, type Wire, wireOf } from './names.ts';
 import type { NamespaceHolders } from './namespace-holders.ts';
 import { createResolver, type Resolver } from './resolver.ts';
 import { redirectRules, table } from './rules.ts';
@@ -75,6 +76,13 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
         `route add default via ${harnessAddress} src ${address}`,
       ].join('\n'),
     );
+    if (host?.loopback !== undefined)
+      await shareLoopback(
+        node,
+        host.loopback,
+        new Map([...standInAddresses(standIns), ...addressesOf(wires)]),
+        into(node),
+      );
   };
 
   return {
@@ -136,7 +144,11 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
             ['nft', '-f', '-'],
             redirectRules(routes, toStandIns, wires, standIns, services !== undefined),
           )),
-        ...defined({ redirectUnlisted: services?.redirectUnlisted, publish: services?.publish }),
+        ...defined({
+          redirectUnlisted: services?.redirectUnlisted,
+          publish: services?.publish,
+          enterView: view?.enterHere,
+        }),
       };
     },
     async close() {

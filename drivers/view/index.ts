@@ -25,6 +25,8 @@ export interface ViewOptions extends Pick<Preparation, 'services' | 'remark'> {
 export interface View {
   /** The words that start a command in it. A mount namespace made from there follows it. */
   readonly enter: readonly string[];
+  /** The same in the working directory of the harness. */
+  readonly enterHere: readonly string[];
   /** Where the harness finds what is at this real path in it. */
   pathOf(file: string): string;
   /** Is a socket of the machine at this real path meant for the nodes? */
@@ -78,6 +80,7 @@ export async function openView(options: ViewOptions): Promise<View> {
     const covers = await coverSockets({ namespace, insiders, mayReach, remark });
     return {
       enter: namespace.enter,
+      enterHere: [...namespace.enter, 'env', '-C', process.cwd()],
       pathOf: namespace.pathOf,
       mayReach,
       renew: covers.renew,

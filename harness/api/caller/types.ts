@@ -31,6 +31,8 @@ export const notForExplore = [
 /** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
 export const ofExplore = [
   'command',
+  'start',
+  'prepare',
   'budget',
   'only',
   'skip',
@@ -54,6 +56,10 @@ export const ofExplore = [
 export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
   /** A program and its arguments, as the journey. */
   readonly command?: readonly string[];
+  /** For a command without a target: the shell commands that start the application. */
+  readonly start?: string | readonly string[];
+  /** For a command without a target: runs once for fresh stores, before that application starts. */
+  readonly prepare?: string;
   /** Makes one journey of the command for each of these names, which it gets as `{test}` or `$SEAMPROOF_TEST`. */
   readonly test?: string | readonly string[];
   /** How long trials begin. Default: until the reduced failures have been tried. */

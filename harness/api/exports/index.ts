@@ -57,6 +57,7 @@ export type {
 } from '../../load/journeys/definition.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../../load/workloads/define.ts';
 export type { LastOperation, NextOperation } from '../../load/workloads/next-operation.ts';
+export { type ApplicationOptions, application } from '../../targets/application/index.ts';
 export { type ComposeOptions, compose } from '../../targets/compose/index.ts';
 export { type KubernetesOptions, kubernetes } from '../../targets/kubernetes.ts';
 export type { Rows } from '../../targets/orders/records.ts';

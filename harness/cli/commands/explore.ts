@@ -4,6 +4,7 @@ import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
 import { judgeAgain, ofStoredRun } from '../explore/judge-again.ts';
 import { lanesFor } from '../explore/lanes.ts';
+import { printPlan } from '../explore/print-plan.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
@@ -38,6 +39,7 @@ export const exploreCommand: Command = {
         expected: `1 to ${lanesMax}`,
       });
     const settings = await exploreSettingsOf(args, context);
+    await printPlan(settings.config, context);
     const others = lanesFor(settings, lanes, context);
     const elsewhere =
       (await runInOwnNetworks([settings.config], context)) ??

@@ -6,11 +6,12 @@ import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { exitCodes, isTargetFile, quoted, suggest, UsageError } from '../../config/index.ts';
 import { choose } from '../choose.ts';
-import type { LightCommand, LightContext } from '../command.ts';
+import type { Arguments, LightCommand, LightContext } from '../command.ts';
 import { composeFiles } from '../compose-files.ts';
 import type { Draft } from '../init/draft.ts';
 import { ignoreRuns } from '../init/gitignore.ts';
 import { packageFile, tutorialFrom } from '../package-file.ts';
+import { startFlags } from '../start-flags.ts';
 
 const defaultFile = 'target.ts';
 
@@ -63,8 +64,9 @@ export const initCommand: LightCommand = {
       description: `What you test: ${Object.entries(kinds)
         .map(([name, { description }]) => `${name} (${description})`)
         .join(', ')}`,
-      defaultText: `the compose file of this folder; without one, asks in a terminal, else ${defaultKind}`,
+      defaultText: `the application of this folder; without one, asks in a terminal, else ${defaultKind}`,
     },
+    ...startFlags.map((flag) => ({ ...flag, group: 'System' })),
   ],
   examples: [
     { line: 'harness init', explanation: 'beside a compose file: a target with its services, stand-ins and a journey' },
@@ -79,12 +81,7 @@ export const initCommand: LightCommand = {
     const file = typeof args['file'] === 'string' ? args['file'] : defaultFile;
     const destination = path.resolve(workingDirectory, file);
     requireNewTargetFile(file, destination);
-    const kind = typeof args['kind'] === 'string' ? args['kind'] : undefined;
-    const composeFile = composeFiles.map((name) => path.join(workingDirectory, name)).find(existsSync);
-    const { text, found, steps, command, flags } =
-      kind === undefined && composeFile !== undefined
-        ? await (await import('../init/draft.ts')).draftForCompose(composeFile, destination, context)
-        : await draftOfKind(kind ?? (await askForKind(io)));
+    const { text, found, steps, command, flags } = await draftOf(args, destination, context);
     // `wx` fails if the file exists by now, so that no work is overwritten.
     await writeFile(destination, text, { flag: 'wx' }).catch((cause: unknown) => {
       throw unwritable(`${file} cannot be written: ${messageOf(cause)}`);
@@ -106,6 +103,26 @@ export const initCommand: LightCommand = {
     return exitCodes.valid.code;
   },
 };
+
+async function draftOf(args: Arguments, destination: string, context: LightContext): Promise<Draft> {
+  const { io, workingDirectory } = context;
+  if (typeof args['kind'] === 'string') {
+    const other = startFlags.find(({ name }) => args[name] !== undefined);
+    if (other === undefined) return draftOfKind(args['kind']);
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: `--kind writes a template, which takes no --${other.name}`,
+      advice: 'leave out --kind',
+    });
+  }
+  const { draftForApplication, draftForCompose } = await import('../init/draft.ts');
+  const ofApplication = await draftForApplication(workingDirectory, destination, args);
+  if (ofApplication !== undefined) return ofApplication;
+  const composeFile = composeFiles.map((name) => path.join(workingDirectory, name)).find(existsSync);
+  return composeFile === undefined
+    ? draftOfKind(await askForKind(io))
+    : draftForCompose(composeFile, destination, context);
+}
 
 function kindNamed(name: string): Kind {
   const found = Object.hasOwn(kinds, name) ? kinds[name] : undefined;

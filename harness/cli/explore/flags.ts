@@ -5,8 +5,10 @@ import { flagOf, pipelineSettings } from '../../config/index.ts';
 import { usualAcceptFile } from '../../explore/index.ts';
 import type { Flag } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
+import { startFlags } from '../start-flags.ts';
 
 const own: readonly Omit<Flag, 'group'>[] = [
+  ...startFlags,
   {
     name: 'budget',
     kind: 'value',
@@ -159,7 +161,18 @@ const reworded: Readonly<Record<string, Partial<Flag>>> = {
 
 /** A setting that is not named here stays under the heading that it has in `harness test`. */
 const headings: Readonly<Record<string, readonly string[]>> = {
-  'Your system': ['target', 'test', 'driver', 'horizon', 'op-deadline', 'target-option', 'without', 'mount-as-is'],
+  'Your system': [
+    'target',
+    'start',
+    'prepare',
+    'test',
+    'driver',
+    'horizon',
+    'op-deadline',
+    'target-option',
+    'without',
+    'mount-as-is',
+  ],
   Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
   Endings: ['review', 'rejudge', 'record-known', 'accept-file', 'read-back', 'compare-libraries'],
   Results: [],

@@ -16,6 +16,7 @@ import {
 } from '../../explore/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
+import { startOptionsIn } from '../find-application.ts';
 import { code } from '../init/target-text.ts';
 import { shardOf } from '../shard.ts';
 import { writeTarget } from './write-target.ts';
@@ -45,7 +46,16 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
   const { target, runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
   const hasNoTargetFile = args['command'] !== undefined && target === undefined;
   const ofCompose = composeOptionsIn(args, hasNoTargetFile);
-  const made = hasNoTargetFile && { target: writeTarget(context.workingDirectory, runsDirectory, ofCompose) };
+  const ofStart = startOptionsIn(args);
+  if (!hasNoTargetFile && Object.keys(ofStart).length > 0)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: `--${Object.keys(ofStart)[0]} is for a command without a target file`,
+      advice: `add your test, as in -- npx playwright test; or in a target, write: ...application('.', ${code(ofStart)})`,
+    });
+  const made = hasNoTargetFile && {
+    target: writeTarget(context.workingDirectory, runsDirectory, { ...ofCompose, ...ofStart }, listOf(args['command'])),
+  };
   const given = await configOf({ ...settings, ...made }, context);
   if (args['resume'] !== undefined) {
     const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !withResume.includes(flag));
@@ -111,6 +121,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     }),
     hasNoTargetFile,
     ...ofCompose,
+    ...ofStart,
     acceptFile,
     only: listOf(args['only']),
     skip: listOf(args['skip']),

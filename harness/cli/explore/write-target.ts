@@ -5,29 +5,25 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { UsageError } from '../../config/index.ts';
-import type { ExploreOptions } from '../../explore/index.ts';
-import { type ProjectSurvey, surveyProject } from '../../targets/index.ts';
+import { type ApplicationOptions, hasOnlyStores, type ProjectSurvey, surveyProject } from '../../targets/index.ts';
 import { composeFiles } from '../compose-files.ts';
-import { targetText } from '../init/target-text.ts';
+import { adviceToStart, findApplication } from '../find-application.ts';
+import { type TargetParts, targetText } from '../init/target-text.ts';
 
-/** Writes the target of the working directory's compose file beside the runs, and returns its path. */
+/** Writes the target of the working directory beside the runs, and returns its path. `argv`: the test command. */
 export function writeTarget(
   directory: string,
   runsDirectory: string,
-  { without: leftOut = [], mountAsIs = [] }: Pick<ExploreOptions, 'without' | 'mountAsIs'> = {},
+  given: ApplicationOptions = {},
+  argv: readonly string[] = [],
 ): string {
-  const advice = 'run it in the folder of your compose file, or add --target';
-  const compose = composeFiles.map((name) => path.join(directory, name)).find(existsSync);
-  if (compose === undefined)
-    throw new UsageError({
-      code: 'target-file-not-found',
-      happened: `there is no compose file in ${directory}`,
-      advice,
-    });
-  const { callable, replaced, viewers, outside: hosts } = surveyOf(compose, leftOut);
+  const found = findApplication(directory, given, argv);
+  const parts =
+    found === undefined
+      ? partsOfCompose(directory, given)
+      : { url: pathToFileURL(directory).href, application: found.options, outside: found.outside };
   // Whether a provider honours keys decides verdicts, so only a person can write a stand-in that is not ready.
-  const outside = hosts.filter(({ isMail, stripe }) => isMail || stripe);
-  const clientRole = callable[0]?.name ?? '';
+  const outside = parts.outside.filter(({ isMail, stripe }) => isMail || stripe);
   const name = path.basename(directory).replace(/[^\w-]/g, '-');
   const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);
   const runs = path.resolve(directory, runsDirectory);
@@ -35,18 +31,33 @@ export function writeTarget(
   mkdirSync(path.dirname(file), { recursive: true });
   // Runs have secrets in clear, and without `harness init` nothing else keeps them out of the user's repository.
   if (isNew) writeFileSync(path.join(runs, '.gitignore'), '*\n');
-  const [url, without] = [pathToFileURL(compose).href, [...replaced, ...viewers, ...leftOut]];
-  writeFileSync(
-    file,
-    targetText({ name, url, clientRole, without, mountAsIs, outside, obstacles: [], isForCommand: true }),
-  );
+  writeFileSync(file, targetText({ ...parts, name, outside, isForCommand: true }));
   return file;
+}
+
+function partsOfCompose(
+  directory: string,
+  { without: leftOut = [], mountAsIs = [] }: ApplicationOptions,
+): Omit<TargetParts, 'name'> {
+  const notFound = (why: string): UsageError =>
+    new UsageError({
+      code: 'target-file-not-found',
+      happened: `the application was not found: ${why}, and neither Playwright's \`webServer\` nor a Procfile names it`,
+      advice: adviceToStart,
+    });
+  const compose = composeFiles.map((name) => path.join(directory, name)).find(existsSync);
+  if (compose === undefined) throw notFound(`there is no compose file in ${directory}`);
+  const survey = surveyOf(compose, leftOut);
+  if (hasOnlyStores(survey)) throw notFound(`${path.basename(compose)} has only stores`);
+  const { callable, replaced, viewers, outside } = survey;
+  const without = [...replaced, ...viewers, ...leftOut];
+  return { url: pathToFileURL(compose).href, clientRole: callable[0]?.name ?? '', without, mountAsIs, outside };
 }
 
 function surveyOf(compose: string, without: readonly string[]): ProjectSurvey {
   try {
     const survey = surveyProject(compose, without);
-    if (survey.callable.length === 0)
+    if (survey.callable.length === 0 && !hasOnlyStores(survey))
       throw new Error(`no service of ${path.basename(compose)} has \`ports\` that the command could call`);
     return survey;
   } catch (cause) {

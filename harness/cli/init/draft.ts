@@ -1,13 +1,21 @@
-/** What `harness init` makes of a compose file: a target, and what is left to do before the first exploration. */
+/** What `harness init` makes of a project: a target, and what is left to do before the first exploration. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { seemsToHaveEngine } from '../../../drivers/docker/engine-address.ts';
 import { UsageError } from '../../config/index.ts';
 import { missingReaders } from '../../explore/index.ts';
-import { compose, type Obstacle, obstaclesIn, type ProjectSurvey, surveyProject } from '../../targets/index.ts';
+import {
+  application,
+  compose,
+  type Obstacle,
+  obstaclesIn,
+  type ProjectSurvey,
+  surveyProject,
+} from '../../targets/index.ts';
 import { choose } from '../choose.ts';
-import type { LightContext } from '../command.ts';
+import type { Arguments, LightContext } from '../command.ts';
+import { adviceToStart, findApplication, startOptionsIn } from '../find-application.ts';
 import { code, targetText } from './target-text.ts';
 
 export interface Draft {
@@ -35,17 +43,12 @@ export async function draftForCompose(
   if (callable.every(({ isStore }) => isStore))
     throw unusable(
       `in ${path.basename(file)}, only stores have a port: ${callable.map(({ name }) => name).join(', ')}`,
-      'the service that clients call, such as api: { build: ., command: python api.py, ports: [8000] }',
+      "an application: a service there, Playwright's `webServer`, or a Procfile",
+      adviceToStart,
     );
   const choices = callable.map(({ name, ports }) => [name, `port ${ports[0]}`] as const);
   const clientRole = await choose(`Which service of ${path.basename(file)} do clients call?`, choices, io);
-  const name =
-    path
-      .basename(path.dirname(file))
-      .toLowerCase()
-      .match(/[a-z][a-z0-9]*/g)
-      ?.join('-') ?? 'my-system';
-  const url = path.relative(path.dirname(destination), file).split(path.sep).map(encodeURIComponent).join('/');
+  const [name, url] = [nameOf(path.dirname(file)), urlOf(file, destination)];
   const isLinux = process.platform === 'linux';
   const obstacles = isLinux ? obstaclesIn(services) : [];
   const hasDocker = (environment['PATH'] ?? '')
@@ -58,15 +61,12 @@ export async function draftForCompose(
     mending.push('  For …, write what starts the service in its build folder, such as bin/api.');
   const without = [...replaced, ...viewers];
   const missing = await missingReaders({ ports: compose(file, { without }).ports, file: destination }, () => false);
-  const providers = outside.filter(({ isMail, stripe }) => !isMail && !stripe).map(({ host }) => host);
   return {
     text: targetText({ name, url, clientRole, without, outside, obstacles }),
     found: [
       `Clients call ${clientRole} at ${new Map(choices).get(clientRole)} (\`clientRole\`).`,
       ...(viewers.length === 0 ? [] : [`Dashboards are left out: ${viewers.join(', ')} (\`without\`).`]),
-      ...outside.map(
-        ({ host, isMail, source }) => `A stand-in ${isMail ? 'takes the mails' : 'answers'} for ${host} (${source}).`,
-      ),
+      ...standInsFor(outside),
       ...(inContainers && isLinux
         ? [
             'With --driver docker, services run in containers. To run them as processes instead, mend these:',
@@ -85,20 +85,70 @@ export async function draftForCompose(
               '\n',
             ),
           ]),
-      ...(missing.length === 0 ? [] : [`Let explore read your databases: npm install --save-dev ${missing.join(' ')}`]),
-      ...(providers.length === 0
-        ? []
-        : [
-            `Give ${providers.join(', ')} the answers that your services expect, and \`idempotency\` if the real one has it.`,
-          ]),
-      ...(outside.some(({ stripe }) => stripe)
-        ? ['If your services take webhooks of Stripe, or name its prices, fill in those lines.']
-        : []),
-      'Edit the journey to say what one customer does; it needs no assertion. A short `horizon` saves time.',
+      ...lastSteps(missing, outside),
     ],
     command: 'explore',
     flags: inContainers ? ['--driver', 'docker'] : [],
   };
+}
+
+/** `undefined`: the application is in the compose file, or nothing names it. */
+export async function draftForApplication(
+  directory: string,
+  destination: string,
+  args: Arguments,
+): Promise<Draft | undefined> {
+  const found = findApplication(directory, startOptionsIn(args));
+  if (found === undefined) return undefined;
+  const { options, plan, outside } = found;
+  const missing = await missingReaders(
+    { ports: application(directory, options).ports, file: destination },
+    () => false,
+  );
+  return {
+    text: targetText({
+      name: nameOf(directory),
+      url: urlOf(directory, destination) || '.',
+      application: options,
+      outside,
+    }),
+    found: [...plan.map((line) => `  ${line}`), ...standInsFor(outside)],
+    steps: lastSteps(missing, outside),
+    command: 'explore',
+    flags: [],
+  };
+}
+
+const nameOf = (directory: string): string =>
+  path
+    .basename(directory)
+    .toLowerCase()
+    .match(/[a-z][a-z0-9]*/g)
+    ?.join('-') ?? 'my-system';
+
+const urlOf = (file: string, destination: string): string =>
+  path.relative(path.dirname(destination), file).split(path.sep).map(encodeURIComponent).join('/');
+
+const standInsFor = (outside: ProjectSurvey['outside']): readonly string[] =>
+  outside.map(
+    ({ host, isMail, source }) => `A stand-in ${isMail ? 'takes the mails' : 'answers'} for ${host} (${source}).`,
+  );
+
+/** `missing`: the packages that read the databases. */
+function lastSteps(missing: readonly string[], outside: ProjectSurvey['outside']): readonly string[] {
+  const providers = outside.filter(({ isMail, stripe }) => !isMail && !stripe).map(({ host }) => host);
+  return [
+    ...(missing.length === 0 ? [] : [`Let explore read your databases: npm install --save-dev ${missing.join(' ')}`]),
+    ...(providers.length === 0
+      ? []
+      : [
+          `Give ${providers.join(', ')} the answers that your services expect, and \`idempotency\` if the real one has it.`,
+        ]),
+    ...(outside.some(({ stripe }) => stripe)
+      ? ['If your services take webhooks of Stripe, or name its prices, fill in those lines.']
+      : []),
+    'Edit the journey to say what one customer does; it needs no assertion. A short `horizon` saves time.',
+  ];
 }
 
 /** `behind`: the service that clients could call instead, if `clientRole` is only a gateway. */
@@ -126,7 +176,10 @@ function surveyOf(file: string): ProjectSurvey {
   }
 }
 
-function unusable(happened: string, expected: string): UsageError {
-  const advice = 'harness init --kind http, for a target without the compose file';
+function unusable(
+  happened: string,
+  expected: string,
+  advice = 'harness init --kind http, for a target without the compose file',
+): UsageError {
   return new UsageError({ code: 'invalid-value', happened, expected, advice });
 }

@@ -1,15 +1,16 @@
-/** The source of the target that `harness init` writes for a compose file. */
+/** The source of the target that `harness init` writes for a compose file or an application. */
 import { inspect } from 'node:util';
-import type { Obstacle, ProjectSurvey } from '../../targets/index.ts';
+import type { ApplicationOptions, Obstacle, ProjectSurvey } from '../../targets/index.ts';
 
-interface Parts extends Pick<ProjectSurvey, 'outside'> {
+export interface TargetParts extends Pick<ProjectSurvey, 'outside'> {
   readonly name: string;
-  /** Of the compose file, relative to the target. */
+  /** Of the compose file or the application's directory, relative to the target. */
   readonly url: string;
-  readonly clientRole: string;
-  readonly without: readonly string[];
+  readonly application?: ApplicationOptions;
+  readonly clientRole?: string;
+  readonly without?: readonly string[];
   readonly mountAsIs?: readonly string[];
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles?: readonly Obstacle[];
   /** A command is its journey. */
   readonly isForCommand?: boolean;
 }
@@ -23,18 +24,20 @@ const indented = (lines: readonly string[]): readonly string[] => lines.map((lin
 const block = (head: string, lines: readonly string[], end = '},'): readonly string[] =>
   lines.length === 0 ? [] : [head, ...indented(lines), end];
 
-export function targetText({
-  name,
-  url,
-  clientRole,
-  without,
-  mountAsIs = [],
-  outside,
-  obstacles,
-  isForCommand,
-}: Parts): string {
+export function targetText(parts: TargetParts): string {
+  const {
+    name,
+    url,
+    application,
+    clientRole,
+    without = [],
+    mountAsIs = [],
+    outside,
+    obstacles = [],
+    isForCommand,
+  } = parts;
   const imports = [
-    'compose, defineJourney, defineTarget',
+    `${application === undefined ? 'compose' : 'application'}, defineJourney, defineTarget`,
     ...(outside.some(({ isMail }) => isMail) ? ['mailStandIn'] : []),
     ...(outside.some(({ isMail, stripe }) => !isMail && !stripe) ? ['standIn'] : []),
     ...(outside.some(({ stripe }) => stripe) ? ['stripeStandIn'] : []),
@@ -48,10 +51,16 @@ export function targetText({
     ...(mountAsIs.length === 0 ? [] : [`mountAsIs: [${mountAsIs.map(code).join(', ')}],`]),
     ...block('commands: {', commands),
   ];
+  const location = `new URL(${code(url)}, ${ownUrl})`;
+  const ofApplication = [
+    ...Object.entries(application ?? {}).map(([option, value]) => `${option}: ${code(value)},`),
+    ...(application?.prepare === undefined ? ["// prepare: 'npm run migrate', // the stores begin empty"] : []),
+  ];
   const target = [
     `name: ${code(name)},`,
-    ...block(`...compose(new URL(${code(url)}, ${ownUrl}), {`, options, '}),'),
-    `clientRole: ${code(clientRole)},`,
+    ...(application === undefined
+      ? [...block(`...compose(${location}, {`, options, '}),'), `clientRole: ${code(clientRole)},`]
+      : block(`...application(${location}, {`, ofApplication, '}),')),
     "// horizon: '5s', // the longest timer of your system; below the default of 25 s, runs wait less",
     `// setup: ({ url }) => fetch(\`\${url}/seed\`, { method: 'POST' }),`,
     ...block('standIns: {', outside.flatMap(standInFor)),
@@ -64,7 +73,7 @@ export function targetText({
 }
 
 /** Whether a provider honours keys decides verdicts, so `idempotency` is never guessed. */
-function standInFor({ host, isMail, stripe }: Parts['outside'][number]): readonly string[] {
+function standInFor({ host, isMail, stripe }: TargetParts['outside'][number]): readonly string[] {
   if (isMail) return [`${key(host)}: mailStandIn(),`];
   if (stripe !== undefined) {
     const secret = code(`the value of ${stripe.secret ?? 'your secret'}`);

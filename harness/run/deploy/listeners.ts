@@ -46,6 +46,12 @@ export function wrongPlaceOf(options: Options, { name, role }: TargetNode, port:
   const listeners = listenersOf(options, name);
   const atPort = listeners.filter((one) => one.port === port);
   if (listeners.length === 0 || atPort.some(isOpen)) return undefined;
+  if (options.target.project?.hostsOf?.({}).get(name)?.loopback !== undefined) {
+    const lowest = Math.min(...listeners.map((one) => one.port));
+    const advice = `begin its command with that port, as in --start 'PORT=${lowest} npm run dev'`;
+    const isWrong = atPort.length === 0 && options.target.ports?.[role] !== undefined;
+    return isWrong ? { reason: `it listens on port ${lowest}, not on ${port}`, advice } : undefined;
+  }
   // A service with a protocol is a server that the harness has set up. RabbitMQ opens other ports before its main one.
   if (options.lives.has(role) && mainPortOf(options.target.ports?.[role])?.protocol !== undefined) return undefined;
   const relevant = [atPort, listeners.filter(isOpen), listeners].find(({ length }) => length > 0) ?? [];

@@ -18,6 +18,8 @@ export async function publishPorts(
 ): Promise<void> {
   const publish = driver.addresses?.publish;
   if (publish === undefined) return;
+  // The team's own development server would take the run's database for its own.
+  const isOnMachine = ports?.areLeftOut !== true && target.project?.application === undefined;
   const owners = new Map<string, string>();
   for (const { name, role } of nodes) {
     const listed = Object.values(portsByName(target.ports?.[role] ?? {}));
@@ -39,7 +41,7 @@ export async function publishPorts(
       );
       try {
         await link.listen({ host, port, onCaller: () => ports?.used.add(port) });
-        if (ports?.areLeftOut !== true) await publish({ host, port }, (caller) => link.admit(takeOver(caller)));
+        if (isOnMachine) await publish({ host, port }, (caller) => link.admit(takeOver(caller)));
       } catch (error) {
         fail(problems[messageOf(error)] ?? messageOf(error));
       }

@@ -1,4 +1,5 @@
 /** Prepares and starts nodes, each after those that it needs. */
+import { once } from 'node:events';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { DeploymentOptions, ServiceLife, StartCommand, Target, TargetNode } from '../../targets/index.ts';
@@ -12,6 +13,7 @@ export interface Starting {
   readonly runDirectory: string;
   /** See `DeployOptions`. */
   readonly lives: ReadonlyMap<string, ServiceLife>;
+  readonly signal?: AbortSignal;
 }
 
 export type SpecOf = (
@@ -55,12 +57,14 @@ export async function startInOrder(
 /** Prepares one node, if its target says how, and starts it. */
 export async function startNode(
   node: TargetNode,
-  { target, driver, deployment, runDirectory }: Starting,
+  { target, driver, deployment, runDirectory, signal }: Starting,
   specOf: SpecOf,
 ): Promise<void> {
   const preparation = specOf(node, (placement) => target.prepare?.(node, placement, deployment));
   try {
-    if (preparation !== undefined) await driver.run?.(preparation);
+    const ending = target.project?.application && signal;
+    ending?.throwIfAborted();
+    if (preparation !== undefined) await untilAborted(driver.run?.(preparation), ending);
   } catch (cause) {
     const lines = errorInLog(runDirectory, node.name).map((line) => `\n  ${line}`);
     if (!(cause instanceof InfrastructureError) || lines.length === 0) throw cause;
@@ -68,6 +72,14 @@ export async function startNode(
     throw new InfrastructureError(cause.failure, cause.message, advice, { cause });
   }
   await driver.start(specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
+}
+
+/** A preparation may be a build of minutes. The driver ends it with the run. */
+async function untilAborted(work: Promise<void> | undefined, signal: AbortSignal | undefined): Promise<void> {
+  if (signal === undefined) return work;
+  const over = new AbortController();
+  await Promise.race([work, once(signal, 'abort', { signal: over.signal })]).finally(() => over.abort());
+  signal.throwIfAborted();
 }
 
 /**

@@ -124,7 +124,10 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
 function servicesOf({ target: { project }, deployment, runsDirectory }: StartOptions): Preparation['services'] {
   const { targetOptions = {} } = deployment;
   const [hosts, files] = [project?.hostsOf?.(targetOptions), project?.filesOf?.(targetOptions)];
-  const directories = project?.files.map((file) => path.dirname(file)) ?? [];
+  const directories = [
+    project?.files.map((file) => path.dirname(file)) ?? [],
+    project?.application?.directory ?? [],
+  ].flat();
   return hosts && files && { hosts, files, directories, runsDirectory: path.resolve(runsDirectory) };
 }
 

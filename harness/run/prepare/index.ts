@@ -3,7 +3,7 @@
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { defaults, isTargetFile, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { allJourneys, callsFor, limitedTo, missingIn, missingLibraries, type Workload } from '../../load/index.ts';
-import { asFound, findTarget, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
+import { asFound, findTarget, refuseUnfenced, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { secretsOf } from '../secrets.ts';
@@ -22,6 +22,7 @@ export type { PreparedRun } from './prepared-run.ts';
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
   const registry = await withDefinitions(packaged, config);
   const described = await findTarget(config.target, registry);
+  refuseUnfenced(described, config);
   const found = await entryNamed(registry.drivers, 'driver', config.driver).survey?.(config);
   const target = found === undefined ? described : asFound(described, found, config);
   refuseUnknownClientRole(target, config);

@@ -20,7 +20,7 @@ import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
 import { withLoginFiles } from './login-files.ts';
 import { reasonsForContainers } from './obstacles.ts';
-import { type Location, openProject } from './project.ts';
+import { type Location, openProject, type Project } from './project.ts';
 import { hostsOf, nodesOf, twinOf } from './replicas.ts';
 import { type Service, wordsRun } from './services.ts';
 import { quoted } from './shell.ts';
@@ -52,7 +52,7 @@ export interface ComposeOptions {
   readonly mountAsIs?: readonly string[];
 }
 
-interface Parts
+export interface Parts
   extends Required<
     Pick<
       TargetDefinition,
@@ -84,8 +84,12 @@ const example = "compose('compose.yaml', { commands: { api: 'node server.js' }, 
 export function compose(location: Location | readonly Location[], options: ComposeOptions = {}): Parts {
   requireShape('compose', locationSchema, location, example);
   requireShape('compose', schema, options, example);
+  return partsOf(openProject(location, options.profiles), options);
+}
+
+export function partsOf(project: Project, options: ComposeOptions): Parts {
   const { commands = {}, without = [], replicas = {}, outside = [], privateFiles = false } = options;
-  const { files, profiles, variablesOf, directory, defaults, read } = openProject(location, options.profiles);
+  const { files, profiles, variablesOf, directory, defaults, read } = project;
   const mountAsIs = (options.mountAsIs ?? []).map((source) => path.resolve(directory, source));
   const { names } = read({});
   const unknown = [...Object.keys({ ...commands, ...replicas }), ...without].find((name) => !names.includes(name));

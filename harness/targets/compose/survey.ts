@@ -23,11 +23,13 @@ export interface ProjectSurvey {
 const ofViewer =
   /(?:^|\/)(?:adminer|pgadmin4|pgweb|phpmyadmin|cloudbeaver|mongo-express|redis-commander|redisinsight|kafka-ui|kafdrop|akhq|flower|asynqmon|bull-board|swagger-ui|dozzle|grafana|kibana|prometheus)(?:[:@]|$)/;
 
-const isStore = (service: Service): boolean =>
+export const isViewer = ({ given }: Service): boolean => !given.build && ofViewer.test(given.image ?? '');
+
+export const isStore = (service: Service): boolean =>
   serverOf(service) !== undefined || service.ports.some((port) => portsOfStores.has(port));
 
 function viewersAmong(services: readonly Service[]): readonly Service[] {
-  const known = services.filter(({ given }) => !given.build && ofViewer.test(given.image ?? ''));
+  const known = services.filter(isViewer);
   const others = services.filter((one) => !known.includes(one));
   // With nothing else to call, the dashboard is what is tested.
   if (!others.some((one) => !isStore(one) && (one.ports.length > 0 || exposedPortOf(one) !== undefined))) return [];

@@ -1,8 +1,9 @@
 /** Chooses what is explored. */
+import { defined } from '../../../../core/util/defined.ts';
 import { UsageError } from '../../../config/index.ts';
 import { allJourneys } from '../../../load/index.ts';
 import { type PreparedRun, prepare, type Registry, scriptedWorkloadOf, withDefinitions } from '../../../run/index.ts';
-import { findTarget } from '../../../targets/index.ts';
+import { findTarget, refuseUnfenced, type Target } from '../../../targets/index.ts';
 import { type ExploreOptions, type ExploreSettings, withoutPart } from '../../logic/index.ts';
 import { codeSource } from './code.ts';
 import { commandSource, commandsIn } from './command/index.ts';
@@ -35,11 +36,12 @@ async function sourceOf(
   { config, options }: Omit<ExploreSettings, 'done'>,
   packaged: Registry,
 ): Promise<JourneySource> {
-  if (options.command !== undefined) return sourceOfCommand(options.command, options);
   const registry = await withDefinitions(packaged, config);
+  const target = await findTarget(config.target, registry);
+  refuseUnfenced(target, config);
+  if (options.command !== undefined) return sourceOfCommand(options.command, options, target);
   const workload = registry.workloads.find(({ name }) => name === allJourneys);
   if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
-  const target = await findTarget(config.target, registry);
   const scripted = scriptedWorkloadOf(target, registry);
   if (scripted?.scripts !== undefined) return scriptSource(scripted, scripted.scripts, target);
   throw new UsageError({
@@ -50,8 +52,12 @@ async function sourceOf(
   });
 }
 
-async function sourceOfCommand(argv: readonly string[], options: ExploreOptions): Promise<JourneySource> {
-  const commands = await commandsIn(argv, options);
+async function sourceOfCommand(
+  argv: readonly string[],
+  options: ExploreOptions,
+  { project }: Target,
+): Promise<JourneySource> {
+  const commands = await commandsIn(argv, { ...options, ...defined({ application: project?.application }) });
   const readBack = options.readBack?.split(' ') ?? [];
   const suite = commands[0]?.suite;
   if (suite === undefined) return commandSource(commands, readBack);

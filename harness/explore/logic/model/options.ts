@@ -17,6 +17,9 @@ export const exploreOptionsSchema = z.strictObject({
   /** Options of `compose()` in that target. */
   without: z.array(z.string()).optional(),
   mountAsIs: z.array(z.string()).optional(),
+  /** Options of `application()` in that target. */
+  start: z.array(z.string()).optional(),
+  prepare: z.string().optional(),
   budgetMs: z.number().optional(),
   only: z.array(z.string()),
   skip: z.array(z.string()),

@@ -20,6 +20,7 @@ import { Gate } from './gate.ts';
 import { Pace } from './pace.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
+import { type Fitting, fittingFor, setUpSuite } from './suites/in-run.ts';
 import type { Command } from './suites/index.ts';
 import { type Known, type KnownPart, learnParts, passed, toldIn } from './told.ts';
 import { Watch } from './watch.ts';
@@ -37,13 +38,21 @@ const timeOut = /timed out|timeout of \d+ ?ms|timeout \d+ms exceeded|Failed: Tim
 export function commandSource(commands: readonly Command[], readBack: readonly string[]): JourneySource {
   const known = new Map(commands.map((one): [string, Known] => [one.name, { ...one, parts: new Map() }]));
   const name = commands.length > 1 ? 'suite' : (commands[0]?.name ?? '');
+  const ofSuite = commands[0]?.setUp;
   return {
     workload: workloadOf(name, 'A command as the journey.', []),
     journeys: [...known.keys()],
     checksEverything: false,
-    notices: commands.flatMap(({ notice }) => notice ?? []),
+    notices: [
+      ...commands.flatMap(({ notice }) => notice ?? []),
+      ...(ofSuite === undefined
+        ? []
+        : [`the tests of ${ofSuite.name} run once for each fresh system, and get no trials`]),
+    ],
     async open(run, deployment) {
       await setUp(run, deployment);
+      const fitting = fittingFor(run, commands[0]?.argv ?? []);
+      await setUpSuite(run, fitting, ofSuite);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));
       let visits = 0;
       const gates: Gate[] = [];
@@ -55,7 +64,7 @@ export function commandSource(commands: readonly Command[], readBack: readonly s
         isSparing: () => gates.at(-1)?.isSparing === true,
         visit(journey, customer) {
           const key = run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
-          const place = { run, stage, readBack, key, gates, part: partOf(journey) };
+          const place = { run, stage, readBack, key, gates, fitting, part: partOf(journey) };
           return visit(place, known.get(withoutPart(journey)) as Known, customer);
         },
       };
@@ -69,6 +78,7 @@ interface Place {
   readonly readBack: readonly string[];
   readonly key: string;
   readonly part: number;
+  readonly fitting: Fitting;
   /** Of the commands that have not ended. All but the last wait before their clean-up. */
   readonly gates: Gate[];
 }
@@ -80,7 +90,7 @@ function newPart({ config }: Run): KnownPart {
 }
 
 async function visit(place: Place, command: Known, customer: Customer): Promise<Visit> {
-  const { run, stage, readBack, key, part, gates } = place;
+  const { run, stage, readBack, key, part, gates, fitting } = place;
   const { name, argv } = command;
   const { beforeStep, isFaultFree, setAside } = customer;
   const known = command.parts.get(part) ?? newPart(run);
@@ -104,10 +114,17 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
   });
   gates.push(gate);
   let hasEnded = false;
-  const executing = execute(argv, {
+  const executing = execute([...fitting.enter, ...argv], {
     log,
     // A proxy that the environment names would take the requests to loopback elsewhere.
-    variables: { ...command.variables, SEAMPROOF_ID: id, SEAMPROOF_URL: url, no_proxy: '*', NO_PROXY: '*' },
+    variables: {
+      ...command.variables,
+      SEAMPROOF_ID: id,
+      SEAMPROOF_URL: url,
+      no_proxy: '*',
+      NO_PROXY: '*',
+      ...fitting.variables,
+    },
     signal: run.signal,
     deadlineMs: isFaultFree ? pace.faultFreeDeadlineMs : pace.deadlineMs,
     elapsedMs: () => watch.ownMs,

@@ -2,11 +2,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import type { ComposeProject } from '../../../../../../core/contracts/project.ts';
 import { defined } from '../../../../../../core/util/defined.ts';
 import { messageOf } from '../../../../../../core/util/message-of.ts';
 import { UsageError } from '../../../../../config/index.ts';
 import type { ExploreOptions } from '../../../../logic/index.ts';
 import type { JourneySource } from '../../source.ts';
+import { inViewOf } from './in-run.ts';
 import { playwright } from './playwright.ts';
 import { pytest } from './pytest.ts';
 import type { ListedTest, Program, TestRunner } from './runner.ts';
@@ -31,7 +33,7 @@ const nameLengthMax = 60;
 
 export async function commandsIn(
   argv: readonly string[],
-  { test = [], ...naming }: Pick<ExploreOptions, 'test'> & Naming,
+  { test = [], application, ...naming }: Pick<ExploreOptions, 'test'> & Naming & Pick<ComposeProject, 'application'>,
   known = runners,
 ): Promise<readonly Command[]> {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
@@ -41,7 +43,7 @@ export async function commandsIn(
   if (runner === undefined) return [whole];
   const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-suite-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  const tests = await runner.list(argv, folder).catch(messageOf);
+  const tests = await inViewOf(application, folder, (enter) => runner.list(argv, folder, enter)).catch(messageOf);
   const asWhole = (why: string): readonly Command[] => [
     { ...whole, notice: `all tests are one journey, since ${why}` },
   ];
@@ -51,7 +53,13 @@ export async function commandsIn(
   const commands = named(tests);
   const [first = whole, second] = commands;
   if (second === undefined)
-    return [{ ...whole, argv: first.argv, ...defined({ variables: first.variables, isOneTest: first.isOneTest }) }];
+    return [
+      {
+        ...whole,
+        argv: first.argv,
+        ...defined({ variables: first.variables, setUp: first.setUp, isOneTest: first.isOneTest }),
+      },
+    ];
   const names = commands.map(({ name }) => name);
   // As with `test_pay` in test_pay.py. The name then means that test.
   const name = names.includes(whole.name) ? `${whole.name}-suite` : whole.name;

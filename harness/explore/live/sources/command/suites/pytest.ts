@@ -17,7 +17,7 @@ const pluginName = 'seamproof_one_test';
 
 export const pytest: TestRunner = {
   runs: (argv) => argv.some((word) => /^(?:\S*\/)?(?:pytest|py\.test)$/.test(word)),
-  async list(argv, folder) {
+  async list(argv, folder, enter = []) {
     const file = path.join(folder, 'tests.json');
     writeFileSync(path.join(folder, `${pluginName}.py`), plugin);
     const { PYTHONPATH: paths, PYTEST_PLUGINS: plugins } = process.env;
@@ -25,7 +25,10 @@ export const pytest: TestRunner = {
       PYTHONPATH: [paths, folder].filter(Boolean).join(path.delimiter),
       PYTEST_PLUGINS: [plugins, pluginName].filter(Boolean).join(),
     };
-    const lists = { argv: [...argv, '--collect-only', '-q'], variables: { ...variables, SEAMPROOF_TEST_LIST: file } };
+    const lists = {
+      argv: [...enter, ...argv, '--collect-only', '-q'],
+      variables: { ...variables, SEAMPROOF_TEST_LIST: file },
+    };
     return ((await runToList(lists, file)) as readonly string[]).map((id) => {
       const [, place = '', title = id] = /^([^[]*)::(.*)$/s.exec(id) ?? [];
       return { title, place, argv, variables: { ...variables, SEAMPROOF_TEST: id } };

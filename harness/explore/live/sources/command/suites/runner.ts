@@ -5,6 +5,8 @@ import { stripVTControlCharacters } from 'node:util';
 export interface Program {
   readonly argv: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
+  /** What must have run once on each fresh system. */
+  readonly setUp?: Program & { readonly name: string };
 }
 
 export interface ListedTest extends Program {
@@ -15,8 +17,11 @@ export interface ListedTest extends Program {
 
 export interface TestRunner {
   runs(argv: readonly string[]): boolean;
-  /** `folder`: for files that the tests need as long as the exploration lasts. */
-  list(argv: readonly string[], folder: string): Promise<readonly ListedTest[]>;
+  /**
+   * `folder`: for files that the tests need as long as the exploration lasts. `enter`: words before the command that
+   * lists.
+   */
+  list(argv: readonly string[], folder: string, enter?: readonly string[]): Promise<readonly ListedTest[]>;
 }
 
 const listWithinMs = 120_000;

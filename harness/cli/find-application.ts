@@ -1,0 +1,43 @@
+/** For `explore` and `init`: the application of the working directory, if no compose file has it. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { defined } from '../../core/util/defined.ts';
+import { messageOf } from '../../core/util/message-of.ts';
+import { UsageError } from '../config/index.ts';
+import { type ApplicationOptions, type ApplicationSurvey, surveyApplication } from '../targets/index.ts';
+import type { Arguments } from './command.ts';
+import { composeFiles } from './compose-files.ts';
+
+export const adviceToStart =
+  "add the command that starts it, such as --start 'npm run dev'; and for migrations, --prepare 'npm run migrate'";
+
+export function startOptionsIn(args: Arguments): { start?: string[]; prepare?: string } {
+  const [start, prepare] = ['start', 'prepare'].map((flag) => {
+    const commands = [args[flag] ?? []].flat().map(String);
+    if (commands.some((command) => command.trim() === ''))
+      throw new UsageError({ code: 'invalid-value', happened: `--${flag} is empty`, expected: 'a shell command' });
+    return commands.length === 0 ? undefined : commands;
+  });
+  return defined({ start, prepare: prepare?.join(' && ') });
+}
+
+/** `argv`: the test command. */
+export function findApplication(
+  directory: string,
+  given: ApplicationOptions,
+  argv?: readonly string[],
+): ApplicationSurvey | undefined {
+  const compose = composeFiles.find((name) => existsSync(path.join(directory, name)));
+  try {
+    const found = surveyApplication(directory, { ...given, ...defined({ compose }) }, argv);
+    if (found !== undefined || given.prepare === undefined) return found;
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
+    throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
+  }
+  throw new UsageError({
+    code: 'conflicting-settings',
+    happened: '--prepare is for an application outside a compose file, and none was found',
+    advice: "add --start 'npm run dev'; or make the preparation a service of the compose file",
+  });
+}

@@ -1,0 +1,73 @@
+/** Fits a test command that was written for the team's own servers to those of the run. */
+import path from 'node:path';
+import type { ComposeProject } from '../../../../../../core/contracts/project.ts';
+import { InfrastructureError } from '../../../../../../core/util/infrastructure-error.ts';
+import { runIdVariable } from '../../../../../../drivers/index.ts';
+import { type Run, runFiles } from '../../../../../run/index.ts';
+import { findPlaywrightConfig, namesWebServer } from '../../../../../targets/index.ts';
+import { execute } from '../../execute.ts';
+import { withoutWebServers } from './playwright-wrapper.ts';
+import type { Program } from './runner.ts';
+
+export interface Fitting extends Pick<Program, 'variables'> {
+  /** The words that come before the command. */
+  readonly enter: readonly string[];
+}
+
+export function fittingFor({ target, driver, config, directory, runId }: Run, argv: readonly string[]): Fitting {
+  const { project, clientRole } = target;
+  const hosts = project?.hostsOf?.(config.targetOptions);
+  if (hosts === undefined) return { enter: [] };
+  const folder = path.join(directory, 'data', '.playwright');
+  // Browsers and servers get sessions of their own. By this mark they end with the run, also if the harness is killed.
+  const mark = { [runIdVariable]: runId };
+  if (project?.application !== undefined) {
+    const port = hosts.get(clientRole)?.published[0]?.port;
+    // Development servers refuse other origins.
+    const url = port === undefined ? {} : { SEAMPROOF_URL: `http://localhost:${port}` };
+    // A fixture must reach neither the Unix socket of the team's database nor their SQLite file.
+    const enter = ('prepare' in driver && driver.addresses?.enterView) || [];
+    return { enter, variables: { ...mark, ...url, ...withoutWebServers(folder, 'all') } };
+  }
+  const file = findPlaywrightConfig(process.cwd(), argv);
+  if (file === undefined || !namesWebServer(file)) return { enter: [] };
+  const ports = [...hosts.values()].flatMap(({ published }) => published.map(({ port }) => port));
+  return { enter: [], variables: { ...mark, ...withoutWebServers(folder, ports) } };
+}
+
+/** Listing tests loads their code before the run has a view, and that code may already connect. `folder` stays real. */
+export async function inViewOf<Result>(
+  application: ComposeProject['application'],
+  folder: string,
+  work: (enter: readonly string[]) => Promise<Result>,
+): Promise<Result> {
+  if (application === undefined) return work([]);
+  const { openView } = await import('../../../../../../drivers/view/index.ts');
+  const files = { mounted: [], asIs: [], writable: [application.directory], arePrivate: true };
+  const services = { hosts: new Map(), directories: [], files, runsDirectory: folder };
+  const view = await openView({ runId: path.basename(folder), runDirectory: folder, services, insiders: () => [] });
+  return work(view.enterHere).finally(() => view.close());
+}
+
+const setUpWithinMs = 600_000;
+
+/** Throws if it fails. */
+export async function setUpSuite({ directory, signal }: Run, fitting: Fitting, setUp: Program['setUp']): Promise<void> {
+  if (setUp === undefined) return;
+  const log = path.join(directory, runFiles.clientLog);
+  const variables = { ...setUp.variables, ...fitting.variables, SEAMPROOF_ID: 'setup', no_proxy: '*', NO_PROXY: '*' };
+  const { isSuccess, how, lastLines } = await execute([...fitting.enter, ...setUp.argv], {
+    log,
+    signal,
+    variables,
+    deadlineMs: setUpWithinMs,
+  });
+  signal.throwIfAborted();
+  if (isSuccess) return;
+  const error = lastLines.find((line) => line.includes('Error')) ?? lastLines.at(-1);
+  throw new InfrastructureError(
+    'deploy',
+    `the set-up of the tests (${setUp.name}) ${how}: ${error}`,
+    `its output is in ${log}`,
+  );
+}

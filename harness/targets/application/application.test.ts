@@ -1,0 +1,90 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { refuseUnfenced } from './fence.ts';
+import { application } from './index.ts';
+import { findPlaywrightConfig } from './playwright.ts';
+import { processesOf } from './processes.ts';
+import { freshStores } from './stores.ts';
+import { surveyApplication } from './survey.ts';
+
+function projectWith(files: Readonly<Record<string, string>>): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-application-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
+  return directory;
+}
+
+const compose = 'compose.yaml';
+const db = 'db: { image: postgres, ports: ["5433:5432"] }';
+
+describe('the plan of an application', () => {
+  it('has the lines of the Procfile, the services, and a store for each other URL', () => {
+    const directory = projectWith({
+      [compose]: `services: { ${db}, admin: { image: adminer, ports: ["8080:8080"] } }`,
+      Procfile: 'release: bin/migrate\nweb: bin/serve -p 4000\n# old: x\nworker: node --watch jobs.js\ncss: bin/css',
+      '.env': 'A=postgres://localhost:5433/shop\nB=redis://127.0.0.1:6390\nC=postgres://ann:secret@db.example/shop',
+    });
+    expect(surveyApplication(directory, { compose })?.plan.map((line) => line.replace(/ +/g, ' '))).toEqual([
+      'web bin/serve -p 4000 (Procfile) localhost:4000',
+      'worker node --watch jobs.js (Procfile)',
+      'redis a fresh redis (B) localhost:6390',
+      'db a fresh postgres (compose.yaml) localhost:5433',
+      'prepared by: bin/migrate',
+      'left out: css (it builds assets)',
+      'left out: admin',
+      expect.stringMatching(/^out of reach: the store of C;/),
+    ]);
+  });
+
+  it.each(['api: { build: ., ports: [80] }', 'api: { image: gitea/gitea, ports: [80] }', 'worker: { build: . }'])(
+    'is not made beside the service %s',
+    (service) => {
+      const directory = projectWith({ [compose]: `services: { ${db}, ${service} }`, Procfile: 'web: bin/serve' });
+      expect(surveyApplication(directory, { compose })).toBeUndefined();
+    },
+  );
+
+  it.each([
+    ['npm run dev', 3100],
+    ['PORT=4000 npm run dev', 4000],
+    ['pg_isready -p 5432 && gunicorn -b :9000 shop', 9000],
+    ['DATABASE_URL=postgres://localhost:5432/shop python manage.py runserver', 8000],
+  ])('finds the port of %s', (start, port) => {
+    const directory = projectWith({ 'package.json': '{ "scripts": { "dev": "next dev --port 3100" } }' });
+    expect(processesOf(directory, { start })?.web.port).toBe(port);
+  });
+
+  it('passes on no variable that would hide that of another dotenv file', () => {
+    const directory = projectWith({ '.env': 'SHOP_A=1\nSHOP_B=1', '.env.local': 'SHOP_B=2' });
+    expect(processesOf(directory, { start: 'serve', port: 81 })?.web.variables).toEqual({ SHOP_A: '1', PORT: '81' });
+  });
+
+  it('makes one server with all the databases of a port', () => {
+    const sets = [{ A: 'postgresql+psycopg://ann@localhost/dev' }, { A: 'postgres://ann@127.0.0.1:5432/test' }];
+    expect(freshStores(sets, { ports: [], names: [] })).toMatchObject([
+      { name: 'db', script: expect.stringContaining("createdb -- 'test'") },
+    ]);
+  });
+
+  it('takes the configuration of Playwright that a script names', () => {
+    const scripts = '{ "scripts": { "e2e": "playwright test -c e2e.js" } }';
+    const directory = projectWith({ 'package.json': scripts, 'e2e.js': '1', 'playwright.config.js': '1' });
+    expect(findPlaywrightConfig(directory, ['npm', 'run', 'e2e'])).toBe(path.join(directory, 'e2e.js'));
+  });
+});
+
+describe('application', () => {
+  it('leads localhost to the stores, and only for its own commands', () => {
+    const directory = projectWith({ [compose]: `services: { ${db} }` });
+    const hosts = application(directory, { compose, start: 'serve' }).project.hostsOf?.({});
+    expect(hosts?.get('web')?.loopback).toContainEqual({ host: '127.0.0.1', port: 5433, to: 'db', target: 5432 });
+    expect(hosts?.get('db')?.loopback).toBeUndefined();
+  });
+
+  it.each([{ driver: 'docker' }, { driver: 'local', network: 'shared' }] as const)('is refused with %o', (config) => {
+    const target = application(projectWith({}), { start: 'serve' });
+    expect(() => refuseUnfenced(target, config)).toThrow(/only as processes in Linux network namespaces/);
+  });
+});

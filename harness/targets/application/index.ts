@@ -1,0 +1,146 @@
+/**
+ * The nodes of a target whose application is in no compose file. Its commands become further services, and for them
+ * `localhost` leads to the stores of the run. Try it: harness explore --start 'npm run dev' -- ./place-order.sh
+ */
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { request } from 'undici';
+import { z } from 'zod';
+import { defined } from '../../../core/util/defined.ts';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { requireShape } from '../../user-code/index.ts';
+import { hostOf } from '../compose/hosts.ts';
+import { type Parts, partsOf } from '../compose/index.ts';
+import { nodesOf } from '../compose/replicas.ts';
+import type { GivenCommand } from '../definition.ts';
+import type { Services } from '../services.ts';
+import type { Target } from '../target.ts';
+import { unfenced } from './fence.ts';
+import { planOf } from './plan.ts';
+import type { Process } from './process.ts';
+import type { ApplicationOptions } from './processes.ts';
+
+export type { ApplicationOptions } from './processes.ts';
+
+const text = z.string().trim().min(1);
+const schema = z.strictObject({
+  start: z.union([text, z.array(text)]).optional(),
+  playwright: text.optional(),
+  procfile: text.optional(),
+  prepare: text.optional(),
+  port: z.int().min(1).max(65_535).optional(),
+  compose: text.optional(),
+  without: z.array(text).optional(),
+  mountAsIs: z.array(text).optional(),
+});
+const example = "application('.', { start: 'npm run dev', prepare: 'npm run migrate', compose: 'compose.yaml' })";
+
+/**
+ * Makes the nodes of a target from the commands that start an application in this directory; spread the result into
+ * `defineTarget`. Its stores come from a compose file, or from the URLs in `.env`. Needs Linux.
+ */
+export function application(
+  location: string | URL,
+  options: ApplicationOptions,
+): Parts & { readonly clientRole: string } {
+  requireShape('application', z.union([text, z.instanceof(URL)], 'expected a path or URL'), location, example);
+  requireShape('application', schema, options, example);
+  const directory = path.resolve(typeof location === 'string' ? location : fileURLToPath(location));
+  const plan = planOf(directory, options);
+  if (plan === undefined) throw new Error(`application: nothing names a command; give \`start\`, as in ${example}`);
+  const { project, processes, web, prepare, stores, lines } = plan;
+  const { without = [], mountAsIs = [] } = options;
+  const own = new Map(processes.map((one) => [one.name, one]));
+  const commands = Object.fromEntries(processes.map(({ name, command }) => [name, command]));
+  const parts = partsOf(project, { commands, without, mountAsIs, privateFiles: true });
+  return {
+    ...parts,
+    clientRole: web.name,
+    project: {
+      ...parts.project,
+      application: { directory, plan: lines },
+      hostsOf(values) {
+        // Also of services that are left out: a stand-in may have the name, as for mail.
+        const loopback = project
+          .read(values)
+          .started.flatMap((service) =>
+            hostOf(service.given).published.map((port) => ({ ...port, to: nodesOf(service)[0]?.name ?? '' })),
+          );
+        const hosts = [...(parts.project.hostsOf?.(values) ?? [])];
+        return new Map(hosts.map(([node, host]) => [node, own.has(node) ? { ...host, loopback } : host]));
+      },
+      filesOf(values) {
+        const files = parts.project.filesOf?.(values);
+        return { mounted: [], asIs: [], ...files, arePrivate: true, writable: [directory, ...(files?.writable ?? [])] };
+      },
+    },
+    services: (values) => withProcesses(parts.services(values), own),
+    prepare(node, placement, given) {
+      if (placement.hostOf(node.name) !== node.name) throw unfenced('this run has none');
+      if (node.role === processes[0]?.name) return prepare && commandOf(prepare);
+      const usual = parts.prepare(node, placement, given);
+      const script = stores.find(({ name }) => name === node.role)?.script;
+      return usual && script ? { ...usual, argv: usual.argv.with(2, `${usual.argv[2]}\n${script}`) } : usual;
+    },
+    start(node, placement, given) {
+      const one = own.get(node.role);
+      return one === undefined ? parts.start(node, placement, given) : commandOf(one);
+    },
+    ready: {
+      ...parts.ready,
+      ...Object.fromEntries(processes.filter(({ readyPath }) => readyPath).map((one) => [one.name, responds(one)])),
+    },
+  };
+}
+
+function withProcesses(services: Services, own: ReadonlyMap<string, Process>): Services {
+  const others = [...services.lives.keys()].filter((role) => !own.has(role));
+  const dependsOn = new Map(others.map((role) => [role, 'service_healthy'] as const));
+  return {
+    // Without `reasonsForContainers`, so that no other driver is chosen.
+    ...defined({ settings: services.settings }),
+    // Without `stop`, the signal goes to the whole process group, as from a terminal.
+    lives: new Map(
+      [...services.lives].map(([role, life]) => [
+        role,
+        own.has(role) ? { dependsOn, restart: life.restart, healthCheck: undefined } : life,
+      ]),
+    ),
+    checkAsProcesses() {
+      try {
+        return services.checkAsProcesses();
+      } catch (cause) {
+        const advice =
+          'leave out what no journey needs with --without, or `without` in a target; or add the application to the compose file, and use --driver docker';
+        throw new InfrastructureError('deploy', messageOf(cause), advice, { cause });
+      }
+    },
+  };
+}
+
+function commandOf({
+  command,
+  directory,
+  variables,
+}: Pick<Process, 'command' | 'directory' | 'variables'>): GivenCommand {
+  // As under `npx playwright test`, the programs of the project's packages are found.
+  const folders = [path.join(directory, 'node_modules', '.bin'), variables['PATH'] ?? process.env['PATH']];
+  return {
+    argv: ['env', '-C', directory, 'sh', '-c', command],
+    env: { npm_config_update_notifier: 'false', BROWSER: 'none', ...variables, PATH: folders.join(path.delimiter) },
+  };
+}
+
+/** Without a deadline of its own, because a development server compiles the page first. */
+function responds({ port, readyPath }: Process): Target['ready'] {
+  return async (_node, url, signal) => {
+    const { statusCode, body } = await request(`${url}${readyPath}`, {
+      signal,
+      headers: { host: `localhost:${port}` },
+    });
+    await body.dump();
+    if (statusCode >= 500) throw new Error(`GET ${readyPath} responds with ${statusCode}`);
+    return true;
+  };
+}

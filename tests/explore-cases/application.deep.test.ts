@@ -1,0 +1,148 @@
+/** An application outside a compose file, while the team's own database and development server run on its ports. */
+import { once } from 'node:events';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import path from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import {
+  ask,
+  createDatabase,
+  findPostgresql,
+  freePort,
+  postgresDirectory,
+  serveDatabase,
+} from '../test-support/postgresql.ts';
+import { startHarness } from '../test-support/whole-run.ts';
+import { type Project, patient, projectOf } from './support/project.ts';
+import { expectFinding } from './support/verdicts.ts';
+
+const playwright = '../playwright test';
+const migrate = 'psql "$DATABASE_URL" -c "create table if not exists orders (id text)"';
+const oneTrial = { horizon: '1s', only: ['lost-request web>db INSERT'], failFast: true } as const;
+
+async function projectWith(files: Readonly<Record<string, string>>, port = 3000, projects = '[{}]'): Promise<Project> {
+  const project = await projectOf('app-on-host');
+  for (const name of ['compose.yaml', 'target.ts']) rmSync(project.file(name));
+  symlinkSync(
+    path.resolve(import.meta.dirname, '../../node_modules/@playwright'),
+    project.file('../node_modules/@playwright'),
+  );
+  symlinkSync('node_modules/@playwright/test/cli.js', project.file('../playwright'));
+  const url = `'http://localhost:${port}'`;
+  const all = {
+    '.env': 'DATABASE_URL=postgres://ann@localhost/shop',
+    'playwright.config.ts': `export default {
+      use: { baseURL: ${url} },
+      projects: ${projects},
+      webServer: { command: 'node --env-file=.env api.mjs', url: ${url}, env: { PORT: ${port} } },
+    };`,
+    ...files,
+  };
+  for (const [name, text] of Object.entries(all)) writeFileSync(project.file(name), text);
+  return project;
+}
+
+const spec = (body: string): string => `import { execSync } from 'node:child_process';
+  import { test } from '@playwright/test';
+  ${body}`;
+const orders = "test('orders', async ({ request }) => { await request.post('/' + process.env.SEAMPROOF_ID); });";
+
+/** The command lines of the processes that have this in their environment. */
+function processesWith(mark: string): readonly string[] {
+  return readdirSync('/proc').flatMap((pid) => {
+    try {
+      return readFileSync(`/proc/${pid}/environ`).includes(mark) ? readFileSync(`/proc/${pid}/cmdline`, 'utf8') : [];
+    } catch {
+      return [];
+    }
+  });
+}
+
+describe.runIf(hasOwnNetworksAnd('curl', 'psql') && findPostgresql())('an application on the host', patient, () => {
+  it("is explored without a change of the team's database, server or files", async () => {
+    const [data, port] = [await postgresDirectory(), await freePort()];
+    let calls = 0;
+    const server = createServer((caller) => {
+      calls += 1;
+      caller.destroy();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void server.close());
+    const project = await projectWith(
+      {
+        '.env': `DATABASE_URL=postgres://postgres@localhost:${port}/postgres`,
+        'seed.sh': `touch seeded; for host in 127.0.0.1 "$PWD/../server"; do
+          psql -h "$host" -p ${port} -U postgres -c "create table if not exists seeds (id text)" || true; done`,
+        // This also runs while the tests are listed.
+        'order.spec.js': spec(`execSync('sh seed.sh'); ${orders}`),
+      },
+      (server.address() as AddressInfo).port,
+    );
+    const sockets = project.file('../server');
+    mkdirSync(sockets);
+    chmodSync(sockets, 0o777);
+    await createDatabase(data);
+    await serveDatabase(data, port, { settings: [`unix_socket_directories=${sockets}`] });
+    await ask(port, "create table orders (id text); insert into orders values ('mine')");
+
+    const more = ['--prepare', migrate, '--prepare', 'sh seed.sh'];
+    const report = await project.explore({ ...oneTrial, more, command: playwright });
+    expect(await ask(port, "select tablename from pg_tables where schemaname = 'public'")).toBe('orders');
+    expect(await ask(port, 'select id from orders')).toBe('mine');
+    expect([calls, existsSync(project.file('seeded'))]).toEqual([0, false]);
+    expectFinding(report, 'lost', /orders/);
+  });
+
+  it.each([
+    ['SIGINT', 'test', migrate],
+    ['SIGKILL', 'test', migrate],
+    ['SIGINT', 'preparation', 'sleep 987'],
+  ] as const)('leaves no process after %s during the %s', async (signal, _, prepare) => {
+    const project = await projectWith({ 'journey.sh': 'setsid sleep 987 & curl localhost:3000; wait' });
+    const folder = project.file('.');
+    const words = ['explore', '--lanes', '1', '--prepare', prepare, '--', 'sh', 'journey.sh'];
+    const { child, finished } = startHarness(folder, words, { MARK: folder });
+    onTestFinished(() => void child.kill('SIGKILL'));
+    const running = () => expect.poll(() => processesWith(`MARK=${folder}`), { timeout: 120_000, interval: 250 });
+    await running().toContain(['sleep', '987', ''].join('\0'));
+    child.kill(signal);
+    await running().toEqual([]);
+    await finished;
+  });
+
+  it('runs a set-up project once, no teardown, and a serial group as one journey', async () => {
+    const files = {
+      'before.js': spec("test('logs in', () => { execSync('mkdir session'); });"),
+      'after.js': spec("test('logs out', () => { execSync('rmdir session'); });"),
+      'order.spec.js': spec(`test('is idle', () => {});
+        test.describe.serial('checkout', () => { test('has a session', () => { execSync('ls session'); }); ${orders} });`),
+    };
+    const projects = `[{ name: 'in', testMatch: 'before.js', teardown: 'out' }, { name: 'out', testMatch: 'after.js' },
+      { name: 'all', dependencies: ['in'] }]`;
+    const project = await projectWith(files, 3000, projects);
+    const only = ['checkout: lost-request web>db INSERT'];
+    expectFinding(
+      await project.explore({ ...oneTrial, only, more: ['--prepare', migrate], command: playwright }),
+      'lost',
+    );
+  });
+
+  it('runs from the target that init writes', async () => {
+    const project = await projectWith({ 'journey.sh': 'curl -fsX POST "$SEAMPROOF_URL/$SEAMPROOF_ID"' });
+    rmSync(project.file('playwright.config.ts'));
+    const init = await startHarness(project.file('.'), ['init', '--start', 'node api.mjs', '--prepare', migrate])
+      .finished;
+    expect(init.stdout).toMatch(/db +a fresh postgres +\(DATABASE_URL\) +localhost:5432/);
+    expectFinding(await project.explore({ ...oneTrial, target: 'target.ts', command: 'sh journey.sh' }), 'lost');
+  });
+});
