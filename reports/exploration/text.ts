@@ -117,7 +117,7 @@ function crashLines({ crashes, acceptFile }: ExplorationView, { paint }: TextSty
 export function conclusionLines(view: ExplorationView, verdict: Verdict, { paint }: TextStyle): readonly string[] {
   const word = `${verdictMark[verdict]} ${verdict.toUpperCase()}`;
   return [
-    `${paint(verdictTone[verdict], paint('strong', word))}  ${view.figures}`,
+    ...hanging(`${paint(verdictTone[verdict], paint('strong', word))}  `, word.length + 2, view.figures),
     ...hanging('  ', 2, view.headline, (line) => paint('strong', line)),
   ];
 }
