@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Change } from '../model/index.ts';
-import { namesId } from '../policy/index.ts';
+import { isSuspectedColumn, namesId } from '../policy/index.ts';
 
 type Runs = readonly (readonly Change[])[];
 
@@ -31,7 +31,7 @@ const agree = (byRun: readonly (readonly string[])[]): boolean =>
   new Set(byRun.map((values) => JSON.stringify([...new Set(values)].sort()))).size <= 1;
 
 export class SteadyCells {
-  /** By journey and table: the columns that tell its kinds of new rows apart. */
+  /** By journey and table: the columns that tell its kinds of new rows apart. A count of tries makes no other kind. */
   readonly naming = new Map<string, readonly string[]>();
   /** By journey and column, with or without a kind of row: have all runs had the same values there? */
   readonly places = new Map<string, boolean>();
@@ -47,7 +47,7 @@ export class SteadyCells {
       if (!this.naming.has(table))
         this.naming.set(
           table,
-          [...columns].flatMap(([name, all]) => (agree(all) ? name : [])),
+          [...columns].flatMap(([name, all]) => (agree(all) && !isSuspectedColumn(name) ? name : [])),
         );
     }
     for (const [place, byRun] of valuesBy(runs, this.#placesOf))

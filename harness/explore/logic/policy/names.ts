@@ -42,7 +42,7 @@ export function isSuspectedTable(table: string): boolean {
   return namesLog(table) || isCounter;
 }
 
-function isSuspectedColumn(column: string): boolean {
+export function isSuspectedColumn(column: string): boolean {
   const words = wordsOf(column);
   return (
     (ofTries.test(words) || ofBoth.test(words.replace(/ request /, ' ')) || ofColumns.test(words)) &&
