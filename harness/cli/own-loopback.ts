@@ -22,7 +22,9 @@ export async function runWithOwnLoopback(
   if (target.project?.outside.length !== 0 || !engineAddress(environment).startsWith('unix://')) return undefined;
   const hosts = target.project.hostsOf?.(optionValuesOf(target, targetOptions)).values() ?? [];
   const busy = await busyPorts([...hosts].flatMap(({ published }) => published.map(({ port }) => port)));
-  if (busy.length === 0 || !canHaveOwnLoopback()) return undefined;
+  // Without a port that needs root, a test still has $SEAMPROOF_URL, and may well need its route out.
+  const isNeeded = busy.some((port) => network === 'own' || !port.includes('not permitted'));
+  if (!isNeeded || !canHaveOwnLoopback()) return undefined;
   if (!quiet)
     io.stderr(`note: the run gets a localhost of its own, with no route out, because of port ${busy.join(', ')}\n`);
   const { argv: entrance, environment: inside } = entranceFor([]);

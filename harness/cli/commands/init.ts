@@ -116,7 +116,12 @@ async function draftOf(args: Arguments, destination: string, context: LightConte
     });
   }
   const { draftForApplication, draftForCompose } = await import('../init/draft.ts');
-  const ofApplication = await draftForApplication(workingDirectory, destination, args);
+  const ofApplication = await draftForApplication(workingDirectory, destination, args).catch((error: unknown) => {
+    // Unless a flag has asked for it, a Playwright configuration that can't be used must not stand in the way.
+    if (!(error instanceof UsageError) || startFlags.some(({ name }) => args[name] !== undefined)) throw error;
+    io.stderr(`note: ${error.message.split('\n')[0]}\n`);
+    return undefined;
+  });
   if (ofApplication !== undefined) return ofApplication;
   const composeFile = composeFiles.map((name) => path.join(workingDirectory, name)).find(existsSync);
   return composeFile === undefined

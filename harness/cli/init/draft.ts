@@ -11,6 +11,7 @@ import {
   type Obstacle,
   obstaclesIn,
   type ProjectSurvey,
+  refuseWithoutNetworks,
   surveyProject,
 } from '../../targets/index.ts';
 import { choose } from '../choose.ts';
@@ -100,6 +101,7 @@ export async function draftForApplication(
 ): Promise<Draft | undefined> {
   const found = findApplication(directory, startOptionsIn(args));
   if (found === undefined) return undefined;
+  refuseWithoutNetworks();
   const { options, plan, outside } = found;
   const missing = await missingReaders(
     { ports: application(directory, options).ports, file: destination },

@@ -80,7 +80,8 @@ async function publish(
         await linkTo(clientCaller, node, calleeAt(inside)).listen({ port, onCaller: () => ports?.used.add(port) });
       } catch (cause) {
         const happened = `the port ${port} of ${node} can't be published: ${messageOf(cause)}`;
-        if ((cause as NodeJS.ErrnoException).code === 'EACCES') note(happened);
+        if ((cause as NodeJS.ErrnoException).code === 'EACCES')
+          note(`${happened}; if your test calls it, add --network own`);
         else
           throw new InfrastructureError('deploy', happened, 'if the project runs already, `docker compose stop`', {
             cause,

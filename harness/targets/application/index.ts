@@ -2,6 +2,7 @@
  * The nodes of a target whose application is in no compose file. Its commands become further services, and for them
  * `localhost` leads to the stores of the run. Try it: harness explore --start 'npm run dev' -- ./place-order.sh
  */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { request } from 'undici';
@@ -53,6 +54,9 @@ export function application(
   const { without = [], mountAsIs = [] } = options;
   const own = new Map(processes.map((one) => [one.name, one]));
   const commands = Object.fromEntries(processes.map(({ name, command }) => [name, command]));
+  const beside = [...processes, ...(prepare ? [prepare] : [])]
+    .flatMap(foldersOf)
+    .filter((one) => path.relative(directory, one).startsWith('..'));
   const parts = partsOf(project, { commands, without, mountAsIs, privateFiles: true });
   return {
     ...parts,
@@ -72,7 +76,13 @@ export function application(
       },
       filesOf(values) {
         const files = parts.project.filesOf?.(values);
-        return { mounted: [], asIs: [], ...files, arePrivate: true, writable: [directory, ...(files?.writable ?? [])] };
+        return {
+          mounted: [],
+          asIs: [],
+          ...files,
+          arePrivate: true,
+          writable: [...new Set([directory, ...beside, ...(files?.writable ?? [])])],
+        };
       },
     },
     services: (values) => withProcesses(parts.services(values), own),
@@ -92,6 +102,12 @@ export function application(
       ...Object.fromEntries(processes.filter(({ readyPath }) => readyPath).map((one) => [one.name, responds(one)])),
     },
   };
+}
+
+/** Where it runs, also after `cd ../backend`. The team's own SQLite file may lie there. */
+function foldersOf({ command, directory }: Pick<Process, 'command' | 'directory'>): readonly string[] {
+  const named = command.match(/(?<![\w./])(?:\.\.\/)+[\w-]+/g) ?? [];
+  return [directory, ...named.map((one) => path.resolve(directory, one))].filter((one) => existsSync(`${one}/`));
 }
 
 function withProcesses(services: Services, own: ReadonlyMap<string, Process>): Services {

@@ -54,7 +54,7 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
     assignedIn(one),
   ];
   const sets = [process.env as Variables, ...processes.flatMap((one) => setsOf(one).toReversed())];
-  const stores = freshStores(sets, { names, ports });
+  const stores = freshStores(sets, { names: [...names, ...base.read({}).names], ports });
   const keysOf = (one: Process): object => ({
     build: { context: one.directory, dockerfile_inline: 'FROM scratch' },
     // All that it may read by itself, so that secrets are masked and providers are found.

@@ -36,13 +36,15 @@ exports.wrap = (loaded, file) => {
   const withoutTeardowns = (all) => all.filter(({ name }) => !name || !all.some((one) => one.teardown === name)).map(({ teardown, ...one }) => one);
   const projects = (all) => (ports === 'all' ? withoutTeardowns(all) : all).map(at(ofProject));
   const ofConfig = { tsconfig: here, globalSetup: each(code), globalTeardown: each(code), projects };
+  const output = at({ outputFile: here, outputFolder: here, outputDir: here });
+  const local = (id) => (id?.startsWith('.') ? here(id) : id);
+  const reporters = (given) => (Array.isArray(given) ? given.map(([id, options = {}]) => [local(id), output(options)]) : local(given));
   const isOthers = ({ port, url }) => ports !== 'all' && !ports.includes(Number(port ?? (url && (new URL(url).port || 80))));
   return {
     ...at({ ...ofProject, ...ofConfig })({ ...config, testDir: config.testDir ?? '.' }),
     webServer: [config.webServer || []].flat().filter(isOthers).map((one) => ({ ...one, cwd: here(one.cwd ?? '.') })),
-    // A retry would be a second customer with the id of the first, and the HTML reporter may wait for a person.
-    retries: 0,
-    reporter: 'line',
+    // The HTML reporter may wait for a person.
+    reporter: ports === 'all' ? 'line' : reporters(config.reporter),
   };
 };
 
@@ -71,7 +73,8 @@ function useWrapper(argv) {
   if (at >= 0) argv.splice(at, joined === undefined ? 2 : 1);
   const chosen = process.env.${projectsVariable};
   if (chosen) argv.splice(3, Infinity, ...JSON.parse(chosen).map((one) => '--project=' + one));
-  argv.splice(3, 0, '--config', wrapper);
+  // A retry would be a second customer with the id of the first.
+  argv.splice(3, 0, '--config', wrapper, ...(ports === 'all' ? ['--retries=0'] : []));
 }
 
 if (process.argv[2] === 'test' && /[/@]playwright(?:(?:\/test)?\/cli\.js)?$/.test(process.argv[1])) useWrapper(process.argv);
