@@ -10,3 +10,4 @@ export { formsOn, pathOf } from './path.ts';
 export { type FieldDifference, type OddRead, type ReadBack, statusField, tableOfRead } from './read-back.ts';
 export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.ts';
 export { judgementIn, loadBaseline, loadObservation, type Stored, storeBaseline, storeObservation } from './stored.ts';
+export { times } from './summary.ts';
