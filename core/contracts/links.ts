@@ -112,7 +112,7 @@ export interface RequestView extends RequestMeaning {
   readonly round?: number;
   readonly receivedAt: number;
   /** The first parts, as they arrive. Only of a customer's write by HTTP/1, in a run with journeys. */
-  body?: Uint8Array[];
+  bodyParts?: Uint8Array[];
 }
 
 /** What a fault does to one request. `label` is written to the `faults` of its traffic record, for example `held`. */

@@ -38,6 +38,7 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   status: 'number',
   problem: 'value',
   answer: 'value',
+  gist: 'value',
   requestBytes: 'number',
   responseBytes: 'number',
   receivedAt: 'number',

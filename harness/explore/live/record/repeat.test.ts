@@ -28,6 +28,10 @@ const full: Required<ExploreOptions> = {
   compareLibraries: true,
   readBack: '/orders',
   test: ['pays', 'gets a refund'],
+  without: ['docs'],
+  mountAsIs: ['data'],
+  start: ['./serve'],
+  prepare: './migrate',
 };
 
 /** Runs the printed test, and returns the options that it explores with. */
@@ -48,7 +52,8 @@ describe('a trial is repeated with all options that shape it', () => {
     const command = commandFor(config, full, trial);
     expect(command).toBe(
       "npx harness explore --horizon 2s --accept-file ours.yaml --no-ageing --allow-writes --reset './reset.sh '\\''all'\\''' " +
-        `--crash-points --kill-stores --compare-libraries --read-back /orders --test pays --test 'gets a refund' --only '${trial}' -- ./order.sh`,
+        `--crash-points --kill-stores --compare-libraries --read-back /orders --test pays --test 'gets a refund' ` +
+        `--without docs --mount-as-is data --start ./serve --prepare ./migrate --only '${trial}' -- ./order.sh`,
     );
     const flags = [...command.matchAll(/ --(?:no-)?(\w\S*)/g)].map(([, name]) => name);
     expect(exploreCommand.flags.map(({ name }) => name)).toEqual(expect.arrayContaining(flags));
@@ -72,6 +77,10 @@ describe('a trial is repeated with all options that shape it', () => {
       compareLibraries: true,
       readBack: '/orders',
       test: full.test,
+      without: full.without,
+      mountAsIs: full.mountAsIs,
+      start: full.start,
+      prepare: full.prepare,
     });
     expect(ofExplore).toEqual(expect.arrayContaining(Object.keys(own)));
   });

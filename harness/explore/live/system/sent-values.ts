@@ -35,8 +35,8 @@ export class SentValues {
     const sent = new Map<string, string>();
     let unserved = '';
     for (const request of this.#requests) {
-      if (request.body === undefined || (isPausing && !this.#ended.has(request.receivedAt))) continue;
-      const body = Buffer.concat(request.body).toString();
+      if (request.bodyParts === undefined || (isPausing && !this.#ended.has(request.receivedAt))) continue;
+      const body = Buffer.concat(request.bodyParts).toString();
       const isRetry = unserved === request.path + body;
       unserved = this.#ended.get(request.receivedAt) ? '' : request.path + body;
       for (const [given, value] of isRetry ? [] : fieldsOf(request.path, body).slice(0, fieldsMax)) {

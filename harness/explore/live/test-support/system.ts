@@ -72,8 +72,8 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       const status = await nodes.runOn('api-1', (process) => handle(serviceOf(process)).catch(() => 503));
       return { status, effect: !mayWrite ? 'none' : status < 300 ? 'applied' : 'unknown' } as const;
     };
-    const body = name === 'POST /orders' ? [Buffer.from(`amount=${amountOf(order)}`)] : [];
-    const request = { name, body, from, to: 'api-1', protocol: 'http1', mayWrite, ...carrying(order), serve };
+    const bodyParts = name === 'POST /orders' ? [Buffer.from(`amount=${amountOf(order)}`)] : [];
+    const request = { name, bodyParts, from, to: 'api-1', protocol: 'http1', mayWrite, ...carrying(order), serve };
     return time.within(customerMs.deadline, network.send(request)).then((response) => response?.status);
   };
   let webhooks = 0;

@@ -68,7 +68,7 @@ export function startCall(
   const s3 = S3Reader.of(request);
   // `t.fetch` reads its responses itself.
   const hasGist = journeys !== undefined && request.edge.from === 'client' && !(journeyHeader in request.headers);
-  if (journeys !== undefined && request.edge.from === 'client' && request.mayWrite === true) request.body = [];
+  if (journeys !== undefined && request.edge.from === 'client' && request.mayWrite === true) request.bodyParts = [];
   return {
     request,
     journeys,
@@ -108,7 +108,7 @@ export function readPart(call: ProxiedCall, part: Buffer): void {
   call.mentions?.add(part);
   call.copy?.add(part);
   call.s3?.addToRequest(part);
-  if (call.requestBytes < keptBodyBytes) call.request.body?.push(Buffer.from(part));
+  if (call.requestBytes < keptBodyBytes) call.request.bodyParts?.push(Buffer.from(part));
 }
 
 function askedBy(request: RequestView, hasGist: boolean): Asked | undefined {
