@@ -41,7 +41,7 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))("the README's command finds an item 
   writeFileSync(at('compose.yaml'), stringify({ services: { db, api: published } }));
   writeFileSync(at('place-order.sh'), `curl --silent --request POST "http://127.0.0.1:${port}/orders/$SEAMPROOF_ID"`);
 
-  const line = /^ {4}npx (harness explore) (-- .*)$/m.exec(readFileSync(path.join(root, 'README.md'), 'utf8'));
+  const line = /^ {4}npx (harness explore) (-- sh .*)$/m.exec(readFileSync(path.join(root, 'README.md'), 'utf8'));
   const script = `npx --no -- ${line?.[1]} --horizon 1s --only 'lost-response api>db' ${line?.[2]}`;
   const { exitCode, all } = await execa('sh', ['-c', script], { cwd: project.path, reject: false, all: true });
   expect([exitCode, all.replace(/\s+/g, ' ')]).toEqual([

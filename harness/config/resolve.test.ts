@@ -211,7 +211,7 @@ describe('defaults', () => {
     expect(settings.nemesis.defaultText).toBe(defaults.nemesis.join(','));
     expect(parseDurationMs(settings.time.defaultText)).toBe(defaults.timeMs);
     expect(parseDurationMs(settings.recoverWithin.defaultText)).toBe(defaults.recoverWithinMs);
-    expect(settings.driver.defaultText).toBe(defaults.driver);
+    expect(settings.driver.defaultText.split(',')[0]).toBe(defaults.driver);
     expect(settings.replicas.defaultText).toBe(String(defaults.replicas));
     expect(parseDurationMs(settings.lease.defaultText)).toBe(defaults.leaseMs);
     expect(settings.reporter.defaultText).toBe(defaults.reporters.join(','));

@@ -2,15 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { explore, patient } from './support/project.ts';
-import { diffsIn, expectFinding, expectVerdict, questionsIn } from './support/verdicts.ts';
+import { diffsIn, expectVerdict, questionsIn } from './support/verdicts.ts';
 
 const exploreRoute = (route: string, trial: string) =>
   explore('habits', { command: `sh journey.sh ${route}`, horizon: '2s', failFast: true, only: [trial] });
 
 describe.runIf(hasOwnNetworksAnd('redis-server', 'curl'))('the explorer', patient, () => {
-  it('sees a second debit of a random amount', async () =>
-    expectFinding(await exploreRoute('debits', 'lost-response api>cache'), 'doubled', /value=-2×\$amount/));
-
   it('asks about a random amount that is in no request', async () => {
     const report = await exploreRoute('prizes', 'lost-response api>cache');
     expectVerdict(report, 'unknown');

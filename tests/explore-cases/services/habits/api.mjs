@@ -3,9 +3,10 @@ import { randomInt } from 'node:crypto';
 import Redis from 'ioredis';
 import { serve } from '../lib/serve.mjs';
 
+const url = process.env.REDIS_URL ?? 'redis://cache';
 // It sends an unanswered command again.
-const redis = new Redis('redis://cache').on('error', () => {});
-const once = new Redis('redis://cache', { maxRetriesPerRequest: 0 }).on('error', () => {});
+const redis = new Redis(url).on('error', () => {});
+const once = new Redis(url, { maxRetriesPerRequest: 0 }).on('error', () => {});
 
 serve({
   'POST /debits': async ({ amount }) => [201, { left: await redis.decrby('balance', amount) }],
