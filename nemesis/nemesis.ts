@@ -179,7 +179,9 @@ export interface Nemesis {
   uses?(options: PlannedFault['options']): Ability;
   /**
    * Properties that the target must have so that the fault is possible, with these options, and can be judged. Absent:
-   * none. `hasCommands`: links of the target speak a protocol that names the kind of each request, such as `COMMIT`.
+   * none. `hasCommands`: links of the target speak a protocol that names the kind of each request, such as `COMMIT`. A
+   * run that lacks a property is refused at once, because with a made-up default it would end as `unknown` minutes
+   * later.
    */
   requires?(options: PlannedFault['options'], hasCommands?: boolean): readonly string[];
   /** What it does that is possible only with nodes that the harness starts itself, such as `loses packets`. */

@@ -1,6 +1,7 @@
 /**
  * A socket of a proxy. To its users it is an ordinary socket, but it takes less time for each read: Node.js allocates
- * 64 kB for every read of an ordinary one, and these all read into the same buffer.
+ * 64 kB for every read of an ordinary one, and these all read into the same buffer. A server can't set `onread` for the
+ * connections that it accepts, so this takes over their handles.
  */
 import { readSync, writeSync } from 'node:fs';
 import { type OnReadOpts, Socket } from 'node:net';

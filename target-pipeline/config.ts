@@ -69,9 +69,13 @@ const schema = z.object({
    */
   INVENTORY_CONSISTENCY: z.enum(['linearizable', 'eventual']).default('linearizable'),
   CATALOGUE: catalogue.default(new Map([...Array(50).keys()].map((index) => [`sku-${index + 1}`, 1_000_000]))),
+  /** For a public request. */
   REQUEST_TIMEOUT_MS: positiveInt(4000),
+  /** For one request to one replica, or from one inventory node to another. */
   REPLICA_TIMEOUT_MS: positiveInt(1000),
+  /** For one step of an order, with its retries. */
   STEP_TIMEOUT_MS: positiveInt(3000),
+  /** How often the leader looks for unfinished orders. */
   SWEEP_MS: positiveInt(2000),
   /** Well below the number of unfinished orders that one scan can find. */
   UNFINISHED_ORDERS_MAX: positiveInt(400),

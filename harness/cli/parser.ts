@@ -1,6 +1,7 @@
 /**
- * Parses the command line with yargs, and rejects unknown commands and flags. Values stay text here; `harness/config`
- * reads them.
+ * Parses the command line with yargs, and rejects unknown commands and flags. Values stay text here, and
+ * `harness/config` reads them, so that a flag, a variable and a file follow the same rules. Yargs would turn `007`
+ * into 7.
  */
 import yargs from 'yargs';
 import { suggest, UsageError } from '../config/index.ts';

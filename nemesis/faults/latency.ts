@@ -1,4 +1,7 @@
-/** Delays requests, responses or both on some links. */
+/**
+ * Delays requests, responses or both on some links. The proxies do that with every driver, because `tc netem` can't be
+ * aimed at a request, and many kernels lack it.
+ */
 
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';

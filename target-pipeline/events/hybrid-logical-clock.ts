@@ -9,7 +9,8 @@
  * A wrong clock can make stamps that lie far in the future. They must be accepted, because orders and the event log
  * still contain them after that clock has been corrected. An event that depends on such a stamp gets a later one, but
  * this clock doesn't move to that time. So the caller must name the causes of each event. Two events that depend on the
- * same future stamp can get equal stamps. docs/decisions/0007 gives the reasons.
+ * same future stamp can get equal stamps. If clocks followed such stamps, one wrong clock would pull all others into
+ * its future.
  */
 
 export interface HybridLogicalClock {

@@ -1,6 +1,7 @@
 /**
  * The HTTP client. It has one pool of connections for each origin, and never repeats a request. It writes to sockets
- * itself, because a node spends much of its time on requests to replicas (decision 0012).
+ * itself, because a node spends much of its time on requests to replicas. It shares no code with the harness's client,
+ * so that one mistake can't hide itself on both sides.
  */
 import {
   type OutgoingRequest,

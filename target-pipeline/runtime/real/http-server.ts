@@ -1,6 +1,6 @@
 /**
- * The HTTP server. It reads from sockets itself, because a replica does little else (decision 0012). It lets requests
- * in progress finish before it closes.
+ * The HTTP server. It reads from sockets itself, because a replica does little else. It lets requests in progress
+ * finish before it closes.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';

@@ -1,4 +1,7 @@
-/** Performs the operations of a workload: one HTTP request for each, to the node of the process. */
+/**
+ * Performs the operations of a workload: one HTTP request for each, to the node of the process. It doesn't use undici,
+ * which takes twice the CPU time, and whose errors don't tell whether anything was sent.
+ */
 import {
   type Attempt,
   type ClientOperation,
