@@ -23,7 +23,7 @@ interface Payload extends Partial<SourceMapPayload> {
   readonly sections?: readonly { readonly offset: { line: number; column: number }; readonly map: Payload }[];
 }
 
-/** What a bundler has made is nobody's code. */
+/** A bundler's output is neither the project's code nor a library's. */
 const isBundle = (file: string, text: string): boolean =>
   /\/\.(?:next|nuxt|output)[^/]*\//.test(file) || /.{2000}/.test(text);
 

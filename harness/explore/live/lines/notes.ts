@@ -1,6 +1,6 @@
 /** Reads what the hooks have noted: a file for each process, with a line of JSON for each script and each write. */
 
-/** Absent `file`: the script is not what is on disk, and nobody knows where its lines come from. */
+/** Absent `file`: the script is not what is on disk, so the source of its lines is unknown. */
 export interface Script {
   readonly file?: string;
   /** The URL of the source map of a script that was compiled in memory. */

@@ -25,7 +25,7 @@ export function ownFrames(
   const found = new Map<Sent, readonly Frame[]>();
   for (const [request, stacks] of requests) {
     const { connection } = request.view;
-    // Whoever has scheduled a callback, or has opened a connection, is first in its queue.
+    // The caller that has scheduled a callback, or has opened a connection, is first in its queue.
     const mayPass = ({ gate, isOpening }: Gate): boolean =>
       !usedGates.has(gate) && !(isOpening && usedConnections.has(connection));
     found.set(request, commonStartOf(stacks.map((stack) => cut(stack, mayPass))));
