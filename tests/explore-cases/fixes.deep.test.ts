@@ -21,7 +21,7 @@ const trials: Record<FixName, string> = {
 
 describe.runIf(hasOwnNetworksAnd('psql'))('the usual fix', patient, () => {
   it.each(Object.entries(trials) as [FixName, string][])(
-    '%s is named, and then the service is valid',
+    '%s is named, and then the service passes that trial, lost responses and kills',
     async (fix, only) => {
       const project = await projectOf('fixes');
       deploy(project, codeOf(fix, 'before'));

@@ -67,7 +67,7 @@ export function isPlaceholder(word: string): boolean {
   return /^<.*>$|^name\b|…/.test(word);
 }
 
-/** Returns all commands and flags that `--help` lists. */
+/** Returns all commands and flags that `--help` lists, and the form `--no-…` of each switch. */
 export async function listCommandsAndFlags(
   directory: string,
 ): Promise<{ readonly commands: readonly string[]; readonly flags: readonly string[] }> {
@@ -76,7 +76,11 @@ export async function listCommandsAndFlags(
     ([, name = '']) => name,
   );
   const pages = await Promise.all(commands.map((command) => parse([command, '--help'], directory)));
-  return { commands, flags: [...new Set(pages.join('').match(/^ {2}--[a-z-]+/gm))].map((flag) => flag.trim()) };
+  const text = pages.join('');
+  const flags = [...text.matchAll(/^ {2}(--[a-z-]+)/gm)].map(([, flag = '']) => flag);
+  // A switch has no `<value>` between its name and its description.
+  const negated = [...text.matchAll(/^ {2}--([a-z-]+) {2}/gm)].map(([, name]) => `--no-${name}`);
+  return { commands, flags: [...new Set([...flags, ...negated])] };
 }
 
 class Parsed extends Error {}

@@ -71,10 +71,13 @@ describe('the commands in the docs', () => {
     else await rehearse(words, stage.path);
   });
 
+  it('may negate only switches', () => {
+    expect(known.flags).toContain('--no-lines');
+    expect(known.flags).not.toContain('--no-horizon');
+  });
+
   it.each(fragments)('have flags that exist: $place: $line', async ({ words }) => {
-    const flags = words
-      .filter((word) => word.startsWith('--'))
-      .map((word) => word.split('=')[0]?.replace(/^--no-/, '--'));
+    const flags = words.filter((word) => word.startsWith('--')).map((word) => word.split('=')[0]);
     expect(known.flags).toEqual(expect.arrayContaining(flags));
     const namesSomething =
       words.length > 1 && ['--nemesis', '--bug', '--workload', '--checkers'].includes(words[0] ?? '');
