@@ -78,3 +78,16 @@ it('a value that only a failure writes is an id if it equals the key of a new ro
   const parked = added('parked', { invite: '7', tries: '3' });
   expect(effectsOf([added('invites', {}, '["7"]'), parked]).at(-1)).toBe('rows: parked invite=* tries=3');
 });
+
+describe('among fault-free runs', () => {
+  const jobs = (...workers: string[]): Change[] =>
+    workers.map((worker, at) =>
+      added('jobs', { kind: ['mail', 'points'][at] ?? '', queue: `q${at}`, worker }, `${at}`),
+    );
+
+  it('a column whose values only change places is left out, and not its table', () =>
+    expect(new Masks(() => false).suspect([jobs('a', 'b'), jobs('b', 'a'), jobs('a', 'b')])).toEqual(['jobs.worker']));
+
+  it('a table with more rows in one is left out', () =>
+    expect(new Masks(() => false).suspect([jobs('a', 'b'), jobs('a'), jobs('a', 'b')])).toEqual(['jobs']));
+});

@@ -192,7 +192,10 @@ export class Masks {
       if (!variesIn(() => true)) return [];
       const columns = new Set(ofTable.flat().flatMap(({ cells }) => [...cells.keys()]));
       const varying = [...columns].filter((column) => variesIn((other) => other === column));
-      return variesIn((column) => !varying.includes(column)) ? table : varying.map((column) => `${table}.${column}`);
+      const variesWithout = (more?: string): boolean => variesIn((one) => one !== more && !varying.includes(one));
+      // Rows may swap their values, as two jobs do their workers. Such a column is the same in all runs by itself.
+      const swapped = variesWithout() ? [...columns].filter((column) => !variesWithout(column)) : undefined;
+      return swapped?.length === 0 ? table : [...varying, ...(swapped ?? [])].map((column) => `${table}.${column}`);
     });
     this.leaveOut(names);
     return names;
