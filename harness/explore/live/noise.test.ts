@@ -29,6 +29,7 @@ it.each([
   ['read', true, []],
   ['do not read', false, ['prices']],
 ])('what only the first customer fills, and later ones %s', async (_, isRead, asked) => {
-  const { questions } = await explore('price on first use', isRead, 'lost-response api>db INSERT orders');
+  const { questions, notCompared } = await explore('price on first use', isRead, 'lost-response api>db INSERT orders');
+  expect(notCompared?.map(({ name }) => name)).toEqual(isRead ? ['the first rows of prices'] : []);
   expect(questions?.map(({ name }) => name)).toEqual(asked);
 });

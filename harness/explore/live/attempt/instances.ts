@@ -76,7 +76,8 @@ export class Instances {
         isListed(name) ? [] : { name, why },
       ),
       ...[...this.noise.durations].map((name) => ({ name, why: 'a mere delay makes it grow, as a duration does' })),
-      ...this.journeys.flatMap(({ reads }) => [
+      ...this.journeys.flatMap(({ reads, filledOnce = [] }) => [
+        ...filledOnce.map((name) => ({ name: `the first rows of ${name}`, why: 'only the first customer adds them' })),
         ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
         ...(reads?.usual.notCompared ?? []),
       ]),

@@ -38,7 +38,7 @@ import { type LearnedReads, learnReads } from './reads.ts';
 import { looksOf, sightOf } from './sight.ts';
 import { doubtTurns } from './turns.ts';
 import type { ReadsLesson } from './usual-reads.ts';
-import { type FaultFreeRuns, questionsAbout, toldIn, whyOdd, whyUnrepeatable } from './variation.ts';
+import { type FaultFreeRuns, filledOnFirstUse, questionsAbout, toldIn, whyOdd, whyUnrepeatable } from './variation.ts';
 import { type Watched, watchHorizon } from './watch.ts';
 
 export interface Learned extends Baseline {
@@ -57,6 +57,8 @@ export interface Learned extends Baseline {
   readonly runMs: number;
   readonly reads?: LearnedReads | undefined;
   readonly sight?: Sight;
+  /** The shared tables that only the first customer has filled. */
+  readonly filledOnce?: readonly string[];
   readonly invalidations?: readonly Invalidation[];
   /** If its card is declined once: the names of the seams that this causes. Only they get trials. */
   readonly ofDecline?: readonly string[];
@@ -162,7 +164,8 @@ export async function learn(context: LearningContext, names: readonly string[]):
     throw new Unrepeatable(doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const unlocated = steady.map((runs): Learned => {
-    const learned = learnedFrom(runs, masks, paymentsIn(context, runs.plain[0]));
+    const filledOnce = filledOnFirstUse(runs, masks);
+    const learned = { ...learnedFrom(runs, masks, paymentsIn(context, runs.plain[0])), filledOnce };
     if (learned.ofDecline !== undefined) return learned;
     return { ...learned, sight: sightOf(context, learned, [...runs.paced, ...runs.plain]) };
   });

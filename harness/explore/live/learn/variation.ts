@@ -108,6 +108,10 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
   ];
 }
 
+/** The tables whose rows no trial writes, and so none can judge. */
+export const filledOnFirstUse = (runs: FaultFreeRuns, masks: Masks): readonly string[] =>
+  madeOnce(runs, masks).filter((what) => isFilledOnFirstUse(what, runs, masks));
+
 /** The equal outside effects that replicas have caused, as those do that all have the same timer. */
 function sentByTwo({ changes, seams }: CleanRun, masks: Masks): readonly { table: string; nodes: readonly string[] }[] {
   const outside = masks.effectsOf(changes).filter(isOutside);
