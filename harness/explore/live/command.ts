@@ -221,7 +221,7 @@ export async function runExploration(
   const ofOthers: Log = isShared ? [...parts.flatMap((part) => seenFrom(recorder.log, part)), joined] : [];
   journal(ofOthers);
   const exploration = explorationOf([...recorder.log, ...ofOthers]);
-  const rechecked = rechecking && recheckedIn(secrets.shown(exploration), rechecking);
+  const rechecked = rechecking && recheckedIn(secrets.shown(exploration), rechecking, recorder.log);
   return publish(run, { ...exploration, ...defined({ rechecked }) }, io, [
     ...instances.leftovers,
     ...(others?.leftovers ?? []),

@@ -8,6 +8,7 @@ import {
   teamExplored,
   teamSeams,
 } from '../../../../core/evidence/test-support/findings.ts';
+import type { Log } from './log.ts';
 import { recheckedIn, widening } from './recheck.ts';
 
 const [gap, commit] = ['api>db INSERT members', 'api>db COMMIT(INSERT teams, INSERT members)'];
@@ -42,6 +43,19 @@ it.each<[string, Met[], string, Partial<Exploration>?]>([
 it('can not tell of a finding that did not come each time before', () => {
   const erratic = teamExplored([[gap, { ...lockedOut, isConfirmed: false }]]);
   expect(recheckedIn(teamExplored([[gap]]), { ...recheck, earlier: erratic })[0]?.result).toBe('could not tell');
+});
+
+it.each([
+  ['before its trials', ['doubt', 'planned'], 'fixed'],
+  ['in its trials', ['planned', 'doubt'], 'could not tell'],
+  ['before and in its trials', ['doubt', 'planned', 'doubt'], 'could not tell'],
+])('names a doubt that the earlier run had too, and that came %s', (_, kinds, result) => {
+  const text = 'worker ended by itself';
+  const had = { ...recheck, earlier: { ...earlier, doubts: [text] } };
+  const lane = kinds.map((is) => ({ is, text })) as unknown as Log;
+  expect(recheckedIn(teamExplored([[gap]], teamSeams, { doubts: [text] }), had, lane)).toMatchObject([
+    { result, why: expect.stringContaining(text) },
+  ]);
 });
 
 it('tries the whole step of a finding once its requests have changed, and no other', () => {

@@ -12,6 +12,7 @@ import { counted } from '../../../../core/util/counted.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { parseLine } from '../model/index.ts';
 import { seamName } from '../plan/index.ts';
+import { entriesOf, type Log } from './log.ts';
 
 export interface Recheck {
   readonly earlier: Exploration;
@@ -54,7 +55,19 @@ export function widening(recheck: Recheck, now: Journeys): (trial: Aimed) => boo
   return (trial) => findings.some((finding) => isInChangedStep(trial, finding, recheck.earlier.journeys, now));
 }
 
-export function recheckedIn(now: Exploration, recheck: Recheck): readonly Rechecked[] {
+/** Those that a lane has had before its trials, and not in them. */
+function doubtsOfLearning(lane: Log): readonly string[] {
+  const at = lane.findIndex(({ is }) => is === 'planned');
+  const textsIn = (log: Log): readonly string[] => entriesOf(log, 'doubt').map(({ text }) => text);
+  return textsIn(lane.slice(0, at)).filter((text) => !textsIn(lane.slice(at)).includes(text));
+}
+
+/** `lane`: the log of the first lane of `now`. */
+export function recheckedIn(now: Exploration, recheck: Recheck, lane: Log = []): readonly Rechecked[] {
+  const ofLearning = doubtsOfLearning(lane);
+  // The finding was seen in spite of these. But a crash or a late change in its trials may be the finding itself.
+  const harmless = now.doubts.filter((text) => ofLearning.includes(text) && recheck.earlier.doubts.includes(text));
+  const beside = harmless.length === 0 ? '' : `. As in the earlier run, ${harmless.join('; ')}`;
   const [before, after] = [findingsOf(recheck.earlier), findingsOf(now)];
   return chosenIn(recheck).map((finding) => {
     const isOwn = (trial: Trial): boolean => finding.trials.some(({ name }) => name === trial.name);
@@ -72,9 +85,12 @@ export function recheckedIn(now: Exploration, recheck: Recheck): readonly Rechec
       ({ status, isRequired, leftOutBy }) => status !== 'made' && (isRequired || leftOutBy === 'shard'),
     );
     const made = trials.filter(({ status }) => status === 'made');
-    const doubt = doubtOn(finding, recheck.earlier, now) ?? whyUntried(made, unmade);
+    const doubt = doubtOn(finding, recheck.earlier, now, harmless) ?? whyUntried(made, unmade);
     const wider = made.every(isOwn) ? '' : ', which cover its whole step, since that has other requests now';
-    const fixed = { result: 'fixed', why: counted`it did not come in ${made.length} trial[s]${wider}` } as const;
+    const fixed = {
+      result: 'fixed',
+      why: counted`it did not come in ${made.length} trial[s]${wider}${beside}`,
+    } as const;
     const result = resultOf(same, others) ?? (doubt === undefined ? fixed : { result: 'could not tell', why: doubt });
     return { id: finding.id, headline: finding.headline, ...result };
   });
@@ -108,7 +124,12 @@ function whyUntried(made: readonly Trial[], [unmade]: readonly Trial[]): string 
 }
 
 /** A finding also goes if the harness can no longer see it. */
-function doubtOn({ endings }: Finding, earlier: Exploration, now: Exploration): string | undefined {
+function doubtOn(
+  { endings }: Finding,
+  earlier: Exploration,
+  now: Exploration,
+  harmless: readonly string[],
+): string | undefined {
   const asked = questionsOf(earlier).map(({ name }) => name);
   // A count of attempts that is not compared hides no missing row.
   const differing = endings
@@ -130,7 +151,7 @@ function doubtOn({ endings }: Finding, earlier: Exploration, now: Exploration): 
   const isErratic = endings.length > 0 && endings.every(({ isConfirmed }) => isConfirmed === false);
   return [
     ...(isErratic ? ['it did not come each time before the fix either'] : []),
-    ...now.doubts.filter((text) => !earlier.doubts.includes(text)),
+    ...now.doubts.filter((text) => !harmless.includes(text)),
     ...hidden(now).flatMap((name) =>
       isAbout(name) && !hidden(earlier).includes(name) ? `${name} is no longer compared` : [],
     ),
