@@ -23,6 +23,7 @@ describe.each([
   ['late news of a decline', 'race-webhooks', 'lost', /past_due instead of paid/],
   ['webhook beside the browser', 'race POST /webhook and GET /thanks', 'doubled', /left has moved by -2 instead of -1/],
   ['webhook inside its step', 'race-consumer api>db UPDATE orders', 'doubled', /left has moved by -2/],
+  ['job before its row', 'race-consumer', 'lost', /nothing was sent to pay.example\/receipts/],
   ['hour from a view', 'of two customers after client>api GET /hours', 'doubled', /same appointments.start/],
   ['slot from an earlier step', 'of two customers after client>api GET /slots', 'doubled', /same bookings.slot/],
   ['cursor skips a late commit', 'race POST /orders of two customers', 'lost', /missing in bookings/],
@@ -77,6 +78,19 @@ it.each(['waiting list', 'refusal is stored'] as const)('does not take a %s for 
 it('pairs a step whose only table is named like bookkeeping', async () => {
   const { verdict, summary } = await explore('hour of a visit', false, 'of two customers after client>api GET /hours');
   expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('visits differs')]);
+});
+
+it('pairs two customers whatever their columns are called', async () => {
+  const { trials } = await explore('hour in a column of any name', false, 'close-idle');
+  expect(trials.map(({ name }) => name)).toContainEqual(
+    expect.stringContaining('customers after client>api GET /hours'),
+  );
+});
+
+it('leaves a job that shares nothing with the rest of its step to a budget', async () => {
+  const explored = await explore('job beside another table', false, 'race-consumer');
+  expect(explored.trials.map(({ name }) => name)).toContain('order: race-consumer api>db INSERT orders');
+  expect(madeIn(explored)).toEqual([]);
 });
 
 it('follows a calendar that fills from one day to the next', async () => {

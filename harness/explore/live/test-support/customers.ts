@@ -53,14 +53,15 @@ function contestedSlot(stateOfLoser: string, statusOfLoser: number): Racing {
   };
 }
 
-function hourFromView(table: string): Racing {
+function hourFromView(table: string, column = 'start'): Racing {
   return {
     steps: ['GET /hours', `POST /${table}`],
     async serve({ db, isRepaired }, id, step) {
       if (step === 'GET /hours') return offered.set(id, await db.select('free_hours', () => booked)) && 200;
       const start = new Date(firstHourMs + (offered.get(id) ?? 0) * hourMs).toISOString();
       const key = isRepaired ? start : id;
-      const book = (rows: Rows): boolean => !rows.has(key) && Boolean(rows.set(key, { id, start })) && ++booked > 0;
+      const book = (rows: Rows): boolean =>
+        !rows.has(key) && Boolean(rows.set(key, { id, [column]: start })) && ++booked > 0;
       return (await db.write(id, [`INSERT ${table}`, book])) ? 201 : 409;
     },
   };
@@ -183,6 +184,7 @@ export const customers = {
     },
   },
   'hour from a view': hourFromView('appointments'),
+  'hour in a column of any name': hourFromView('appointments', 'beginn'),
   'hour of a visit': hourFromView('visits'),
   'slot from an earlier step': {
     steps: ['GET /slots', 'POST /bookings'],
@@ -222,6 +224,29 @@ export const customers = {
     seed: seedStock,
     serve: ({ db }, id) => db.publish(id).then(() => 202),
     consume: readAndTakeStock,
+  },
+  // The queue is a table beside the orders.
+  'job before its row': {
+    pollsAtMs: [0],
+    async serve({ db, isRepaired }, id) {
+      if (isRepaired) await add(db, 'orders', id, { state: 'new' });
+      await add(db, 'tasks', id, { state: 'new' });
+      await (isRepaired ? move(db, 'orders', id, 'placed') : add(db, 'orders', id, { state: 'placed' }));
+      return 201;
+    },
+    async poll({ db }) {
+      const isNew = (row: Row): boolean => row['state'] === 'new';
+      for (const row of await db.select('tasks', (rows) => [...rows.values()].filter(isNew))) {
+        const id = String(row['id']);
+        if ((await move(db, 'tasks', id, 'done', 'done')) && (await stateOf(db, 'orders', id)) !== undefined)
+          await db.post(id, '/receipts', id);
+      }
+    },
+  },
+  // It is right: the job needs nothing that its step writes later.
+  'job beside another table': {
+    serve: ({ db }, id) => db.publish(id).then(() => add(db, 'orders', id).then(() => 201)),
+    consume: ({ db, process }, id) => process.sleep(30).then(() => add(db, 'labels', id)),
   },
   // Its queue has no timer. The repair lets each job take along those that were dropped before it.
   'job is dropped': {

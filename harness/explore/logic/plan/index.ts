@@ -6,7 +6,7 @@ export { writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { Pairs } from './pairs.ts';
 export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
-export type { Overlap } from './races/overlaps.ts';
+export { isAlike, type Overlap } from './races/overlaps.ts';
 export { automaticRaces, raceKinds, schedulesOf, seamOfActor } from './races/plan.ts';
 export {
   isSentTwice,

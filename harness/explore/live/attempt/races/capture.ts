@@ -6,8 +6,7 @@ import { type Schedule, type SeenSeam, type Side, seamName } from '../../../logi
 import type { Learned } from '../../learn/index.ts';
 import { stepOfCopy, type Visit } from '../../sources/index.ts';
 import type { Instance } from '../../system/index.ts';
-import { untilCalm } from './scheduler.ts';
-import type { Act } from './sent.ts';
+import { type Act, untilCalm } from './scheduler.ts';
 
 interface Captured {
   readonly visit: Visit;

@@ -6,8 +6,8 @@ import type { Learned } from '../../learn/index.ts';
 import type { Instance } from '../../system/index.ts';
 import type { Injected } from '../inject.ts';
 import { visitAndCapture } from './capture.ts';
-import { untilCalm } from './scheduler.ts';
-import { type Act, type Played, SentActors } from './sent.ts';
+import { type Act, untilCalm } from './scheduler.ts';
+import { type Played, SentActors } from './sent.ts';
 
 export interface Raced extends Injected {
   /** Absent: the set-up did not come as far. */
@@ -37,7 +37,7 @@ export async function visitInRace(
   const play = async (acts: readonly [Act, Act]): Promise<Played> => {
     await untilCalm(instance);
     await atStart?.();
-    return new SentActors(instance, schedule, acts, patienceMs).play();
+    return new SentActors(instance, schedule, acts).play(patienceMs);
   };
   const isFaultFree = schedule.points.length === 0;
   instance.seams.begin();

@@ -76,11 +76,17 @@ export function objectsIn(record: TrafficRecord, name = record.name ?? ''): read
   return [...objectsOf({ name }), ...joined.map(([, table = '']) => table.replace(/^.*\.|["`]/g, ''))];
 }
 
+export const requestsOf = ({ trace }: Actor): readonly Recorded[] => recordedIn(trace.requests.map(({ seam }) => seam));
+
+/** Those that have written what its poll reads. */
+export function handOversAtPoll({ start, handOvers }: Actor): readonly Recorded[] {
+  const polled = objectsIn(start);
+  return handOvers.filter(({ record }) => objectsIn(record).some((one) => polled.includes(one)));
+}
+
 /** The last step that has written where this job finds its work. */
 export function causeOf(job: Actor, actors: readonly Actor[]): Actor | undefined {
-  const polled = objectsIn(job.start);
-  const direct = job.handOvers.filter(({ record }) => objectsIn(record).some((one) => polled.includes(one)));
   const hasSent = (some: readonly SeenSeam[]): Actor | undefined =>
     actors.findLast(({ is, trace }) => is === 'step' && trace.requests.some(({ seam }) => some.includes(seam)));
-  return hasSent(direct) ?? hasSent(job.handOvers);
+  return hasSent(handOversAtPoll(job)) ?? hasSent(job.handOvers);
 }

@@ -2,10 +2,12 @@
  * Two actors conflict if one writes a table or a key that the other reads or writes. Nearly all do, so each conflict
  * gets a weight. Weights are guesses, but they decide only which pairs are tried without a budget.
  */
+import { isStatement } from '../../../../../core/evidence/traffic.ts';
 import type { Effect } from '../../model/index.ts';
 import { namesAppointment, namesNumber } from '../../policy/index.ts';
+import type { NodeCount } from '../failures.ts';
 import { isTableOf } from '../seams.ts';
-import { type Actor, changes, type Journey, objectsIn } from './actors.ts';
+import { type Actor, changes, type Journey, objectsIn, type Recorded } from './actors.ts';
 import type { Traced } from './race.ts';
 
 export const weights = { certain: 4, likely: 3, possible: 2, remote: 1, budget: 0 } as const;
@@ -39,6 +41,33 @@ export function accessesOf({ trace }: Pick<Actor, 'trace'>, { isBookkeeping }: J
   // If a step writes nothing else, a table with a name such as `visits` has its records.
   const isWrite = ({ does }: Access): boolean => does !== 'read';
   return all.some(isWrite) && !records.some(isWrite) ? all : records;
+}
+
+/** Only what the journey writes is known to be a table or a key. A view or a function may read any of them. */
+const mayBeView = (object: string, { effects }: Pick<Journey, 'effects'>): boolean =>
+  !effects.some(({ table }) => isTableOf(object, table));
+
+/**
+ * Of two actors whose order the system chooses. One that only reads may have found the work done, so all that they
+ * share counts, and so does what can't be seen: behind a view, behind another service, or in a store without a proxy.
+ */
+export function mayConflict(
+  one: readonly Recorded[],
+  other: readonly Recorded[],
+  journey: Journey,
+  nodesOf: NodeCount,
+): boolean {
+  const [own = [], others = []] = [one, other].map((all) => {
+    if (!all.some(({ record }) => isStatement(record))) return [undefined];
+    return all.flatMap(({ to, record }): readonly (string | undefined)[] => {
+      const objects = nodesOf(to) === 0 ? [to] : objectsIn(record);
+      if (objects.length === 0) return record.purpose === 'work' ? [undefined] : [];
+      return objects.map((name) =>
+        isStatement(record) && !changes({ record }) && mayBeView(name, journey) ? undefined : name,
+      );
+    });
+  });
+  return [...own, ...others].includes(undefined) || own.some((name) => others.includes(name));
 }
 
 type Accesses = readonly Access[];
@@ -123,14 +152,16 @@ export function conflictOfCustomers(own: Accesses, around: Surroundings): Confli
 /** Of a step with what an earlier step of another customer has read. */
 export function conflictAcrossSteps(own: Accesses, around: Surroundings): Conflict | undefined {
   const reads = readsIn(around.earlier).filter((read) => !writes(behind(read, around.earlier), read));
+  // Names only say which pair is tried first.
   const isAllotted = ({ is, table, cells }: Effect): boolean =>
     is === 'added' &&
     own.some(({ does, object }) => does === 'insert' && isTableOf(object, table)) &&
     [...cells].some(([name, value]) => (namesNumber(name) || namesAppointment(name)) && /\*|^\+\d+[mhd]$/.test(value));
   // A view, a function or the rest of a long statement may read any table.
-  const mayBeOffered = around.effects.some(isAllotted) && reads.some(({ request }) => !request.record.journeys);
+  const ofAll = reads.filter(({ request }) => request.record.journeys === undefined);
+  const mayBeOffered = ofAll.length > 0 && own.some(({ does }) => does !== 'read');
   return heaviest([
     ...reads.filter((read) => writes(own, read)).map((read) => ({ weight: weightOfRead(read, around) })),
-    ...(mayBeOffered ? [{ weight: weights.remote }] : []),
+    ...(mayBeOffered ? [{ weight: around.effects.some(isAllotted) ? weights.remote : weights.budget }] : []),
   ]);
 }

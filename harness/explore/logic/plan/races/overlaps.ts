@@ -1,12 +1,23 @@
 /**
  * The pairs of actors in which the system itself starts the second. One request is held until that has come, and the
- * ending must be the fault-free one. A new one is a row here.
+ * ending must be the fault-free one. A row names the two actors, and `mayConflict` says which such pairs are tried.
  */
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import type { Ends } from '../failures.ts';
+import type { Ends, NodeCount } from '../failures.ts';
 import type { SeenSeam } from '../seams.ts';
-import { type Actor, changes, isDurableWork, objectsIn, type Recorded, recordedIn } from './actors.ts';
+import {
+  type Actor,
+  changes,
+  handOversAtPoll,
+  isDurableWork,
+  type Journey,
+  objectsIn,
+  type Recorded,
+  recordedIn,
+  requestsOf,
+} from './actors.ts';
+import { mayConflict } from './conflicts.ts';
 
 export interface Overlap {
   readonly held: Recorded;
@@ -24,123 +35,154 @@ export interface Overlap {
   /** When it should have come. Absent: not known. */
   readonly withinMs?: number;
   readonly actors: readonly [string, string];
+  /** No conflict shows, so it needs a budget. */
+  readonly isSpare: boolean;
 }
+
+/** An actor that another could overtake. */
+interface Overtaken {
+  /** The requests before which it is held. */
+  readonly points: readonly (Recorded | undefined)[];
+  /** What it has still to do, or to commit, when the other could come. */
+  readonly rest: readonly Recorded[];
+}
+
+type Finder = (second: Actor, all: readonly Actor[], seams: readonly Recorded[]) => readonly Overtaken[];
 
 export interface OverlapKind extends Pick<Overlap, 'counts'> {
   readonly name: string;
   inWords(ends: Ends): string;
-  /** The sorts of actors that overtake. */
-  readonly second: readonly Actor['is'][];
-  /** The requests that this one could overtake. */
-  points(second: Actor, seams: readonly Recorded[], all: readonly Actor[]): readonly Recorded[];
+  readonly first: Finder;
+  /** Can this one overtake? */
+  second(actor: Actor, seams: readonly Recorded[]): boolean;
   actors(held: Recorded, second: Actor): Overlap['actors'];
 }
 
-const writesBehind = ({ from, atMs }: Recorded, seams: readonly Recorded[]): readonly Recorded[] =>
-  seams.filter((one) => one.from === from && one.atMs > atMs && isDurableWork(one));
+/** The same job, before its first write. A poll that only reads is no seam, so that job begins with this write. */
+const itsCopy: Finder = (job, _, seams) => {
+  const { from, to, atMs, poll } = job.seam;
+  const write = seams.find((one) => one.from === from && one.atMs > atMs && isDurableWork(one) && one.to !== to);
+  return [{ rest: requestsOf(job), points: [poll ? job.seam : write] }];
+};
 
 /** A provider gives up on a webhook that waits much longer, and sends it again. */
 const overtakesWithinMs = 2500;
 
-const webhooksBefore = ({ seam: { atMs } }: Actor, all: readonly Actor[]): readonly Recorded[] =>
-  all.flatMap(({ is, seam }) =>
-    is === 'webhook' && seam.atMs < atMs && atMs - seam.atMs <= overtakesWithinMs ? seam : [],
-  );
+/** It is held at the door. */
+const anEarlierWebhook: Finder = (second, all) =>
+  all
+    .filter(({ is, source }) => is === 'webhook' && (second.is === 'step' || source === second.source))
+    .filter(({ seam }) => seam.atMs < second.seam.atMs && second.seam.atMs - seam.atMs <= overtakesWithinMs)
+    .map((webhook) => ({ points: [webhook.seam], rest: requestsOf(webhook) }));
+
+/** The service that has handed the work over, until its next step begins. */
+const itsSender: Finder = (second, all, seams) => {
+  const { is, source, handOvers } = second;
+  const own = requestsOf(second);
+  const queue = objectsIn(second.start);
+  const touched = own.flatMap(({ record }) => objectsIn(record)).filter((one) => !queue.includes(one));
+  const isShared = (one: Recorded): boolean =>
+    !own.includes(one) && objectsIn(one.record).some((name) => touched.includes(name));
+  // Earlier ones have brought other work, unless their transaction is still open.
+  const last = handOversAtPoll(second).at(-1) ?? handOvers.at(-1);
+  return handOvers.map((handOver) => {
+    const { from, atMs } = handOver;
+    const next = all.find((one) => one.is === 'step' && one.seam.to === from && one.seam.atMs > atMs);
+    const later = seams.filter((one) => one.from === from && one.atMs > atMs && (is === 'job' || !own.includes(one)));
+    const wasOpen = ({ record: { transaction } }: Recorded): boolean =>
+      transaction !== undefined && seams.some((one) => one.record.transaction === transaction && one.atMs < atMs);
+    const commit = later.filter(isDurableWork).find(wasOpen);
+    const rest = later.filter(
+      (one) => one === commit || (handOver === last && one.atMs < (next?.seam.atMs ?? Infinity)),
+    );
+    // Before the first, the other sees none of its writes. Before the second, it has read what the other may change.
+    const write = commit ?? rest.find((one) => isDurableWork(one) && (one.to !== source || isShared(one)));
+    const read = rest.find((one) => !changes(one) && isShared(one));
+    const pending = commit ? seams.filter(({ record }) => record.transaction === commit.record.transaction) : [];
+    return { rest: [...pending, ...rest], points: [write, read && rest.slice(rest.indexOf(read)).find(changes)] };
+  });
+};
 
 export const overlapKinds: readonly OverlapKind[] = [
   {
     name: 'race-workers',
     inWords: ({ request }) => `another worker polls just before ${request}`,
-    second: ['job'],
+    first: itsCopy,
+    second: ({ is, seam }) => is === 'job' && seam.poll !== undefined,
     counts: 'poll',
-    points: ({ seam }) => (seam.poll ? [seam] : []),
     actors: ({ from }) => [from, `another ${from}`],
   },
   {
     name: 'race-consumer',
     inWords: ({ request }) => `work that was handed over is done before ${request}`,
-    second: ['job', 'webhook'],
+    first: itsSender,
+    second: ({ is }) => is !== 'step',
     counts: 'work',
-    points: (second, seams, all) => [...writesAfterHandOver(second, seams), ...writesAfterCheck(second, all)],
     actors: ({ from }, { is, seam }) => [from, is === 'job' ? seam.from : `webhook of ${seam.from}`],
   },
   {
     name: 'race-delivery',
     inWords: ({ request }) => `a message is delivered again just before ${request}`,
-    second: ['job'],
-    counts: 'work again',
+    first: itsCopy,
     // Only these brokers deliver again at once when a connection ends.
-    points: ({ seam, start }, seams) =>
-      start.protocol === 'amqp' && seams.some(({ from, record }) => from === seam.from && record.purpose === 'ack')
-        ? writesBehind(seam, seams)
-            .filter(({ to }) => to !== seam.to)
-            .slice(0, 1)
-        : [],
+    second: ({ start, seam }, seams) =>
+      start.protocol === 'amqp' && seams.some(({ from, record }) => from === seam.from && record.purpose === 'ack'),
+    counts: 'work again',
     actors: () => ['first delivery', 'second delivery'],
   },
   {
     name: 'race-webhooks',
     inWords: ({ request }) => `the next webhook overtakes ${request}`,
-    second: ['webhook'],
+    first: anEarlierWebhook,
+    second: ({ is }) => is === 'webhook',
     counts: 'meanwhile',
-    points: (second, _, all) => webhooksBefore(second, all).filter(({ from }) => from === second.source),
     actors: () => ['first webhook', 'second webhook'],
   },
   {
     name: 'race-step',
     inWords: ({ request }) => `the customer's next step overtakes ${request}`,
-    second: ['step'],
+    first: anEarlierWebhook,
+    second: ({ is, seam }) => is === 'step' && seam.view?.mayWrite === true,
     counts: 'meanwhile',
-    points: (second, _, all) => (second.seam.view?.mayWrite ? webhooksBefore(second, all) : []),
     actors: () => ['webhook', 'customer'],
   },
 ];
 
-/** The next write of a service that has handed over the work of this actor. */
-function writesAfterHandOver({ is, source, handOvers, trace }: Actor, seams: readonly Recorded[]): readonly Recorded[] {
-  const writes = handOvers.flatMap((handOver) => {
-    const wasOpen = ({ record: { transaction } }: Recorded): boolean =>
-      transaction !== undefined &&
-      seams.some((one) => one.record.transaction === transaction && one.atMs < handOver.atMs);
-    const later = writesBehind(handOver, seams);
-    // With a queue in a database, only the last write there is likely to be the job.
-    return later.find(wasOpen) ?? later.find(({ to }) => to !== source && handOver === handOvers.at(-1)) ?? [];
-  });
-  return writes.filter((write) => is === 'job' || !trace.requests.some(({ seam }) => seam === write));
-}
+type Named = Pick<SeenSeam, 'from' | 'to' | 'name' | 'view'>;
 
-/** The step that has caused this webhook then reads what the webhook reads too. This is its first write behind that. */
-function writesAfterCheck({ is, handOvers, trace }: Actor, all: readonly Actor[]): readonly Recorded[] {
-  const call = is === 'webhook' ? handOvers.at(-1) : undefined;
-  const cause = all.find((one) => one.is === 'step' && one.trace.requests.some(({ seam }) => seam === call));
-  const later = recordedIn(cause?.trace.requests.map(({ seam }) => seam) ?? []).filter(
-    ({ atMs }) => atMs > (call?.atMs ?? 0),
-  );
-  const shared = trace.requests.flatMap(({ record }) => objectsIn(record));
-  const at = later.findIndex((one) => !changes(one) && objectsIn(one.record).some((name) => shared.includes(name)));
-  return at === -1 ? [] : later.slice(at).filter(changes).slice(0, 1);
-}
+/** Have they the same text? */
+export const isAlike = (one: Named, other: Named): boolean =>
+  one.from === other.from && one.to === other.to && one.name === other.name && one.view?.shape === other.view?.shape;
 
-/** One for each request that is held. */
-export function overlapsIn(kind: OverlapKind, all: readonly SeenSeam[], actors: readonly Actor[]): readonly Overlap[] {
-  const seams = recordedIn(all);
+/** A request may be held for several second actors. */
+export function overlapsIn(
+  kind: OverlapKind,
+  journey: Journey,
+  actors: readonly Actor[],
+  nodesOf: NodeCount,
+): readonly Overlap[] {
+  const seams = recordedIn(journey.seams);
   const { counts } = kind;
-  const found = actors.flatMap((second) =>
-    (kind.second.includes(second.is) ? kind.points(second, seams, actors) : []).map((held) => ({
-      held,
-      counts,
-      awaited: second.start,
-      actors: kind.actors(held, second),
-      ...(counts === 'work' && { via: second.source }),
-      ...(counts === 'poll' && held.poll?.periodNs && { withinMs: 2 * msOf(held.poll.periodNs) }),
-    })),
+  const seconds = actors.filter((one) => kind.second(one, seams));
+  // A job may set off the later ones.
+  const withSequels = (first: Actor): readonly Recorded[] =>
+    (first.is === 'job' ? actors.slice(actors.indexOf(first)).filter(({ is }) => is === 'job') : [first]).flatMap(
+      requestsOf,
+    );
+  return seconds.flatMap((second) =>
+    kind.first(second, actors, seams).flatMap(({ points, rest }) =>
+      points
+        .filter((held) => held !== undefined)
+        .map((held) => ({
+          held,
+          nth: seams.filter((other) => isAlike(other, held) && other.atMs <= held.atMs).length,
+          counts,
+          awaited: second.start,
+          actors: kind.actors(held, second),
+          isSpare: !mayConflict(rest, withSequels(second), journey, nodesOf),
+          ...(counts === 'work' && { via: second.source }),
+          ...(counts === 'poll' && held.poll?.periodNs && { withinMs: 2 * msOf(held.poll.periodNs) }),
+        })),
+    ),
   );
-  return found
-    .filter((one) => found.find(({ held }) => held === one.held) === one)
-    .map((one) => {
-      const { from, to, name, view, atMs } = one.held;
-      const isAlike = (other: SeenSeam): boolean =>
-        other.from === from && other.to === to && other.name === name && other.view?.shape === view?.shape;
-      return { ...one, nth: seams.filter((other) => isAlike(other) && other.atMs <= atMs).length };
-    });
 }

@@ -37,13 +37,13 @@ export function automaticRaces(
   const { name: journey, seams } = whole;
   const actors = actorsIn(whole, nodesOf);
   const overlaps = overlapKinds.flatMap((kind) =>
-    overlapsIn(kind, seams, actors).map((overlap) => ({
+    overlapsIn(kind, whole, actors, nodesOf).map((overlap) => ({
       name: `${journey}: ${kind.name} ${seamName(overlap.held)}`,
       journey,
       failures: [placed(kind.name, overlap.held, kind.inWords(endsOf(overlap.held)))],
       planned: [],
       overlap,
-      isReduced: true,
+      isReduced: !overlap.isSpare,
       rank: rankOfRound('overlap'),
     })),
   );
@@ -55,7 +55,7 @@ export function automaticRaces(
       alias === label ? trial : { ...trial, alias: trial.name.replaceAll(label, () => alias) },
     );
   });
-  // Two actors that overlap without faults have some requests in both their traces.
+  // A request may have several rivals, and two actors that overlap without faults have some in both their traces.
   const distinct = [...groupBy([...overlaps, ...repeats], ({ name }) => name).values()];
   return distinct.map((same) => ({
     ...(same.find(({ isReduced }) => isReduced) ?? (same[0] as PlannedTrial)),
