@@ -1,8 +1,9 @@
 /** Learns the baseline of each journey from runs without faults. */
 
+export { type Learned, pauseMsOf } from './baseline.ts';
 export { awaitCalm, awaitCheck, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
-export { type Learned, type Learning, type Lessons, pauseMsOf } from './learn.ts';
+export type { Learning, Lessons } from './learn.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
 export { learnSource } from './suite.ts';

@@ -5,9 +5,10 @@
  */
 import { minus, type SeenSeam, seamName } from '../../logic/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
+import type { Learned } from './baseline.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
-import { type Learned, type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
+import { type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
 import { changesBy } from './read-effects.ts';
 import { UsualReads } from './usual-reads.ts';
 import { toldIn } from './variation.ts';
