@@ -5,6 +5,9 @@ inputs:
   explore:
     description: "Flags of `harness explore`, for example: --target ./target.ts"
     default: ""
+  changed:
+    description: "With `explore`: try only what has changed since this revision of git, such as origin/main"
+    default: ""
   shard:
     description: "With `explore`: the part of the trials that this job makes, such as 2/4"
     default: ""
@@ -30,6 +33,7 @@ runs:
         DIRECTORY: ${{ inputs.working-directory }}
         NAME: ${{ inputs.name }}
         SHARD: ${{ inputs.shard }}
+        CHANGED: ${{ inputs.changed }}
         MERGE: ${{ inputs.merge }}
         COMMANDS: ${{ inputs.test != '' && 'test' || '' }}${{ inputs.explore != '' && 'explore' || '' }}
       run: |
@@ -41,6 +45,7 @@ runs:
         esac
         [[ -z $SHARD || ($command == explore && $SHARD =~ ^[0-9]+/[0-9]+$) ]] ||
           refuse 'the input "shard" goes with "explore", and says which of how many, such as 2/4'
+        [[ -z $CHANGED || $command == explore ]] || refuse 'the input "changed" goes with "explore"'
         runs=${DIRECTORY:+${DIRECTORY%/}/}runs
         if [ "$command" = test ]; then key=trend kept=trend.jsonl; else key=explore kept=.since/$NAME/exploration.json; fi
         printf '%s\n' "command=$command" "runs=$runs" "key=$key-$NAME" "kept=$runs/$kept" \
@@ -60,6 +65,7 @@ runs:
         FLAGS: ${{ inputs.test || inputs.explore }}
         NAME: ${{ inputs.name }}
         SHARD: ${{ inputs.shard }}
+        CHANGED: ${{ inputs.changed }}
       run: |
         words=$(mktemp)
         node "$GITHUB_ACTION_PATH/scripts/shell-words.mjs" "$FLAGS" > "$words"
@@ -71,6 +77,7 @@ runs:
         fi
         # The merge reports for all shards, so that no finding is shown twice.
         if [ -n "$SHARD" ]; then ours=(--shard "$SHARD"); else ours=(--add-reporter github); fi
+        if [ -n "$CHANGED" ]; then ours+=("--changed=$CHANGED"); fi
         if [ -f "runs/.since/$NAME/exploration.json" ]; then ours+=(--since "runs/.since/$NAME"); fi
         # The user's flags come last, because they may end with -- and a command.
         exec npx --no-install harness explore --name "$NAME" "${ours[@]}" "${flags[@]}"
@@ -94,9 +101,9 @@ runs:
           exit 64
         fi
         exec npx --no-install harness report "${shards[@]}" --reporter list,junit,html,github
-    # A shard knows only its own endings, so the next --since gets the whole exploration.
+    # A shard or a gate knows only some of the trials, so the next --since gets the whole exploration.
     - id: keep
-      if: ${{ !cancelled() && steps.plan.outcome == 'success' && steps.plan.outputs.command != 'test' && inputs.shard == '' }}
+      if: ${{ !cancelled() && steps.plan.outcome == 'success' && steps.plan.outputs.command != 'test' && inputs.shard == '' && inputs.changed == '' }}
       shell: bash
       env:
         RUNS: ${{ steps.plan.outputs.runs }}/${{ inputs.name }}
@@ -106,7 +113,7 @@ runs:
         # Runs are named by their time, so the newest is copied last.
         for file in "$RUNS"/*/exploration.json; do mkdir -p -- "${KEPT%/*}"; cp -- "$file" "$KEPT"; done
     - uses: actions/cache/save@v5
-      if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' }}
+      if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' && inputs.changed == '' }}
       with:
         path: ${{ steps.plan.outputs.kept }}
         key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}

@@ -35,7 +35,7 @@ export function markdownReport(input: ReportInput, rules: Rules, featured?: Feat
   const { verdict, run } = input;
   const view = explorationIn(input);
   return [
-    `## ${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}: ${markdownText(run.name)}`,
+    `## ${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}${view?.scope ?? ''}: ${markdownText(run.name)}`,
     '',
     ...(view === undefined ? loadLines(input, rules, featured) : explorationLines(view)),
     '',

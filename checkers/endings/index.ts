@@ -65,7 +65,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
       : undefined;
   // A shard speaks only for its own trials. That some shard has made one is asked when they are merged.
   if (made === 0)
-    return part !== undefined && trials.some(({ leftOutBy }) => leftOutBy === 'shard')
+    return part !== undefined && (shards?.byTests || trials.some(({ leftOutBy }) => leftOutBy === 'shard'))
       ? result('valid', `No trial was due here; ${part}.`)
       : result('unknown', 'No trial was made.');
   const [leftOut = 0, alike = 0] = ['flag', 'sample'].map(
@@ -75,14 +75,49 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
     ({ status, isOptional, leftOutBy }) =>
       status === 'not reached' || (status === 'skipped' && isOptional && !leftOutBy),
   ).length;
+  const tests = exploration.testsLeftOut?.filter(({ like }) => like !== undefined).length ?? 0;
   const parts = [
     counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
+    ...coverageOf(exploration),
     ...(unmade > 0 ? [counted`${unmade} optional trial[s] [was|were] not made`] : []),
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
-    ...(alike > 0 ? [counted`${alike} [was|were] taken to be like [its|their] neighbours`] : []),
+    ...(alike > 0 ? [counted`${alike} [was|were] taken to be like [another|others]`] : []),
+    ...(tests > 0 ? [counted`${tests} test[s] [has|have] only steps that others have too`] : []),
     ...(part === undefined ? [] : [part]),
   ];
   return result('valid', `${parts.join('; ')}.`);
+}
+
+const filesShownMax = 3;
+
+const listed = (files: readonly string[]): string =>
+  files.slice(0, filesShownMax).join(', ') +
+  (files.length > filesShownMax ? ` and ${files.length - filesShownMax} more` : '');
+
+/** Of a gate. Its verdict must not be taken for that of the system. */
+function coverageOf({ change, trials, testsLeftOut = [] }: Exploration): readonly string[] {
+  if (change === undefined) return [];
+  const { since, named, unnamed } = change;
+  const made = trials.filter(({ status }) => status === 'made');
+  const touched = made.filter(({ isOfChange }) => isOfChange).length;
+  const gap = unnamed.length > 0 ? `no stack names ${listed(unnamed)}` : `no step has changed since ${since}`;
+  const untried = trials.filter(({ leftOutBy }) => leftOutBy === 'change').length;
+  const unlearned = testsLeftOut.filter(({ like }) => like === undefined).length;
+  const rest = [
+    ...(untried > 0 ? [counted`${untried} trial[s]`] : []),
+    ...(unlearned > 0 ? [counted`${unlearned} journey[s]`] : []),
+  ];
+  return [
+    ...(touched > 0
+      ? [
+          `${touched} of them cover the steps that the change since ${since} touches${named.length > 0 ? `, in ${listed(named)}` : ''}`,
+        ]
+      : []),
+    ...(made.length > touched || unnamed.length > 0
+      ? [`${gap}, so ${made.length - touched} were chosen by their harm`]
+      : []),
+    ...(rest.length > 0 ? [`the rest of the system was not tried (${rest.join(' and ')})`] : []),
+  ];
 }
 
 function sentenceOf({ journey, trial, summary, retries }: Ending, { trials }: Exploration): string {

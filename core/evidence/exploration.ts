@@ -43,14 +43,18 @@ export interface Trial {
   readonly isRequired: boolean;
   /** A race that the user has not asked for. It is tried by default, but never required. */
   readonly isOptional?: true;
+  /** It is one of those whose number the user is told before the first trial. Older runs don't say. */
+  readonly isPlanned?: true;
+  /** With `--changed`: the change touches it. */
+  readonly isOfChange?: true;
   readonly status: 'made' | 'not reached' | 'skipped';
   /** Why it was not made. */
   readonly why?: string;
   /**
-   * A flag, or the lack of one, has skipped it; it belongs to another shard or lane; its neighbours end alike; or it is
-   * not among the reduced failures.
+   * A flag, or the lack of one, has skipped it; it belongs to another shard or lane; its neighbours end alike, or
+   * another test has its step; it is not among the reduced failures; or the change doesn't touch it.
    */
-  readonly leftOutBy?: 'flag' | 'shard' | 'sample' | 'reduction';
+  readonly leftOutBy?: 'flag' | 'shard' | 'sample' | 'reduction' | 'change';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
   /** Tables and columns that differed, and are suspected to be bookkeeping. Each is a question. */
@@ -270,6 +274,13 @@ export interface Rechecked {
   readonly why: string;
 }
 
+/** A test or journey that ran once, and was not learned. */
+export interface LeftOutTest {
+  readonly name: string;
+  /** The tests that have all its steps. Absent: the change doesn't touch it. */
+  readonly like?: readonly string[];
+}
+
 export interface Exploration {
   readonly horizonMs: number;
   /** All kinds of failures, in the order in which they are tried. */
@@ -305,7 +316,10 @@ export interface Exploration {
   readonly doubts: readonly string[];
   readonly notices: readonly string[];
   /** Which of so many shards it has made, from 1. Trials of the others are skipped, and not required. */
-  readonly shards?: { readonly made: readonly number[]; readonly of: number };
+  readonly shards?: { readonly made: readonly number[]; readonly of: number; readonly byTests?: true };
+  readonly testsLeftOut?: readonly LeftOutTest[];
+  /** With `--changed`: the revision, and the changed files that some stack of the journeys names, or that none does. */
+  readonly change?: { readonly since: string; readonly named: readonly string[]; readonly unnamed: readonly string[] };
   /** The time of the trials, without the start and the confirmations. */
   readonly trialsMs: number;
   /** By phase, from `deploy` on. Of the first lane, if there were several. */

@@ -25,10 +25,11 @@ export interface Place {
   /** A real path. A place inside another one wins. */
   readonly path: string;
   /**
-   * `private`: an overlay, or the run is refused. `socketless`: an overlay where that is possible. `original`: the
-   * machine's own folder or file. `empty`: a new folder.
+   * `private`: an overlay, or the run is refused. `own`: the same for a program of the harness's own user.
+   * `socketless`: an overlay where that is possible. `original`: the machine's own folder or file. `empty`: a new
+   * folder.
    */
-  readonly kind: 'private' | 'socketless' | 'original' | 'empty';
+  readonly kind: 'private' | 'own' | 'socketless' | 'original' | 'empty';
 }
 
 /**
@@ -81,14 +82,14 @@ export async function mountOverlays(
   const overlay = (source: string, { path: target, kind }: Place, stats: Stats): string => {
     // What is in /run must not reach a disk. A project's layer should: before Linux 6.6, an ordinary user's overlay on
     // a tmpfs can't replace a folder.
-    const candidates = (kind === 'private' ? [disk, memory] : [memory]).map(newIn);
+    const candidates = (kind === 'socketless' ? [memory] : [disk, memory]).map(newIn);
     for (const layer of candidates) {
       mkdirSync(`${layer}/work`, { recursive: true });
       makeLike(`${layer}/upper`, stats);
       if (kind === 'private' && user !== undefined) makeWritable(target, `${layer}/upper`, user, [layers, ...runs]);
     }
     const both = `${quoted(source)} ${quoted(target)}`;
-    return `overlay ${both} ${candidates.join(' ')}${kind === 'private' ? '' : ` || mnt --rbind ${both} || true`}`;
+    return `overlay ${both} ${candidates.join(' ')}${kind === 'socketless' ? ` || mnt --rbind ${both} || true` : ''}`;
   };
 
   /**
@@ -102,14 +103,16 @@ export async function mountOverlays(
       return [];
     }
     makeLike(copy, stats);
-    if (!points.some((point) => point !== place.path && isWithin(point, place.path)))
+    // The run's own mounts are in a place that is bound again.
+    const isHidden = (point: string): boolean => place.kind !== 'own' || !runs.some((one) => isWithin(point, one));
+    if (!points.some((point) => point !== place.path && isWithin(point, place.path) && isHidden(point)))
       return [overlay(source, place, stats)];
     return readdirSync(place.path).flatMap((name) => {
       try {
         return rebuild(`${source}/${name}`, { ...place, path: path.join(place.path, name) }, `${copy}/${name}`);
       } catch (error) {
         // Nodes could not have read it either.
-        if (place.kind !== 'private' || /^(?:EACCES|ENOENT)$/.test(String((error as NodeJS.ErrnoException).code)))
+        if (place.kind === 'socketless' || /^(?:EACCES|ENOENT)$/.test(String((error as NodeJS.ErrnoException).code)))
           return [];
         throw error;
       }

@@ -7,11 +7,23 @@ import { engineAddress } from '../../drivers/docker/engine-address.ts';
 import { canHaveOwnLoopback, entranceFor, isInside } from '../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../config/index.ts';
 import { withDefinitions } from '../run/index.ts';
-import { findTarget, optionValuesOf } from '../targets/index.ts';
+import { findTarget, optionValuesOf, type Target } from '../targets/index.ts';
 import type { CommandContext } from './command.ts';
 
 /** For the run inside. BuildKit would let the command `docker` fetch the tokens of registries, and not the engine. */
 export const withEngine = { SEAMPROOF_DRIVER: 'docker', BUILDKIT_NO_CLIENT_TOKEN: 'true' };
+
+/** No route leads out of the namespace. */
+export const fitsOwnLoopback = (
+  { driver, network }: ResolvedConfig,
+  { project }: Target,
+  environment: CommandContext['environment'],
+): boolean =>
+  driver === 'docker' &&
+  network !== 'shared' &&
+  project?.application === undefined &&
+  project?.outside.length === 0 &&
+  engineAddress(environment).startsWith('unix://');
 
 /** Resolves with the exit code of that run; with `undefined` if the command should go on here. */
 export async function runWithOwnLoopback(
@@ -21,9 +33,7 @@ export async function runWithOwnLoopback(
   const { driver, attach, network, targetOptions, quiet } = config;
   if (driver !== 'docker' || attach !== undefined || network === 'shared' || isInside(environment)) return undefined;
   const target = await findTarget(config.target, await withDefinitions(registry, config));
-  if (target.project?.application !== undefined) return undefined;
-  // No route leads out of the namespace.
-  if (target.project?.outside.length !== 0 || !engineAddress(environment).startsWith('unix://')) return undefined;
+  if (target.project === undefined || !fitsOwnLoopback(config, target, environment)) return undefined;
   const hosts = target.project.hostsOf?.(optionValuesOf(target, targetOptions)).values() ?? [];
   const inboxes = target.project.inboxesOf?.(optionValuesOf(target, targetOptions)) ?? [];
   const busy = await busyPorts(

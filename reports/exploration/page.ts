@@ -21,7 +21,7 @@ export function explorationContent(view: ExplorationView, { verdict: { verdict }
     const tone = verdictOfResult[result];
     return html`<li><b class="is-${tone}">${mark(tone)} ${upperFirst(result)}</b>: ${prose(was)} <span class="quiet">(${id}; ${prose(why)})</span></li>`;
   });
-  const top = html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${upperFirst(verdict)}</b> <span>${figures}</span></p>
+  const top = html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${upperFirst(verdict)}${view.scope}</b> <span>${figures}</span></p>
 <h1${title.length > largeHeadlineMax ? html` class="lead"` : undefined}>${prose(title)}</h1>
 ${results.length === 0 ? undefined : html`<ul class="doubts under">${results}</ul>`}
 ${findings.length === 0 ? undefined : html`<ol class="findings">${findings.map(findingSummary)}</ol>`}

@@ -80,6 +80,7 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
 
 function whyNotMade({ status, why, isRequired, leftOutBy }: Trial): string {
   if (leftOutBy === 'sample') return `not made, but ${why}`;
+  if (leftOutBy === 'reduction') return `outside the plan: ${why}`;
   return `${status}${isRequired && status === 'skipped' ? ', though required' : ''}${why === undefined ? '' : `: ${why}`}`;
 }
 
@@ -113,7 +114,7 @@ export function tablesOf({ journeys, failures }: Exploration, cells: readonly Ce
       if (first !== undefined && second === undefined) rows.get(seamKey(first.seam))?.cells.set(first.failure, cell);
     }
     const made = own.filter(({ trial }) => trial.status === 'made').length;
-    const due = own.filter(({ trial }) => !isLeftOut(trial)).length;
+    const due = own.filter(({ trial }) => trial.isPlanned || !isLeftOut(trial)).length;
     return {
       journey: name,
       effects,

@@ -88,7 +88,7 @@ export function conclusionLines(view: ExplorationView, verdict: Verdict, style: 
   const { paint } = style;
   // The verdict of a few trials would be taken for that of the system.
   if (view.rechecked.length > 0) return [...recheckLines(view, style), ...hanging('', 0, view.figures)];
-  const word = `${verdictMark[verdict]} ${verdict.toUpperCase()}`;
+  const word = `${verdictMark[verdict]} ${verdict.toUpperCase()}${view.scope}`;
   return [
     ...hanging(`${paint(verdictTone[verdict], paint('strong', word))}  `, word.length + 2, view.figures),
     ...hanging('  ', 2, view.headline, (line) => paint('strong', line)),

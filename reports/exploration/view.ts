@@ -12,6 +12,8 @@ import { type Cell, cellsOf, states, type Table, tablesOf } from './table.ts';
 export interface ExplorationView extends Pick<Exploration, 'acceptFile'> {
   /** Without a full stop. */
   readonly headline: string;
+  /** Follows the word of the verdict, if that is not of the whole system. */
+  readonly scope: string;
   /** `3 findings: 2 broken, 1 to review. 31 trials at 11 seams in 1 min 42 s.` */
   readonly figures: string;
   readonly findings: readonly ShownFinding[];
@@ -79,7 +81,8 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
   const isPart = shards !== undefined && shards.made.length < shards.of;
   return {
     headline: worst === undefined ? headlineWithoutEnding : headlineWithStatus(worst),
-    figures: figuresOf(exploration, findings, run.durationMs) + sightOf(exploration),
+    scope: exploration.change !== undefined && verdict.verdict === 'valid' ? ' for the change' : '',
+    figures: figuresOf(exploration, findings, run.durationMs) + planOf(exploration) + sightOf(exploration),
     findings,
     endings,
     rechecked: exploration.rechecked ?? [],
@@ -91,6 +94,7 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
       ...gone.map((text) => `gone, so take it out of ${file}: ${text}`),
       ...(knownQuestions.length === 0 ? [] : [`known questions: ${knownQuestions.join(', ')}`]),
       ...(isPart ? [`this is only shard ${shards.made.join(', ')} of ${shards.of}`] : []),
+      ...testsLeftOutOf(exploration),
       ...(aged === 0
         ? []
         : [`${plural(aged, 'trial')} held only after ageing, so a customer would wait for a recovery job`]),
@@ -124,6 +128,29 @@ function crashesOf({ crashes = [], trials }: Exploration): ExplorationView['cras
     const when = first && ` in ${plural(causes.length, 'trial')}, such as ${whenOf(first).replace('When', 'when')}`;
     return { id, text: `${role} crashed (${exit})${when ?? ' between two trials'}`, stack };
   });
+}
+
+function testsLeftOutOf({ testsLeftOut = [] }: Exploration): readonly string[] {
+  return [...groupBy(testsLeftOut, ({ like }) => like !== undefined)].map(([isAlike, some]) => {
+    const why = isAlike ? 'other tests have all their steps, with the same lines' : "the change doesn't touch them";
+    return `left out, since ${why}: ${some.map(({ name }) => name).join(', ')}`;
+  });
+}
+
+/** Accounts for the number that the user was told before the first trial, if another was made. */
+function planOf({ trials }: Exploration): string {
+  const planned = trials.filter(({ isPlanned }) => isPlanned);
+  const made = planned.filter(({ status }) => status === 'made').length;
+  const alike = planned.filter(({ leftOutBy }) => leftOutBy === 'sample').length;
+  const beyond = trials.filter(({ status }) => status === 'made').length - made;
+  if (planned.length === 0 || (made === planned.length && beyond === 0)) return '';
+  const counts = [
+    [alike, 'like others'],
+    [planned.length - made - alike, 'not made'],
+    [beyond, 'more made'],
+  ] as const;
+  const parts = counts.flatMap(([count, what]) => (count === 0 ? [] : `${formatCount(count)} ${what}`));
+  return ` Plan of ${formatCount(planned.length)}: ${parts.join(', ')}.`;
 }
 
 function sightOf({ journeys }: Exploration): string {

@@ -86,6 +86,7 @@ it.each<Variables>([
   { COMMANDS: 'explore', MERGE: 'true' },
   { COMMANDS: 'test', SHARD: '1/2' },
   { COMMANDS: 'explore', SHARD: '1' },
+  { COMMANDS: 'test', CHANGED: 'main' },
 ])('refuses the inputs %j', (inputs) => {
   expect(run('plan', { MERGE: 'false', ...inputs })).toMatchObject({
     status: 64,
@@ -102,6 +103,10 @@ describe('an exploration', () => {
       stdout: `${start}--add-reporter|github|--|./order.sh|$(id)|`,
       status: 1,
     });
+  });
+
+  it('is a gate if it gets a revision', () => {
+    expect(explore({ CHANGED: 'origin/$(id)' }).stdout).toBe(`${start}--add-reporter|github|--changed=origin/$(id)|`);
   });
 
   it('gives its newest run to the shards of the next', () => {

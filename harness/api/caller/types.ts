@@ -39,6 +39,7 @@ export const ofExplore = [
   'skip',
   'lanes',
   'since',
+  'changed',
   'shard',
   'ageing',
   'lines',
@@ -67,16 +68,18 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly stripeWebhook?: string;
   /** Makes one journey of the command for each of these names, which it gets as `{test}` or `$SEAMPROOF_TEST`. */
   readonly test?: string | readonly string[];
-  /** How long trials begin. Default: until the reduced failures have been tried. */
+  /** It ends after this time and two horizons. Default: when the reduced failures have been tried. */
   readonly budget?: Duration;
   /** Only trials with this in their name; `*` stands for any text. */
   readonly only?: string | readonly string[];
   /** No trials with this in their name. */
   readonly skip?: string | readonly string[];
-  /** Whole copies of the system that run side by side. Default: as many as fit, up to 4. */
+  /** Whole copies of the system that run side by side. Default: as many as fill the cores. */
   readonly lanes?: number;
   /** The directory of an earlier exploration. What is new or has changed since is tried first. */
   readonly since?: string;
+  /** A revision of git. It tries what has changed since, and the verdict is only of that. */
+  readonly changed?: string;
   /** One part of the trials, such as `'2/4'`. */
   readonly shard?: `${number}/${number}`;
   /** Sets timestamps back, so that recovery jobs come sooner. Default: on. */

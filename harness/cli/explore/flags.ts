@@ -13,8 +13,9 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'budget',
     kind: 'value',
     placeholder: 'duration',
-    description: 'Begin trials for so long: the reduced single failures, the other single ones, then pairs',
-    defaultText: 'only the reduced ones',
+    description:
+      'End after this time and two horizons. What the plan leaves of it goes to further failures, then to pairs',
+    defaultText: 'the whole plan',
   },
   {
     name: 'only',
@@ -34,7 +35,13 @@ const own: readonly Omit<Flag, 'group'>[] = [
     kind: 'value',
     placeholder: 'count',
     description: 'Whole copies of the system, side by side',
-    defaultText: 'as many as fit, up to 4',
+    defaultText: 'as many as fill the cores',
+  },
+  {
+    name: 'changed',
+    kind: 'value',
+    placeholder: 'git ref',
+    description: 'For a pull request: try what has changed since this commit, and judge only that',
   },
   {
     name: 'since',
@@ -200,7 +207,7 @@ const headings: Readonly<Record<string, readonly string[]>> = {
     'mount-as-is',
     'may-reach',
   ],
-  Trials: ['fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
+  Trials: ['changed', 'fail-fast', 'only', 'skip', 'budget', 'since', 'resume', 'lanes', 'shard', 'ageing'],
   Endings: ['recheck', 'review', 'rejudge', 'record-known', 'accept-file', 'read-back', 'compare-libraries'],
   Results: ['lines'],
   General: ['use'],

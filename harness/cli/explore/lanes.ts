@@ -1,12 +1,11 @@
-/** Starts the further lanes of an exploration: as many as `--lanes` says, or as the machine has room for. */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+/**
+ * Starts the further lanes of an exploration: as many as `--lanes` says, or one after the other while there is room.
+ */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
-import { entranceFor, isInside } from '../../../drivers/networks/enter.ts';
-import { watchFiles } from '../../../drivers/view/changed-files.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
 import {
   type ExploreSettings,
@@ -16,56 +15,60 @@ import {
   type OtherLanes,
   openJournal,
   readJournal,
+  stateOfLane,
+  type Work,
 } from '../../explore/index.ts';
 import { runLimits } from '../../run/index.ts';
-import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
-import { automaticLanesMax, Room } from './room.ts';
+import { withEngine } from '../own-loopback.ts';
+import { LaneProcess } from './lane-process.ts';
+import { canBeApart, obstacleIn, obstacleTogether, watchProject } from './one-lane.ts';
+import { lanesMaxOf, lanesThatFit, Room, workLeastMs } from './room.ts';
 
 interface Lane {
   readonly index: number;
-  readonly child: ChildProcess;
-  readonly closed: Promise<number | null>;
-  folder?: string;
-  lastLine?: string;
+  readonly process: LaneProcess;
+  readonly folder: string;
+  readonly beganAfterMs: number;
 }
 
-/** `wanted` is absent if the user has left it open. `undefined`: there can be only one lane. */
+/** So long the load is watched before each decision. A trial that waits for a horizon makes it vary. */
+const watchMs = { learning: 1500, trials: 4000 };
+
+/** `wanted` is absent if the user has left it open. */
 export function lanesFor(
   { config, options }: ExploreSettings,
   wanted: number | undefined,
   context: RegistryContext,
 ): OtherLanes | undefined {
-  const isSingle = (config.attach ?? config.basePort) !== undefined;
-  if (isSingle && wanted !== undefined && wanted > 1)
+  if ((config.attach ?? config.basePort) !== undefined && wanted !== undefined && wanted > 1)
     throw new UsageError({
       code: 'conflicting-settings',
       happened: '--attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  // Containers and hosts may have fixed ports and volumes, and their load doesn't show here. Processes without networks
-  // of their own may all reach one database of this machine. A command may keep its cookies in one file.
-  const mayChoose = config.driver === 'local' && isInside(context.environment) && options.command === undefined;
-  return isSingle || wanted === 1 || options.lane !== undefined || (wanted === undefined && !mayChoose)
-    ? undefined
-    : new Lanes(wanted, context);
+  return wanted === 1 || options.lane !== undefined ? undefined : new Lanes(wanted, context);
 }
 
 class Lanes implements OtherLanes {
   haveFound = false;
   findings = 0;
-  count = 1;
   readonly leftovers: string[] = [];
   readonly #wanted: number | undefined;
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
-  readonly #beganAt = performance.now();
-  #startedAfterMs = 0;
-  #first!: FirstLane;
-  #room: Room | undefined;
-  #choose: ((expectedMs: number) => Promise<number>) | undefined;
-  #choosing: Promise<void> | undefined;
+  /** They must be made before the first lane changes its mounts. */
+  readonly #prepared: LaneProcess[] = [];
   readonly #joining = new AbortController();
+  #first!: FirstLane;
+  #room!: Room;
+  #work: Work | undefined;
+  #plannedMs = 0;
+  #growing: Promise<void> | undefined;
+  #changes: (() => Promise<string | undefined>) | undefined;
+  #isApart = false;
+  #obstacle: string | undefined;
+  #whyNoMore = 'the trials were over before another would have started';
 
   constructor(wanted: number | undefined, context: RegistryContext) {
     this.#wanted = wanted;
@@ -76,177 +79,176 @@ class Lanes implements OtherLanes {
     return this.#wanted !== undefined;
   }
 
+  get count(): number {
+    return 1 + this.#lanes.filter((lane) => !lane.process.isClosed).length;
+  }
+
   get #claims(): string {
     return path.join(this.#first.directory, 'claims');
   }
 
   async begin(first: FirstLane): Promise<void> {
+    const [wanted, context] = [this.#wanted, this.#context];
+    const { target } = first.prepared;
     this.#first = first;
-    const { config, target } = first.prepared;
-    for (let index = 2; index <= (this.#wanted ?? automaticLanesMax); index += 1)
-      this.#lanes.push(await this.#prepare(index));
-    const wanted = this.#wanted;
-    if (wanted !== undefined) {
-      const sharesPorts = target.project !== undefined && !isInside(this.#context.environment);
-      if (sharesPorts) this.#choose = async () => (this.#needsPorts() ? 1 : wanted);
-      else this.#start(wanted);
-      return;
-    }
-    const files = target.project?.filesOf?.(optionValuesOf(target, config.targetOptions));
-    const shared =
-      files === undefined ? [this.#context.workingDirectory] : files.arePrivate ? files.asIs : files.writable;
-    const changes = await watchFiles(
-      shared.map((one) => path.resolve(one)),
-      [path.resolve(config.runsDirectory)],
-    );
-    const room = new Room(target.readyWithinMs ?? runLimits.healthyMs);
-    this.#room = room;
-    this.#choose = async (expectedMs) => {
-      const count = await room.lanesFor(expectedMs, this.#joining.signal);
-      // Services that write to the project would meet there.
-      return count > 1 && (await changes()) === undefined ? count : 1;
-    };
+    this.#obstacle = wanted === undefined ? obstacleIn(first, context) : undefined;
+    if (this.#obstacle !== undefined) return;
+    this.#isApart = isInside(context.environment);
+    if (this.#isApart)
+      for (let left = wanted ?? lanesMaxOf(availableParallelism()); left > 1; left -= 1)
+        this.#prepared.push(new LaneProcess(context.environment, true));
+    await Promise.all(this.#prepared.map(({ isWaiting }) => isWaiting));
+    mkdirSync(this.#claims);
+    // What the first lane makes until the others start is its own.
+    first.shareAt(this.#claims);
+    if (wanted === undefined) this.#changes = await watchProject(first, context);
+    // Otherwise the first runs must show whether the journeys call published ports.
+    else if (this.#isApart || target.project === undefined) this.#growTo(wanted);
+    this.#room = new Room(target.readyWithinMs ?? runLimits.healthyMs);
   }
 
   started(): void {
-    this.#room?.markStarted();
+    if (this.#obstacle === undefined) this.#room.markStarted();
   }
 
-  planned(expectedMs: number): void {
-    if (this.#choose === undefined) return;
-    // What the first lane makes until the others start is its own.
-    this.#share();
-    this.#choosing = this.#choose(expectedMs).then((count) => {
-      if (count > 1 && this.#wanted === undefined)
-        this.#first.note(
-          `the machine has room for ${count} lanes, so more copies of the system start; --lanes sets their number`,
-        );
-      this.#start(count);
-    });
+  offer(work: Work): void {
+    this.#work = work;
+    if (!work.isGuess) this.#plannedMs = work.leftMs();
+    if (this.#obstacle !== undefined || this.#growing !== undefined || this.count === this.#wanted) return;
+    this.#growing = this.#grow();
     // `join` reports it.
-    this.#choosing.catch(() => undefined);
+    this.#growing.catch(() => undefined);
   }
 
-  #share(): void {
-    mkdirSync(this.#claims, { recursive: true });
-    this.#first.shareAt(this.#claims);
-  }
-
-  /** A port of this machine leads to one copy only, so the customers of other lanes would come to the first. */
-  #needsPorts(): boolean {
-    const { usedPorts, recorder } = this.#first;
-    if (usedPorts.size > 0)
-      recorder.notice(
-        `there is only one lane, since the journey calls the published port ${[...usedPorts].join(', ')}; let a command call $SEAMPROOF_URL, and a journey the name of the service`,
-      );
-    return usedPorts.size > 0;
-  }
-
-  /** A shell that waits to become a lane. It must be made now, before the first lane changes its mounts. */
-  async #prepare(index: number): Promise<Lane> {
-    const { environment } = this.#context;
-    const main = fileURLToPath(new URL('../main.js', import.meta.url));
-    const shell = ['sh', '-c', 'echo; read -r run && exec "$0" "$1" explore --resume "$run"', process.execPath, main];
-    const [program = '', ...args] = isInside(environment) ? entranceFor(shell).argv : shell;
-    const child = spawn(program, args, { env: environment });
-    const closed = once(child, 'close').then(
-      ([code]) => code as number | null,
-      () => null,
-    );
-    const lane: Lane = { index, child, closed };
-    child.stdin.on('error', () => undefined);
-    createInterface(child.stderr).on('line', (line) => {
-      lane.lastLine = line || (lane.lastLine ?? '');
-      if (line.startsWith('found, confirmed')) this.findings += 1;
-      if (/^(?:found|to review), /.test(line) || (line && this.#first.settings.config.verbose))
-        this.#first.note(`lane ${index}: ${line}`);
-    });
-    void closed.then((code) => {
-      this.haveFound ||= lane.folder !== undefined && code === exitCodes.invalid.code;
-    });
-    await Promise.race([once(child.stdout.resume(), 'data'), closed]);
-    return lane;
-  }
-
-  #start(count: number): void {
-    const { directory, settings, prepared, recorder } = this.#first;
-    const { config, options } = settings;
-    if (count > 1) this.#share();
-    else this.#first.shareAt(undefined);
-    this.count = count;
-    this.#startedAfterMs = performance.now() - this.#beganAt;
-    const budget = options.budgetMs !== undefined && {
-      budgetMs: options.budgetMs - this.#startedAfterMs,
-    };
-    for (const lane of this.#lanes) {
-      if (lane.index > count) lane.child.stdin?.end();
-      else {
-        lane.folder = path.resolve(directory, `lane-${lane.index}`);
-        mkdirSync(lane.folder);
-        const own = { ...config, reporters: ['junit'], json: false };
-        const ofLane = {
-          ...options,
-          ...budget,
-          lane: { index: lane.index, of: count },
-          claims: path.resolve(this.#claims),
-        };
-        // The first entry has the trials that have held earlier.
-        openJournal(lane.folder, { config: own, options: ofLane }, prepared.secrets)(recorder.log.slice(0, 1));
-        lane.child.stdin?.write(`${lane.folder}\n`);
+  async #grow(): Promise<void> {
+    const { signal } = this.#joining;
+    this.#room.watch();
+    for (let checked: Work | undefined; !signal.aborted; ) {
+      const work = this.#work as Work;
+      if (work !== checked && (this.areAskedFor || this.count > 1 || work.leftMs() >= workLeastMs)) {
+        checked = work;
+        this.#obstacle = work.obstacle ?? (await this.#changes?.()) ?? this.#obstacleOfContainers();
       }
+      if (this.#obstacle !== undefined) return this.#stop(this.#idle());
+      if (this.#wanted !== undefined) return this.#growTo(signal.aborted ? 1 : this.#wanted);
+      const isStarting = this.#lanes.some(({ folder }) => stateOfLane(folder) === undefined);
+      this.#room.watch();
+      await sleep(work.isGuess || isStarting ? watchMs.learning : watchMs.trials, undefined, { signal }).catch(() => 0);
+      // One that has given up shows that the machine is full, or that copies don't agree.
+      if (signal.aborted || this.#lanes.some((lane) => lane.process.isClosed)) return;
+      if (work !== this.#work || (isStarting && !work.isGuess)) continue;
+      const { lanes, why } = lanesThatFit({
+        ...this.#room.loadOf(work.runsMs),
+        lanes: this.count,
+        isLearning: work.isGuess,
+        leftMs: work === checked ? work.leftMs() : 0,
+      });
+      this.#whyNoMore = why;
+      this.#growTo(lanes);
     }
+  }
+
+  #obstacleOfContainers(): string | undefined {
+    const obstacle = this.#isApart ? undefined : obstacleTogether(this.#first, this.areAskedFor);
+    if (obstacle === undefined || this.#lanes.length > 0 || !canBeApart(this.#first, this.#context)) return obstacle;
+    this.#isApart = true;
+    return undefined;
+  }
+
+  #growTo(count: number): void {
+    const { directory, settings, prepared, recorder, beganAt, note } = this.#first;
+    const { config, options } = settings;
+    const { environment } = this.#context;
+    if (count > 1 && this.#lanes.length === 0 && !this.areAskedFor)
+      note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
+    for (let index = this.#lanes.length + 2; index <= count; index += 1) {
+      const process =
+        this.#prepared.shift() ?? new LaneProcess({ ...environment, ...(this.#isApart && withEngine) }, this.#isApart);
+      const folder = path.resolve(directory, `lane-${index}`);
+      mkdirSync(folder);
+      // Its findings are read from what it prints.
+      const own = { ...config, reporters: ['junit'], json: false, quiet: false };
+      const lane = { index, of: count, beganAt, ...(!this.areAskedFor && { isSpare: true as const }) };
+      const ofLane = { ...options, lane, claims: path.resolve(this.#claims) };
+      // The first entry has the trials that have held earlier.
+      openJournal(folder, { config: own, options: ofLane }, prepared.secrets)(recorder.log.slice(0, 1));
+      process.start(folder, (line) => {
+        if (line.startsWith('found, confirmed')) this.findings += 1;
+        if (/^(?:found|to review), /.test(line) || (line && config.verbose)) note(`lane ${index}: ${line}`);
+      });
+      void process.closed.then((code) => {
+        this.haveFound ||= code === exitCodes.invalid.code;
+      });
+      this.#lanes.push({ index, process, folder, beganAfterMs: recorder.nowMs });
+    }
+  }
+
+  /** Those that have claimed nothing. */
+  #idle(): readonly Lane[] {
+    const files = this.#lanes.length === 0 ? [] : readdirSync(this.#claims);
+    const working = new Set(files.map((file) => Number(readFileSync(path.join(this.#claims, file), 'utf8'))));
+    return this.#lanes.filter(({ index }) => !working.has(index));
+  }
+
+  #stop(lanes: readonly Lane[]): void {
+    for (const lane of lanes) lane.process.stop();
   }
 
   async join(atOnce: boolean): Promise<readonly LanePart[]> {
     this.#joining.abort();
-    await this.#choosing;
-    const started = this.#lanes.filter(({ folder }) => folder !== undefined);
-    const working = (): ReadonlySet<number> =>
-      new Set(
-        started.length === 0
-          ? []
-          : readdirSync(this.#claims).map((file) => Number(readFileSync(path.join(this.#claims, file), 'utf8'))),
-      );
-    // A lane ends when its input does.
-    const stop = (lanes: readonly Lane[]): void => {
-      for (const { child } of lanes) child.stdin?.end();
-    };
-    const [atWork, { signal }] = [working(), this.#context.io];
-    stop(this.#lanes.filter(({ index }) => atOnce || signal.aborted || !atWork.has(index)));
-    signal.addEventListener('abort', () => stop(this.#lanes));
-    for (const { closed } of started)
-      void closed.then(() => this.haveFound && this.#first.settings.config.failFast && stop(started));
-    await Promise.all(this.#lanes.map(({ closed }) => closed));
-    for (const { index, folder, closed, lastLine } of started) {
-      const code = await closed;
+    await this.#growing;
+    const [all, { signal }] = [this.#lanes, this.#context.io];
+    const { recorder, settings } = this.#first;
+    for (const shell of this.#prepared) shell.stop();
+    this.#stop(atOnce || signal.aborted ? all : this.#idle());
+    signal.addEventListener('abort', () => this.#stop(all));
+    for (const lane of all)
+      void lane.process.closed.then(() => this.haveFound && settings.config.failFast && this.#stop(all));
+    await Promise.all([...this.#prepared, ...all.map((lane) => lane.process)].map(({ closed }) => closed));
+    const idle = this.#idle();
+    const failures: string[] = [];
+    for (const lane of all) {
+      const { index, folder, process } = lane;
+      const code = await process.closed;
+      const { withdrawn } = stateOfLane(folder) ?? {};
       if (code === exitCodes.leftovers.code)
         this.leftovers.push(`what lane ${index} could not clean up; see ${folder}`);
-      else if (!working().has(index) && (code === exitCodes.deploy.code || code === exitCodes.machine.code))
-        this.#first.recorder.notice(`lane ${index} could not start: ${lastLine}`);
+      else if (withdrawn !== undefined) failures.push(`lane ${index} gave up, because ${withdrawn}`);
+      else if (idle.includes(lane) && (code === exitCodes.deploy.code || code === exitCodes.machine.code))
+        failures.push(`lane ${index} could not start: ${process.lastLine}`);
     }
-    const parts = await Promise.all(
-      started.filter(({ index }) => working().has(index)).map((lane) => this.#partOf(lane)),
-    );
+    if (idle.length === all.length) this.#stayAlone(failures[0]);
+    else for (const text of failures.slice(0, 1)) recorder.notice(text);
+    const parts = await Promise.all(all.filter((lane) => !idle.includes(lane)).map((lane) => this.#partOf(lane)));
     rmSync(this.#claims, { recursive: true, force: true });
     return parts.flat();
   }
 
+  #stayAlone(failure: string | undefined): void {
+    const { recorder, note, shareAt } = this.#first;
+    shareAt(undefined);
+    if (this.#plannedMs === 0) return;
+    const late = this.#lanes.length > 0 ? 'the trials were over before another had started' : undefined;
+    const text = `there is only one lane, since ${this.#obstacle ?? failure ?? late ?? this.#whyNoMore}`;
+    if (this.areAskedFor || this.#plannedMs >= workLeastMs) recorder.notice(text);
+    else note(text);
+  }
+
   async soFar(): Promise<readonly LanePart[]> {
-    const parts = await Promise.all(this.#lanes.flatMap(({ folder }) => (folder ? this.#partIn(folder) : [])));
+    const parts = await Promise.all(this.#lanes.map(partIn));
     return parts.filter(({ log }) => log.some(({ is }) => is === 'planned'));
   }
 
-  async #partIn(folder: string): Promise<LanePart> {
-    const { log = [] } = await readJournal(path.join(folder, 'latest')).catch(() => ({}) as Partial<Journal>);
-    return { log, beganAfterMs: this.#startedAfterMs };
-  }
-
-  async #partOf({ index, folder = '', lastLine }: Lane): Promise<readonly LanePart[]> {
-    const part = await this.#partIn(folder);
-    const { log } = part;
+  async #partOf(lane: Lane): Promise<readonly LanePart[]> {
+    const part = await partIn(lane);
     // It may have found something, also in a trial that is not required.
-    if (!log.some(({ is }) => is === 'ended'))
-      this.#first.recorder.doubt(`lane ${index} ended without a verdict: ${lastLine}`);
-    return log.length === 0 ? [] : [part];
+    if (!part.log.some(({ is }) => is === 'ended'))
+      this.#first.recorder.doubt(`lane ${lane.index} ended without a verdict: ${lane.process.lastLine}`);
+    return part.log.length === 0 ? [] : [part];
   }
+}
+
+async function partIn({ folder, beganAfterMs }: Lane): Promise<LanePart> {
+  const { log = [] } = await readJournal(path.join(folder, 'latest')).catch(() => ({}) as Partial<Journal>);
+  return { log, beganAfterMs };
 }

@@ -42,7 +42,7 @@ export async function recheckSettingsOf(args: Arguments, context: RegistryContex
     { ...output, ...(changed as object) },
     context,
   );
-  const { budgetMs, shard, since, lane, claims, ...shaping } = options;
+  const { budgetMs, shard, since, changed: _, lane, claims, ...shaping } = options;
   return {
     config: {
       ...config,

@@ -1,73 +1,105 @@
-/** How many copies of a system this machine can carry, judged by what the first has needed. */
+/** How many further copies of a system this machine can carry, judged by what it is doing. */
 import { availableParallelism, cpus, freemem } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 
-export const automaticLanesMax = 4;
-/** A machine that is nearly full makes services time out without a fault. */
+/** Trials mostly wait, and seldom at the same time, so it takes several to fill a core. */
+export const lanesMaxOf = (cores: number): number => Math.min(32, 4 * cores);
+/** Shorter trials aren't worth a word about lanes. */
+export const workLeastMs = 30_000;
 const usableShare = 0.8;
-/** So long the first lane makes trials alone, to show what they need. */
-const watchMs = 6000;
+/** Beyond this, a further lane would mostly take its time from the others. */
+const idleShareLeast = 0.12;
+/** A lane that starts beside the runs of the baseline must not slow them down. */
+const coresOfStart = 0.9;
 
 /** Cores count all that the machine has used, also for other programs. */
-export interface Needs {
+export interface Load {
   readonly cores: number;
-  /** During the first trials. */
+  /** Of late, and during the first runs of the journeys. */
   readonly busyCores: number;
+  readonly busyCoresOfOne: number;
+  /** With the first, and with those that are starting. */
+  readonly lanes: number;
+  readonly isLearning: boolean;
   /** How long the start would have taken on one core, and how long it may take. */
   readonly bootCoreMs: number;
   readonly readyWithinMs: number;
+  /** While there was one lane. */
   readonly freeBytes: number;
   readonly usedBytes: number;
-  /** Until the first trial. */
+  /** Until a further lane makes its first trial. */
   readonly startMs: number;
   /** Of the trials, in one lane. */
-  readonly expectedMs: number;
+  readonly leftMs: number;
 }
 
-export function lanesThatFit(needs: Needs): number {
-  const { cores, busyCores, bootCoreMs, readyWithinMs, freeBytes, usedBytes, startMs, expectedMs } = needs;
-  // The first trials may mostly wait for a horizon, and later ones not at all.
-  const byTrials = Math.min(cores + 1, (usableShare * cores) / busyCores);
-  // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
-  const byBoots = (usableShare * cores * readyWithinMs) / bootCoreMs;
-  const byMemory = 1 + (usableShare * freeBytes) / Math.max(usedBytes, 256e6);
-  // A lane must start and learn too, so short explorations are over before it would help.
-  const byWork = expectedMs < 60_000 ? 1 : expectedMs / startMs;
-  return Math.max(1, Math.floor(Math.min(byTrials, byBoots, byMemory, byWork, automaticLanesMax)));
+/** `why` there aren't more, as a clause. */
+export function lanesThatFit(load: Load): { readonly lanes: number; readonly why: string } {
+  const { cores, busyCores, lanes, isLearning, bootCoreMs, readyWithinMs, freeBytes, usedBytes, startMs, leftMs } =
+    load;
+  const idleCores = Math.max(0, cores - busyCores);
+  // The lanes that wait for the baseline show no load yet.
+  const whileLearning = Math.min(lanes + idleCores / coresOfStart, 2 * cores, (1.5 * cores) / load.busyCoresOfOne + 1);
+  const duringTrials = idleCores < idleShareLeast * cores ? lanes : Math.ceil((lanes * cores) / busyCores);
+  const limits: readonly (readonly [number, string])[] = [
+    [leftMs < workLeastMs ? 1 : leftMs / startMs, 'the trials are over before another would have started'],
+    [1 + (usableShare * freeBytes) / usedBytes, 'the memory has no room for another copy of the system'],
+    // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
+    [(usableShare * cores * readyWithinMs) / bootCoreMs, 'two copies of the system would not be ready in time'],
+    [Math.min(isLearning ? whileLearning : duringTrials, lanes + 2 * cores, lanesMaxOf(cores)), 'the cores are busy'],
+  ];
+  const [fitting = 1, why = ''] = limits.toSorted(([a], [b]) => Math.floor(a) - Math.floor(b))[0] ?? [];
+  return { lanes: Math.max(lanes, Math.floor(fitting)), why };
 }
 
-const busyMs = (): number => cpus().reduce((sum, { times: { user, sys, irq } }) => sum + user + sys + irq, 0);
-const freeBytesNow = (): number => Math.min(freemem(), process.availableMemory());
+interface Moment {
+  readonly at: number;
+  readonly busyMs: number;
+  readonly freeBytes: number;
+}
+
+const now = (): Moment => ({
+  at: performance.now(),
+  busyMs: cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0),
+  freeBytes: Math.min(freemem(), process.availableMemory()),
+});
+
+const busyCoresIn = (from: Moment, to: Moment): number => (to.busyMs - from.busyMs) / Math.max(1, to.at - from.at);
 
 /** Measures from the moment at which it is made, which is before the system starts. */
 export class Room {
-  readonly #before = { at: performance.now(), busyMs: busyMs(), freeBytes: freeBytesNow() };
   readonly #readyWithinMs: number;
-  #bootCoreMs = 0;
+  readonly #before = now();
+  #started = this.#before;
+  #alone: Moment | undefined;
+  #watched = this.#before;
 
   constructor(readyWithinMs: number) {
     this.#readyWithinMs = readyWithinMs;
   }
 
   markStarted(): void {
-    this.#bootCoreMs = busyMs() - this.#before.busyMs;
+    this.#started = now();
   }
 
-  /** Must be called at the first trial. Resolves with 1 if the signal aborts. */
-  async lanesFor(expectedMs: number, signal: AbortSignal): Promise<number> {
-    const [plannedAt, busyBefore] = [performance.now(), busyMs()];
-    await sleep(watchMs, undefined, { signal }).catch(() => undefined);
-    if (signal.aborted) return 1;
-    const freeBytes = freeBytesNow();
-    return lanesThatFit({
+  /** Begins to watch the load anew. The first call must come while there is one lane. */
+  watch(): void {
+    this.#watched = now();
+    this.#alone ??= this.#watched;
+  }
+
+  /** `runsMs`: what a further lane does between its start and its first trial. */
+  loadOf(runsMs: number): Omit<Load, 'lanes' | 'isLearning' | 'leftMs'> {
+    const [before, started, alone = started] = [this.#before, this.#started, this.#alone];
+    return {
       cores: availableParallelism(),
-      busyCores: (busyMs() - busyBefore) / (performance.now() - plannedAt),
-      bootCoreMs: this.#bootCoreMs,
+      busyCores: busyCoresIn(this.#watched, now()),
+      busyCoresOfOne: busyCoresIn(started, alone),
+      bootCoreMs: started.busyMs - before.busyMs,
       readyWithinMs: this.#readyWithinMs,
-      freeBytes,
-      usedBytes: this.#before.freeBytes - freeBytes,
-      startMs: plannedAt - this.#before.at,
-      expectedMs,
-    });
+      freeBytes: alone.freeBytes,
+      // A browser has ended by then, and a lane has a harness of its own.
+      usedBytes: Math.max(before.freeBytes - alone.freeBytes, 256e6) + process.memoryUsage.rss() + 256e6,
+      startMs: started.at - before.at + runsMs,
+    };
   }
 }

@@ -131,6 +131,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       shard: shardOf(args['shard']),
       reset: args['reset']?.toString(),
       since,
+      changed: args['changed']?.toString(),
     }),
     hasNoTargetFile,
     ...ofCompose,

@@ -58,9 +58,9 @@ export async function mergeShards(
 /** The settings that decide which trials there are, and how they are judged. */
 function planOf({ config, options }: Journal): unknown {
   const { target, targetOptions, bug, horizonMs } = config;
-  const { command, only, skip, shard, compareLibraries, crashPoints, killStores } = options;
+  const { command, only, skip, shard, changed, compareLibraries, crashPoints, killStores } = options;
   const switches = [compareLibraries, crashPoints, killStores].map(Boolean);
-  return [path.basename(target), targetOptions, bug, horizonMs, command, only, skip, shard?.of, switches];
+  return [path.basename(target), targetOptions, bug, horizonMs, command, only, skip, shard?.of, changed, switches];
 }
 
 const noShards = (why: string, expected: string): UsageError =>

@@ -29,6 +29,7 @@ import {
   withoutKnown,
 } from '../logic/index.ts';
 import {
+  changeSince,
   claim,
   commandFor,
   confirmedBy,
@@ -36,6 +37,7 @@ import {
   folderOfLane,
   type LanePart,
   lessonStoreOf,
+  markLane,
   type OtherLanes,
   openJournal,
   progressOf,
@@ -48,7 +50,7 @@ import {
   testFor,
 } from './record/index.ts';
 import { prepareSource } from './sources/index.ts';
-import { deploySystem, handlingOf, Instance, mendPools, refuseWithoutReaders } from './system/index.ts';
+import { deploySystem, handlingOf, Instance, mendPools, refuseWithoutReaders, Withdrawal } from './system/index.ts';
 import { type WiredExploration, wireExploration } from './wiring.ts';
 
 const unusedTarget = 'target.ts is not used; add --target target.ts if it describes this system';
@@ -60,7 +62,9 @@ export async function runExploration(
   others?: OtherLanes,
 ): Promise<RunResult> {
   const { options } = settings;
-  const { acceptFile } = options;
+  const { acceptFile, changed } = options;
+  const beganAt = options.lane?.beganAt ?? Date.now();
+  const change = changed === undefined ? undefined : await changeSince(changed, settings.config.runsDirectory);
   const { prepared, source } = await prepareSource(settings, registry);
   const { secrets } = prepared;
   io.maskWith?.(secrets);
@@ -74,6 +78,10 @@ export async function runExploration(
   const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
   const commit = await currentCommit();
   const clock = startRunClock();
+  const spentMs = Date.now() - beganAt;
+  const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
+  const deadline = deadlineOf(options.budgetMs, horizonMs, spentMs);
+  const signal = AbortSignal.any([io.signal, deadline.signal]);
   const directory = createRunDirectory(folderOfLane(options) ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
   const journal = openJournal(directory, { config, options }, secrets);
@@ -93,7 +101,7 @@ export async function runExploration(
     note: (text: string) => void ((phase === 'deploy' || config.verbose) && observer.note(text)),
   };
   const ports = { areLeftOut: options.lane !== undefined, used: new Set<number>() };
-  const place = { directory, clock, signal: io.signal, observer: ofInstances, limits: runLimits, ports };
+  const place = { directory, clock, signal, observer: ofInstances, limits: runLimits, ports };
   const status = (next: string): void => {
     if (next !== phase) observer.phase(next);
     phasesMs[phase] = Math.round((phasesMs[phase] ?? 0) + (clock.now() - phaseAt) / 1e6);
@@ -101,7 +109,6 @@ export async function runExploration(
     phaseAt = clock.now();
   };
   const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
-  const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   const isReportDue = reportsDue();
   async function onPause(): Promise<void> {
     if (options.lane !== undefined || !isReportDue(recorder.log, others?.findings ?? 0)) return;
@@ -112,7 +119,8 @@ export async function runExploration(
       io,
     );
   }
-  const { only, skip, shard } = options;
+  const { only, skip } = options;
+  const shard = source.isOfShard ? undefined : options.shard;
   const joined: Entry = { is: 'joined', atMs: 0, choice: { only, skip, shard }, gaps: [] };
   const { recorder, instances, explore }: WiredExploration = wireExploration({
     options: {
@@ -123,6 +131,9 @@ export async function runExploration(
       status,
       secrets,
       earlier,
+      change,
+      spentMs,
+      onDone: deadline.lift,
       rechecking,
       others,
       claim: isOwn,
@@ -130,7 +141,7 @@ export async function runExploration(
       onPause,
     },
     horizonMs,
-    lessons: lessonStoreOf(settings, directory, [horizonMs, source.journeys], io.signal),
+    lessons: lessonStoreOf(settings, directory, [horizonMs, source.journeys], signal),
     commit,
     rulings,
     source,
@@ -158,13 +169,17 @@ export async function runExploration(
     note: observer.note,
     onEntry(entry, log) {
       journal([entry]);
+      if (entry.is === 'planned') markLane(options);
       const news = confirmedBy(entry, log) ?? (config.verbose ? resultAfter(entry, log) : undefined);
       if (news !== undefined) observer.note(news);
     },
   });
   const adviseToResume = (): void => {
     const whole = options.claims === undefined ? directory : path.dirname(options.claims);
-    recorder.doubt(`it was stopped; go on with: harness explore --resume ${whole}`);
+    if (!io.signal.aborted) recorder.add({ is: 'overdue' });
+    recorder.doubt(
+      `${io.signal.aborted ? 'it was stopped' : 'the budget was used up'}; go on with: harness explore --resume ${whole}`,
+    );
   };
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };
   const ofGuesses = [
@@ -184,6 +199,7 @@ export async function runExploration(
       recorder,
       prepared,
       directory,
+      beganAt,
       shareAt,
       usedPorts: ports.used,
       note: observer.note,
@@ -192,16 +208,18 @@ export async function runExploration(
       const { endings } = withoutKnown(known.mark(explorationOf(recorder.log)));
       isOver = config.failFast && endings.some((one) => verdictOfEnding(one) === 'invalid');
       if (isWhole(options)) unused = rulings.unused();
-    } else if (io.signal.aborted) adviseToResume();
+    } else if (signal.aborted) adviseToResume();
   } catch (error) {
-    if (!io.signal.aborted) {
+    if (error instanceof Withdrawal) markLane(options, error.message);
+    else if (signal.aborted) adviseToResume();
+    else {
       await reportError(run, error, io);
       throw error;
     }
-    adviseToResume();
   } finally {
-    status(claims === undefined || options.lane ? phase : 'other lanes');
-    parts = (await others?.join(isOver)) ?? [];
+    deadline.lift();
+    status((others?.count ?? 1) > 1 ? 'other lanes' : phase);
+    parts = (await others?.join(isOver && !deadline.signal.aborted)) ?? [];
     // A phase is counted when the next begins, and none follows this one.
     status(phase);
     observer.stop();
@@ -228,5 +246,21 @@ export async function runExploration(
   ]);
 }
 
-const isWhole = ({ only, skip, shard }: ExploreSettings['options']): boolean =>
-  only.length + skip.length === 0 && shard === undefined;
+const isWhole = ({ only, skip, shard, changed }: ExploreSettings['options']): boolean =>
+  only.length + skip.length === 0 && (shard ?? changed) === undefined;
+
+/** A timer can't be set for longer. */
+const timerMsMax = 2 ** 31 - 1;
+
+/** `logic/verdict/budget.ts` plans to be done before it. */
+function deadlineOf(
+  budgetMs: number | undefined,
+  horizonMs: number,
+  spentMs: number,
+): { signal: AbortSignal; lift(): void } {
+  const overdue = new AbortController();
+  const leftMs = (budgetMs ?? Number.POSITIVE_INFINITY) + 2 * horizonMs - spentMs;
+  const end = (): void => overdue.abort(new Error('the budget was used up'));
+  const timer = leftMs > timerMsMax ? undefined : setTimeout(end, Math.max(0, leftMs)).unref();
+  return { signal: overdue.signal, lift: () => clearTimeout(timer) };
+}

@@ -22,6 +22,8 @@ export {
   publish,
   readEarlier,
   readJournal,
+  stateOfLane,
+  type Work,
 } from './record/index.ts';
 export { codeSource } from './sources/index.ts';
 export { connect, Instance, missingReaders, refuseWithoutReaders } from './system/index.ts';

@@ -33,7 +33,11 @@ export function wireExploration({ options, horizonMs, commit, done = [], ...wiri
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
   const { ignored, rejected } = rulings;
   const recorder = new Recorder({ note, onEntry, nowMs: () => msOf(clock.now()) });
-  const shards = shard && { made: [shard.index], of: shard.of };
+  const shards = shard && {
+    made: [shard.index],
+    of: shard.of,
+    ...(wiring.source.isOfShard && { byTests: true as const }),
+  };
   // What such a trial has shown must be seen again, unless the accept file has settled it since.
   const held = done.flatMap(({ suspects = [], ...trial }) => (suspects.every(rulings.isIgnored) ? trial : []));
   recorder.add({

@@ -3,9 +3,9 @@
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import type { Snapshot } from '../../../targets/index.ts';
 import { Masks, Oracle, type Race, type Rulings } from '../../logic/index.ts';
-import { type Learned, type Learning, type LearningContext, learnSource, recall } from '../learn/index.ts';
+import { type Learned, type Learning, type LearningContext, learnSource, recall, type Scope } from '../learn/index.ts';
 import type { LessonStore } from '../record/index.ts';
-import { ChangeLog, Halt, IdleChanges, type Instance, withoutReset } from '../system/index.ts';
+import { ChangeLog, Halt, IdleChanges, type Instance, Withdrawal, withoutReset } from '../system/index.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
 import { noNoise } from './noise.ts';
 import { RaceLearner } from './races/learn.ts';
@@ -119,7 +119,7 @@ export class Instances {
   }
 
   /** `isWanted`: is the `t.race` of this journey to be tried? */
-  async learn(isWanted: (journey: string) => boolean): Promise<Learning> {
+  async learn(isWanted: (journey: string) => boolean, scope?: Scope): Promise<Learning> {
     const context = await this.open();
     const onVisit: LearningContext['onVisit'] = ({ failedExit, notice }, mode) => {
       if (mode !== 'cold') return;
@@ -127,7 +127,7 @@ export class Instances {
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
         context.recorder.announce(failedExit);
     };
-    this.#learning = await this.#recallOrLearn({ ...context, onVisit })
+    this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope })
       .then((learning) => new RaceLearner(context).addTo(learning, isWanted, this.orders))
       .finally(() => doubtCrashes(context, this.#doubted));
     this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
@@ -137,8 +137,9 @@ export class Instances {
   async #recallOrLearn(context: LearningContext): Promise<Learning> {
     const { lessons: store, recorder, source } = this.options;
     const found = await store?.find();
-    const recalled = found && (await recall(context, found.lessons));
+    const recalled = found && (await recall(context, found));
     const from = found?.from ?? 'the first lane';
+    if (typeof recalled === 'string' && found?.isSpare) throw new Withdrawal(recalled);
     if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
     else if (found?.from !== undefined)
       recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);

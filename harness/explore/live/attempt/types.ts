@@ -115,7 +115,7 @@ export interface AttemptContext {
   readonly changeLog: ChangeLog<Attempt>;
   readonly masks: Masks;
   readonly rulings: Rulings;
-  readonly source: Pick<JourneySource, 'suite' | 'journeys' | 'checksEverything'>;
+  readonly source: Omit<JourneySource, 'workload' | 'open'>;
   readonly sameStart: SameStart;
   /** Of the races that are learned. */
   readonly orders: ReadonlyMap<Race, Orders>;

@@ -13,9 +13,10 @@ import {
   withNames,
 } from '../../logic/index.ts';
 import type { JourneySource, Reads, Visit } from '../sources/index.ts';
-import { type ChangeLog, type Instance, Unrepeatable } from '../system/index.ts';
+import { type ChangeLog, type Instance, isUnrepeatable, Unrepeatable } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { lookAfterEachWrite } from './path.ts';
+import type { Scope } from './scope.ts';
 
 export interface LearningContext {
   readonly instance: Instance;
@@ -23,6 +24,7 @@ export interface LearningContext {
   readonly masks: Masks;
   readonly rulings: Rulings;
   readonly source?: Pick<JourneySource, 'checksEverything'>;
+  readonly scope?: Scope | undefined;
   /** Gets each visit, as soon as that has ended. */
   onVisit?(visit: Visit, mode: RunMode): void;
 }
@@ -60,6 +62,8 @@ interface Extras {
   readonly onPause?: Pause | undefined;
   /** While this holds of the seams so far, the run goes on, for a horizon at most. */
   readonly awaits?: (seams: readonly SeenSeam[]) => boolean;
+  /** Other warm-ups have shown that the system stays quiet. */
+  readonly isHurried?: boolean;
 }
 
 const coldTriesMax = 4;
@@ -97,7 +101,7 @@ async function runUntilCleanUp(
   name: string,
   mode: RunMode,
   lateness?: Lateness,
-  { onPause, awaits = () => false }: Extras = {},
+  { onPause, awaits = () => false, isHurried = false }: Extras = {},
 ): Promise<CleanRun> {
   const { instance, changeLog, masks } = context;
   const { settler, signal, clock } = instance.system;
@@ -153,7 +157,7 @@ async function runUntilCleanUp(
     await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
     const { changedAt } = settler.activity;
     const mayPause = mode === 'cold' || (lateness !== undefined && lateness.goesOnAfterQuiet !== false);
-    await awaitCalm(instance, mayPause ? learningCalmMs.cold : learningCalmMs.warm);
+    await awaitCalm(instance, mayPause && !isHurried ? learningCalmMs.cold : learningCalmMs.warm);
     wentOn = settler.activity.changedAt !== changedAt;
     if (lateness !== undefined && mode !== 'cold') lateness.goesOnAfterQuiet ||= wentOn;
   } finally {
@@ -232,4 +236,24 @@ export async function forgetLastRun({ instance, changeLog }: LearningContext): P
   await awaitCalm(instance, learningCalmMs.cold);
   await changeLog.take();
   return true;
+}
+
+/** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
+export async function withEach<Given, Made>(
+  context: LearningContext,
+  journeys: Iterable<Given>,
+  doubts: string[],
+  make: (journey: Given) => Promise<Made>,
+): Promise<readonly Made[]> {
+  const made: Made[] = [];
+  for (const journey of journeys) {
+    try {
+      made.push(await make(journey));
+    } catch (error) {
+      if (!isUnrepeatable(error)) throw error;
+      doubts.push(error.message);
+      if (!(await forgetLastRun(context))) throw new Unrepeatable(doubts.join('; '));
+    }
+  }
+  return made;
 }

@@ -6,5 +6,6 @@ export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
+export type { Scope } from './scope.ts';
 export { learnSource } from './suite.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';

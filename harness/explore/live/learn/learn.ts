@@ -1,20 +1,22 @@
 /**
  * Describes the application by runs without faults. Each journey runs once to warm up. The system is then watched for
- * a horizon, and each journey gets its baseline. Last come the customers whose reads are sent again.
+ * a horizon, and each chosen journey gets its baseline. Last come the customers whose reads are sent again.
  */
-import type { Question } from '../../../../core/evidence/exploration.ts';
+import type { LeftOutTest, Question } from '../../../../core/evidence/exploration.ts';
 import type { BackgroundLessons } from '../../../load/index.ts';
 import { type Masks, nameOfDeclined, type Race, type RequestNames, tablesOfCalls } from '../../logic/index.ts';
-import { type IdleChanges, isUnrepeatable, Unrepeatable } from '../system/index.ts';
+import { type IdleChanges, Unrepeatable } from '../system/index.ts';
 import { type Learned, learnedFrom, onlyReads, runWithoutFaults } from './baseline.ts';
-import { forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
+import { Choice } from './choice.ts';
+import { type LearningContext, runClean, withEach } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
 import { sightOf } from './sight.ts';
+import { survey } from './survey.ts';
 import type { ReadsLesson } from './usual-reads.ts';
-import { type FaultFreeRuns, filledOnFirstUse, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
+import { filledOnFirstUse, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
 import { watchHorizon } from './watch.ts';
 
 export interface Learning {
@@ -38,6 +40,8 @@ export interface Lessons extends Pick<Learning, 'racing' | 'doubts' | 'questions
   readonly names: RequestNames['lessons'];
   /** The tests of a suite that were left out, since they write nothing. */
   readonly reading: readonly string[];
+  readonly leftOut: readonly LeftOutTest[];
+  readonly changedFiles: ReturnType<Choice['filesOf']>;
   /** See `Declines`. And why other journeys that pay are not tried with a declined card. */
   readonly payments: ReadonlyMap<string, string>;
   readonly undeclined: readonly string[];
@@ -55,14 +59,9 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const { instance, masks } = context;
   const doubts: string[] = [];
   const leaveOutFlushes = watchFlushes(context);
-  const warmUpEach = (some: readonly string[]): Promise<readonly Pick<FaultFreeRuns, 'name' | 'warmUp'>[]> =>
-    withEach(context, some, doubts, async (name) => ({ name, warmUp: await runClean(context, name, 'cold') }));
-  const firstParts = await warmUpEach(names);
-  const warm = [
-    ...firstParts,
-    ...(await warmUpEach(firstParts.flatMap(({ warmUp }) => warmUp.visit.laterParts ?? []))),
-  ];
+  const warm = await survey(context, names, doubts);
   if (warm.length === 0) throw new Unrepeatable(doubts.join('; '));
+  context.scope?.onSurveyed?.(warm);
   // Late work belongs to the warm-up.
   instance.names.run = 'warm-up';
   const watched = await watchHorizon(
@@ -74,12 +73,18 @@ export async function learn(context: LearningContext, names: readonly string[]):
     warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
   );
   const others = warm.filter(({ name }) => !racing.has(name));
-  const made = await withEach(context, others, doubts, async (one) => ({
-    name: one.name,
-    runs: onlyReads(one.warmUp, masks) ? undefined : await runWithoutFaults(context, one, watched),
-  }));
-  const all = made.flatMap(({ runs }) => runs ?? []);
-  const reading = made.flatMap(({ name, runs }) => (runs === undefined ? name : []));
+  const reading = others.flatMap(({ name, warmUp }) => (onlyReads(warmUp, masks) ? name : []));
+  const choice = new Choice(
+    context,
+    others.filter(({ name }) => !reading.includes(name)),
+  );
+  const made = await withEach(context, choice.journeys(doubts), doubts, async (one) => {
+    const runs = await runWithoutFaults(context, one, watched);
+    if (runs === undefined) reading.push(one.name);
+    else choice.note(one.name, runs.plain[0]);
+    return runs ?? [];
+  });
+  const all = made.flat().sort((a, b) => choice.positionOf(a.name) - choice.positionOf(b.name));
   const undeclined: string[] = [];
   // A test that fails here is no sign that the suite builds on earlier tests.
   const { onVisit: _, ...unheard } = context;
@@ -100,7 +105,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
     ...runs,
     reads: runs.warmUp.ofDecline ? undefined : await learnReads(context, runs),
   }));
-  if (steady.length + racing.size === 0)
+  if (steady.length + racing.size === 0 && !(context.scope?.mayBeEmpty && doubts.length === 0))
     throw new Unrepeatable(doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const unlocated = steady.map((runs): Learned => {
@@ -109,7 +114,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
     if (learned.ofDecline !== undefined) return learned;
     return { ...learned, sight: sightOf(context, learned, [...runs.paced, ...runs.plain]) };
   });
-  const journeys = (await instance.system.lines?.locate(unlocated)) ?? unlocated;
+  const journeys = choice.narrowed((await instance.system.lines?.locate(unlocated)) ?? unlocated);
   questions.push(...journeys.flatMap(({ sight }) => sight?.questions ?? []));
   for (const { name, states, ofDecline } of journeys) {
     const usual = journeys.find((one) => nameOfDeclined(one.name) === name)?.states.at(-1) ?? [];
@@ -127,6 +132,8 @@ export async function learn(context: LearningContext, names: readonly string[]):
     names: new Map(instance.names.lessons),
     payments: new Map(instance.declines.payments),
     undeclined,
+    leftOut: choice.leftOut,
+    changedFiles: choice.filesOf(journeys),
   };
   return learningOf({ doubts, reading, racing, questions, journeys: ofJourneys, ...shared }, journeys);
 }
@@ -149,24 +156,4 @@ export function learningOf(lessons: Lessons, journeys: readonly Learned[]): Lear
       }
     },
   };
-}
-
-/** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
-async function withEach<Given, Made>(
-  context: LearningContext,
-  journeys: readonly Given[],
-  doubts: string[],
-  make: (journey: Given) => Promise<Made>,
-): Promise<readonly Made[]> {
-  const made: Made[] = [];
-  for (const journey of journeys) {
-    try {
-      made.push(await make(journey));
-    } catch (error) {
-      if (!isUnrepeatable(error)) throw error;
-      doubts.push(error.message);
-      if (!(await forgetLastRun(context))) throw new Unrepeatable(doubts.join('; '));
-    }
-  }
-  return made;
 }

@@ -17,13 +17,15 @@ export interface Recalled {
   readonly lessons: Lessons;
   /** The directory of an earlier exploration. Absent: they are those of the first lane. */
   readonly from?: string;
+  /** See `lane` of the options. */
+  readonly isSpare?: boolean;
 }
 
 /** The second customer of an instance may still fill a cache, or open a connection. */
 const runsMax = 3;
 
 /** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
-export async function recall(context: LearningContext, lessons: Lessons): Promise<Learning | string> {
+export async function recall(context: LearningContext, { lessons, isSpare }: Recalled): Promise<Learning | string> {
   const { instance, changeLog, masks } = context;
   instance.names.adopt(lessons.names);
   instance.declines.payments = new Map(lessons.payments);
@@ -32,7 +34,7 @@ export async function recall(context: LearningContext, lessons: Lessons): Promis
     changeLog.idle.adopt(lessons.idle),
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
-  const journeys = await agreeing(context, lessons).catch(async (error: unknown) => {
+  const journeys = await agreeing(context, lessons, isSpare).catch(async (error: unknown) => {
     if (isUnrepeatable(error) && (await forgetLastRun(context))) return error.message;
     throw error;
   });
@@ -43,7 +45,11 @@ export async function recall(context: LearningContext, lessons: Lessons): Promis
   return journeys;
 }
 
-async function agreeing(context: LearningContext, lessons: Lessons): Promise<readonly Learned[] | string> {
+async function agreeing(
+  context: LearningContext,
+  lessons: Lessons,
+  isSpare = false,
+): Promise<readonly Learned[] | string> {
   for (const name of lessons.racing.keys()) await runClean(context, name, 'cold');
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {
@@ -57,12 +63,21 @@ async function agreeing(context: LearningContext, lessons: Lessons): Promise<rea
       const plain = (): Promise<CleanRun> => runClean(context, name, 'plain', lateness, { awaits });
       const lines = left === runsMax ? context.instance.system.lines : undefined;
       const run = await (lines?.watch(context.instance, name, plain) ?? plain());
-      learned = differenceOf(context, lesson, run) ?? (await withReads(context, lesson, run));
+      learned =
+        (isSpare ? slownessOf(lesson, run) : undefined) ??
+        differenceOf(context, lesson, run) ??
+        (await withReads(context, lesson, run));
     }
     if (typeof learned === 'string') return `${name} ${learned}`;
     journeys.push(learned);
   }
   return journeys;
+}
+
+/** Customers wait three times as long as a run without faults takes, and some seconds more. */
+function slownessOf({ learned: { runMs } }: Lesson, { ms }: CleanRun): string | undefined {
+  const seconds = (time: number): string => `${(time / 1000).toFixed(1)} s`;
+  return ms > 2 * runMs + 2000 ? `takes ${seconds(ms)} beside the other lanes, and not ${seconds(runMs)}` : undefined;
 }
 
 /** Apart, since two workers may send their statements of one name in either order. */

@@ -77,6 +77,16 @@ export class LineFinder {
     return this.#hasNoted;
   }
 
+  /** The project's files that the seams of the watched runs have passed. */
+  get files(): ReadonlySet<string> {
+    return new Set(filesOf(this.#seen.filter(({ seam }) => seam !== undefined)));
+  }
+
+  /** Drops what the runs so far have shown. */
+  forget(): void {
+    this.#seen.length = 0;
+  }
+
   /** For the instance on which the journeys are learned. */
   hooks(): Hooks | undefined {
     try {
@@ -137,31 +147,30 @@ export class LineFinder {
     const folders = this.#folders;
     this.#folders = undefined;
     this.#finders.clear();
-    this.#seen.length = 0;
+    this.forget();
     await quietly(async () => folders?.write('round', 'over'));
   }
 
   /** Gives the seams their sites, in place of any earlier ones. */
   async locate<Some extends Journey>(journeys: readonly Some[]): Promise<readonly Some[]> {
-    const located = new Map<SeenSeam, Pick<SeenSeam, 'sites'>>();
+    const located = new Map<SeenSeam, Pick<SeenSeam, 'sites' | 'files'>>();
     await quietly(async () => {
       const choose = chooser(this.#seen);
-      const chosen = this.#seen.flatMap((one) => (one.seam ? { ...one, seam: one.seam, frames: choose(one) } : []));
+      const byJourney = groupBy(this.#seen, ({ journey }) => journey);
       for (const journey of journeys) {
-        const byKey = groupBy(
-          chosen.filter((one) => one.journey === journey.name),
-          ({ seam }) => keyOf(journey, seam),
-        );
+        const byKey = groupBy(byJourney.get(journey.name) ?? [], ({ seam }) => seam && keyOf(journey, seam));
         for (const seam of journey.seams) {
-          const runs = (byKey.get(keyOf(journey, seam)) ?? []).map((one) => one.frames);
+          const samples = byKey.get(keyOf(journey, seam)) ?? [];
+          const runs = samples.map(choose);
           const frames = journey.race ? commonStartOf(runs) : agreed(runs);
           const sites = await Promise.all(frames.map((frame) => siteOf(frame, this.#options.mask)));
-          if (sites.length > 0) located.set(seam, { sites });
+          const hasStack = samples.some((one) => one.frames.length > 0);
+          located.set(seam, { ...(sites.length > 0 && { sites }), ...(hasStack && { files: filesOf(samples) }) });
         }
       }
     });
     const withSites = (seam: SeenSeam): SeenSeam => {
-      const { sites: _, ...rest } = seam;
+      const { sites: _, files: __, ...rest } = seam;
       return { ...rest, ...located.get(seam) };
     };
     return journeys.map((journey) => ({ ...journey, seams: journey.seams.map(withSites) }));
@@ -186,6 +195,10 @@ export class LineFinder {
     return ownFrames(stacks.filter(([{ view }]) => view.purpose !== 'setup'));
   }
 }
+
+const filesOf = (samples: readonly Sample[]): readonly string[] => [
+  ...new Set(samples.flatMap(({ frames }) => frames.flatMap(({ file, isLibrary }) => (isLibrary ? [] : file)))),
+];
 
 function sampleOf({ view }: Sent, journey: string, seams: readonly SeenSeam[]): Omit<Seen, 'role' | 'frames'> {
   const seam = seams.find((one) => one.view === view);

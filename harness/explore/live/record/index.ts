@@ -1,10 +1,21 @@
 /** Appends to the log of an exploration, and writes the files of its run. */
 
-export { currentCommit } from './commit.ts';
+export { changeSince, currentCommit } from './change.ts';
 export { journeyOf } from './describe.ts';
 export { logIn } from './earlier-logs.ts';
 export { type Journal, openJournal, readEarlier, readJournal } from './journal.ts';
-export { claim, claimOf, type FirstLane, folderOfLane, type LanePart, type OtherLanes, seenFrom } from './lanes.ts';
+export {
+  claim,
+  claimOf,
+  type FirstLane,
+  folderOfLane,
+  type LanePart,
+  markLane,
+  type OtherLanes,
+  seenFrom,
+  stateOfLane,
+  type Work,
+} from './lanes.ts';
 export { type LessonStore, lessonStoreOf } from './lessons.ts';
 export { confirmedBy, progressOf, reportsDue, resultAfter, roughly } from './progress.ts';
 export { publish, publishSoFar } from './publish.ts';

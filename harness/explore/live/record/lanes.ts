@@ -3,7 +3,7 @@
  * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is
  * left, and the order of the trials is kept.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { PreparedRun } from '../../../run/index.ts';
 import { digestOf, type ExploreSettings, entriesOf, type Log, labelOf, type PlannedTrial } from '../../logic/index.ts';
@@ -17,8 +17,8 @@ export interface OtherLanes {
   begin(first: FirstLane): Promise<void>;
   /** Is called before it learns. */
   started(): void;
-  /** Is called once the trials are planned, with how long they would take in one lane. */
-  planned(expectedMs: number): void;
+  /** Is called after the first run of each journey, and again once the trials are planned. */
+  offer(work: Work): void;
   /** With the first. */
   readonly count: number;
   /** How many findings they have confirmed. */
@@ -29,6 +29,17 @@ export interface OtherLanes {
   soFar(): Promise<readonly LanePart[]>;
   /** Resolves with what they have explored. `atOnce`: they are stopped. */
   join(atOnce: boolean): Promise<readonly LanePart[]>;
+}
+
+export interface Work {
+  /** The first lane is still learning. */
+  readonly isGuess: boolean;
+  /** How long the trials that are left would take in one lane. */
+  leftMs(): number;
+  /** How long a lane needs to check the baselines on its own copy. */
+  readonly runsMs: number;
+  /** Why copies of the system would share state, as a clause. */
+  readonly obstacle: string | undefined;
 }
 
 export interface LanePart {
@@ -42,6 +53,8 @@ export interface FirstLane {
   readonly recorder: Recorder;
   readonly prepared: PreparedRun;
   readonly directory: string;
+  /** See `lane` of the options. */
+  readonly beganAt: number;
   /** The published ports that were called so far. */
   readonly usedPorts: ReadonlySet<number>;
   /** The folder of the claims, or `undefined` once it is clear that no other lane starts. */
@@ -52,6 +65,21 @@ export interface FirstLane {
 /** Where a further lane keeps its run: beside the claims, in the run of the first. */
 export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
+
+const stateFile = 'state';
+
+/** Tells the first lane that this one has begun its trials, or why it makes none. */
+export function markLane(options: ExploreSettings['options'], withdrawn = ''): void {
+  const folder = folderOfLane(options);
+  if (folder !== undefined) writeFileSync(path.join(folder, stateFile), withdrawn);
+}
+
+/** `undefined`: it is still starting. */
+export function stateOfLane(folder: string): { readonly withdrawn?: string } | undefined {
+  const file = path.join(folder, stateFile);
+  const withdrawn = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
+  return withdrawn === undefined ? undefined : withdrawn === '' ? {} : { withdrawn };
+}
 
 const trialsBeganMs = (log: Log): number => entriesOf(log, 'planned')[0]?.atMs ?? 0;
 

@@ -33,11 +33,12 @@ export function lessonStoreOf(
     // The first lane stops this one if it can't learn.
     while (!existsSync(path.join(first, runFiles.lessons))) await sleep(pollMs, undefined, { signal });
     const lessons = keptIn(first)?.lessons;
-    return lessons && { lessons };
+    return lessons && { lessons, isSpare: options.lane?.isSpare === true };
   }
   function ofEarlierRun(): Recalled | undefined {
     const repeatsTrials = options.only.length > 0 && options.only.every(isWholeName);
-    if (!repeatsTrials && done.length === 0) return undefined;
+    // What a change touches is learned with the rest, and the change may have grown.
+    if ((!repeatsTrials && done.length === 0) || options.changed !== undefined) return undefined;
     const runs = path.dirname(directory);
     const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
     for (const name of names.sort().slice(-earlierRunsMax).reverse()) {

@@ -19,6 +19,7 @@ const full: Required<ExploreOptions> = {
   lane: { index: 1, of: 2 },
   claims: 'claims',
   since: 'runs/earlier',
+  changed: 'main',
   recheck: { run: 'runs/earlier', ids: ['3f9a12'] },
   acceptFile: 'ours.yaml',
   ages: false,

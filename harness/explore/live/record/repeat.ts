@@ -24,6 +24,7 @@ function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, stri
     lane,
     claims,
     since,
+    changed,
     recheck,
     ages,
     findsLines,
@@ -39,11 +40,12 @@ function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, stri
 }
 
 export function commandFor(config: ResolvedConfig, options: ExploreOptions, trial?: string): string {
-  const { command, only, skip, budgetMs, shard, recheck } = options;
+  const { command, only, skip, budgetMs, shard, recheck, changed } = options;
   if (recheck !== undefined && trial === undefined) return `npx harness explore --recheck ${recheck.ids.join(',')}`;
   const chosen = [
     ...only.flatMap((pattern) => ['--only', pattern]),
     ...skip.flatMap((pattern) => ['--skip', pattern]),
+    ...(changed === undefined ? [] : ['--changed', changed]),
     ...(config.failFast ? ['--fail-fast'] : []),
     ...(budgetMs === undefined ? [] : ['--budget', `${budgetMs / 1000}s`]),
     ...(shard === undefined ? [] : ['--shard', `${shard.index}/${shard.of}`]),

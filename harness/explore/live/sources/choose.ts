@@ -1,12 +1,13 @@
 /** Chooses what is explored. */
 import { defined } from '../../../../core/util/defined.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
 import { UsageError } from '../../../config/index.ts';
 import { allJourneys } from '../../../load/index.ts';
 import { type PreparedRun, prepare, type Registry, scriptedWorkloadOf, withDefinitions } from '../../../run/index.ts';
 import { findTarget, refuseUnfenced, type Target } from '../../../targets/index.ts';
-import { type ExploreOptions, type ExploreSettings, withoutPart } from '../../logic/index.ts';
+import { digestOf, type ExploreOptions, type ExploreSettings, withoutPart } from '../../logic/index.ts';
 import { codeSource } from './code.ts';
-import { commandSource, commandsIn } from './command/index.ts';
+import { commandSource, commandsIn, whatNames } from './command/index.ts';
 import { scriptSource } from './script.ts';
 import type { JourneySource } from './source.ts';
 
@@ -20,7 +21,9 @@ export async function prepareSource(
   const workload = { ...whole.workload, name: '(explore)', journeys: [] };
   const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
   const prepared = await prepare({ ...config, workload: workload.name }, registry);
-  const source = { ...whole, journeys: chosenFrom(whole.journeys, options) };
+  const chosen = chosenFrom(whole.journeys, options);
+  const own = whole.areTests ? testsOfShard(chosen, options) : undefined;
+  const source = { ...whole, journeys: own ?? chosen, isOfShard: own !== undefined };
   return {
     source,
     prepared: {
@@ -66,9 +69,26 @@ async function sourceOfCommand(
   });
   const readBack = options.readBack?.split(' ') ?? [];
   const suite = commands[0]?.suite;
-  if (suite === undefined) return commandSource(commands, readBack);
-  const source = commandSource(suite.mayBeWhole ? [...commands, { name: suite.name, argv }] : commands, readBack);
-  return { ...source, suite, journeys: commands.map(({ name }) => name) };
+  const all = suite?.mayBeWhole ? [...commands, { name: suite.name, argv }] : commands;
+  const journeys = commands.map(({ name }) => name);
+  return {
+    ...commandSource(all, readBack, options.lane),
+    ...defined({ suite }),
+    journeys,
+    areTests: commands.length > 1,
+    ruled: journeys.filter((name) => whatNames([name], { only: [], acceptFile: options.acceptFile }) !== undefined),
+  };
+}
+
+/** With fewer, the shards would be too unequal, so they share the trials and not the tests. */
+const testsOfShardLeast = 2;
+
+/** By a digest of its name, so that no test is lost if the shards list them in different orders. */
+function testsOfShard(tests: readonly string[], { shard }: ExploreOptions): readonly string[] | undefined {
+  if (shard === undefined) return undefined;
+  const shares = groupBy(tests, (name) => 1 + (Number.parseInt(digestOf(name), 16) % shard.of));
+  const isEven = shares.size === shard.of && [...shares.values()].every(({ length }) => length >= testsOfShardLeast);
+  return isEven ? shares.get(shard.index) : undefined;
 }
 
 /** If every `--only` begins with a journey, the others need not even be learned. */

@@ -86,6 +86,12 @@ export interface JourneySource {
   readonly journeys: readonly string[];
   /** The journeys are its tests. `mayBeWhole`: nothing names one, so the journey `name` may take their place. */
   readonly suite?: { readonly name: string; readonly mayBeWhole: boolean };
+  /** They are tests, of which one may stand for another. */
+  readonly areTests?: boolean;
+  /** Those that the accept file or the file of known findings speaks of. */
+  readonly ruled?: readonly string[];
+  /** Other shards have the other tests, so all trials of these are this one's. */
+  readonly isOfShard?: boolean;
   /** For the runs. It must have `journeys`, if only an empty list, so that the proxies look for ids. */
   readonly workload: Workload;
   /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */

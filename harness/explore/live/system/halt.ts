@@ -7,3 +7,6 @@ export class Unrepeatable extends Halt {}
 export const isUnrepeatable = (error: unknown): error is Unrepeatable => error instanceof Unrepeatable;
 
 export const withoutReset = 'a trial has spoilt the system, and no --reset renews it';
+
+/** A lane that the user has not asked for ends before its first trial. The message says why. */
+export class Withdrawal extends Error {}

@@ -3,7 +3,7 @@
 export { handlingOf, mendPools } from './attached.ts';
 export { ChangeLog, type LateChange } from './change-log.ts';
 export { connect, deploySystem } from './deployed.ts';
-export { Halt, isUnrepeatable, Unrepeatable, withoutReset } from './halt.ts';
+export { Halt, isUnrepeatable, Unrepeatable, Withdrawal, withoutReset } from './halt.ts';
 export { anyJourneyId, carriesId, columnOf, IdleChanges, rowOf } from './idle-changes.ts';
 export { type Crash, Instance } from './instance.ts';
 export { isPossibleAt, killedBy, noticesOnForeignStores, precautionsFor } from './precautions.ts';

@@ -21,11 +21,13 @@ import { progressOf } from '../record/progress.ts';
 import { Instance } from '../system/instance.ts';
 import type { RunningSystem } from '../system/running-system.ts';
 import type { ExplorerOptions } from '../trials/lane.ts';
-import { wireExploration } from '../wiring.ts';
+import { type Wiring, wireExploration } from '../wiring.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { simulateSystem } from './system.ts';
 
-export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim'> {
+export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim' | 'change'> {
+  /** All its journeys take the same steps. */
+  readonly source?: Partial<Wiring['source']>;
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
   readonly lessons?: LessonStore;
@@ -67,6 +69,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     failFast = false,
     done = [],
     lessons,
+    source,
     ...given
   } = simulation;
   const usual = { hasNoTargetFile: false, only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
@@ -84,7 +87,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     rulings,
     lessons,
     canReset: true,
-    source: { journeys: ['order'], checksEverything: false },
+    source: { journeys: ['order'], checksEverything: false, ...source },
     start: async () => new Instance(system(await simulateSystem(shop, time, clock), progress)),
     repeat: ({ name }) => ({ command: name, test: name }),
   });

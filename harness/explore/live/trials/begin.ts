@@ -1,14 +1,30 @@
 /** What comes before the first attempt: the system starts, the baselines are learned, and the trials are planned. */
+import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { changedSince, entriesOf, estimateIn, inOrder, isNamed, waitingIn, widening } from '../../logic/index.ts';
+import {
+  changedSince,
+  entriesOf,
+  estimateIn,
+  fillsBudget,
+  gating,
+  inOrder,
+  isNamed,
+  leftMsIn,
+  seamFinder,
+  sharing,
+  waitingIn,
+  widening,
+} from '../../logic/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
+import type { Learned, Scope } from '../learn/index.ts';
 import { journeyOf } from '../record/index.ts';
 import { isPossibleAt, noticesOnForeignStores, precautionsFor } from '../system/index.ts';
 import { describeBlindSpots } from './blind-spots.ts';
 import { expectedMsOf, type Pace, planInWords } from './expected-time.ts';
 import type { Lane } from './lane.ts';
+import { limitsOf, spareLeastMs } from './limits.ts';
 import { trialsOf } from './planner.ts';
+import { obstacleToLanes, scopeOf } from './scope.ts';
 import { questionsOnWebhooks } from './unsent-webhooks.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
 
@@ -19,22 +35,34 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   const pace = { startMs: msOf(clock.now() - startedAt), horizonMs: settler.horizonMs };
   for (const text of noticesOnForeignStores(state, options.allowWrites)) recorder.notice(text);
   options.others?.started();
-  await learn(lane, context);
-  plan(lane, context, pace);
+  const scope = scopeOf(lane, context, pace);
+  await learn(lane, context, scope);
+  plan(lane, context, scope, pace);
 }
 
-async function learn({ options, instances, recorder, planner }: Lane, context: AttemptContext): Promise<void> {
+async function learn(
+  { options, instances, recorder, planner }: Lane,
+  context: AttemptContext,
+  scope: Scope,
+): Promise<void> {
   options.status?.('learn');
   const isWanted = (journey: string): boolean =>
     !options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
-  const { journeys, doubts, questions, racing, lessons } = await instances.learn(isWanted);
+  const { journeys, doubts, questions, racing, lessons } = await instances.learn(isWanted, scope);
   for (const name of racing.keys()) if (!isWanted(name)) recorder.notice(`the race of ${name} is left out by --skip`);
   if (lessons.reading.length > 0)
     recorder.notice(`these tests write nothing, and are left out: ${lessons.reading.join(', ')}`);
   for (const text of lessons.undeclined) recorder.notice(text);
   planner.lacksJourney = doubts.length > 0;
   const blind = await describeBlindSpots(journeys, context, instances.unread);
-  recorder.add({ is: 'learned', journeys: journeys.map(journeyOf), masks: instances.masks.names });
+  const { leftOut, changedFiles } = lessons;
+  recorder.add({
+    is: 'learned',
+    journeys: journeys.map(journeyOf),
+    masks: instances.masks.names,
+    ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
+    ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
+  });
   recorder.ask([...questionsOnWebhooks(journeys, context), ...journeys.flatMap(({ reads }) => reads?.questions ?? [])]);
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)
@@ -43,7 +71,12 @@ async function learn({ options, instances, recorder, planner }: Lane, context: A
   recorder.ask([...questions, ...blind.questions]);
 }
 
-function plan({ options, instances, recorder, planner }: Lane, context: AttemptContext, pace: Pace): void {
+function plan(
+  { options, instances, recorder, planner }: Lane,
+  context: AttemptContext,
+  scope: Scope,
+  pace: Pace,
+): void {
   const { instance } = context;
   const all = instances.journeys;
   const ofAll = all.flatMap(({ seams }) => seams);
@@ -56,10 +89,17 @@ function plan({ options, instances, recorder, planner }: Lane, context: AttemptC
   if (rechecking !== undefined) planner.isBesidesOnly = widening(rechecking, described);
   const isChanged =
     earlier && changedSince(earlier, (journey) => all.find(({ name }) => name === journey)?.seams ?? []);
-  const urgent = planner.add(
-    inOrder(all.flatMap((learned) => trialsOf(learned, context)).filter(isPossible)),
-    isChanged,
-  );
+  const find = seamFinder(all);
+  const possible = all.flatMap((learned) => trialsOf(learned, context)).filter(isPossible);
+  const trials = inOrder(sharing(possible, find, { ...scope, isChosen: planner.isLeftIn }));
+  const change = entriesOf(recorder.log, 'learned')[0]?.change;
+  const { budgetMs, spareMs } = limitsOf(options);
+  if (change !== undefined && budgetMs === undefined)
+    planner.spareUntilMs = Math.max(spareMs, options.lane ? 0 : recorder.nowMs + spareLeastMs);
+  const urgent =
+    change === undefined
+      ? planner.add(trials, isChanged)
+      : planner.add(gating(trials, find, change.unnamed.length > 0), ({ gate }) => gate === 'touched');
   for (const learned of all.filter(({ ofDecline }) => ofDecline === undefined)) {
     const notice = noticeOnUnsteadySeams(learned);
     if (notice !== undefined) recorder.notice(notice);
@@ -67,19 +107,24 @@ function plan({ options, instances, recorder, planner }: Lane, context: AttemptC
   }
   const races = new Set([...planner.planned.values()].flatMap(({ schedule }) => schedule?.race ?? []));
   const spare = [...races].filter(({ isSpare }) => isSpare).length;
-  if (spare > 0 && options.budgetMs === undefined && options.only.length === 0)
+  if (spare > 0 && !fillsBudget(options) && options.only.length === 0 && change === undefined)
     recorder.notice(
       `races are sampled: the likeliest ${races.size - spare} of ${races.size} pairs that conflict are tried; --budget adds the rest`,
     );
   const waiting = waitingIn(recorder.log);
   const changed = waiting.filter((name) => urgent.includes(name)).length;
-  if (earlier)
+  if (earlier && change === undefined)
     recorder.notice(
       `since the earlier exploration, ${changed} of ${waiting.length} trials are untried, changed or had an ending; they came first`,
     );
   const estimate = estimateIn(recorder.log);
   for (const text of planInWords(estimate, options)) recorder.announce({ name: text, text });
-  if (waiting.length > 0 && !instance.system.state.sqlite?.isShared())
-    others?.planned(Math.min(estimate.leftMs, options.budgetMs ?? estimate.leftMs));
+  if (waiting.length > 0)
+    others?.offer({
+      isGuess: false,
+      leftMs: () => leftMsIn(recorder.log, recorder.nowMs, budgetMs, others.count),
+      runsMs: 2 * all.reduce((sum, { runMs }) => sum + runMs, 0),
+      obstacle: obstacleToLanes(instance.system),
+    });
   planner.remarkOnChoice(false);
 }

@@ -18,7 +18,7 @@ const runsOfRace = 2;
 
 export function expectedMsOf(
   { planned }: PlannedTrial,
-  { runMs, repeatable }: Learned,
+  { runMs, repeatable }: Pick<Learned, 'runMs' | 'repeatable'>,
   { startMs, horizonMs }: Pace,
 ): number {
   const [first] = planned;
@@ -37,10 +37,13 @@ export function expectedMsOf(
 const longMs = 10 * 60_000;
 
 /** What the user is told before the first trial. */
-export function planInWords({ total, done, leftMs }: Estimate, { budgetMs }: ExploreOptions): readonly string[] {
+export function planInWords(
+  { total, done, leftMs }: Estimate,
+  { budgetMs, changed }: ExploreOptions,
+): readonly string[] {
   if (total - done < 2) return [];
   const plan = `${total - done} trials, about ${roughly(leftMs)} in one lane if all hold, and longer for each finding`;
   const advice =
     'the most harmful come first, so --budget 10m finds most, and Ctrl-C keeps what is confirmed; --resume goes on from there, and --lanes or --shard share the work';
-  return leftMs > longMs && budgetMs === undefined ? [plan, advice] : [plan];
+  return leftMs > longMs && (budgetMs ?? changed) === undefined ? [plan, advice] : [plan];
 }

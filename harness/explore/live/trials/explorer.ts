@@ -4,6 +4,7 @@
  * baseline or a race are no attempts: nothing judges them.
  */
 import assert from 'node:assert';
+import { lastLookAfterMs } from '../../../run/index.ts';
 import { next } from '../../logic/index.ts';
 import {
   type Action,
@@ -18,6 +19,7 @@ import { learnAndPlan } from './begin.ts';
 import { describeUnread } from './blind-spots.ts';
 import { makeCheck } from './checks.ts';
 import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
+import { limitsOf } from './limits.ts';
 import { Planner } from './planner.ts';
 import { Races } from './races.ts';
 import { Tries } from './tries.ts';
@@ -25,12 +27,14 @@ import { Tries } from './tries.ts';
 /** Closes the system in the end, whatever has happened. */
 export async function exploreLane(instances: Instances, options: ExplorerOptions, repeat: Repeat): Promise<void> {
   const { recorder } = instances.options;
-  const planner = new Planner(recorder, options);
+  const { isOfShard } = instances.options.source;
+  const planner = new Planner(recorder, isOfShard ? { ...options, shard: undefined } : options);
   const controls = { restarts: new RestartControl(), reads: new ReadControl() };
   const lane: Lane = { options, instances, recorder, planner, controls, repeat, suspects: [] };
   try {
     await learnAndPlan(lane);
     await doWhatIsDue(lane);
+    options.onDone?.();
   } finally {
     await instances.close().finally(() => {
       const { remarks, questions } = describeUnread(instances.unread, instances.journeys);
@@ -44,8 +48,9 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
   const { options, instances, recorder } = lane;
   const races = new Races(lane);
   const tries = new Tries(lane, races, (await instances.open()).instance.nodesOf);
+  const policy = { ...options, budgetMs: limitsOf(options).budgetMs, lastLookMs: lastLookAfterMs };
   for (;;) {
-    const due = next(recorder.log, { ...options, isInvalidElsewhere: options.others?.haveFound === true });
+    const due = next(recorder.log, { ...policy, isInvalidElsewhere: options.others?.haveFound === true });
     if (due === undefined) return;
     const entries = recorder.log.length;
     // The time between two tasks belongs to neither.

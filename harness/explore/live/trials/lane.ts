@@ -5,6 +5,7 @@ import type { Secrets } from '../../../../core/secrets/index.ts';
 import type { Clock } from '../../../run/index.ts';
 import {
   type AttemptOfTrial,
+  type CodeChange,
   type Earlier,
   type ExploreOptions,
   entriesOf,
@@ -24,7 +25,13 @@ export interface ExplorerOptions extends ExploreOptions {
   /** What `since` names. */
   readonly earlier?: Earlier | undefined;
   readonly rechecking?: Recheck | undefined;
-  readonly others?: Pick<OtherLanes, 'started' | 'planned' | 'haveFound'> | undefined;
+  readonly others?: Pick<OtherLanes, 'started' | 'offer' | 'count' | 'haveFound'> | undefined;
+  /** What `changed` names. */
+  readonly change?: CodeChange | undefined;
+  /** How much of a budget, or of a gate's time, had passed when `clock` began. */
+  readonly spentMs?: number;
+  /** Is called after the last check, before the system stops. */
+  onDone?(): void;
   /** Returns whether no other lane has this trial, race or confirmation. */
   claim?(what: string): boolean;
   /** Shows what it is doing. */

@@ -4,8 +4,10 @@ import { defined } from '../../../../core/util/defined.ts';
 import {
   automaticRaces,
   type ExploreOptions,
+  fillsBudget,
   isNamed,
   isSuspectedTable,
+  leftOutByName,
   type Planned,
   type PlannedTrial,
   type Precaution,
@@ -18,6 +20,7 @@ import {
   seamName,
   select,
   trialsAt,
+  whyNotNeeded,
   withPartsOfNames,
 } from '../../logic/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
@@ -67,6 +70,8 @@ export class Planner {
   precautions: readonly Precaution[] = [];
   /** It is chosen as if there were no `--only`. */
   isBesidesOnly: (trial: PlannedTrial) => boolean = () => false;
+  /** See `Planned`. */
+  spareUntilMs: number | undefined;
   expectedMsOf: (trial: PlannedTrial) => number = () => 0;
   readonly #groups = new Map<SampleGroup, number>();
   readonly #recorder: Recorder;
@@ -96,6 +101,12 @@ export class Planner {
     return select(named, { ...this.#choice(named), shard: undefined }, []).isRequired;
   };
 
+  /** Do the flags leave it in, in some shard? */
+  readonly isLeftIn = (trial: PlannedTrial): boolean => {
+    const named = { ...trial, name: this.#masked(trial.name) };
+    return leftOutByName(named, { ...this.#choice(named), shard: undefined }) === undefined;
+  };
+
   /** `isUrgent`: these go before the others of their round. Returns their names. */
   add(trials: readonly PlannedTrial[], isUrgent?: (trial: PlannedTrial) => boolean): readonly string[] {
     const named = trials
@@ -122,19 +133,27 @@ export class Planner {
     return urgent.flatMap((trial) => (isUrgent?.(trial) ? trial.name : []));
   }
 
-  #planOf(trial: PlannedTrial, selection: Selection, { budgetMs, only }: ExploreOptions): Planned {
-    const { name, alias, journey, failures, isOptional, isReduced, group, schedule } = trial;
+  #planOf(trial: PlannedTrial, selection: Selection, options: ExploreOptions): Planned {
+    const { name, alias, journey, failures, isOptional, isReduced, group, schedule, gate } = trial;
+    const { only } = options;
     const seam = trial.planned[0]?.seam;
     const isAskedFor = only.includes(name) || only.includes(alias ?? name);
     const isSampled = group !== undefined && selection.why === undefined && !isAskedFor;
     if (isSampled && !this.#groups.has(group)) this.#groups.set(group, this.#groups.size);
     const unmade = { status: 'skipped', endings: [], tries: 0, reached: 0 } as const;
+    const isChosen = selection.why === undefined;
+    const ifUnmade = isChosen && !selection.isRequired && !isAskedFor ? whyNotNeeded(trial, options) : undefined;
+    const marks = {
+      ...(isChosen && (selection.isRequired || isReduced) && failures.length === 1 && { isPlanned: true as const }),
+      ...((isChosen || selection.leftOutBy === 'shard') && gate === 'touched' && { isOfChange: true as const }),
+    };
     return {
-      trial: { name, ...defined({ alias, isOptional }), journey, failures, ...selection, ...unmade },
+      trial: { name, ...defined({ alias, isOptional }), ...marks, journey, failures, ...selection, ...unmade },
+      ...defined({ ifUnmade, untilMs: ifUnmade && this.spareUntilMs }),
       isReduced,
-      ...(selection.why === undefined && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
+      ...(isChosen && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
       ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
-      ...(isSampled && budgetMs !== undefined && { fillsBudget: true }),
+      ...(isSampled && fillsBudget(options) && { fillsBudget: true }),
       ...defined({ race: schedule && raceInWords(schedule.race), doubt: seam?.doubt }),
     };
   }
@@ -143,10 +162,10 @@ export class Planner {
   remarkOnChoice(isLast: boolean): void {
     // After a fix, the trials of a finding may rightly be gone.
     if (this.lacksJourney || this.#options.recheck !== undefined) return;
-    const { only, skip, budgetMs } = this.#choice();
+    const { only, skip } = this.#choice();
     const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
     const isIdle = (pattern: string): boolean =>
-      (isLast || (budgetMs === undefined && !pattern.includes(' + '))) &&
+      (isLast || (!fillsBudget(this.#options) && !pattern.includes(' + '))) &&
       ![...this.planned.values()].some((trial) => isNamed(trial, pattern));
     for (const pattern of given.only.filter((_, at) => isIdle(only[at] ?? '')))
       this.#recorder.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);

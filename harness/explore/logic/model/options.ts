@@ -27,10 +27,19 @@ export const exploreOptionsSchema = z.strictObject({
   skip: z.array(z.string()),
   shard: part.optional(),
   /** It is a further lane of an exploration, and claims its trials in that folder. */
-  lane: part.optional(),
+  lane: part
+    .extend({
+      /** When the first lane began, in milliseconds since 1970. A budget counts from then. */
+      beganAt: z.number().optional(),
+      /** The user has not asked for it, so it gives up rather than disturb the others. */
+      isSpare: z.literal(true).optional(),
+    })
+    .optional(),
   claims: z.string().optional(),
   /** The directory of an earlier exploration. What has changed since is tried first. */
   since: z.string().optional(),
+  /** A revision of git. Only what has changed since must be tried. */
+  changed: z.string().optional(),
   /** The findings of that exploration whose trials are in `only`. */
   recheck: z.strictObject({ run: z.string(), ids: z.array(z.string()) }).optional(),
   acceptFile: z.string(),

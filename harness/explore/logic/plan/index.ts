@@ -1,9 +1,11 @@
 /** Finds the seams of a journey, and says which failures and races are tried there, in which order. */
 
 export { occurrencesAt } from './aim.ts';
+export { type CodeChange, changeMarker } from './change.ts';
 export { endsNode, type FailureKind, failureKinds, type NodeCount } from './failures.ts';
 export { writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
+export { gating, seamFinder, sharing } from './narrowing.ts';
 export { Pairs } from './pairs.ts';
 export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 export { isAlike, type Overlap } from './races/overlaps.ts';
@@ -39,3 +41,4 @@ export {
 } from './seams.ts';
 export * from './selection.ts';
 export { changedSince, type Earlier } from './since.ts';
+export { kindOfStep, requestOf, stepsIn, withPlaces } from './steps.ts';

@@ -24,6 +24,10 @@ export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' |
   readonly isOptional?: true;
   /** The trials that share it may end alike. */
   readonly group?: SampleGroup;
+  /** The test whose trial at the same place stands for it. */
+  readonly like?: string;
+  /** With `--changed`. A `spare` one is made if there is time. */
+  readonly gate?: 'touched' | 'spare' | 'outside';
   /** Lower ones come first. */
   readonly rank: number;
 }

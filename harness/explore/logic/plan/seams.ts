@@ -28,6 +28,12 @@ export interface SeenSeam extends Seam {
   readonly isAfterAnswer?: true;
   /** It is the customer's, and a provider takes money meanwhile. */
   readonly pays?: true;
+  /** The project's files that its stack passes. Absent: no stack was seen. */
+  readonly files?: readonly string[];
+  /** In a suite: the same for the seams of other tests that are this one over again. See `steps.ts`. */
+  readonly place?: string;
+  /** With `--changed`: a stack of its step passes a changed file, or the change names a table that its step writes. */
+  readonly change?: 'touched' | 'likely';
   /** Why a trial here may hit another request, or leaves some out. It can then find a mistake, but never hold. */
   readonly doubt?: string;
 }

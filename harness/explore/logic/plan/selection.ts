@@ -68,13 +68,29 @@ export function refuseImpossible(only: readonly string[], journeys: readonly str
 const leadsTo = ({ name, alias = name }: Names, pattern: string): boolean =>
   [name, alias, withoutPart(name)].some((one) => pattern === one || pattern.startsWith(`${one} + `));
 
+/** A gate's budget is only a limit. */
+export const fillsBudget = ({ budgetMs, changed }: ExploreOptions): boolean =>
+  budgetMs !== undefined && changed === undefined;
+
+/** What is said of it if it isn't made. `undefined`: it is made whatever time that takes. */
+export function whyNotNeeded(trial: PlannedTrial, options: ExploreOptions): LeftOut | undefined {
+  const { isReduced, failures, like, gate } = trial;
+  if (like !== undefined) return { leftOutBy: 'sample', why: 'an earlier test has this step, with the same lines' };
+  if (!isReduced || failures.length > 1)
+    return { leftOutBy: 'reduction', why: `only with ${fillsBudget(options) ? 'a larger ' : ''}--budget` };
+  return gate === undefined || gate === 'touched'
+    ? undefined
+    : { leftOutBy: 'change', why: 'not touched by the change' };
+}
+
 /** A trial that `--only` names in full is made even if it is not reduced. */
 export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {
-  const { isReduced, isOptional, planned, failures } = trial;
+  const { isOptional, planned, gate } = trial;
   const isAskedFor = options.only.some((pattern) => leadsTo(trial, pattern));
-  const isDue = isAskedFor || (isReduced && failures.length === 1);
-  if (!isDue && options.budgetMs === undefined)
-    return { isRequired: false, leftOutBy: 'reduction', why: 'only with --budget' };
+  const spare = isAskedFor ? undefined : whyNotNeeded(trial, options);
+  const isDue = spare === undefined;
+  const mayBeMade = spare?.leftOutBy === 'change' ? gate === 'spare' : fillsBudget(options);
+  if (!isDue && !mayBeMade) return { isRequired: false, ...spare };
   const precaution = precautions.find(({ covers, isHarmless }) => !(isHarmless && isAskedFor) && planned.some(covers));
   const leftOut = precaution === undefined ? leftOutByName(trial, options) : byFlag(`without ${precaution.flag}`);
   return { ...leftOut, isRequired: (isAskedFor || (isDue && !isOptional)) && leftOut === undefined };

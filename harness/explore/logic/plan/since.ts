@@ -3,7 +3,7 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import type { PlannedTrial } from './plan.ts';
 import { type SeenSeam, seamName } from './seams.ts';
 
-export type Earlier = Pick<Exploration, 'journeys' | 'trials'>;
+export type Earlier = Pick<Exploration, 'journeys' | 'trials' | 'change'>;
 
 /**
  * The trials that the earlier exploration didn't make, whose request has another text now, or that had an ending there.

@@ -1,7 +1,8 @@
 /** How far the plan of one lane is, and how long the rest may take. */
+import { maxOf } from '../../../../core/util/extremes.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { gapMax } from '../plan/index.ts';
-import { entriesOf, type Log } from './log.ts';
+import type { Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface Estimate {
@@ -19,13 +20,8 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) =>
 const failureOf = ({ trial }: TrialState): string | undefined => trial.failures[0]?.failure;
 
 export function estimateIn(lane: Log): Estimate {
-  const chosen = new Set(
-    entriesOf(lane, 'planned')[0]?.trials.flatMap(({ trial, isReduced }) =>
-      trial.why === undefined && (trial.isRequired || isReduced) ? trial.name : [],
-    ),
-  );
   const all = trialsIn(lane);
-  const planned = all.filter(({ trial }) => chosen.has(trial.name));
+  const planned = all.filter(({ trial }) => trial.isPlanned);
   const left = planned.filter(({ nextTry }) => nextTry !== undefined);
   const made = planned.filter(({ nextTry, tries }) => nextTry === undefined && tries.length > 0);
   const alike = groupBy(made, failureOf);
@@ -38,7 +34,7 @@ export function estimateIn(lane: Log): Estimate {
   return {
     total: planned.length,
     done: planned.length - left.length,
-    more: all.filter(({ trial, tries }) => tries.length > 0 && !chosen.has(trial.name)).length,
+    more: all.filter(({ trial, tries }) => tries.length > 0 && !trial.isPlanned).length,
     leftMs: sum([...groups.values()].map((members) => sum(members.map(msOf)) * shareMadeOf(members))),
   };
 }
@@ -47,4 +43,14 @@ export function estimateIn(lane: Log): Estimate {
 function shareMadeOf(members: readonly TrialState[]): number {
   const { length } = members;
   return members[0]?.sample?.mayHoldAlike === true ? Math.min(1, (2 + Math.floor(length / gapMax)) / length) : 1;
+}
+
+/**
+ * The work that so many lanes can still do, as the time that one would need. A budget may have room beyond the plan.
+ */
+export function leftMsIn(lane: Log, nowMs: number, budgetMs: number | undefined, lanes: number): number {
+  const left = trialsIn(lane).filter(({ nextTry }) => nextTry !== undefined);
+  const beyondMs = sum(left.flatMap(({ trial, expectedMs = 0 }) => (trial.isPlanned ? [] : expectedMs)));
+  const untilMs = budgetMs ?? maxOf(left.map((one) => one.untilMs ?? Number.POSITIVE_INFINITY));
+  return Math.max(0, Math.min(estimateIn(lane).leftMs + beyondMs, lanes * (untilMs - nowMs)));
 }

@@ -15,7 +15,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import { maxOf, minOf } from '../../../../core/util/extremes.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../plan/index.ts';
-import { endingsIn } from './endings.ts';
+import { changedAfterTheirEnd, endingsIn } from './endings.ts';
 import { lateChangesIn } from './late-changes.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
 import { withLoggedSites } from './logged-sites.ts';
@@ -33,7 +33,9 @@ export function explorationOf(log: Log): Exploration {
   const [settings] = beginnings;
   assert(settings !== undefined, 'a log must begin with its settings');
   const late = lanes.map(lateChangesIn);
-  const endings = joinedEndings(lanes.map((lane, at) => endingsIn(lane, late[at]?.distrusted ?? [])));
+  const endings = joinedEndings(
+    lanes.map((lane, at) => withoutUnchecked(lane, endingsIn(lane, late[at]?.distrusted ?? []))),
+  );
   const isInvalid = endings.some((ending) => verdictOfEnding(ending) === 'invalid');
   const states = lanes.map(trialsIn);
   const joined = entriesOf(log, 'joined').at(-1);
@@ -62,6 +64,7 @@ export function explorationOf(log: Log): Exploration {
     ...(settings.ignored && { ignored: [...new Set(beginnings.flatMap(({ ignored = [] }) => ignored))] }),
     ...(lanes.length > 1 && !settings.shards && { lanes: lanes.length }),
     journeys: withLoggedSites(joinedJourneys(learned.flatMap(({ journeys }) => journeys)), log),
+    ...joinedScope(learned),
     masks: [...new Set(learned.flatMap(({ masks }) => masks))].sort(),
     notCompared: firstOfEach(
       entriesOf(log, 'closed').flatMap(({ notCompared = [] }) => notCompared),
@@ -93,12 +96,35 @@ export const waitingIn = (lane: Log): readonly string[] =>
   trialsIn(lane).flatMap(({ trial, nextTry }) => (nextTry === undefined ? [] : trial.name));
 
 /** Of the pairs, only those are stored that were tried or asked for. */
-function asStored({ trial, nextTry }: TrialState, lane: Log, isInvalid: boolean): readonly Trial[] {
+function asStored({ trial, nextTry, ifUnmade }: TrialState, lane: Log, isInvalid: boolean): readonly Trial[] {
   if (nextTry === undefined) return [trial];
   const { why = 'the exploration ended early', isLast } = entriesOf(lane, 'end of trials').at(-1) ?? {};
   if (trial.failures.length > 1 && !trial.isRequired && trial.endings.length === 0) return [];
   // Once the verdict is invalid, it needs no more trials.
-  return [{ ...trial, why, isRequired: trial.isRequired && !(isLast && isInvalid) }];
+  const isRequired = (trial.isRequired || trial.isOfChange === true) && !(isLast && isInvalid);
+  return [{ ...trial, why, isRequired, ...ifUnmade }];
+}
+
+/** The data of such an ending have changed since, and there was no time to find out whether that was a late repair. */
+function withoutUnchecked(lane: Log, endings: readonly Ending[]): readonly Ending[] {
+  const changed = entriesOf(lane, 'overdue').length === 0 ? [] : changedAfterTheirEnd(lane);
+  return endings.map((ending) => {
+    const { isConfirmed: _, ...unconfirmed } = ending;
+    return changed.some((one) => one.ending.id === ending.id) ? unconfirmed : ending;
+  });
+}
+
+/** A file that the stacks of one shard name is known, though another has not met it. */
+function joinedScope(learned: readonly Entry<'learned'>[]): Pick<Exploration, 'testsLeftOut' | 'change'> {
+  const names = new Set(learned.flatMap(({ journeys }) => journeys.map(({ name }) => name)));
+  const leftOut = learned.flatMap(({ testsLeftOut = [] }) => testsLeftOut).filter(({ name }) => !names.has(name));
+  const changes = learned.flatMap(({ change }) => change ?? []);
+  const named = [...new Set(changes.flatMap((one) => one.named))];
+  const [first] = changes;
+  return {
+    ...(leftOut.length > 0 && { testsLeftOut: firstOfEach(leftOut, ({ name }) => name) }),
+    ...(first && { change: { ...first, named, unnamed: first.unnamed.filter((file) => !named.includes(file)) } }),
+  };
 }
 
 /** A trial that no lane or shard has made keeps the whole from being valid. */
@@ -112,7 +138,8 @@ function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): reado
       same.find((trial) => trial.leftOutBy !== 'shard' && trial.leftOutBy !== 'reduction') ??
       same.find((trial) => trial.leftOutBy === 'shard') ??
       (same[0] as Trial);
-    const isOrphan = leftOutBy === 'shard' && !one.isOptional && leftOutByName(one, chosen) === undefined;
+    const isOrphan =
+      leftOutBy === 'shard' && (!one.isOptional || one.isOfChange) && leftOutByName(one, chosen) === undefined;
     return {
       ...one,
       endings: [...new Set(same.flatMap(({ endings }) => endings))],

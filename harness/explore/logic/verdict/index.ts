@@ -1,7 +1,7 @@
 /** The log of an exploration, and the pure functions that read it: what is due, and what was found. */
 
 export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
-export { type Estimate, estimateIn } from './estimate.ts';
+export { type Estimate, estimateIn, leftMsIn } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
 export {
   type AttemptOfTrial,

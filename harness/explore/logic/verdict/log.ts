@@ -17,6 +17,10 @@ export interface Planned {
   readonly sample?: { readonly group: number; readonly position: number; readonly mayHoldAlike: boolean };
   /** If they do, it is made all the same, in the time that a budget has left. */
   readonly fillsBudget?: true;
+  /** The verdict doesn't need it. So it is stored like this if there was no time for it. */
+  readonly ifUnmade?: Pick<Trial, 'why' | 'leftOutBy'>;
+  /** Without a budget, it is not begun after this time. */
+  readonly untilMs?: number;
   /** Of a schedule, as a sentence begins with it. */
   readonly race?: string;
   /** Why its failure may hit another request than the planned one. */
@@ -46,7 +50,7 @@ interface Kinds {
     /** The trials that have held in the run which this one resumes. */
     readonly held: readonly Trial[];
   };
-  learned: Pick<Exploration, 'journeys' | 'masks'>;
+  learned: Pick<Exploration, 'journeys' | 'masks' | 'testsLeftOut' | 'change'>;
   /** In the order in which they are made. Pairs come later, as first failures open them. */
   planned: { readonly trials: readonly Planned[] };
   /** Every attempt leaves this, also one that holds, misses its seam or has no fault. */
@@ -138,6 +142,8 @@ interface Kinds {
   };
   /** `causes`: the trials that may have led to it, and that `--resume` must make again. */
   doubt: { readonly text: string; readonly causes?: readonly string[] | 'any trial' };
+  /** The budget and its grace were over, so whatever was under way has been ended. */
+  overdue: Record<never, never>;
   notice: { readonly text: string };
   question: Question;
   /** The system has been stopped. */

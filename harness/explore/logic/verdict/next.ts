@@ -3,6 +3,7 @@
  * checks of what they may have missed. `live/trials/explorer.ts` does what this says, and appends what it saw.
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import { type Times, timeIn } from './budget.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
 import {
@@ -18,9 +19,8 @@ import {
 } from './log.ts';
 import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
-export interface Policy {
+export interface Policy extends Times {
   readonly failFast: boolean;
-  readonly budgetMs?: number | undefined;
   /** Another lane has confirmed a finding. */
   readonly isInvalidElsewhere: boolean;
   /** Such an ending doesn't fail the run, so it ends nothing early. */
@@ -56,7 +56,7 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
     if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
     // So a user who stops the run early has confirmed findings.
-    return toConfirm(lane, trials, endings) ?? amongTrials(lane, trials, policy.budgetMs);
+    return toConfirm(lane, trials, endings) ?? amongTrials(lane, trials, policy);
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
@@ -85,19 +85,18 @@ export function isCutShort(lane: Log): boolean {
 const hasTried = (lane: Log): boolean =>
   lane.some((entry) => entry.is === 'tried' || (entry.is === 'untried' && entry.as.status === 'not reached'));
 
-function amongTrials(lane: Log, trials: readonly TrialState[], budgetMs = Number.POSITIVE_INFINITY): Due {
+function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Due {
+  const { budgetMs } = times;
   const [spoilt] = entriesOf(lane, 'spoilt');
   if (spoilt !== undefined) return { is: 'end of trials', why: spoilt.why, isLast: true };
-  const nowMs = lane.at(-1)?.atMs ?? 0;
-  // What the verdict doesn't need must not use up the budget of what it does.
-  const optionalMs = trials.reduce((sum, { trial }) => sum + (trial.isOptional ? (trial.ms ?? 0) : 0), 0);
-  const isInBudget = ({ trial, isReduced }: TrialState): boolean =>
-    nowMs - (isReduced && !trial.isOptional ? optionalMs : 0) <= budgetMs;
-  const chosen = trials.filter(isInBudget);
-  const spare = trials.find(({ spareTry }) => spareTry !== undefined && nowMs <= budgetMs);
+  const chosen = trials.filter(timeIn(lane, trials, times));
+  const spare = chosen.find(({ spareTry }) => spareTry !== undefined);
   const isLeft = trials.some(({ nextTry }) => nextTry !== undefined);
+  // What the verdict doesn't need must not use up the budget of what it does.
+  const isPressed = budgetMs !== undefined && (lane.at(-1)?.atMs ?? 0) > budgetMs / 2;
   // A budget only adds to what is made without one, and that comes first.
   return (
+    firstTry(chosen.filter(({ trial }) => isPressed && (trial.isRequired || trial.isOfChange))) ??
     firstTry(chosen.filter(({ isReduced, trial }) => isReduced && trial.failures.length === 1)) ??
     (spare && tryOf({ ...spare, nextTry: spare.spareTry }, [spare])) ??
     firstTry(chosen) ?? { is: 'end of trials', ...(isLeft && { why: 'the budget was used up' }) }

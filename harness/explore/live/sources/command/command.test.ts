@@ -115,8 +115,8 @@ describe('the tests of a suite', () => {
 
     it('are one journey if there are too many', async () =>
       expect(
-        await commandsIn(argv, { only: [] }, listing(...Array.from({ length: 201 }, (_, at) => `t${at}`))),
-      ).toEqual([{ name: 'test_pay', argv, notice: expect.stringContaining('there are 201') }]));
+        await commandsIn(argv, { only: [] }, listing(...Array.from({ length: 1001 }, (_, at) => `t${at}`))),
+      ).toEqual([{ name: 'test_pay', argv, notice: expect.stringContaining('there are 1001') }]));
 
     it.each([
       [['test_pay'], [{ name: 'test_pay', argv }]],

@@ -10,7 +10,7 @@ import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { workloadOf } from '../../../../load/index.ts';
 import { openStage, type Run, runFiles, type Stage, setUp } from '../../../../run/index.ts';
-import { nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
+import { type ExploreOptions, nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
 import { execute } from '../execute.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
@@ -20,7 +20,7 @@ import { Gate } from './gate.ts';
 import { Pace } from './pace.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
-import { type Fitting, fittingFor, setUpSuite } from './suites/in-run.ts';
+import { type Fitting, fittingFor, setUpSuite, withOwnFiles } from './suites/in-run.ts';
 import type { Command } from './suites/index.ts';
 import { withTimeOuts } from './suites/playwright-wrapper.ts';
 import { type Known, type KnownPart, learnParts, passed, toldIn } from './told.ts';
@@ -29,6 +29,7 @@ import { Watch } from './watch.ts';
 export { kindOfForm } from './forms.ts';
 export { stepOfCopy, toldBy } from './steps.ts';
 export { commandsIn } from './suites/index.ts';
+export { whatNames } from './suites/whole.ts';
 
 /** Test runners give a hook 2 s or more. */
 const hookLeastMs = 1500;
@@ -36,7 +37,11 @@ const hookLeastMs = 1500;
 const timeOut = /timed out|timeout of \d+ ?ms|timeout \d+ms exceeded|Failed: Timeout|TimeoutError|ReadTimeout/i;
 
 /** `readBack`: the paths of further reads. */
-export function commandSource(commands: readonly Command[], readBack: readonly string[]): JourneySource {
+export function commandSource(
+  commands: readonly Command[],
+  readBack: readonly string[],
+  lane?: ExploreOptions['lane'],
+): JourneySource {
   const known = new Map(commands.map((one): [string, Known] => [one.name, { ...one, parts: new Map() }]));
   const name = commands.length > 1 ? 'suite' : (commands[0]?.name ?? '');
   const ofSuite = commands[0]?.setUp;
@@ -52,7 +57,7 @@ export function commandSource(commands: readonly Command[], readBack: readonly s
     ],
     async open(run, deployment) {
       await setUp(run, deployment);
-      const usual = fittingFor(run, commands[0]?.argv ?? [], deployment);
+      const usual = await withOwnFiles(run, fittingFor(run, commands[0]?.argv ?? [], deployment), lane);
       const fitting = { ...usual, variables: { ...usual.variables, ...(await deployment.standIns.openToCommands()) } };
       await setUpSuite(run, fitting, ofSuite);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));

@@ -1,9 +1,12 @@
 /** Fits a test command that was written for the team's own servers to those of the run. */
 import path from 'node:path';
 import { InfrastructureError } from '../../../../../../core/util/infrastructure-error.ts';
+import { messageOf } from '../../../../../../core/util/message-of.ts';
 import { runIdVariable } from '../../../../../../drivers/index.ts';
+import { isInside } from '../../../../../../drivers/networks/enter.ts';
 import { compileMs, type Deployment, type Run, runFiles } from '../../../../../run/index.ts';
 import { findPlaywrightConfig, namesWebServer } from '../../../../../targets/index.ts';
+import type { ExploreOptions } from '../../../../logic/index.ts';
 import { execute } from '../../execute.ts';
 import { withoutWebServers, withTimeOuts } from './playwright-wrapper.ts';
 import { pytest, withPytestPlugin } from './pytest.ts';
@@ -39,6 +42,26 @@ function fittingToNodes({ target, driver, config, directory, runId }: Run, argv:
   if (file === undefined || !namesWebServer(file)) return { enter: [] };
   const ports = [...hosts.values()].flatMap(({ published }) => published.map(({ port }) => port));
   return { enter: [], variables: { ...mark, ...withoutWebServers(folder, ports) } };
+}
+
+/** For a further lane. One that the user has asked for does without, where there can be no such view. */
+export async function withOwnFiles(run: Run, fitting: Fitting, lane: ExploreOptions['lane']): Promise<Fitting> {
+  if (lane === undefined || !isInside(process.env)) return fitting;
+  const { openOwnFiles } = await import('../../../../../../drivers/view/own-files.ts');
+  const shared = fitting.enter.length > 0 ? (run.target.project?.application?.folders ?? []) : [];
+  try {
+    const files = await openOwnFiles({
+      runId: run.runId,
+      runDirectory: run.directory,
+      enterView: fitting.enter,
+      shared,
+    });
+    run.atEnd(files.close);
+    return { ...fitting, enter: files.enter };
+  } catch (error) {
+    if (!lane.isSpare) return fitting;
+    throw new InfrastructureError('deploy', `its command can't have files of its own: ${messageOf(error)}`);
+  }
 }
 
 export interface Listing {

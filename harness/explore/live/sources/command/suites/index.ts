@@ -26,8 +26,8 @@ export interface Command extends Program, Pick<JourneySource, 'suite'> {
 }
 
 const placeholder = '{test}';
-/** Each is learned by seven runs or more. */
-const testsMax = 200;
+/** Each runs once before the first trial. */
+const testsMax = 1000;
 const nameLengthMax = 60;
 
 export async function commandsIn(

@@ -1,0 +1,17 @@
+CREATE TABLE wallets (owner text PRIMARY KEY, balance int NOT NULL DEFAULT 0, reserved int NOT NULL DEFAULT 0);
+CREATE TABLE accounts (key text UNIQUE, owner text NOT NULL, name text NOT NULL, plan text, city text, points int NOT NULL DEFAULT 0);
+CREATE TABLE top_ups (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE payouts (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE orders (key text UNIQUE, owner text NOT NULL, item text NOT NULL, amount int NOT NULL);
+CREATE TABLE refunds (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE tips (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE vouchers (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE subscriptions (key text UNIQUE, owner text NOT NULL, plan text NOT NULL);
+CREATE TABLE reviews (key text UNIQUE, owner text NOT NULL, stars int NOT NULL);
+CREATE TABLE referrals (key text UNIQUE, owner text NOT NULL, friend text NOT NULL);
+CREATE TABLE addresses (key text UNIQUE, owner text NOT NULL, city text NOT NULL);
+CREATE TABLE listings (key text UNIQUE, owner text NOT NULL, item text NOT NULL);
+CREATE TABLE bids (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE donations (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE disputes (key text UNIQUE, owner text NOT NULL, amount int NOT NULL);
+CREATE TABLE rewards (key text UNIQUE, owner text NOT NULL, item text NOT NULL);

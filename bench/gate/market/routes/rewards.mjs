@@ -1,0 +1,12 @@
+import { transaction } from '../db.mjs';
+
+export const routes = {
+  async 'POST /rewards'({ user, key, item }) {
+    await transaction(async (db) => {
+      const insert = 'INSERT INTO rewards (key, owner, item) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING';
+      const { rowCount } = await db.query(insert, [key, user, item]);
+      if (rowCount === 0) return;
+      await db.query('UPDATE accounts SET points = points - 5 WHERE owner = $1', [user]);
+    });
+  },
+};

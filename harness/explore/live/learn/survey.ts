@@ -1,0 +1,72 @@
+/** The first run of each journey. If only some are to be learned, it also shows which lines each of them passes. */
+import { counted } from '../../../../core/util/counted.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { clients } from '../../../../nemesis/index.ts';
+import type { SeenSeam } from '../../logic/index.ts';
+import { isUnrepeatable } from '../system/index.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runClean, withEach } from './clean-run.ts';
+
+export interface Surveyed {
+  readonly name: string;
+  readonly warmUp: CleanRun;
+  /** With their lines, as far as those are known. */
+  readonly seams: readonly SeenSeam[];
+}
+
+/** So many show whether the system goes on after it has become quiet. If not, the others aren't waited for as long. */
+const awaitedLeast = 3;
+
+/** Learning gets half of the time that is left until `untilMs`. Returns whether that has passed. */
+export function halfOf({ instance }: LearningContext, untilMs = Number.POSITIVE_INFINITY): () => boolean {
+  const nowMs = (): number => msOf(instance.system.clock.now());
+  const limitMs = (nowMs() + untilMs) / 2;
+  return () => nowMs() > limitMs;
+}
+
+export const doubtOnUnlearned = (names: readonly string[]): string =>
+  `the budget had no time to learn ${counted`${names.length} journey[s]`}: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ', …' : ''}`;
+
+export async function survey(
+  context: LearningContext,
+  names: readonly string[],
+  doubts: string[],
+): Promise<readonly Surveyed[]> {
+  const { instance, scope } = context;
+  const lines = names.length > 1 && (scope?.isSuite || scope?.change) ? instance.system.lines : undefined;
+  const isLate = halfOf(context, scope?.budgetMs);
+  const unseen: string[] = [];
+  const runs: CleanRun[] = [];
+
+  async function surveyOne(name: string): Promise<readonly Surveyed[]> {
+    if (runs.length > 0 && isLate()) {
+      unseen.push(name);
+      return [];
+    }
+    const isHurried = scope?.isSuite === true && runs.length >= awaitedLeast && !runs.some(hasLateWork);
+    const run = (): Promise<CleanRun> => runClean(context, name, 'cold', undefined, { isHurried });
+    // The hooks would make a compiler many times slower.
+    const compiles = instance.system.mayCompile && (runs.length === 0 || instance.compilation.patienceMs > 0);
+    const unwatched = lines === undefined || compiles ? await run() : undefined;
+    const watched = await lines?.watch(instance, name, run).catch(async (error: unknown) => {
+      // They may also have made a caller give up.
+      if (!isUnrepeatable(error) || !(unwatched || lines.hasNoted) || !(await forgetLastRun(context))) throw error;
+      return undefined;
+    });
+    const warmUp = unwatched ?? watched ?? (await run());
+    runs.push(warmUp);
+    return [{ name, warmUp, seams: (watched ?? warmUp).seams }];
+  }
+
+  const first = (await withEach(context, names, doubts, surveyOne)).flat();
+  const parts = first.flatMap(({ warmUp }) => warmUp.visit.laterParts ?? []);
+  const all = [...first, ...(await withEach(context, parts, doubts, surveyOne)).flat()];
+  if (unseen.length > 0) doubts.push(doubtOnUnlearned(unseen));
+  const located = (await lines?.locate(all)) ?? all;
+  // A first run may send other requests under the same names.
+  lines?.forget();
+  return located;
+}
+
+/** Its own, or that of the journey before it. */
+const hasLateWork = ({ wentOn, seams: [first] }: CleanRun): boolean =>
+  wentOn || (first !== undefined && first.from !== clients);

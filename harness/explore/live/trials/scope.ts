@@ -1,0 +1,54 @@
+/** What the flags mean for learning, and what its first runs mean for further lanes. */
+import { maxOf } from '../../../../core/util/extremes.ts';
+import { isNamed, trialsAt, withoutPart } from '../../logic/index.ts';
+import type { AttemptContext } from '../attempt/index.ts';
+import type { Scope } from '../learn/index.ts';
+import type { RunningSystem } from '../system/index.ts';
+import { expectedMsOf, type Pace } from './expected-time.ts';
+import type { Lane } from './lane.ts';
+import { limitsOf } from './limits.ts';
+
+/** After its last request, a run waits for quiet and reads the stores. */
+const settlingMs = 500;
+
+export function scopeOf({ options, planner }: Lane, { source, instance }: AttemptContext, pace: Pace): Scope {
+  const { only, skip, shard, change, earlier, others } = options;
+  const speaksOf = (journey: string) => (pattern: string) =>
+    isNamed({ name: `${journey}: ` }, pattern) || pattern.includes(`${withoutPart(journey)}:`);
+  // Shards that share trials must all have learned the same tests.
+  const sharesTrials = shard !== undefined && !source.isOfShard;
+  return {
+    ...limitsOf(options),
+    isSuite: source.areTests === true,
+    preferred: source.ruled,
+    isAskedFor: (journey) => only.some(speaksOf(journey)),
+    isSkipped: (journey) => skip.some(speaksOf(journey)),
+    learnsAll: sharesTrials,
+    mayBeEmpty: source.isOfShard,
+    change,
+    earlier,
+    onSurveyed(journeys) {
+      const times = journeys.flatMap(({ name, seams }) => {
+        const runMs = maxOf([0, ...seams.map(({ atMs }) => atMs)]) + settlingMs;
+        return trialsAt(name, seams, instance.nodesOf).flatMap((trial) =>
+          trial.isReduced && planner.isLeftIn(trial)
+            ? [[trial.name.slice(name.length), expectedMsOf(trial, { runMs, repeatable: [] }, pace)] as const]
+            : [],
+        );
+      });
+      const leftMs = [...new Map(times).values()].reduce((sum, ms) => sum + ms, 0);
+      others?.offer({
+        isGuess: true,
+        leftMs: () => Math.min(leftMs, options.budgetMs ?? leftMs),
+        runsMs: 0,
+        obstacle: obstacleToLanes(instance.system),
+      });
+    },
+  };
+}
+
+export function obstacleToLanes({ state }: RunningSystem): string | undefined {
+  if (state.sqlite?.isShared()) return 'all copies would write to one file of SQLite';
+  const [foreign] = state.foreign.keys();
+  return foreign && `${foreign} may not be the run's own, and all copies would write to it`;
+}

@@ -1,0 +1,55 @@
+/**
+ * Which trials a budget still has time for. The checks after the trials must fit in as well, apart from their wait for
+ * one horizon. A second horizon is for what takes longer than expected; then `live/command.ts` ends the run.
+ */
+import { maxOf, minOf } from '../../../../core/util/extremes.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
+import { mayBeRepaired, standingIn } from './endings.ts';
+import { cutTimersIn } from './late-changes.ts';
+import { horizonMsIn, type Log } from './log.ts';
+import type { TrialState } from './trials.ts';
+
+export interface Times {
+  readonly budgetMs?: number | undefined;
+  /** So long after the last loss, the stores are read once more. */
+  readonly lastLookMs?: number;
+}
+
+/** A trial that the verdict doesn't need must not cost it the checks which it does need. */
+const marginOfSpare = 2;
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+const failureOf = ({ trial }: TrialState): string | undefined => trial.failures[0]?.failure;
+
+export function timeIn(
+  lane: Log,
+  trials: readonly TrialState[],
+  { budgetMs, lastLookMs = 0 }: Times,
+): (state: TrialState) => boolean {
+  const nowMs = lane.at(-1)?.atMs ?? 0;
+  if (budgetMs === undefined) return ({ untilMs = nowMs }) => nowMs <= untilMs;
+  const closingMs = closingMsOf(lane, trials, lastLookMs);
+  const longestMs = new Map(
+    [...groupBy(trials, failureOf)].map(([failure, same]) => [failure, maxOf(same.map(({ trial }) => trial.ms ?? 0))]),
+  );
+  const horizonMs = horizonMsIn(lane);
+  return (state) => {
+    const neededMs = closingMs + Math.max(state.expectedMs ?? 0, longestMs.get(failureOf(state)) ?? 0);
+    const { isRequired, isOfChange } = state.trial;
+    return (
+      nowMs + (isRequired || isOfChange ? Math.max(0, neededMs - horizonMs) : marginOfSpare * neededMs) <= budgetMs
+    );
+  };
+}
+
+/** The trials whose timers were cut are made again, each journey runs once more, and a loss gets a last look. */
+function closingMsOf(lane: Log, trials: readonly TrialState[], lastLookMs: number): number {
+  const cut = new Set(cutTimersIn(lane).map(({ trial }) => trial));
+  const timed = trials.filter(({ expectedMs }) => expectedMs !== undefined);
+  const journeys = [...groupBy(timed, ({ trial }) => trial.journey).values()];
+  return sum([
+    ...trials.flatMap(({ trial }) => (cut.has(trial.name) ? (trial.ms ?? 0) : [])),
+    ...journeys.map((same) => minOf(same.map(({ expectedMs = 0 }) => expectedMs))),
+    standingIn(lane).some(mayBeRepaired) ? Math.max(0, lastLookMs - horizonMsIn(lane)) : 0,
+  ]);
+}

@@ -1,0 +1,31 @@
+/** A gate and a budget, on two tests of the marketplace. `explore-gate.deep.test.ts` has the planted bugs. */
+import { rmSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { command, makeProject } from '../bench/gate/project.ts';
+import { hasPythonModule } from './test-support/needs.ts';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { runHarness } from './test-support/whole-run.ts';
+
+function explore(flags: string) {
+  const folder = makeProject('harmless');
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return runHarness(
+    folder,
+    `explore --horizon 500ms ${flags} -- ${command.join(' ')} test_market.py::test[tips-0] test_market.py::test[bids-0]`,
+  );
+}
+
+describe.runIf(hasOwnNetworksAnd('psql') && hasPythonModule('pytest'))('a pull request', () => {
+  it('passes once the step that it touches has held', async () => {
+    const { code, stdout } = await explore('--changed main --only lost-re');
+    const text = stdout.replace(/\s+/g, ' ');
+    expect([code, text]).toEqual([0, expect.stringMatching(/VALID for the change.*in routes\/tips.mjs; the rest/)]);
+    expect(text).toContain("left out, since the change doesn't touch them: test-bids-0");
+  });
+
+  it('is ended by its budget before the first trial, and --allow-unknown warns of that', async () => {
+    const { code, stdout, stderr } = await explore('--changed main --budget 1s --allow-unknown');
+    expect([code, stdout]).toEqual([0, expect.stringContaining('No trial was made: the budget was used up')]);
+    expect(stderr).toContain('warning: no trial was made');
+  });
+});
