@@ -12,6 +12,8 @@ import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 
 const lanesMax = 32;
+/** For the command that this one runs again in namespaces, so that a budget counts from here. */
+const beganVariable = 'SEAMPROOF_BEGAN_AT';
 
 export const exploreCommand: Command = {
   name: 'explore',
@@ -34,6 +36,9 @@ export const exploreCommand: Command = {
     const { io, registry } = context;
     if (args['recheck'] === undefined && ofStoredRun.some((flag) => args[flag] === true))
       return judgeAgain(args, context);
+    const beganAt = Number(context.environment[beganVariable] ?? Date.now());
+    const runAgain: typeof context.runAgain = (how) =>
+      context.runAgain({ ...how, environment: { ...how.environment, [beganVariable]: String(beganAt) } });
     const lanes = args['lanes'] === undefined ? undefined : Number(args['lanes']);
     if (lanes !== undefined && (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax))
       throw new UsageError({
@@ -45,8 +50,10 @@ export const exploreCommand: Command = {
     await printPlan(settings.config, context);
     const others = lanesFor(settings, lanes, context);
     const elsewhere =
-      (await runInOwnNetworks([settings.config], context)) ??
-      (settings.options.lane === undefined ? await runWithOwnLoopback(settings.config, context) : undefined);
+      (await runInOwnNetworks([settings.config], { ...context, runAgain })) ??
+      (settings.options.lane === undefined
+        ? await runWithOwnLoopback(settings.config, { ...context, runAgain })
+        : undefined);
     if (elsewhere !== undefined) return elsewhere;
     // A lane ends with the command that started it, which holds its input open. A second signal would cut
     // its clean-up short.
@@ -55,6 +62,6 @@ export const exploreCommand: Command = {
         .once('end', () => io.signal.aborted || process.kill(process.pid, 'SIGTERM'))
         .resume()
         .unref();
-    return exitCodeAfter((await runExploration(settings, registry, io, others)).exitCode, io.signal);
+    return exitCodeAfter((await runExploration(settings, registry, io, others, beganAt)).exitCode, io.signal);
   },
 };

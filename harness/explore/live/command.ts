@@ -60,10 +60,11 @@ export async function runExploration(
   registry: Registry,
   io: RunIo,
   others?: OtherLanes,
+  startedAt = Date.now(),
 ): Promise<RunResult> {
   const { options } = settings;
   const { acceptFile, changed } = options;
-  const beganAt = options.lane?.beganAt ?? Date.now();
+  const beganAt = options.lane?.beganAt ?? startedAt;
   const change = changed === undefined ? undefined : await changeSince(changed, settings.config.runsDirectory);
   const { prepared, source } = await prepareSource(settings, registry);
   const { secrets } = prepared;
