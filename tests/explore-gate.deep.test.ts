@@ -32,8 +32,9 @@ describe.runIf(hasOwnNetworksAnd('psql') && hasPythonModule('pytest'))('the mark
 
   it('has each test in one shard, and their merge finds the bug', async () => {
     const run = projectWith('a catch block');
-    const only = '--only lost-request*refunds --lanes 1';
-    const shards = [await run(explore(`${only} --shard 1/2`)), await run(explore(`${only} --shard 2/2`))];
+    const flags =
+      '--skip race --skip kill --skip deploy --skip leak --skip lost-response --skip restart --skip deadlock';
+    const shards = [await run(explore(`${flags} --shard 1/2`)), await run(explore(`${flags} --shard 2/2`))];
     const tests = shards.flatMap(({ learned, leftOut }) => [...learned, ...leftOut]);
     expect([tests.length, new Set(tests).size]).toEqual([20, 20]);
     expect((await run(`report ${shards.map((one) => one.run).join(' ')}`)).code).toBe(1);

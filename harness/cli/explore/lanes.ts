@@ -129,14 +129,15 @@ class Lanes implements OtherLanes {
         checked = work;
         this.#obstacle = work.obstacle ?? (await this.#changes?.()) ?? this.#obstacleOfContainers();
       }
-      if (this.#obstacle !== undefined) return this.#stop(this.#idle());
+      // One that has made a trial by now ends with a doubt.
+      if (this.#obstacle !== undefined) return this.#stop(this.#lanes);
       if (this.#wanted !== undefined) return this.#growTo(signal.aborted ? 1 : this.#wanted);
       const isStarting = this.#lanes.some(({ folder }) => stateOfLane(folder) === undefined);
       this.#room.watch();
       await sleep(work.isGuess || isStarting ? watchMs.learning : watchMs.trials, undefined, { signal }).catch(() => 0);
       // One that has given up shows that the machine is full, or that copies don't agree.
-      if (signal.aborted || this.#lanes.some((lane) => lane.process.isClosed)) return;
-      if (work !== this.#work || (isStarting && !work.isGuess)) continue;
+      const isFull = this.#lanes.some((lane) => lane.process.isClosed);
+      if (signal.aborted || isFull || work !== this.#work || (isStarting && !work.isGuess)) continue;
       const { lanes, why } = lanesThatFit({
         ...this.#room.loadOf(work.runsMs),
         lanes: this.count,

@@ -85,6 +85,12 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
         happened: `${directory} is only one lane of an exploration`,
         advice: `harness explore --resume ${path.dirname(options.claims)}`,
       });
+    if (options.changed !== undefined && options.lane === undefined)
+      throw new UsageError({
+        code: 'conflicting-settings',
+        happened: "a run with --changed can't be resumed, since its trials may be of older code",
+        advice: 'run it again, with a larger --budget if that was used up',
+      });
     const done = whyOutdated(explorationOf(log), readRulings(options.acceptFile)).length > 0 ? [] : heldIn(log);
     const { quiet, verbose, json, reporters } = given;
     const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};

@@ -100,6 +100,17 @@ describe('a gate', () => {
     expect((await exploreSimulated(broken, { only, ...given })).verdict).toBe('invalid');
   });
 
+  it('keeps the stacks of the first runs if the traced ones have none', async () => {
+    // The survey locates both tests, and then only the first is learned.
+    let isSurveyed = false;
+    const fileOf = (seam: SeenSeam, test: string) => {
+      isSurveyed ||= test === 't1';
+      return isSurveyed && test === 't0' ? undefined : usualFile(seam);
+    };
+    const { change } = await exploreSimulated(shop, { only, ...gate('orders.js', '', fileOf), source: suiteOf(2) });
+    expect(change).toMatchObject({ named: ['orders.js'], unnamed: [] });
+  });
+
   it('tries a request that an earlier exploration lacks', async () => {
     const earlier = await exploreSimulated(shop, { only });
     const now = { ...broken, lookups: ['prices'] };

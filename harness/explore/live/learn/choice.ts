@@ -3,6 +3,7 @@
  * change touches. See docs/reference/speed.md.
  */
 import type { Exploration, LeftOutTest } from '../../../../core/evidence/exploration.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { isRead } from '../../../load/index.ts';
 import {
@@ -10,6 +11,7 @@ import {
   kindOfStep,
   requestOf,
   type SeenSeam,
+  seamFinder,
   stepsIn,
   traitsOf,
   withPlaces,
@@ -100,8 +102,15 @@ export class Choice {
   }
 
   /** Gives the seams of the learned journeys what the plan needs to do less. */
-  narrowed<Journey extends Pick<Surveyed, 'seams'>>(journeys: readonly Journey[]): readonly Journey[] {
-    const marked = this.#marked(journeys);
+  narrowed<Journey extends Pick<Surveyed, 'name' | 'seams'>>(journeys: readonly Journey[]): readonly Journey[] {
+    // A traced run may have done without the hooks.
+    const surveyed = seamFinder(this.#all);
+    const withStacks = ({ name, seams }: Journey): readonly SeenSeam[] =>
+      seams.map((seam) => {
+        const { files, sites } = seam.files === undefined ? (surveyed(name, seam) ?? seam) : seam;
+        return { ...seam, ...defined({ files, sites }) };
+      });
+    const marked = this.#marked(journeys.map((one) => ({ ...one, seams: withStacks(one) })));
     return this.#context.scope?.isSuite ? marked.map((one) => ({ ...one, seams: withPlaces(one.seams) })) : marked;
   }
 

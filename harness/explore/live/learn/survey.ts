@@ -24,7 +24,7 @@ export function halfOf({ instance }: LearningContext, untilMs = Number.POSITIVE_
 }
 
 export const doubtOnUnlearned = (names: readonly string[]): string =>
-  `the budget had no time to learn ${counted`${names.length} journey[s]`}: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ', …' : ''}`;
+  `the budget had no time to learn ${counted`${names.length} journey[s]`}: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ', …' : ''}; raise --budget, or use --shard`;
 
 export async function survey(
   context: LearningContext,

@@ -37,7 +37,7 @@ export function lessonStoreOf(
   }
   function ofEarlierRun(): Recalled | undefined {
     const repeatsTrials = options.only.length > 0 && options.only.every(isWholeName);
-    // What a change touches is learned with the rest, and the change may have grown.
+    // Lessons have the marks of the change that they were learned for.
     if ((!repeatsTrials && done.length === 0) || options.changed !== undefined) return undefined;
     const runs = path.dirname(directory);
     const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));

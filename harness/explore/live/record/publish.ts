@@ -31,7 +31,8 @@ export async function publish(
   leftovers: readonly string[] = [],
 ): Promise<RunResult> {
   writeFileSync(path.join(run.directory, runFiles.history), '');
-  const isIdle = !exploration.trials.some(({ status }) => status === 'made') && exploration.shards === undefined;
+  const { trials, shards } = exploration;
+  const isIdle = !trials.some(({ status }) => status === 'made') && shards?.made.length === shards?.of;
   if (isIdle && run.config.allowUnknown)
     io.stderr(
       'warning: no trial was made, so nothing was checked; the exit code is 0 only because of --allow-unknown\n',

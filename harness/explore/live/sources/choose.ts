@@ -22,7 +22,7 @@ export async function prepareSource(
   const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
   const prepared = await prepare({ ...config, workload: workload.name }, registry);
   const chosen = chosenFrom(whole.journeys, options);
-  const own = whole.areTests ? testsOfShard(chosen, options) : undefined;
+  const own = whole.areTests ? testsOfShard(chosen, whole.ruled ?? [], options) : undefined;
   const source = { ...whole, journeys: own ?? chosen, isOfShard: own !== undefined };
   return {
     source,
@@ -83,12 +83,20 @@ async function sourceOfCommand(
 /** With fewer, the shards would be too unequal, so they share the trials and not the tests. */
 const testsOfShardLeast = 2;
 
-/** By a digest of its name, so that no test is lost if the shards list them in different orders. */
-function testsOfShard(tests: readonly string[], { shard }: ExploreOptions): readonly string[] | undefined {
-  if (shard === undefined) return undefined;
+/**
+ * By a digest of its name, so that no test is lost if the shards list them in different orders. Each shard has the
+ * `ruled` ones too, or a known finding would come under another name there.
+ */
+function testsOfShard(
+  tests: readonly string[],
+  ruled: readonly string[],
+  { shard, only }: ExploreOptions,
+): readonly string[] | undefined {
+  // A shard whose tests lack what `--only` names couldn't tell that from a mistake in the flag.
+  if (shard === undefined || only.length > 0) return undefined;
   const shares = groupBy(tests, (name) => 1 + (Number.parseInt(digestOf(name), 16) % shard.of));
   const isEven = shares.size === shard.of && [...shares.values()].every(({ length }) => length >= testsOfShardLeast);
-  return isEven ? shares.get(shard.index) : undefined;
+  return isEven ? tests.filter((name) => ruled.includes(name) || shares.get(shard.index)?.includes(name)) : undefined;
 }
 
 /** If every `--only` begins with a journey, the others need not even be learned. */

@@ -61,9 +61,14 @@ export function gating(trials: readonly PlannedTrial[], find: SeamFinder, hasGap
   const marked = trials.map((trial) => {
     const changes = seamsOf(trial, find).map((seam) => (seam === undefined ? 'touched' : seam.change));
     const isOfOwnRace = trial.schedule !== undefined && trial.schedule.race.repeated === undefined;
-    return { trial, order: isOfOwnRace || changes.includes('touched') ? 0 : changes.includes('likely') ? 1 : 2 };
+    return {
+      trial,
+      isOfOwnRace,
+      order: isOfOwnRace || changes.includes('touched') ? 0 : changes.includes('likely') ? 1 : 2,
+    };
   });
-  const isFilled = hasGap || !marked.some(({ trial, order }) => order === 0 && trial.isReduced);
+  const isFilled =
+    hasGap || !marked.some(({ trial, order, isOfOwnRace }) => order === 0 && trial.isReduced && !isOfOwnRace);
   return marked
     .toSorted((a, b) => a.order - b.order)
     .map(({ trial, order }) => ({ ...trial, gate: order === 0 ? 'touched' : isFilled ? 'spare' : 'outside' }));

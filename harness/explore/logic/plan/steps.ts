@@ -36,12 +36,15 @@ export const requestOf = ({ from, to, name, view }: SeenSeam): string => `${from
 const callSiteOf = (seam: SeenSeam): string =>
   [requestOf(seam), ...(seam.sites ?? []).map(({ file, line }) => `${file}:${line}`)].join(' ');
 
+/** A path may have the name of a product in it, and lines tell its handler. But one handler may serve several verbs. */
+const routeOf = (name: string): string =>
+  isRead(name) ? (name.split(' ')[0] ?? name) : name.replace(/(?<=\/[^/]+)\/[^/]+(?=\/)/g, '/*');
+
 /** The same for steps that send the same requests from the same lines, each once or several times. */
 export function kindOfStep([head, ...others]: readonly SeenSeam[]): string {
   const { from, to, name, record, view } = head as SeenSeam;
-  // A path may have the name of a product in it. The lines tell its handler.
-  const isLocated = others.length > 0 && others.every(({ sites }) => sites !== undefined);
-  const asked = from !== clients ? callSiteOf(head as SeenSeam) : `${to} ${isLocated ? name.split(' ')[0] : name}`;
+  const isLocated = others.length > 0 && others.every(({ sites }) => sites?.some(({ isLibrary }) => !isLibrary));
+  const asked = from !== clients ? callSiteOf(head as SeenSeam) : `${to} ${isLocated ? routeOf(name) : name}`;
   const sent = [...groupBy(others, callSiteOf)].map(([site, { length }]) => `${site} ${length > 1}`).sort();
   const isKeyed = view?.idempotencyKey !== undefined;
   return digestOf(JSON.stringify([asked, record?.status, isKeyed, head?.change === 'touched', sent]));
