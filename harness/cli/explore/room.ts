@@ -38,7 +38,7 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
     load;
   const idleCores = Math.max(0, cores - busyCores);
   // The lanes that wait for the baseline show no load yet.
-  const whileLearning = Math.min(lanes + idleCores / coresOfStart, 2 * cores, (1.5 * cores) / load.busyCoresOfOne + 1);
+  const whileLearning = Math.min(lanes + idleCores / coresOfStart, 2 * cores, (1.5 * cores) / load.busyCoresOfOne);
   const duringTrials = idleCores < idleShareLeast * cores ? lanes : Math.ceil((lanes * cores) / busyCores);
   const limits: readonly (readonly [number, string])[] = [
     [leftMs < workLeastMs ? 1 : leftMs / startMs, 'the trials are over before another would have started'],

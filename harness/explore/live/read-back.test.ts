@@ -6,6 +6,7 @@ import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { HttpRequest } from '../../load/journeys/messages.ts';
 import { readRulings } from '../logic/oracle/judge.ts';
 import { rejudge } from '../logic/verdict/rejudge.ts';
+import type { Lessons } from './learn/index.ts';
 import type { Reads } from './sources/index.ts';
 import type { RunningSystem } from './system/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
@@ -244,4 +245,20 @@ describe('a read that is sent again', () => {
     expect(kindsIn(found)).toEqual(['invalid', 'unreadable']);
     expect(kindsIn(await judgedAgain(found, endings[0]?.acceptance ?? ''))).toEqual(['valid', 'half done']);
   });
+});
+
+it('a lane takes over the reads of another copy, whose pages have another build, and still sees a stale one', async () => {
+  let kept: Lessons | undefined;
+  const lessons = {
+    find: async () => kept && { lessons: kept, isSpare: true },
+    keep: (learned: Lessons) => {
+      kept ??= structuredClone(learned);
+    },
+  };
+  const explore = (build: string, isStale: boolean) => {
+    const system = withPage(({ state, hasFailed }) => ({ build, state: isStale && hasFailed ? undefined : state }));
+    return exploreSimulated(plainShop, { only: ['lost-response client'], lessons, system });
+  };
+  const all = [await explore('first', false), await explore('second', false), await explore('third', true)];
+  expect(all.map(({ endings }) => endings.length > 0)).toEqual([false, false, true]);
 });

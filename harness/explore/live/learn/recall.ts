@@ -3,14 +3,14 @@
  * each journey without faults must have the same responses, requests, effects and reads. No result of a trial is kept,
  * since a changed `catch` block leaves all of that as it was.
  */
-import { minus, type SeenSeam, seamName } from '../../logic/index.ts';
+import { minus, type ReadBack, type SeenSeam, seamName } from '../../logic/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
 import type { Learned } from './baseline.ts';
 import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
 import { changesBy } from './read-effects.ts';
-import { UsualReads } from './usual-reads.ts';
+import { forInstance, UsualReads } from './usual-reads.ts';
 import { toldIn } from './variation.ts';
 
 export interface Recalled {
@@ -55,7 +55,7 @@ async function agreeing(
   for (const lesson of lessons.journeys) {
     const { name } = lesson.learned;
     const lateness = Lateness.of(lesson.lateness, context.masks);
-    await runClean(context, name, 'cold', lateness);
+    const warmUp = await runClean(context, name, 'cold', lateness);
     // A count that is flushed on a timer is not compared, so nothing else waits for its write.
     const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson) !== undefined;
     let learned: Learned | string = '';
@@ -66,7 +66,7 @@ async function agreeing(
       learned =
         (isSpare ? slownessOf(lesson, run) : undefined) ??
         differenceOf(context, lesson, run) ??
-        (await withReads(context, lesson, run));
+        (await withReads(context, lesson, run, warmUp));
     }
     if (typeof learned === 'string') return `${name} ${learned}`;
     journeys.push(learned);
@@ -109,17 +109,27 @@ function differenceOf({ masks }: LearningContext, lesson: Lesson, run: CleanRun)
 }
 
 /** Resolves with what differs if they show something else now. */
-async function withReads(context: LearningContext, lesson: Lesson, { visit }: CleanRun): Promise<Learned | string> {
+async function withReads(
+  context: LearningContext,
+  lesson: Lesson,
+  { visit }: CleanRun,
+  warmUp: CleanRun,
+): Promise<Learned | string> {
   const { learned, reads } = lesson;
   const customer = visit.reads;
   if (reads === undefined) return learned;
   if (customer === undefined) return 'has no reads';
-  const usual = UsualReads.of(reads.usual, customer);
+  let usual = UsualReads.of(reads.usual, customer);
   let odd: string | undefined;
   // What follows a read is learned anew on each instance.
   await changesBy(context, async () => {
-    const all = usual.compare(await usual.read(customer));
-    odd = usual.names.find((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
+    const readings = await usual.read(customer);
+    const oddIn = (all: readonly ReadBack[]): string | undefined =>
+      usual.names.find((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
+    const other = warmUp.visit.reads;
+    if (other !== undefined && oddIn(usual.compare(readings)) !== undefined)
+      usual = UsualReads.of(forInstance(reads.usual, [readings, await usual.read(other)]), customer);
+    odd = oddIn(usual.compare(readings));
     await visit.check?.();
   });
   return odd === undefined ? { ...learned, reads: { ...reads, usual } } : `gets another response to ${odd}`;

@@ -3,7 +3,7 @@
 import type { HttpRequest } from '../../../load/index.ts';
 import { type ReadBack, tableOfRead } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
-import { type Reading, readingOf } from './fields.ts';
+import { type Leaf, type Reading, readingOf } from './fields.ts';
 import { UsualRead } from './usual-read.ts';
 
 /** By the name of the read. */
@@ -143,6 +143,37 @@ export class UsualReads {
   compare(readings: Readings): readonly ReadBack[] {
     return [...readings].flatMap(([name, reading]) => this.#reads.get(name)?.compare(reading, this.#states) ?? []);
   }
+}
+
+/**
+ * A page may have the id of its build in it. So what all customers of one instance have seen in all states gives way
+ * to what these customers of another have all seen in its place.
+ */
+export function forInstance(lesson: ReadsLesson, customers: readonly Readings[]): ReadsLesson {
+  const textOf = (leaf: Leaf): string => JSON.stringify(leaf);
+  const onlyIn = (some: readonly Reading[], others: readonly Reading[]): readonly Leaf[] => {
+    const [own, foreign] = [some, others].map((all) => all.map(({ leaves }) => new Set(leaves.map(textOf))));
+    const isOwn = (text: string): boolean =>
+      !!own?.every((one) => one.has(text)) && !foreign?.some((one) => one.has(text));
+    return (some[0]?.leaves ?? []).filter((leaf) => isOwn(textOf(leaf)));
+  };
+  const samples = [...lesson.samples].map(([name, byState]) => {
+    const [earlier, now] = [[...byState.values()].flat(), customers.flatMap((one) => one.get(name) ?? [])];
+    const [gone, come] = [onlyIn(earlier, now).map(textOf), onlyIn(now, earlier)];
+    if (now.length < customers.length || gone.length !== come.length) return [name, byState] as const;
+    // One reading may stand for several states, and must stay one.
+    const renewed = new Map(
+      earlier.map((one) => [
+        one,
+        { ...one, leaves: [...one.leaves.filter((leaf) => !gone.includes(textOf(leaf))), ...come] },
+      ]),
+    );
+    return [
+      name,
+      new Map([...byState].map(([state, same]) => [state, same.map((one) => renewed.get(one) ?? one)])),
+    ] as const;
+  });
+  return { ...lesson, samples: new Map(samples) };
 }
 
 /** JSON has no such character in clear. */

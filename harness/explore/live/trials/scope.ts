@@ -1,6 +1,6 @@
 /** What the flags mean for learning, and what its first runs mean for further lanes. */
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { isNamed, trialsAt, withoutPart } from '../../logic/index.ts';
+import { isNamed, type SeenSeam, trialsAt, withoutPart } from '../../logic/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 import type { Scope } from '../learn/index.ts';
 import type { RunningSystem } from '../system/index.ts';
@@ -10,6 +10,8 @@ import { limitsOf } from './limits.ts';
 
 /** After its last request, a run waits for quiet and reads the stores. */
 const settlingMs = 500;
+
+const runMsOf = (seams: readonly SeenSeam[]): number => maxOf([0, ...seams.map(({ atMs }) => atMs)]) + settlingMs;
 
 export function scopeOf({ options, planner }: Lane, { source, instance }: AttemptContext, pace: Pace): Scope {
   const { only, skip, shard, change, earlier, others } = options;
@@ -29,7 +31,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
     earlier,
     onSurveyed(journeys) {
       const times = journeys.flatMap(({ name, seams }) => {
-        const runMs = maxOf([0, ...seams.map(({ atMs }) => atMs)]) + settlingMs;
+        const runMs = runMsOf(seams);
         return trialsAt(name, seams, instance.nodesOf).flatMap((trial) =>
           trial.isReduced && planner.isLeftIn(trial)
             ? [[trial.name.slice(name.length), expectedMsOf(trial, { runMs, repeatable: [] }, pace)] as const]
@@ -40,7 +42,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
       others?.offer({
         isGuess: true,
         leftMs: () => Math.min(leftMs, options.budgetMs ?? leftMs),
-        runsMs: 0,
+        runsMs: 2 * maxOf(journeys.map(({ seams }) => runMsOf(seams))),
         obstacle: obstacleToLanes(instance.system),
       });
     },
