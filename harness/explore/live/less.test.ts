@@ -133,7 +133,8 @@ describe('a gate', () => {
       ...gate('', '', fileOf),
       change: { files: ['gifts.js', '2.sql'], text: '' },
       only,
-      budgetMs: 60_000,
+      // Its five minutes are over.
+      spentMs: 300_000,
     };
     const { endings, journeys } = await exploreSimulated(broken, {
       ...given,
@@ -159,7 +160,10 @@ describe('a gate', () => {
 
   it('does not pass if a race of the change was not made', async () => {
     const { log } = await exploreSimulated(shop, { ...gate('orders.js'), only: ['lost-response', 'race'] });
-    const others = log.filter((entry) => !(entry.is === 'tried' && entry.trial.includes(': race')));
+    const others = log.flatMap((entry) => {
+      if (entry.is === 'end of trials') return { ...entry, why: 'the budget was used up' };
+      return entry.is === 'tried' && entry.trial.includes(': race') ? [] : entry;
+    });
     expect([(await exploredIn(log)).verdict, (await exploredIn(others)).verdict]).toEqual(['valid', 'unknown']);
   });
 });
@@ -169,6 +173,17 @@ describe('a budget', () => {
     const { log } = await exploreSimulated({ ...shop, startMs: 6000 }, { budgetMs });
     expect(entriesOf(log, 'checked').map(({ check }) => check.is)).toContain('horizon');
     expect(entriesOf(log, 'closed')[0]?.atMs).toBeLessThan(budgetMs + 2 * horizonMs);
+  });
+
+  it('calls no loss invalid whose late repair it had no time to check', async () => {
+    const late = { ...plainShop, handOver: 'timer', retryMs: 14_000 } as const;
+    const { log } = await exploreSimulated(late, { only: ['error*>pay.example POST /charges'], skip: ['error-after'] });
+    const soFar = log.slice(
+      0,
+      log.findIndex(({ is }) => is === 'withdrawn'),
+    );
+    const ended = [...soFar, { is: 'overdue', atMs: 0 } as const];
+    expect([(await exploredIn(soFar)).verdict, (await exploredIn(ended)).verdict]).toEqual(['invalid', 'unknown']);
   });
 
   it('leaves the size of the plan as it is', async () => {

@@ -25,7 +25,9 @@ import { type Wiring, wireExploration } from '../wiring.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
 import { simulateSystem } from './system.ts';
 
-export interface Simulation extends Partial<ExploreOptions>, Pick<ExplorerOptions, 'earlier' | 'claim' | 'change'> {
+export interface Simulation
+  extends Partial<ExploreOptions>,
+    Pick<ExplorerOptions, 'earlier' | 'claim' | 'change' | 'spentMs'> {
   /** All its journeys take the same steps. */
   readonly source?: Partial<Wiring['source']>;
   readonly rulings?: Rulings;
