@@ -10,7 +10,7 @@
  * target that is installed: npm run bench:explore -- examples/gitea/target.ts
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpus, tmpdir } from 'node:os';
 import path from 'node:path';
 import { type ExploreOptions, explore, run } from 'seamproof';
 import { breaksPromise, type Exploration, sumOfSpent, type Trial } from '../core/evidence/exploration.ts';
@@ -36,13 +36,18 @@ const msOf = (trials: readonly Trial[]): number => trials.reduce((sum, { ms = 0 
 
 async function byExploring(options: ExploreOptions): Promise<Measured> {
   const beganAt = performance.now();
-  const { verdict, runDirectory } = await explore({ ...options, runsDirectory });
+  const idle: { readonly atMs: number; readonly ms: number }[] = [];
+  const note = (): unknown =>
+    idle.push({ atMs: performance.now() - beganAt, ms: cpus().reduce((sum, { times }) => sum + times.idle, 0) });
+  const timer = setInterval(note, 1000);
+  const { verdict, runDirectory } = await explore({ ...options, runsDirectory }).finally(() => clearInterval(timer));
   const wholeMs = performance.now() - beganAt;
   const {
     trials,
     endings,
     phasesMs = {},
     lanes = 1,
+    trialsMs,
   } = JSON.parse(readFileSync(path.join(runDirectory, 'exploration.json'), 'utf8')) as Exploration;
   const made = trials.filter(({ tries }) => tries > 0);
   const phases = Object.entries(phasesMs);
@@ -55,6 +60,12 @@ async function byExploring(options: ExploreOptions): Promise<Measured> {
   );
   const races = made.filter(({ failures }) => failures[0]?.failure.startsWith('race'));
   console.log(`  the first trial began after ${seconds(beforeTrialsMs)} s`);
+  const during = idle.filter(({ atMs }) => atMs >= beforeTrialsMs && atMs <= beforeTrialsMs + trialsMs);
+  const [from, to] = [during[0], during.at(-1)];
+  if (from !== undefined && to !== undefined && from !== to)
+    console.log(
+      `  the cores were idle for ${rounded((100 * (to.ms - from.ms)) / (to.atMs - from.atMs) / cpus().length)} % of the trials' time`,
+    );
   console.log(`  phases of the first lane: ${phases.map(([name, ms]) => `${name} ${seconds(ms)} s`).join(', ')}`);
   console.log(
     `  trials of all lanes: ${byFailure.map(([name, some]) => `${some.length} ${name} ${seconds(msOf(some))} s`).join(', ')}`,

@@ -2,7 +2,7 @@
  * Measures `--changed` beside the whole plan, on a marketplace with twenty tests, and what ten times as many tests
  * cost. It needs PostgreSQL and pytest.
  *
- * Try it: npm run bench:gate; only the rows with a text in their name: npm run bench:gate -- handler
+ * Try it: npm run bench:gate; only the rows with one of some texts in their name: npm run bench:gate -- handler
  */
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { changes, command, makeProject } from './gate/project.ts';
 
 type Change = keyof typeof changes;
 
-const [wanted = ''] = process.argv.slice(2);
+const wanted = process.argv.slice(2);
 const home = process.cwd();
 
 async function measure(change: Change | undefined, options: ExploreOptions, copies = 1): Promise<object> {
@@ -40,7 +40,7 @@ const cases: readonly (readonly [string, () => Promise<object>])[] = [
   ['200 tests', () => measure(undefined, {}, 10)],
 ];
 const rows: Record<string, object> = {};
-for (const [name, run] of cases.filter(([one]) => one.includes(wanted))) {
+for (const [name, run] of cases.filter(([one]) => wanted.length === 0 || wanted.some((text) => one.includes(text)))) {
   console.log(`${name} …`);
   rows[name] = await run();
 }

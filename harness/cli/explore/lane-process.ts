@@ -21,7 +21,8 @@ export class LaneProcess {
     const shell = ['sh', '-c', 'echo; read -r run && exec "$0" "$1" explore --resume "$run"', process.execPath, main];
     const entrance = isApart ? entranceFor(shell) : { argv: shell, environment: {} };
     const [program = '', ...args] = entrance.argv;
-    this.#child = spawn(program, args, { env: { ...environment, ...entrance.environment } });
+    // Linux may share the CPU between sessions first. In one session, all proxies would wait behind each node.
+    this.#child = spawn(program, args, { env: { ...environment, ...entrance.environment }, detached: true });
     this.closed = once(this.#child, 'close')
       .then(
         ([code]) => code as number | null,

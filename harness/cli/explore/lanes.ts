@@ -33,7 +33,7 @@ interface Lane {
 }
 
 /** So long the load is watched before each decision. A trial that waits for a horizon makes it vary. */
-const watchMs = { learning: 1500, trials: 4000 };
+const watchMs = { learning: 1500, trials: 5000 };
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
@@ -98,6 +98,7 @@ class Lanes implements OtherLanes {
       for (let left = wanted ?? lanesMaxOf(availableParallelism()); left > 1; left -= 1)
         this.#prepared.push(new LaneProcess(context.environment, true));
     await Promise.all(this.#prepared.map(({ isWaiting }) => isWaiting));
+    context.io.signal.addEventListener('abort', () => this.#stop(this.#lanes));
     mkdirSync(this.#claims);
     // What the first lane makes until the others start is its own.
     first.shareAt(this.#claims);
@@ -202,7 +203,6 @@ class Lanes implements OtherLanes {
     const { recorder, settings } = this.#first;
     for (const shell of this.#prepared) shell.stop();
     this.#stop(atOnce || signal.aborted ? all : this.#idle());
-    signal.addEventListener('abort', () => this.#stop(all));
     for (const lane of all)
       void lane.process.closed.then(() => this.haveFound && settings.config.failFast && this.#stop(all));
     await Promise.all([...this.#prepared, ...all.map((lane) => lane.process)].map(({ closed }) => closed));

@@ -16,7 +16,7 @@ const waiting = {
 };
 
 it.each([
-  ['a system that mostly waits', {}, 4],
+  ['a system that mostly waits', {}, 3],
   ['cores that four lanes have not filled', { lanes: 4, busyCores: 1.5 }, 6],
   ['cores that they have', { lanes: 4, busyCores: 1.8 }, 4],
   ['no load at all', { lanes: 6, busyCores: 0 }, 8],

@@ -7,7 +7,7 @@ export const lanesMaxOf = (cores: number): number => Math.min(32, 4 * cores);
 export const workLeastMs = 30_000;
 const usableShare = 0.8;
 /** Beyond this, a further lane would mostly take its time from the others. */
-const idleShareLeast = 0.12;
+const idleShareLeast = 0.15;
 /** A lane that starts beside the runs of the baseline must not slow them down. */
 const coresOfStart = 0.9;
 
@@ -45,7 +45,7 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
     [1 + (usableShare * freeBytes) / usedBytes, 'the memory has no room for another copy of the system'],
     // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
     [(usableShare * cores * readyWithinMs) / bootCoreMs, 'two copies of the system would not be ready in time'],
-    [Math.min(isLearning ? whileLearning : duringTrials, lanes + 2 * cores, lanesMaxOf(cores)), 'the cores are busy'],
+    [Math.min(isLearning ? whileLearning : duringTrials, lanes + cores, lanesMaxOf(cores)), 'the cores are busy'],
   ];
   const [fitting = 1, why = ''] = limits.toSorted(([a], [b]) => Math.floor(a) - Math.floor(b))[0] ?? [];
   return { lanes: Math.max(lanes, Math.floor(fitting)), why };

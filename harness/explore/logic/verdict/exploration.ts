@@ -27,6 +27,15 @@ const ends = { request: 'the request', from: 'the caller', to: 'the callee' };
 const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] =>
   [...groupBy(items, keyOf).values()].map(([first]) => first as Item);
 
+/** Each lane tells of its own stalls, for example. */
+function withLongestOfEach(texts: readonly string[]): readonly string[] {
+  const seconds = /\b\d+\.\d(?= s\b)/;
+  const secondsIn = (text: string): number => Number(seconds.exec(text)?.[0] ?? 0);
+  return [...groupBy(texts, (text) => text.replace(seconds, '')).values()].map(
+    (same) => same.toSorted((a, b) => secondsIn(b) - secondsIn(a))[0] as string,
+  );
+}
+
 export function explorationOf(log: Log): Exploration {
   const lanes = lanesIn(log);
   const beginnings = entriesOf(log, 'began').map(({ settings }) => settings);
@@ -74,7 +83,7 @@ export function explorationOf(log: Log): Exploration {
     trials: joined === undefined ? trials : joinedTrials(trials, joined),
     endings,
     doubts: [...new Set(doubts)],
-    notices: [...new Set(textsOf('notice'))],
+    notices: withLongestOfEach(textsOf('notice')),
     questions: firstOfEach(
       remarks.flatMap((one) => (one.is === 'question' ? { name: one.name, text: one.text } : [])),
       ({ name }) => name,
