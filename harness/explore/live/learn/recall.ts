@@ -55,7 +55,7 @@ async function agreeing(
   for (const lesson of lessons.journeys) {
     const { name } = lesson.learned;
     const lateness = Lateness.of(lesson.lateness, context.masks);
-    const warmUp = await runClean(context, name, 'cold', lateness);
+    const warmUp = await runClean(context, name, 'cold', lateness, { isHurried: lateness.goesOnAfterQuiet === false });
     // A count that is flushed on a timer is not compared, so nothing else waits for its write.
     const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson) !== undefined;
     let learned: Learned | string = '';

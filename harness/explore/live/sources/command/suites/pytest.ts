@@ -1,9 +1,18 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { runFiles } from '../../../../../run/index.ts';
 import { runToList, type TestRunner } from './runner.ts';
 
-/** No argument chooses exactly one test: a further path adds to the user's, and `-k` matches parts of names. */
+/**
+ * No argument chooses exactly one test: a further path adds to the user's, and `-k` matches parts of names. And pytest
+ * would search the thousands of files that stores keep in a run, for seconds before each test.
+ */
 const plugin = `import json, os, pytest
+
+if int(pytest.__version__.split(".")[0]) >= 7:
+    def pytest_ignore_collect(collection_path):
+        marks = ["${runFiles.trials}", "copy-1"]
+        return all(os.path.exists(collection_path / mark) for mark in marks) or None
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items):
