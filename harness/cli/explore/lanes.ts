@@ -32,8 +32,8 @@ interface Lane {
   readonly beganAfterMs: number;
 }
 
-/** So long the load is watched before each decision. A trial that waits for a horizon makes it vary. */
-const watchMs = { learning: 1500, trials: 5000 };
+/** So long the load is watched before each decision. Many lanes leave a core idle only when they wait by chance. */
+const watchMs = { learning: 1500, few: 5000, many: 15_000 };
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
@@ -135,7 +135,8 @@ class Lanes implements OtherLanes {
       if (this.#wanted !== undefined) return this.#growTo(signal.aborted ? 1 : this.#wanted);
       const isStarting = this.#lanes.some(({ folder }) => stateOfLane(folder) === undefined);
       this.#room.watch();
-      await sleep(work.isGuess || isStarting ? watchMs.learning : watchMs.trials, undefined, { signal }).catch(() => 0);
+      const ms = this.count < 2 * availableParallelism() ? watchMs.few : watchMs.many;
+      await sleep(work.isGuess || isStarting ? watchMs.learning : ms, undefined, { signal }).catch(() => 0);
       // One that has given up shows that the machine is full, or that copies don't agree.
       const isFull = this.#lanes.some((lane) => lane.process.isClosed);
       if (signal.aborted || isFull || work !== this.#work || (isStarting && !work.isGuess)) continue;

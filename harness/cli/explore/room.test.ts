@@ -12,6 +12,7 @@ const waiting = {
   freeBytes: 8e9,
   usedBytes: 5e8,
   startMs: 30_000,
+  startCoreMs: 15_000,
   leftMs: 600_000,
 };
 
@@ -19,6 +20,7 @@ it.each([
   ['a system that mostly waits', {}, 3],
   ['cores that four lanes have not filled', { lanes: 4, busyCores: 1.5 }, 6],
   ['cores that they have', { lanes: 4, busyCores: 1.8 }, 4],
+  ['a start that costs more than the idle time', { lanes: 2, busyCores: 1.65, startCoreMs: 60_000 }, 2],
   ['no load at all', { lanes: 6, busyCores: 0 }, 8],
   ['a first lane that is learning', { isLearning: true }, 2],
   ['another that is starting meanwhile', { isLearning: true, lanes: 2, busyCores: 1.5 }, 2],

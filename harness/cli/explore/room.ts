@@ -8,6 +8,8 @@ export const workLeastMs = 30_000;
 const usableShare = 0.8;
 /** Beyond this, a further lane would mostly take its time from the others. */
 const idleShareLeast = 0.15;
+/** A lane wins only a part of the idle time. */
+const returnLeast = 2;
 /** A lane that starts beside the runs of the baseline must not slow them down. */
 const coresOfStart = 0.9;
 
@@ -28,6 +30,7 @@ export interface Load {
   readonly usedBytes: number;
   /** Until a further lane makes its first trial. */
   readonly startMs: number;
+  readonly startCoreMs: number;
   /** Of the trials, in one lane. */
   readonly leftMs: number;
 }
@@ -39,7 +42,10 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
   const idleCores = Math.max(0, cores - busyCores);
   // The lanes that wait for the baseline show no load yet.
   const whileLearning = Math.min(lanes + idleCores / coresOfStart, 2 * cores, (1.5 * cores) / load.busyCoresOfOne);
-  const duringTrials = idleCores < idleShareLeast * cores ? lanes : Math.ceil((lanes * cores) / busyCores);
+  // A start costs CPU time, which the idle time that is left must pay back.
+  const worthwhile = lanes + (idleCores * leftMs) / lanes / (returnLeast * load.startCoreMs);
+  const filling = idleCores < idleShareLeast * cores ? lanes : Math.ceil((lanes * cores) / busyCores);
+  const duringTrials = Math.min(filling, worthwhile);
   const limits: readonly (readonly [number, string])[] = [
     [leftMs < workLeastMs ? 1 : leftMs / startMs, 'the trials are over before another would have started'],
     [1 + (usableShare * freeBytes) / usedBytes, 'the memory has no room for another copy of the system'],
@@ -100,6 +106,7 @@ export class Room {
       // A browser has ended by then, and a lane has a harness of its own.
       usedBytes: Math.max(before.freeBytes - alone.freeBytes, 256e6) + process.memoryUsage.rss() + 256e6,
       startMs: started.at - before.at + runsMs,
+      startCoreMs: started.busyMs - before.busyMs + runsMs * busyCoresIn(started, alone),
     };
   }
 }
