@@ -83,6 +83,10 @@ class Lanes implements OtherLanes {
     return 1 + this.#lanes.filter((lane) => !lane.process.isClosed).length;
   }
 
+  get haveStarted(): boolean {
+    return this.#lanes.length > 0;
+  }
+
   get #claims(): string {
     return path.join(this.#first.directory, 'claims');
   }

@@ -218,7 +218,7 @@ export async function runExploration(
     }
   } finally {
     deadline.lift();
-    status((others?.count ?? 1) > 1 ? 'other lanes' : phase);
+    status(others?.haveStarted ? 'other lanes' : phase);
     parts = (await others?.join(isOver && !deadline.signal.aborted)) ?? [];
     // A phase is counted when the next begins, and none follows this one.
     status(phase);

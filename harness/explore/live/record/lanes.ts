@@ -19,8 +19,9 @@ export interface OtherLanes {
   started(): void;
   /** Is called after the first run of each journey, and again once the trials are planned. */
   offer(work: Work): void;
-  /** With the first. */
+  /** Those that have not ended, with the first. */
   readonly count: number;
+  readonly haveStarted: boolean;
   /** How many findings they have confirmed. */
   readonly findings: number;
   /** One of them has ended as invalid. */
