@@ -11,6 +11,8 @@ import { temporaryDirectory } from './test-support/whole-run.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 const project = temporaryDirectory();
+const aside = temporaryDirectory();
+const unpacked = path.join(aside.path, 'package');
 const sh = (line: string) => execa('sh', ['-c', line], { cwd: project.path, reject: false, all: true });
 
 async function succeeds(line: string): Promise<void> {
@@ -22,12 +24,14 @@ beforeAll(async () => {
   writeFileSync(path.join(project.path, 'package.json'), '{}');
   const { stdout: commit } = await execa('git', ['rev-parse', 'HEAD'], { cwd: root });
   await succeeds(`npm install --no-audit "git+${pathToFileURL(root)}#${commit}"`);
-  await succeeds('cp -R node_modules/seamproof package && rm -rf package/node_modules && tar czf packed.tgz package');
+  // Not in the project, where Playwright would take the examples for its tests.
+  await succeeds(`cp -R node_modules/seamproof ${unpacked} && rm -rf ${unpacked}/node_modules`);
+  await succeeds(`tar czf packed.tgz -C ${aside.path} package`);
 }, 900_000);
-afterAll(() => project.remove());
+afterAll(() => Promise.all([project.remove(), aside.remove()]));
 
 it('holds no tests, source maps or compiled files that nothing loads', () => {
-  const files = readdirSync(path.join(project.path, 'package'), { recursive: true, encoding: 'utf8' });
+  const files = readdirSync(unpacked, { recursive: true, encoding: 'utf8' });
   const needless =
     /\.test\.ts$|test-support|\.map$|tsbuildinfo|^dist\/(?:bench|core\/.*\.js$|target-pipeline\/.*\.ts$)/;
   expect(files.filter((file) => needless.test(file))).toEqual([]);

@@ -29,20 +29,16 @@ const listWithinMs = 120_000;
 export async function runToList({ argv: [program = '', ...args], variables }: Program, file: string): Promise<unknown> {
   const { execa } = await import('execa');
   const env = { SEAMPROOF_URL: 'http://127.0.0.1:9', SEAMPROOF_ID: 'listing', ...variables };
-  const { failed, all, shortMessage } = await execa(program, args, {
+  const { failed, all, exitCode, shortMessage } = await execa(program, args, {
     env,
     all: true,
     reject: false,
     stdin: 'ignore',
     timeout: listWithinMs,
   });
-  if (failed)
-    throw new Error(
-      stripVTControlCharacters(all || shortMessage || '')
-        .trim()
-        .split('\n')
-        .at(-1),
-    );
+  // The short message has the whole command, with the harness's own words in it.
+  const how = exitCode === undefined ? (shortMessage ?? '') : `it ended with ${exitCode}`;
+  if (failed) throw new Error(stripVTControlCharacters(all).trim().split('\n').at(-1) || how);
   // As with a runner in a container.
   if (!existsSync(file)) throw new Error('its variables or files may not reach the runner');
   return JSON.parse(readFileSync(file, 'utf8'));
