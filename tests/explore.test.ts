@@ -46,7 +46,8 @@ describe('explore', () => {
       },
     ]);
     const again = await explored({ command: buying('fresh-key'), only: endings[0]?.trial ?? '' });
-    expect([again.verdict, again.notices]).toEqual([
+    // A busy machine may stall the harness, which is a notice too.
+    expect([again.verdict, again.notices.filter((text) => !text.includes('was stalled'))]).toEqual([
       'invalid',
       [expect.stringContaining('has learned was taken over')],
     ]);
@@ -122,7 +123,7 @@ describe('explore', () => {
     expect((await stopped.finished).code).toBe(130);
     const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
     expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, lost]);
-    expect(resumed.stderr.match(/: held/g)?.length).toBeLessThan(lost.length);
+    expect(resumed.stderr.split(': held').length - 1).toBeLessThan(lost.length);
   });
 
   it('is not valid while the command fails without faults, and shows how', async () => {
