@@ -6,8 +6,7 @@ import { hasPythonModule } from './test-support/needs.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { runHarness } from './test-support/whole-run.ts';
 
-function explore(flags: string) {
-  const folder = makeProject('harmless');
+function explore(flags: string, folder = makeProject('harmless')) {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   return runHarness(
     folder,
@@ -24,8 +23,11 @@ describe.runIf(hasOwnNetworksAnd('psql') && hasPythonModule('pytest'))('a pull r
   });
 
   it('is ended by its budget before the first trial, and --allow-unknown warns of that', async () => {
-    const { code, stdout, stderr } = await explore('--changed main --budget 1s --allow-unknown');
+    const folder = makeProject('harmless');
+    const { code, stdout, stderr } = await explore('--changed main --budget 1s --allow-unknown', folder);
     expect([code, stdout]).toEqual([0, expect.stringContaining('No trial was made: the budget was used up')]);
     expect(stderr).toContain('warning: no trial was made');
+    const resumed = await runHarness(folder, 'explore --resume runs/latest');
+    expect([resumed.code, resumed.stderr]).toEqual([64, expect.stringContaining("can't be resumed")]);
   });
 });

@@ -87,10 +87,10 @@ const testsOfShardLeast = 2;
  * By a digest of its name, so that no test is lost if the shards list them in different orders. Each shard has the
  * `ruled` ones too, or a known finding would come under another name there.
  */
-function testsOfShard(
+export function testsOfShard(
   tests: readonly string[],
   ruled: readonly string[],
-  { shard, only }: ExploreOptions,
+  { shard, only }: Pick<ExploreOptions, 'shard' | 'only'>,
 ): readonly string[] | undefined {
   // A shard whose tests lack what `--only` names couldn't tell that from a mistake in the flag.
   if (shard === undefined || only.length > 0) return undefined;

@@ -33,3 +33,11 @@ it('requires a trial that one shard has left to another, which did not think it 
 it('requires a trial that its own shard required, whatever the others say', () => {
   expect(mergedEitherWay({ isRequired: true }, { isRequired: false, leftOutBy: 'flag' })).toMatchObject(required);
 });
+
+it('tells once of the stalls of all lanes, by the longest', () => {
+  const stalled = (seconds: string) => `the harness itself was stalled for ${seconds} s`;
+  const log = ['1.5', '12.0', '3.1'].flatMap(
+    (seconds): Log => [...laneWith({ isRequired: false }), { is: 'notice', atMs: 0, text: stalled(seconds) }],
+  );
+  expect(explorationOf([...log, joined]).notices).toEqual([stalled('12.0')]);
+});
