@@ -93,6 +93,12 @@ it('leaves a job that shares nothing with the rest of its step to a budget', asy
   expect(madeIn(explored)).toEqual([]);
 });
 
+it('counts such a job in the note on sampled races', async () => {
+  const race = { name: 'job beside another table', isRepaired: false } as const;
+  const { notices } = await exploreSimulated({ ...plainShop, race }, { skip: ['*'] });
+  expect(notices).toContainEqual(expect.stringContaining('races are sampled'));
+});
+
 it('follows a calendar that fills from one day to the next', async () => {
   const { verdict, summary } = await explore('hour from a view', true, '*');
   expect(verdict, summary).toBe('valid');

@@ -261,4 +261,9 @@ it('a lane takes over the reads of another copy, whose pages have another build,
   };
   const all = [await explore('first', false), await explore('second', false), await explore('third', true)];
   expect(all.map(({ endings }) => endings.length > 0)).toEqual([false, false, true]);
+  expect(all.map(({ notices }) => notices.some((text) => text.includes('such as a build id')))).toEqual([
+    false,
+    true,
+    true,
+  ]);
 });

@@ -50,6 +50,8 @@ export interface Learned extends Baseline {
   /** How long a run takes until the system is quiet. */
   readonly runMs: number;
   readonly reads?: LearnedReads | undefined;
+  /** The reads that have another constant here than on the instance where it was learned. */
+  readonly readsOfCopy?: readonly string[];
   readonly sight?: Sight;
   /** The shared tables that only the first customer has filled. */
   readonly filledOnce?: readonly string[];

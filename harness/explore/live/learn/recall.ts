@@ -121,16 +121,20 @@ async function withReads(
   if (customer === undefined) return 'has no reads';
   let usual = UsualReads.of(reads.usual, customer);
   let odd: string | undefined;
+  let readsOfCopy: readonly string[] = [];
   // What follows a read is learned anew on each instance.
   await changesBy(context, async () => {
     const readings = await usual.read(customer);
-    const oddIn = (all: readonly ReadBack[]): string | undefined =>
-      usual.names.find((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
+    const oddIn = (all: readonly ReadBack[]): readonly string[] =>
+      usual.names.filter((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
     const other = warmUp.visit.reads;
-    if (other !== undefined && oddIn(usual.compare(readings)) !== undefined)
+    readsOfCopy = oddIn(usual.compare(readings));
+    if (other !== undefined && readsOfCopy.length > 0)
       usual = UsualReads.of(forInstance(reads.usual, [readings, await usual.read(other)]), customer);
-    odd = oddIn(usual.compare(readings));
+    [odd] = oddIn(usual.compare(readings));
     await visit.check?.();
   });
-  return odd === undefined ? { ...learned, reads: { ...reads, usual } } : `gets another response to ${odd}`;
+  return odd === undefined
+    ? { ...learned, reads: { ...reads, usual }, readsOfCopy }
+    : `gets another response to ${odd}`;
 }

@@ -10,6 +10,7 @@ import {
   inOrder,
   isNamed,
   leftMsIn,
+  type PlannedTrial,
   seamFinder,
   sharing,
   waitingIn,
@@ -53,6 +54,10 @@ async function learn(
   if (lessons.reading.length > 0)
     recorder.notice(`these tests write nothing, and are left out: ${lessons.reading.join(', ')}`);
   for (const text of lessons.undeclined) recorder.notice(text);
+  for (const name of new Set(journeys.flatMap(({ readsOfCopy = [] }) => readsOfCopy)))
+    recorder.notice(
+      `${name} shows something else in each copy of the system, such as a build id, so each copy is compared with its own`,
+    );
   planner.lacksJourney = doubts.length > 0;
   const blind = await describeBlindSpots(journeys, context, instances.unread);
   const { leftOut, changedFiles } = lessons;
@@ -105,12 +110,8 @@ function plan(
     if (notice !== undefined) recorder.notice(notice);
     recorder.ask(questionsOnUnsteadyWrites(learned, context, planner.isChosen));
   }
-  const races = new Set([...planner.planned.values()].flatMap(({ schedule }) => schedule?.race ?? []));
-  const spare = [...races].filter(({ isSpare }) => isSpare).length;
-  if (spare > 0 && !fillsBudget(options) && options.only.length === 0 && change === undefined)
-    recorder.notice(
-      `races are sampled: the likeliest ${races.size - spare} of ${races.size} pairs that conflict are tried; --budget adds the rest`,
-    );
+  if (!fillsBudget(options) && options.only.length === 0 && change === undefined)
+    for (const text of noticeOnSpareRaces([...planner.planned.values()])) recorder.notice(text);
   const waiting = waitingIn(recorder.log);
   const changed = waiting.filter((name) => urgent.includes(name)).length;
   if (earlier && change === undefined)
@@ -127,4 +128,12 @@ function plan(
       obstacle: obstacleToLanes(instance.system),
     });
   planner.remarkOnChoice(false);
+}
+
+function noticeOnSpareRaces(trials: readonly PlannedTrial[]): readonly string[] {
+  const races = [...new Set(trials.flatMap(({ schedule, overlap }) => schedule?.race ?? overlap ?? []))];
+  const tried = races.filter(({ isSpare }) => !isSpare).length;
+  return tried === races.length
+    ? []
+    : [`races are sampled: the likeliest ${tried} of ${races.length} pairs are tried; --budget adds the rest`];
 }

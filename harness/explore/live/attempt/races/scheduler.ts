@@ -77,7 +77,7 @@ export class Scheduler {
   readonly actors = [new Actor(), new Actor()] as const;
   readonly story: Story;
   running: Side = 0;
-  /** Nobody is held any more. */
+  /** All actors are released, and none will be held. */
   isOver = false;
   readonly #instance: Instance;
   readonly #parts: readonly [Part, Part];
