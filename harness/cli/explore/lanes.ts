@@ -117,6 +117,8 @@ class Lanes implements OtherLanes {
   }
 
   offer(work: Work): void {
+    // Lanes that were asked for are not checked again once they have started.
+    if (work.isEarly && this.areAskedFor) return;
     this.#work = work;
     if (!work.isGuess) this.#plannedMs = work.leftMs();
     if (this.#obstacle !== undefined || this.#growing !== undefined || this.count === this.#wanted) return;

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { SeenSeam } from '../logic/plan/seams.ts';
 import { entriesOf } from '../logic/verdict/log.ts';
 import type { LineFinder } from './lines/finder.ts';
+import type { Work } from './record/lanes.ts';
 import type { RunningSystem } from './system/running-system.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
@@ -61,6 +62,26 @@ describe('a suite', () => {
   ])('%s has its finding in the second', async (_, given) => {
     const { verdict, endings } = await exploreSimulated(broken, { only, ...given });
     expect([verdict, endings[0]?.journey]).toEqual(['invalid', 't1']);
+  });
+
+  it('lets lanes start while it is still running its tests for the first time', async () => {
+    const ran = new Set<string>();
+    const offers: [boolean | undefined, number][] = [];
+    const offer = ({ isEarly }: Work) => void offers.push([isEarly, ran.size]);
+    const system = (simulated: RunningSystem): RunningSystem => ({
+      ...simulated,
+      visit(test, customer) {
+        ran.add(test);
+        return simulated.visit(test, customer);
+      },
+    });
+    const others = { started: () => undefined, offer, count: 1, haveFound: false };
+    await exploreSimulated(shop, { only: ['lost-response client'], source: suiteOf(8), system, others });
+    expect(offers).toEqual([
+      [true, 3],
+      [false, 8],
+      [undefined, 8],
+    ]);
   });
 
   it('is not what journeys in code are, since each has its own checks', async () => {
@@ -184,6 +205,16 @@ describe('a budget', () => {
     );
     const ended = [...soFar, { is: 'overdue', atMs: 0 } as const];
     expect([(await exploredIn(soFar)).verdict, (await exploredIn(ended)).verdict]).toEqual(['invalid', 'unknown']);
+  });
+
+  it('puts further failures at a request with a confirmed finding last', async () => {
+    const comesBeforeCarts = async (budgetMs?: number) => {
+      const { log } = await exploreSimulated(broken, { only: ['lost-response api', 'lost-request api'], budgetMs });
+      const tried = entriesOf(log, 'tried').map(({ trial }) => trial);
+      const at = (request: string) => tried.indexOf(`order: lost-request api>db ${request}`);
+      return at('UPDATE orders') < at('INSERT carts');
+    };
+    expect([await comesBeforeCarts(), await comesBeforeCarts(150_000)]).toEqual([true, false]);
   });
 
   it('leaves the size of the plan as it is', async () => {

@@ -19,6 +19,9 @@ export interface Scope {
   readonly learnsAll?: boolean;
   /** Other shards have the other tests. */
   readonly mayBeEmpty?: boolean | undefined;
-  /** Is called after the survey. */
-  onSurveyed?(journeys: readonly { readonly name: string; readonly seams: readonly SeenSeam[] }[]): void;
+  /** Is called after the survey, and early in a long one too. */
+  onSurveyed?(
+    journeys: readonly { readonly name: string; readonly seams: readonly SeenSeam[] }[],
+    isEarly?: boolean,
+  ): void;
 }

@@ -1,4 +1,7 @@
-/** The first run of each journey. If only some are to be learned, it also shows which lines each of them passes. */
+/**
+ * The first run of each journey. If only some are to be learned, it also shows which lines each of them passes. All run
+ * in one lane, in their order: a test may silently skip its work if it lacks what an earlier one has left.
+ */
 import { counted } from '../../../../core/util/counted.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../nemesis/index.ts';
@@ -35,14 +38,15 @@ export async function survey(
   const lines = names.length > 1 && (scope?.isSuite || scope?.change) ? instance.system.lines : undefined;
   const isLate = halfOf(context, scope?.budgetMs);
   const unseen: string[] = [];
-  const runs: CleanRun[] = [];
+  const runs: Surveyed[] = [];
 
   async function surveyOne(name: string): Promise<readonly Surveyed[]> {
     if (runs.length > 0 && isLate()) {
       unseen.push(name);
       return [];
     }
-    const isHurried = scope?.isSuite === true && runs.length >= awaitedLeast && !runs.some(hasLateWork);
+    const isHurried =
+      scope?.isSuite === true && runs.length >= awaitedLeast && !runs.some(({ warmUp }) => hasLateWork(warmUp));
     const run = (): Promise<CleanRun> => runClean(context, name, 'cold', undefined, { isHurried });
     // The hooks would make a compiler many times slower.
     const compiles = instance.system.mayCompile && (runs.length === 0 || instance.compilation.patienceMs > 0);
@@ -53,8 +57,10 @@ export async function survey(
       return undefined;
     });
     const warmUp = unwatched ?? watched ?? (await run());
-    runs.push(warmUp);
-    return [{ name, warmUp, seams: (watched ?? warmUp).seams }];
+    runs.push({ name, warmUp, seams: (watched ?? warmUp).seams });
+    // The rest leaves the cores mostly idle, which is the time to start further lanes.
+    if (runs.length === awaitedLeast && names.length > 2 * awaitedLeast) scope?.onSurveyed?.(runs, true);
+    return runs.slice(-1);
   }
 
   const first = (await withEach(context, names, doubts, surveyOne)).flat();

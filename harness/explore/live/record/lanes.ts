@@ -17,7 +17,7 @@ export interface OtherLanes {
   begin(first: FirstLane): Promise<void>;
   /** Is called before it learns. */
   started(): void;
-  /** Is called after the first run of each journey, and again once the trials are planned. */
+  /** Is called after the first runs of the journeys, and again once the trials are planned. */
   offer(work: Work): void;
   /** Those that have not ended, with the first. */
   readonly count: number;
@@ -35,6 +35,8 @@ export interface OtherLanes {
 export interface Work {
   /** The first lane is still learning. */
   readonly isGuess: boolean;
+  /** Some journeys have not run yet, and may still show an obstacle. */
+  readonly isEarly?: boolean;
   /** How long the trials that are left would take in one lane. */
   leftMs(): number;
   /** How long a lane needs to check the baselines on its own copy. */

@@ -29,7 +29,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
     mayBeEmpty: source.isOfShard,
     change,
     earlier,
-    onSurveyed(journeys) {
+    onSurveyed(journeys, isEarly = false) {
       const times = journeys.flatMap(({ name, seams }) => {
         const runMs = runMsOf(seams);
         return trialsAt(name, seams, instance.nodesOf).flatMap((trial) =>
@@ -41,6 +41,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
       const leftMs = [...new Map(times).values()].reduce((sum, ms) => sum + ms, 0);
       others?.offer({
         isGuess: true,
+        isEarly,
         leftMs: () => Math.min(leftMs, options.budgetMs ?? leftMs),
         runsMs: 2 * maxOf(journeys.map(({ seams }) => runMsOf(seams))),
         obstacle: obstacleToLanes(instance.system),

@@ -56,7 +56,7 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
     if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
     // So a user who stops the run early has confirmed findings.
-    return toConfirm(lane, trials, endings) ?? amongTrials(lane, trials, policy);
+    return toConfirm(lane, trials, endings) ?? amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
@@ -84,6 +84,20 @@ export function isCutShort(lane: Log): boolean {
 
 const hasTried = (lane: Log): boolean =>
   lane.some((entry) => entry.is === 'tried' || (entry.is === 'untried' && entry.as.status === 'not reached'));
+
+/**
+ * If time may run out, further failures at a request with a confirmed finding come last. Otherwise the simplest stay
+ * first, since an ending keeps its first trial. Those that a gate requires stay ahead of those that it doesn't.
+ */
+function withNewsFirst(trials: readonly TrialState[], endings: readonly Ending[], times: Times): readonly TrialState[] {
+  if (times.budgetMs === undefined && trials.every(({ untilMs }) => untilMs === undefined)) return trials;
+  const placeOf = ({ trial, race }: TrialState): string =>
+    race ?? JSON.stringify([trial.journey, trial.failures.map(({ seam }) => seam)]);
+  const confirmed = new Set(endings.flatMap(({ id, isConfirmed }) => (isConfirmed ? id : [])));
+  const settled = new Set(trials.filter(({ trial }) => trial.endings.some((id) => confirmed.has(id))).map(placeOf));
+  const isOld = (state: TrialState): boolean => !state.trial.isOfChange && settled.has(placeOf(state));
+  return [...trials.filter((one) => !isOld(one)), ...trials.filter(isOld)];
+}
 
 function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Due {
   const { budgetMs } = times;
