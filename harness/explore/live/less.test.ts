@@ -84,6 +84,21 @@ describe('a suite', () => {
     ]);
   });
 
+  it('tries a job with its own test, also if it comes while the next test starts', async () => {
+    const [ownShop, leadMs] = [{ ...shop }, 1000];
+    const system = (simulated: RunningSystem): RunningSystem => ({
+      ...simulated,
+      async visit(test, customer) {
+        await simulated.clock.sleep(leadMs);
+        Object.assign(ownShop, { suggestsAfterMs: test === 't4' ? 800 : undefined });
+        return { ...(await simulated.visit(test, customer)), leadMs };
+      },
+    });
+    const explored = await exploreSimulated(ownShop, { only, system, source: suiteOf(7) });
+    expect(explored.journeys.map(({ name }) => name)).toEqual(['t0', 't4']);
+    expect(madeIn(explored)).toContain('t4: lost-request api>db INSERT suggestions');
+  });
+
   it('is not what journeys in code are, since each has its own checks', async () => {
     const source = { ...suiteOf(2), areTests: false };
     const { trials } = await exploreSimulated(shop, { only, source });

@@ -64,6 +64,8 @@ interface Extras {
   readonly awaits?: (seams: readonly SeenSeam[]) => boolean;
   /** Other warm-ups have shown that the system stays quiet. */
   readonly isHurried?: boolean;
+  /** The next run sends nothing for so long, and its caller would notice work of this one in that time. */
+  readonly watchedAfterMs?: number;
 }
 
 const coldTriesMax = 4;
@@ -101,7 +103,7 @@ async function runUntilCleanUp(
   name: string,
   mode: RunMode,
   lateness?: Lateness,
-  { onPause, awaits = () => false, isHurried = false }: Extras = {},
+  { onPause, awaits = () => false, isHurried = false, watchedAfterMs = 0 }: Extras = {},
 ): Promise<CleanRun> {
   const { instance, changeLog, masks } = context;
   const { settler, signal, clock } = instance.system;
@@ -157,7 +159,9 @@ async function runUntilCleanUp(
     await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
     const { changedAt } = settler.activity;
     const mayPause = mode === 'cold' || (lateness !== undefined && lateness.goesOnAfterQuiet !== false);
-    await awaitCalm(instance, mayPause && !isHurried ? learningCalmMs.cold : learningCalmMs.warm);
+    const calmMs = mayPause && !isHurried ? learningCalmMs.cold : learningCalmMs.warm;
+    // A clean-up would remove what late work needs.
+    await awaitCalm(instance, visit.cleanUp === undefined ? calmMs - watchedAfterMs : calmMs);
     wentOn = settler.activity.changedAt !== changedAt;
     if (lateness !== undefined && mode !== 'cold') lateness.goesOnAfterQuiet ||= wentOn;
   } finally {

@@ -3,6 +3,7 @@
  * in one lane, in their order: a test may silently skip its work if it lacks what an earlier one has left.
  */
 import { counted } from '../../../../core/util/counted.ts';
+import { minOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { SeenSeam } from '../../logic/index.ts';
@@ -35,21 +36,29 @@ export async function survey(
   doubts: string[],
 ): Promise<readonly Surveyed[]> {
   const { instance, scope } = context;
+  const { activity } = instance.system.settler;
   const lines = names.length > 1 && (scope?.isSuite || scope?.change) ? instance.system.lines : undefined;
   const isLate = halfOf(context, scope?.budgetMs);
   const unseen: string[] = [];
-  const runs: Surveyed[] = [];
+  const all: Surveyed[] = [];
+  let hasLateWork = false;
+  /** The last run, if it was not waited for. */
+  let hurried: { readonly name: string; readonly changedAt: number } | undefined;
 
-  async function surveyOne(name: string): Promise<readonly Surveyed[]> {
-    if (runs.length > 0 && isLate()) {
-      unseen.push(name);
-      return [];
+  async function runWatched(name: string): Promise<Surveyed> {
+    const isHurried = scope?.isSuite === true && all.length >= awaitedLeast && !hasLateWork;
+    const leadMs = minOf(all.map(({ warmUp }) => warmUp.visit.leadMs ?? 0));
+    const watchedAfterMs = isHurried && names.slice(0, -1).includes(name) ? leadMs : 0;
+    async function run(): Promise<CleanRun> {
+      hasLateWork ||= hurried !== undefined && hurried.changedAt !== activity.changedAt;
+      hurried = undefined;
+      const made = await runClean(context, name, 'cold', undefined, { isHurried, watchedAfterMs });
+      hasLateWork ||= made.wentOn || (made.seams[0]?.from ?? clients) !== clients;
+      if (isHurried) hurried = { name, changedAt: activity.changedAt };
+      return made;
     }
-    const isHurried =
-      scope?.isSuite === true && runs.length >= awaitedLeast && !runs.some(({ warmUp }) => hasLateWork(warmUp));
-    const run = (): Promise<CleanRun> => runClean(context, name, 'cold', undefined, { isHurried });
     // The hooks would make a compiler many times slower.
-    const compiles = instance.system.mayCompile && (runs.length === 0 || instance.compilation.patienceMs > 0);
+    const compiles = instance.system.mayCompile && (all.length === 0 || instance.compilation.patienceMs > 0);
     const unwatched = lines === undefined || compiles ? await run() : undefined;
     const watched = await lines?.watch(instance, name, run).catch(async (error: unknown) => {
       // They may also have made a caller give up.
@@ -57,22 +66,33 @@ export async function survey(
       return undefined;
     });
     const warmUp = unwatched ?? watched ?? (await run());
-    runs.push({ name, warmUp, seams: (watched ?? warmUp).seams });
-    // The rest leaves the cores mostly idle, which is the time to start further lanes.
-    if (runs.length === awaitedLeast && names.length > 2 * awaitedLeast) scope?.onSurveyed?.(runs, true);
-    return runs.slice(-1);
+    return { name, warmUp, seams: (watched ?? warmUp).seams };
   }
 
-  const first = (await withEach(context, names, doubts, surveyOne)).flat();
-  const parts = first.flatMap(({ warmUp }) => warmUp.visit.laterParts ?? []);
-  const all = [...first, ...(await withEach(context, parts, doubts, surveyOne)).flat()];
+  async function add(name: string): Promise<void> {
+    if (all.length > 0 && isLate()) return void unseen.push(name);
+    const before = hurried?.name;
+    all.push(await runWatched(name));
+    // The first late work may belong to either test, and neither was waited for.
+    if (hasLateWork && hurried !== undefined) {
+      await forgetLastRun(context);
+      for (const [at, one] of all.entries())
+        if ([before, name].includes(one.name)) all[at] = { ...one, seams: (await runWatched(one.name)).seams };
+    }
+    // The rest leaves the cores mostly idle, which is the time to start further lanes.
+    if (all.length === awaitedLeast && names.length > 2 * awaitedLeast) scope?.onSurveyed?.(all, true);
+  }
+
+  await withEach(context, names, doubts, add);
+  await withEach(
+    context,
+    all.flatMap(({ warmUp }) => warmUp.visit.laterParts ?? []),
+    doubts,
+    add,
+  );
   if (unseen.length > 0) doubts.push(doubtOnUnlearned(unseen));
   const located = (await lines?.locate(all)) ?? all;
   // A first run may send other requests under the same names.
   lines?.forget();
   return located;
 }
-
-/** Its own, or that of the journey before it. */
-const hasLateWork = ({ wentOn, seams: [first] }: CleanRun): boolean =>
-  wentOn || (first !== undefined && first.from !== clients);

@@ -49,6 +49,8 @@ export interface Visit {
   readonly mistake?: string;
   /** It is one of several tests, of which some may only read. */
   readonly isOfSuite?: true;
+  /** How long its command took to start, until its first request. */
+  readonly leadMs?: number;
   /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
   readonly failedExit?: Question;
   /** How its command has failed, if every request has got an answer. */

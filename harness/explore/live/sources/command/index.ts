@@ -120,6 +120,7 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
     outlast: (other) => run.clock.sleep(1.25 * (command.parts.get(other)?.lateMs ?? 0)),
   });
   gates.push(gate);
+  const beganAt = run.clock.now();
   let hasEnded = false;
   const executing = execute([...fitting.enter, ...argv], {
     log,
@@ -153,6 +154,7 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
       known.lateMs = Math.max(known.lateMs, msOf(stage.activity.changedAt - overAt));
     },
     mayRetry: false,
+    leadMs: msOf((gate.surveyed[0]?.request.receivedAt ?? overAt) - beganAt),
     subject: { title: nameOfPart(name, part), journey: key, words: [] },
     ids,
     // Reads are learned from earlier customers, whose data the clean-up has removed.
