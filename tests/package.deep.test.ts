@@ -37,7 +37,7 @@ it('holds no tests, source maps or compiled files that nothing loads', () => {
   expect(files.filter((file) => needless.test(file))).toEqual([]);
 });
 
-it.runIf(hasOwnNetworksAnd('psql'))('is all that the tutorial needs', async () => {
+it.runIf(hasOwnNetworksAnd('psql'))('is all that the tutorial needs', { timeout: 900_000 }, async () => {
   const codes = await followTutorial(
     project.path,
     async (line) => {
