@@ -68,7 +68,8 @@ class Lanes implements OtherLanes {
   #changes: (() => Promise<string | undefined>) | undefined;
   #isApart = false;
   #obstacle: string | undefined;
-  #whyNoMore = 'the trials were over before another would have started';
+  /** When the trials began. Towards their end, the reason is always that few are left. */
+  #whyNoMore: string | undefined;
 
   constructor(wanted: number | undefined, context: RegistryContext) {
     this.#wanted = wanted;
@@ -152,7 +153,7 @@ class Lanes implements OtherLanes {
         isLearning: work.isGuess,
         leftMs: work === checked ? work.leftMs() : 0,
       });
-      this.#whyNoMore = why;
+      if (!work.isGuess) this.#whyNoMore ??= why;
       this.#growTo(lanes);
     }
   }
@@ -236,8 +237,8 @@ class Lanes implements OtherLanes {
     const { recorder, note, shareAt } = this.#first;
     shareAt(undefined);
     if (this.#plannedMs === 0) return;
-    const late = this.#lanes.length > 0 ? 'the trials were over before another had started' : undefined;
-    const text = `there is only one lane, since ${this.#obstacle ?? failure ?? late ?? this.#whyNoMore}`;
+    const room = this.#lanes.length > 0 ? undefined : this.#whyNoMore;
+    const text = `there is only one lane, since ${this.#obstacle ?? failure ?? room ?? 'the trials were over before another had started'}`;
     if (this.areAskedFor || this.#plannedMs >= workLeastMs) recorder.notice(text);
     else note(text);
   }
