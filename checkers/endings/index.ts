@@ -101,6 +101,9 @@ function coverageOf({ change, trials, testsLeftOut = [] }: Exploration): readonl
   const made = trials.filter(({ status }) => status === 'made');
   const touched = made.filter(({ isOfChange }) => isOfChange).length;
   const gap = unnamed.length > 0 ? `no stack names ${listed(unnamed)}` : `no step has changed since ${since}`;
+  const spare = `${made.length - touched} were chosen by their harm`;
+  // A shard doesn't know that the tests of another one pass the changed file.
+  const chosen = touched > 0 && unnamed.length === 0 ? spare : `${gap}, so ${spare}`;
   const untried = trials.filter(({ leftOutBy }) => leftOutBy === 'change').length;
   const unlearned = testsLeftOut.filter(({ like }) => like === undefined).length;
   const rest = [
@@ -113,9 +116,7 @@ function coverageOf({ change, trials, testsLeftOut = [] }: Exploration): readonl
           `${touched} of them cover the steps that the change since ${since} touches${named.length > 0 ? `, in ${listed(named)}` : ''}`,
         ]
       : []),
-    ...(made.length > touched || unnamed.length > 0
-      ? [`${gap}, so ${made.length - touched} were chosen by their harm`]
-      : []),
+    ...(made.length > touched || unnamed.length > 0 ? [chosen] : []),
     ...(rest.length > 0 ? [`the rest of the system was not tried (${rest.join(' and ')})`] : []),
   ];
 }

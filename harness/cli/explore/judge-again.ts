@@ -65,7 +65,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
   const whole = beginRun({ config, options, log }, report.run.durationMs);
   carryOverSettings(directory, whole.directory, { acceptFile });
   const { exitCode } = await publish(
-    { ...whole, config, registry, again: commandFor(config, options) },
+    { ...whole, config: { ...config, workload: report.run.workload }, registry, again: commandFor(config, options) },
     explorationOf(log),
     io,
   );

@@ -52,7 +52,8 @@ async function shards(settings: Settings = {}): Promise<Shard[]> {
     const directory = createRunDirectory(runsDirectory, config.name, clock.startedAtIso);
     openJournal(directory, { config, options })(explored.log);
     const exploration = { ...explorationOf(explored.log), commit };
-    const { exitCode } = await publish({ config, registry, clock, directory, again: '' }, exploration, io);
+    const run = { config: { ...config, workload: 'suite' }, registry, clock, directory, again: '' };
+    const { exitCode } = await publish(run, exploration, io);
     all.push({ directory, exitCode, made: madeIn(explored).length });
   }
   return all.sort((a, b) => b.made - a.made);
@@ -84,9 +85,9 @@ describe('shards', () => {
     await expect(report([(await shards())[0], (await shards(other))[1]] as Shard[])).rejects.toThrow(why);
   });
 
-  it('took as long as the slowest', async () => {
+  it('took as long as the slowest, and keep their name', async () => {
     await report(await shards());
-    expect((await latest()).run.durationMs).toBe(120_000);
+    expect((await latest()).run).toMatchObject({ durationMs: 120_000, workload: 'suite' });
   });
 
   it('do not pass alone, and still get their reports', async () => {

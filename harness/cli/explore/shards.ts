@@ -47,8 +47,10 @@ export async function mergeShards(
   const choice = { only: options.only, skip: options.skip };
   const log: Log = [...journals.flatMap((one) => one.log), { is: 'joined', atMs: 0, choice, gaps }];
   const whole = beginRun({ config, options, log }, maxOf(stored.map(({ run }) => run.durationMs)));
+  // The settings have only the default: an exploration names its workload after its journeys.
+  const workload = stored[0]?.run.workload ?? config.workload;
   const { exitCode } = await publish(
-    { ...whole, config, registry, again: commandFor(config, options) },
+    { ...whole, config: { ...config, workload }, registry, again: commandFor(config, options) },
     explorationOf(log),
     io,
   );
