@@ -18,7 +18,9 @@ it('prints a test that fails until the mistake is repaired', async () => {
 
   const line = 'explore --target target.ts --target-option RESEND=reset --only turn --fail-fast';
   const { stdout } = await runHarness(project.path, line);
-  writeFileSync(at('tests/found.test.ts'), /as a test:\n((?: {7}.*\n|\n)+)/.exec(stdout)?.[1] ?? stdout);
+  // All that is indented more than its heading.
+  const [, , pasted = stdout] = /^( *)The same as a test:\n((?:\1 .*\n|\n)+)/m.exec(stdout) ?? [];
+  writeFileSync(at('tests/found.test.ts'), pasted);
   const vitest = () =>
     execa('node', ['node_modules/vitest/vitest.mjs', 'run'], { cwd: project.path, reject: false, all: true });
   const broken = await vitest();
