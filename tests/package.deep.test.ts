@@ -28,7 +28,10 @@ beforeAll(async () => {
   await succeeds(`cp -R node_modules/seamproof ${unpacked} && rm -rf ${unpacked}/node_modules`);
   await succeeds(`tar czf packed.tgz -C ${aside.path} package`);
 }, 900_000);
-afterAll(() => Promise.all([project.remove(), aside.remove()]));
+afterAll(() => {
+  project.remove();
+  aside.remove();
+});
 
 it('holds no tests, source maps or compiled files that nothing loads', () => {
   const files = readdirSync(unpacked, { recursive: true, encoding: 'utf8' });

@@ -28,7 +28,7 @@ interface GateOptions {
 const unseen = { label: 'fixture', does: 'hold', until: Promise.resolve() } as const;
 
 export class Gate {
-  readonly surveyed: Surveyed[] = [];
+  readonly surveyed: (Surveyed & { readonly request: RequestView })[] = [];
   /** The names of those that may write. */
   readonly fixtures = new Set<string>();
   /** Resolves when the part is over, and the command waits. */
