@@ -45,7 +45,7 @@ const layered = (tree, parts) => [
 ];
 
 /** Each imports only those before it. */
-const harnessFolders = ['user-code', 'config', 'load', 'targets', 'run', 'check', 'explore', 'test', 'api', 'cli'];
+const harnessFolders = ['user-code', 'config', 'load', 'targets', 'run', 'check', 'explore', 'stress', 'api', 'cli'];
 /** It hands the package to users' files, which stand above everything else. */
 const userCodeLoader = '^harness/user-code/load-module\\.ts$';
 

@@ -70,8 +70,8 @@ import { registers, uniqueRegisters } from './load/workloads/registers.ts';
 import { set as setWorkload } from './load/workloads/set.ts';
 import { uniqueIds as uniqueIdsWorkload } from './load/workloads/unique-ids.ts';
 import type { Registry } from './run/registry.ts';
+import { failPick, pickableFailures } from './stress/inject/picks/fail.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
-import { failPick, pickableFailures } from './test/inject/picks/fail.ts';
 
 /** Loaded only when asked for, since drawing charts costs a second of start-up that most commands need not pay. */
 const reporters: readonly ReporterEntry[] = [

@@ -5,7 +5,7 @@
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
 import { exitCodes, type ResolvedConfig } from '../config/index.ts';
-import type { CountedRun, CountedRunWithReport, Repetition } from '../test/index.ts';
+import type { CountedRun, CountedRunWithReport, Repetition } from '../stress/index.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 
@@ -15,11 +15,11 @@ export async function runRepeatedly(
   { io, registry }: CommandContext,
   plan?: SchedulePlan,
 ): Promise<number> {
-  const { runTest } = await import('../test/run-test.ts');
+  const { runTest } = await import('../stress/run-test.ts');
   if (config.repeat === 1) return exitCodeAfter((await runTest(config, registry, io, plan)).exitCode, io.signal);
   const [{ repeatRun }, { runCounted }] = await Promise.all([
-    import('../test/several/repeat.ts'),
-    import('../test/several/counted-run.ts'),
+    import('../stress/several/repeat.ts'),
+    import('../stress/several/counted-run.ts'),
   ]);
   const repetition = await repeatRun({
     times: config.repeat,

@@ -34,7 +34,7 @@ const forbidden = [
   ['general-code-knows-no-domain', 'checkers/set/index.ts', 'checkers/orders/ids.ts'],
   ['domains-stand-apart', 'nemesis/retries/storm.ts', 'core/evidence/fencing.ts'],
   ['examples-use-what-is-exported', 'examples/shop.ts', 'harness/targets/target.ts'],
-  ['harness-folders-are-behind-their-index', 'harness/test/drive.ts', 'harness/run/time.ts'],
+  ['harness-folders-are-behind-their-index', 'harness/stress/drive.ts', 'harness/run/time.ts'],
   ['explorer-logic-touches-no-system', 'harness/explore/logic/next.ts', 'harness/run/index.ts'],
   ['harness-imports-run-one-way', 'harness/load/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],

@@ -91,9 +91,9 @@ it('with --fail-fast, the thread that follows a run tells of the anomaly', async
   writeFileSync(historyFile, lines.join(''));
   // Node.js 20 can't start its worker thread from source.
   const root = path.resolve(import.meta.dirname, '../..');
-  execFileSync(process.execPath, [path.join(root, 'scripts/build-module.mjs'), 'harness/test/drive/fail-fast.ts']);
-  const built = pathToFileURL(path.join(root, 'dist/harness/test/drive/fail-fast.js'));
-  const { watchForViolation } = (await import(built.href)) as typeof import('../../harness/test/drive/fail-fast.ts');
+  execFileSync(process.execPath, [path.join(root, 'scripts/build-module.mjs'), 'harness/stress/drive/fail-fast.ts']);
+  const built = pathToFileURL(path.join(root, 'dist/harness/stress/drive/fail-fast.js'));
+  const { watchForViolation } = (await import(built.href)) as typeof import('../../harness/stress/drive/fail-fast.ts');
   // Checks are further apart the longer they take, so a later transaction may be the one that brings it up.
   let index = 4;
   const load = setInterval(() => {

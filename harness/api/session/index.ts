@@ -5,7 +5,7 @@ import { deferred } from '../../../core/util/deferred.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
 import { type Performer, workloadOf } from '../../load/index.ts';
 import { openStage, prepare, type Registry, type RunIo, setUp } from '../../run/index.ts';
-import { carryOut } from '../../test/index.ts';
+import { carryOut } from '../../stress/index.ts';
 import type { Judged, Started } from '../caller/messages.ts';
 import { exposerOf } from './expose.ts';
 import { TestSession } from './session.ts';

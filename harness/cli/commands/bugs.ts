@@ -13,7 +13,7 @@ import {
   suggest,
   UsageError,
 } from '../../config/index.ts';
-import { planScore, runScore, type ScoreRun } from '../../test/index.ts';
+import { planScore, runScore, type ScoreRun } from '../../stress/index.ts';
 import type { Arguments, Command } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -96,7 +96,7 @@ export const bugsCommand: Command = {
     // All configurations are checked before the first run, so that a mistake in the last one is reported at once.
     const configs = new Map<ScoreRun, ResolvedConfig>();
     const [{ runCounted }, { prepare }] = await Promise.all([
-      import('../../test/several/counted-run.ts'),
+      import('../../stress/several/counted-run.ts'),
       import('../../run/prepare/index.ts'),
     ]);
     for (const planned of plan) {

@@ -69,7 +69,7 @@ export const compareCommand: Command = {
     const elsewhere = await runInOwnNetworks(configs.values(), context);
     if (elsewhere !== undefined) return elsewhere;
     const printProgress = (text: string): void => (settings.quiet ? undefined : io.stderr(`${text}\n`));
-    const { runCounted } = await import('../../test/several/counted-run.ts');
+    const { runCounted } = await import('../../stress/several/counted-run.ts');
     const { prepare } = await import('../../run/prepare/index.ts');
 
     const runs: ComparedRun[] = [];

@@ -13,7 +13,7 @@ import {
   saveShrunk,
   shrink,
   shrunkDirectory,
-} from '../../test/index.ts';
+} from '../../stress/index.ts';
 import type { Command } from '../command.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
@@ -90,7 +90,7 @@ export const shrinkCommand: Command = {
     const elsewhere = await runInOwnNetworks([subject.config], context);
     if (elsewhere !== undefined) return elsewhere;
     const runsDirectory = typeof args['runs-directory'] === 'string' ? args['runs-directory'] : defaults.runsDirectory;
-    const { runCounted } = await import('../../test/several/counted-run.ts');
+    const { runCounted } = await import('../../stress/several/counted-run.ts');
     const printProgress = (text: string): void => (args['quiet'] === true ? undefined : io.stderr(`${text}\n`));
 
     const startedAtMs = performance.now();

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { prepare } from '../../run/index.ts';
-import { planScore } from '../../test/several/score/index.ts';
+import { planScore } from '../../stress/several/score/index.ts';
 import { loadCatalogue } from '../catalogue.ts';
 import { withFittingNemeses } from './fitting.ts';
 

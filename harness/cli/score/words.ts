@@ -4,7 +4,7 @@
  */
 import { tableText } from '../../../core/util/table.ts';
 import { formatDuration, painter, plural } from '../../../reports/index.ts';
-import type { Score, ScoredRun } from '../../test/index.ts';
+import type { Score, ScoredRun } from '../../stress/index.ts';
 
 export function describeScore(score: Score, colour: boolean): string {
   const paint = painter(colour);
