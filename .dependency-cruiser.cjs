@@ -45,7 +45,19 @@ const layered = (tree, parts) => [
 ];
 
 /** Each imports only those before it. */
-const harnessFolders = ['user-code', 'config', 'load', 'targets', 'run', 'check', 'explore', 'stress', 'api', 'cli'];
+const harnessFolders = [
+  'user-code',
+  'config',
+  'load',
+  'targets',
+  'run',
+  'check',
+  'baseline',
+  'explore',
+  'stress',
+  'api',
+  'cli',
+];
 /** It hands the package to users' files, which stand above everything else. */
 const userCodeLoader = '^harness/user-code/load-module\\.ts$';
 
@@ -125,6 +137,13 @@ module.exports = {
     },
     ...harnessFolders.flatMap(rulesOfHarnessFolder),
     {
+      name: 'commands-stand-apart',
+      comment: 'What both `harness test` and `harness explore` need belongs in harness/baseline/.',
+      severity: 'error',
+      from: { path: '^harness/stress/', pathNot: aTest },
+      to: { path: '^harness/explore/' },
+    },
+    {
       name: 'only-the-command-knows-the-registry',
       comment:
         'The command hands the registry to a run as a value, so that a program or a test can hand over another one.',
@@ -157,11 +176,12 @@ module.exports = {
       name: 'explorer-logic-touches-no-system',
       comment: 'A stored log must be enough to judge an exploration again.',
       severity: 'error',
-      from: { path: '^harness/explore/logic/', pathNot: aTest },
-      to: { path: '^harness/(explore/live|run)/' },
+      from: { path: '^harness/(baseline/logic|explore/verdict)/', pathNot: aTest },
+      to: { path: '^harness/(baseline/live|explore/live|run)/' },
     },
-    ...layered('harness/explore/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight', 'verdict']),
-    ...layered('harness/explore/live', ['sources', 'lines', 'system', 'learn', 'record', 'attempt', 'trials']),
+    ...layered('harness/baseline/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight']),
+    ...layered('harness/baseline/live', ['sources', 'lines', 'system', 'learn']),
+    ...layered('harness/explore/live', ['record', 'attempt', 'trials']),
     {
       name: 'no-cycles',
       comment:

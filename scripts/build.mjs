@@ -35,7 +35,7 @@ function hasBuildTools() {
 
 /** They run inside users' applications, as they are written. @returns {string[]} the files that it wrote */
 function copyHooks() {
-  const folder = 'harness/explore/live/lines/hooks';
+  const folder = 'harness/baseline/live/lines/hooks';
   return ['hook.cjs', 'sitecustomize.py'].map((name) => {
     cpSync(path.join(root, folder, name), path.join(root, 'dist', folder, name));
     return `dist/${folder}/${name}`;

@@ -19,7 +19,7 @@ const patterns = {
   'explore/harm': /explore-(files|objects|provider|read-back)/,
   'explore/kinds': /tests\/explore-(kinds|stripe)/,
   'explore/broken-shops': /explore\/live\/(broken|renamed|split)-shops/,
-  'explore/simulations': /^harness\/.*explore\//,
+  'explore/simulations': /^harness\/.*(baseline|explore)\//,
   'explore/command': /^tests\/explore(-lanes|-packed|-pasted)?\./,
   'explore/tests': /explore/,
   stores: /^tests\/(stores|postgresql|redis|etcd|database)/,

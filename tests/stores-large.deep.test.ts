@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import type { MongoClient } from 'mongodb';
 import pg from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { changesBetween } from '../harness/explore/logic/effects/changes.ts';
+import { changesBetween } from '../harness/baseline/logic/effects/changes.ts';
 import { mongodb } from '../harness/targets/stores/mongodb/index.ts';
 import { mysql } from '../harness/targets/stores/mysql/index.ts';
 import { postgres } from '../harness/targets/stores/postgres/index.ts';

@@ -7,7 +7,7 @@ import { Binary, BSONRegExp, Decimal128, Double, Long, type MongoClient, Timesta
 import type { Pool } from 'mysql2/promise';
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { changesBetween } from '../harness/explore/logic/effects/changes.ts';
+import { changesBetween } from '../harness/baseline/logic/effects/changes.ts';
 import { mongodb } from '../harness/targets/stores/mongodb/index.ts';
 import { mysql } from '../harness/targets/stores/mysql/index.ts';
 import { postgres } from '../harness/targets/stores/postgres/index.ts';

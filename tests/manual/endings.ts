@@ -1,7 +1,7 @@
 /** The page on the endings of an exploration. */
 import { breaksPromise, endingKinds } from '../../core/evidence/exploration.ts';
-import { excuses } from '../../harness/explore/logic/oracle/excuses.ts';
-import { type Rule, rules } from '../../harness/explore/logic/oracle/rules.ts';
+import { excuses } from '../../harness/baseline/logic/oracle/excuses.ts';
+import { type Rule, rules } from '../../harness/baseline/logic/oracle/rules.ts';
 import { code, codes, paragraphs, table } from './markdown.ts';
 
 const whenOf = ({ always, afterFailure, afterRace, afterSecondTry }: Rule): string =>

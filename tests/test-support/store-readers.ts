@@ -1,10 +1,10 @@
 /** The explorer's reader of a real store, beside a connection that stands for the application. */
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { changesBetween } from '../../harness/explore/logic/effects/changes.ts';
-import { Masks } from '../../harness/explore/logic/effects/masks.ts';
-import type { Change } from '../../harness/explore/logic/model/change.ts';
-import { lineOf } from '../../harness/explore/logic/model/lines.ts';
+import { changesBetween } from '../../harness/baseline/logic/effects/changes.ts';
+import { Masks } from '../../harness/baseline/logic/effects/masks.ts';
+import type { Change } from '../../harness/baseline/logic/model/change.ts';
+import { lineOf } from '../../harness/baseline/logic/model/lines.ts';
 import { rememberingAgeing } from '../../harness/targets/stores/ageing.ts';
 import { openStores } from '../../harness/targets/stores/index.ts';
 import type { OtherLogin, StoreKind } from '../../harness/targets/stores/kind.ts';

@@ -35,12 +35,13 @@ const forbidden = [
   ['domains-stand-apart', 'nemesis/retries/storm.ts', 'core/evidence/fencing.ts'],
   ['examples-use-what-is-exported', 'examples/shop.ts', 'harness/targets/target.ts'],
   ['harness-folders-are-behind-their-index', 'harness/stress/drive.ts', 'harness/run/time.ts'],
-  ['explorer-logic-touches-no-system', 'harness/explore/logic/next.ts', 'harness/run/index.ts'],
+  ['commands-stand-apart', 'harness/stress/load.ts', 'harness/explore/index.ts'],
+  ['explorer-logic-touches-no-system', 'harness/explore/verdict/next.ts', 'harness/run/index.ts'],
   ['harness-imports-run-one-way', 'harness/load/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
   ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],
-  ['explorer-imports-run-one-way', 'harness/explore/logic/plan/seams.ts', 'harness/explore/logic/oracle/index.ts'],
-  ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'harness/explore/logic/model/effect.ts'],
+  ['explorer-imports-run-one-way', 'harness/baseline/logic/plan/seams.ts', 'harness/baseline/logic/oracle/index.ts'],
+  ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'harness/baseline/logic/model/effect.ts'],
 ] as const;
 
 describe('import boundaries', () => {

@@ -7,13 +7,12 @@ import { endingText, explorationIn } from '../../../reports/index.ts';
 import {
   codeSource,
   connect,
-  explorationOf,
   Instance,
   readRulings,
   refuseWithoutReaders,
   usualAcceptFile,
-  wireExploration,
-} from '../../explore/index.ts';
+} from '../../baseline/index.ts';
+import { explorationOf, wireExploration } from '../../explore/index.ts';
 import type { JourneyOutline } from '../../load/index.ts';
 import { checkLimits, type Deployment, type Run, type Stage } from '../../run/index.ts';
 import type { Problem, RaceOrder } from '../caller/messages.ts';

@@ -1,8 +1,8 @@
 /** The flags of `harness explore`, in the order of its help: first what every user needs. */
 
 import { notForExplore } from '../../api/index.ts';
+import { usualAcceptFile } from '../../baseline/index.ts';
 import { flagOf, pipelineSettings } from '../../config/index.ts';
-import { usualAcceptFile } from '../../explore/index.ts';
 import type { Flag } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
 import { startFlags } from '../start-flags.ts';

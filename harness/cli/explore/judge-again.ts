@@ -2,18 +2,9 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { counted } from '../../../core/util/counted.ts';
+import { knownFileOf, readRulings, recordKnown } from '../../baseline/index.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import {
-  canRejudge,
-  commandFor,
-  explorationOf,
-  knownFileOf,
-  publish,
-  readJournal,
-  readRulings,
-  recordKnown,
-  rejudge,
-} from '../../explore/index.ts';
+import { canRejudge, commandFor, explorationOf, publish, readJournal, rejudge } from '../../explore/index.ts';
 import { carryOverSettings, readRun, runFiles } from '../../run/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';

@@ -6,9 +6,9 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInside } from '../../../drivers/networks/enter.ts';
+import type { ExploreSettings } from '../../baseline/index.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
 import {
-  type ExploreSettings,
   type FirstLane,
   type Journal,
   type LanePart,

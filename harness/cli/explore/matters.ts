@@ -1,7 +1,7 @@
 /** What `--review` asks about: first the questions, whose answers may dissolve findings, then these, worst first. */
 import { type Ending, type Exploration, type Question, questionsOf } from '../../../core/evidence/exploration.ts';
 import { type Finding, findingsOf } from '../../../core/evidence/findings/index.ts';
-import type { addRuling } from '../../explore/index.ts';
+import type { addRuling } from '../../baseline/index.ts';
 
 type Ruling = Parameters<typeof addRuling>[1];
 type Choice = readonly [key: string, { readonly label: string; readonly rulings: readonly Ruling[] }];

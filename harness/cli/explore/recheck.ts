@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
+import type { ExploreSettings } from '../../baseline/index.ts';
 import { defaults, flagOf, UsageError } from '../../config/index.ts';
-import { type ExploreSettings, readEarlier, readJournal } from '../../explore/index.ts';
+import { readEarlier, readJournal } from '../../explore/index.ts';
 import { runFiles } from '../../run/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';

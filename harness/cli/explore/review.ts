@@ -6,7 +6,8 @@ import { createInterface } from 'node:readline';
 import { type Ending, type Exploration, endingKinds } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
 import { escapeLine } from '../../../reports/index.ts';
-import { addRuling, canRejudge, explorationOf, type Log, readRulings, rejudge } from '../../explore/index.ts';
+import { addRuling, readRulings } from '../../baseline/index.ts';
+import { canRejudge, explorationOf, type Log, rejudge } from '../../explore/index.ts';
 import type { RunIo } from '../../run/index.ts';
 import { type Matter, mattersIn } from './matters.ts';
 

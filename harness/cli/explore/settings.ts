@@ -3,17 +3,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
+import { type ExploreOptions, type ExploreSettings, readRulings, usualAcceptFile } from '../../baseline/index.ts';
 import { defaults, durationSyntax, flagOf, parseDurationMs, UsageError } from '../../config/index.ts';
-import {
-  type ExploreOptions,
-  type ExploreSettings,
-  explorationOf,
-  heldIn,
-  readJournal,
-  readRulings,
-  usualAcceptFile,
-  whyOutdated,
-} from '../../explore/index.ts';
+import { explorationOf, heldIn, readJournal, whyOutdated } from '../../explore/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { startOptionsIn } from '../find-application.ts';

@@ -8,7 +8,7 @@ import { openJournal } from '../../explore/live/record/journal.ts';
 import { publish } from '../../explore/live/record/publish.ts';
 import { type Blueprint, plainShop } from '../../explore/live/test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from '../../explore/live/test-support/index.ts';
-import { explorationOf } from '../../explore/logic/verdict/exploration.ts';
+import { explorationOf } from '../../explore/verdict/exploration.ts';
 import { registry } from '../../registry.ts';
 import type { RunIo } from '../../run/io.ts';
 import { createRunDirectory } from '../../run/stored/run-directory.ts';

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { seemsToHaveEngine } from '../../../drivers/docker/engine-address.ts';
+import { missingReaders } from '../../baseline/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { missingReaders } from '../../explore/index.ts';
 import {
   application,
   compose,

@@ -4,9 +4,9 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
-import { readRulings } from '../logic/oracle/judge.ts';
-import { refuseImpossible } from '../logic/plan/selection.ts';
-import { rejudge } from '../logic/verdict/rejudge.ts';
+import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { refuseImpossible } from '../../baseline/logic/plan/selection.ts';
+import { rejudge } from '../verdict/rejudge.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 

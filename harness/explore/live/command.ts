@@ -4,6 +4,21 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
+import {
+  deploySystem,
+  type ExploreSettings,
+  handlingOf,
+  Instance,
+  knownFileOf,
+  mendPools,
+  prepareSource,
+  readKnown,
+  readRulings,
+  refuseImpossible,
+  refuseWithoutReaders,
+  Withdrawal,
+  withoutKnown,
+} from '../../baseline/index.ts';
 import { defaults } from '../../config/index.ts';
 import {
   createRunDirectory,
@@ -16,18 +31,7 @@ import {
   startRunClock,
   statedHorizonMs,
 } from '../../run/index.ts';
-import {
-  type Entry,
-  type ExploreSettings,
-  explorationOf,
-  knownFileOf,
-  type Log,
-  readKnown,
-  readRulings,
-  recheckedIn,
-  refuseImpossible,
-  withoutKnown,
-} from '../logic/index.ts';
+import { type Entry, explorationOf, type Log, recheckedIn } from '../verdict/index.ts';
 import {
   changeSince,
   claim,
@@ -49,8 +53,6 @@ import {
   seenFrom,
   testFor,
 } from './record/index.ts';
-import { prepareSource } from './sources/index.ts';
-import { deploySystem, handlingOf, Instance, mendPools, refuseWithoutReaders, Withdrawal } from './system/index.ts';
 import { type WiredExploration, wireExploration } from './wiring.ts';
 
 const unusedTarget = 'target.ts is not used; add --target target.ts if it describes this system';
@@ -252,7 +254,7 @@ const isWhole = ({ only, skip, shard, changed }: ExploreSettings['options']): bo
 /** A timer can't be set for longer. */
 const timerMsMax = 2 ** 31 - 1;
 
-/** `logic/verdict/budget.ts` plans to be done before it. */
+/** `verdict/budget.ts` plans to be done before it. */
 function deadlineOf(
   budgetMs: number | undefined,
   horizonMs: number,

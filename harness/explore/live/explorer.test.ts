@@ -1,9 +1,9 @@
 /** The course of an exploration, on simulated shops. */
 import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
+import type { NodeEnd, RunningSystem } from '../../baseline/live/system/running-system.ts';
+import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { tooLarge } from '../../targets/stores/state.ts';
-import { readRulings } from '../logic/oracle/judge.ts';
-import type { NodeEnd, RunningSystem } from './system/running-system.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 

@@ -1,10 +1,10 @@
 /** An exploration that does less: of a suite, as a gate, and within a budget. */
 import { describe, expect, it } from 'vitest';
-import type { SeenSeam } from '../logic/plan/seams.ts';
-import { entriesOf } from '../logic/verdict/log.ts';
-import type { LineFinder } from './lines/finder.ts';
+import type { LineFinder } from '../../baseline/live/lines/finder.ts';
+import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
+import type { SeenSeam } from '../../baseline/logic/plan/seams.ts';
+import { entriesOf } from '../verdict/log.ts';
 import type { Work } from './record/lanes.ts';
-import type { RunningSystem } from './system/running-system.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
 

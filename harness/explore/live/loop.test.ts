@@ -1,10 +1,10 @@
 /** What the loop of attempts leaves in the log, and shows meanwhile. */
 import { describe, expect, it } from 'vitest';
-import { Oracle } from '../logic/oracle/assess.ts';
-import { loadBaseline, loadObservation } from '../logic/oracle/stored.ts';
-import { entriesOf, type Fact, type Log } from '../logic/verdict/log.ts';
-import { assertFollows } from '../logic/verdict/transitions.ts';
-import type { RunningSystem } from './system/running-system.ts';
+import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
+import { Oracle } from '../../baseline/logic/oracle/assess.ts';
+import { loadBaseline, loadObservation } from '../../baseline/logic/oracle/stored.ts';
+import { entriesOf, type Fact, type Log } from '../verdict/log.ts';
+import { assertFollows } from '../verdict/transitions.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, teamRulings } from './test-support/index.ts';
 

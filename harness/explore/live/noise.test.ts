@@ -1,6 +1,6 @@
 /** Differences that a customer without faults shows too. */
 import { expect, it } from 'vitest';
-import { readRulings } from '../logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 import type { RaceName } from './test-support/racing.ts';

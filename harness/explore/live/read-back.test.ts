@@ -3,12 +3,10 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
+import type { Lessons, Reads, RunningSystem } from '../../baseline/index.ts';
+import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import type { HttpRequest } from '../../load/journeys/messages.ts';
-import { readRulings } from '../logic/oracle/judge.ts';
-import { rejudge } from '../logic/verdict/rejudge.ts';
-import type { Lessons } from './learn/index.ts';
-import type { Reads } from './sources/index.ts';
-import type { RunningSystem } from './system/index.ts';
+import { rejudge } from '../verdict/rejudge.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, teamRulings } from './test-support/index.ts';
 

@@ -3,9 +3,9 @@ import { deserialize, serialize } from 'node:v8';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
-import { readRulings } from '../logic/oracle/judge.ts';
-import { entriesOf } from '../logic/verdict/log.ts';
-import type { RunningSystem } from './system/running-system.ts';
+import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
+import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { entriesOf } from '../verdict/log.ts';
 import {
   type Blueprint,
   correctShops,

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { breaksPromise, questionsOf } from '../../../core/evidence/exploration.ts';
 import { deep } from '../../../tests/test-support/cases.ts';
-import type { RunningSystem } from './system/running-system.ts';
+import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
 import { type Mistake, mistakes, plainShop, shopsWith } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, teamRulings } from './test-support/index.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { estimateIn } from '../logic/verdict/estimate.ts';
-import { type Entry, entriesOf } from '../logic/verdict/log.ts';
+import { estimateIn } from '../verdict/estimate.ts';
+import { type Entry, entriesOf } from '../verdict/log.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
 

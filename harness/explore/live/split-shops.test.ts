@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
-import { digestOf } from '../logic/model/digest.ts';
-import type { Log } from '../logic/verdict/log.ts';
-import { heldIn } from '../logic/verdict/resume.ts';
+import { digestOf } from '../../baseline/logic/model/digest.ts';
+import type { Log } from '../verdict/log.ts';
+import { heldIn } from '../verdict/resume.ts';
 import {
   type Blueprint,
   correctShops,

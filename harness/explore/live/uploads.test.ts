@@ -1,8 +1,8 @@
 /** Simulated shops that keep a receipt of each order, as an object of S3 or as a file. */
 import { describe, expect, test } from 'vitest';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
 import type { Row, Table } from '../../targets/stores/state.ts';
-import type { RunningSystem } from './system/running-system.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated } from './test-support/index.ts';
 

@@ -3,9 +3,9 @@
 import type { Trial } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
+import { Halt } from '../../baseline/index.ts';
 import { Instances, type InstancesOptions } from './attempt/index.ts';
 import { Recorder, type RecorderOptions } from './record/index.ts';
-import { Halt } from './system/index.ts';
 import { type ExplorerOptions, exploreLane, type Repeat } from './trials/index.ts';
 
 export interface Wiring

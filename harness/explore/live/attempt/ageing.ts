@@ -1,5 +1,5 @@
 /** Sets the timestamps of the attempt's new rows back, so that recovery jobs come sooner. */
-import type { Change } from '../../logic/index.ts';
+import type { Change } from '../../../baseline/index.ts';
 import type { Attempt, AttemptContext } from './types.ts';
 
 export interface Ageing {

@@ -3,7 +3,8 @@
  * other attempt. What differs between trials is in `kinds/`.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { entriesOf, isOpen, storeObservation } from '../../logic/index.ts';
+import { isOpen, storeObservation } from '../../../baseline/index.ts';
+import { entriesOf } from '../../verdict/index.ts';
 import { ageingOf } from './ageing.ts';
 import { recordEnds, recordLateEnds } from './ends.ts';
 import type { Instances } from './instances.ts';

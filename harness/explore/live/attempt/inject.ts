@@ -1,11 +1,9 @@
 /** A visit under failures: arm them, let the customer make the journey, heal. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
+import type { Instance, Learned, RunningSystem, Visit } from '../../../baseline/index.ts';
+import { occurrencesAt, type PlannedFailure } from '../../../baseline/index.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
-import { occurrencesAt, type PlannedFailure } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
-import type { Visit } from '../sources/index.ts';
-import type { Instance, RunningSystem } from '../system/index.ts';
 import type { Story } from './races/story.ts';
 
 export interface Injected {

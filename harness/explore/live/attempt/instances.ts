@@ -1,11 +1,26 @@
 /** The instance of the system on which attempts are made, and what is learned once for all instances of a lane. */
 
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import {
+  ChangeLog,
+  Halt,
+  IdleChanges,
+  type Instance,
+  type Learned,
+  type Learning,
+  type LearningContext,
+  learnSource,
+  Masks,
+  Oracle,
+  type Race,
+  type Rulings,
+  recall,
+  type Scope,
+  Withdrawal,
+  withoutReset,
+} from '../../../baseline/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
-import { Masks, Oracle, type Race, type Rulings } from '../../logic/index.ts';
-import { type Learned, type Learning, type LearningContext, learnSource, recall, type Scope } from '../learn/index.ts';
 import type { LessonStore } from '../record/index.ts';
-import { ChangeLog, Halt, IdleChanges, type Instance, Withdrawal, withoutReset } from '../system/index.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
 import { noNoise } from './noise.ts';
 import { RaceLearner } from './races/learn.ts';

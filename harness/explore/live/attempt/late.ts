@@ -1,8 +1,7 @@
 /** Writes into the log what has changed after its attempt. */
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { isOutside, linesOf } from '../../logic/index.ts';
-import { anyJourneyId, type LateChange } from '../system/index.ts';
+import { anyJourneyId, isOutside, type LateChange, linesOf } from '../../../baseline/index.ts';
 import type { Attempt, AttemptContext } from './types.ts';
 
 export function recordLate({ masks, recorder }: AttemptContext, all: readonly LateChange<Attempt | undefined>[]): void {

@@ -1,5 +1,5 @@
 /** Keeps the stack that a service logs when a trial fails a request whose line no hook has found. */
-import { seamName } from '../../logic/index.ts';
+import { seamName } from '../../../baseline/index.ts';
 import type { Attempt, AttemptContext, Outcome } from './types.ts';
 
 /** Their callers get an error at once, and no other request does. */

@@ -1,24 +1,26 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { Busy } from '../../../load/index.ts';
+import type { Visit } from '../../../baseline/index.ts';
 import {
+  aboutTables,
   type Change,
+  type Crash,
   isAmong,
   isSentTwice,
   keysThatStay,
+  killedBy,
+  type LateChange,
   leaveSenderInDoubt,
   minus,
   type Observation,
   type PlannedFailure,
   tableOfCall,
   tableOfEffect,
-} from '../../logic/index.ts';
-import type { Visit } from '../sources/index.ts';
-import { type Crash, killedBy, type LateChange } from '../system/index.ts';
+} from '../../../baseline/index.ts';
+import type { Busy } from '../../../load/index.ts';
 import { sameNumbersIn } from './races/numbers.ts';
 import type { Raced } from './races/visit.ts';
-import { aboutTables } from './tables.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
 
 export interface Reading extends Pick<Outcome, 'changes' | 'late'> {

@@ -3,8 +3,8 @@
  * time would take five times as long. So: stop if the state is expected; otherwise age the data; otherwise wait.
  */
 
+import { type Finding, isOpen } from '../../../baseline/index.ts';
 import { noteAfterMs, type Waited } from '../../../run/index.ts';
-import { type Finding, isOpen } from '../../logic/index.ts';
 
 export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'> {
   /** Absent: the state is expected. */

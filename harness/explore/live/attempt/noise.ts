@@ -1,5 +1,5 @@
 /** What the controls of `trials/noise-controls.ts` have shown to come without any failure. */
-import type { Effect } from '../../logic/index.ts';
+import type { Effect } from '../../../baseline/index.ts';
 
 export interface Noise {
   /** By journey: what customers have begun to leave since the baseline was learned. It is taken out of every look. */

@@ -3,11 +3,9 @@
  * write that the fault has lost. So the stores are not judged again, and reading back can only raise a finding.
  */
 
+import type { Assessment, LateChange, Reads } from '../../../baseline/index.ts';
+import { namesOf, type Readings, type UsualReads } from '../../../baseline/index.ts';
 import { lookPauseMs, noteAfterMs } from '../../../run/index.ts';
-import type { Assessment } from '../../logic/index.ts';
-import { namesOf, type Readings, type UsualReads } from '../learn/index.ts';
-import type { Reads } from '../sources/index.ts';
-import type { LateChange } from '../system/index.ts';
 import type { Assessed, Attempt, AttemptContext, Outcome } from './types.ts';
 
 /** The first read may start a refresh of the cache, and each connection of a pool may be broken. */

@@ -3,9 +3,8 @@
  * ending of this trial. A control finds it out: a customer without faults reads too, after the same restarts.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { type OddRead, statusField, tableOfRead } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
-import type { NodeEnd } from '../system/index.ts';
+import type { Learned, NodeEnd } from '../../../baseline/index.ts';
+import { type OddRead, statusField, tableOfRead } from '../../../baseline/index.ts';
 import { readLateChanges, recordLate } from './late.ts';
 import { assessWith, readBack, withAssessment } from './read-back.ts';
 import type { AttemptContext, Outcome } from './types.ts';

@@ -4,8 +4,8 @@
  * trial's own restart, so the control doesn't meet it.
  */
 
-import type { Change } from '../../logic/index.ts';
-import { carriesId, type NodeEnd } from '../system/index.ts';
+import type { Change } from '../../../baseline/index.ts';
+import { carriesId, type NodeEnd } from '../../../baseline/index.ts';
 import { recordLate } from './late.ts';
 import type { AttemptContext, Outcome } from './types.ts';
 

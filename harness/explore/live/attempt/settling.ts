@@ -1,8 +1,8 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { isOpen, mayTryAgain, sweepOf } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
-import { isOpen, mayTryAgain, sweepOf } from '../../logic/index.ts';
 import type { Ageing } from './ageing.ts';
 import { type Reading, read, seenIn } from './look.ts';
 import { type Look, nextStep } from './next-step.ts';

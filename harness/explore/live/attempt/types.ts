@@ -4,22 +4,27 @@ import type { Subject } from '../../../../core/evidence/journeys.ts';
 import type {
   Assessment,
   Change,
-  Entry,
+  ChangeLog,
   Finding,
+  Instance,
+  JourneySource,
+  LateChange,
+  Learned,
   Masks,
+  NodeEnd,
   Observation,
   Oracle,
   Order,
   PlannedTrial,
   Race,
+  Readings,
   Rulings,
   Schedule,
   SeenSeam,
-} from '../../logic/index.ts';
-import type { Learned, Readings } from '../learn/index.ts';
+  Visit,
+} from '../../../baseline/index.ts';
+import type { Entry } from '../../verdict/index.ts';
 import type { Recorder } from '../record/index.ts';
-import type { JourneySource, Visit } from '../sources/index.ts';
-import type { ChangeLog, Instance, LateChange, NodeEnd } from '../system/index.ts';
 import type { Injected } from './inject.ts';
 import type { Noise } from './noise.ts';
 import type { SameStart } from './races/same-start.ts';

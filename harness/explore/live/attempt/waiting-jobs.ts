@@ -2,6 +2,8 @@
  * A job that still waits after the horizon may be delivered again much later, or never. Two experiments tell which: it
  * is made due, and another customer passes. If it waits even then, it is no excuse for missing work.
  */
+
+import type { Visit } from '../../../baseline/index.ts';
 import {
   type Change,
   type Effect,
@@ -10,11 +12,10 @@ import {
   minus,
   namesMoment,
   type Observation,
+  rowOf,
   sweepOf,
   withNames,
-} from '../../logic/index.ts';
-import type { Visit } from '../sources/index.ts';
-import { rowOf } from '../system/index.ts';
+} from '../../../baseline/index.ts';
 import { readChanges } from './look.ts';
 import type { Attempt, AttemptContext, Outcome } from './types.ts';
 

@@ -4,8 +4,8 @@ import { fstatSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { isWithin, real } from '../../../../core/util/paths.ts';
+import type { CodeChange } from '../../../baseline/index.ts';
 import { UsageError } from '../../../config/index.ts';
-import type { CodeChange } from '../../logic/index.ts';
 
 const gitMs = 30_000;
 /** The text only decides the order of trials, so a lock file needn't be read. */

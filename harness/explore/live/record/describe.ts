@@ -1,7 +1,7 @@
 /** What is stored and shown of a journey that was learned. */
 import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
-import { briefly, distinct, formsOn, isAmong, linesOf, type SeenSeam, storeBaseline } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
+import type { Learned } from '../../../baseline/index.ts';
+import { briefly, distinct, formsOn, isAmong, linesOf, type SeenSeam, storeBaseline } from '../../../baseline/index.ts';
 import { contextOf } from './seam-context.ts';
 
 export function journeyOf({ name, seams, steps, states, path, sight }: Learned): ExploredJourney {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { readRulings } from '../../../baseline/logic/oracle/judge.ts';
 import { migratedExploration } from '../../../run/stored/earlier-explorations.ts';
-import { readRulings } from '../../logic/oracle/judge.ts';
-import { explorationOf } from '../../logic/verdict/exploration.ts';
-import type { Entry } from '../../logic/verdict/log.ts';
+import { explorationOf } from '../../verdict/exploration.ts';
+import type { Entry } from '../../verdict/log.ts';
 import { plainShop } from '../test-support/blueprints.ts';
 import { exploreSimulated } from '../test-support/index.ts';
 import { logIn, logOf } from './earlier-logs.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { migratedExploration, runFiles } from '../../../run/index.ts';
-import { type AttemptOfTrial, type Entry, type Fact, type Log, lanesIn } from '../../logic/index.ts';
+import { type AttemptOfTrial, type Entry, type Fact, type Log, lanesIn } from '../../verdict/index.ts';
 
 /**
  * `lines`: those of `trials.jsonl` after its settings. Before they were a log, each was a trial, and what the run had

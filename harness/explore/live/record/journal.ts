@@ -6,9 +6,10 @@ import path from 'node:path';
 import { z } from 'zod';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../../core/history/index.ts';
+import { type ExploreSettings, exploreOptionsSchema } from '../../../baseline/index.ts';
 import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
 import { locatedConfig, maskedSettings, realSettings, runFiles, secretsOf, storedConfig } from '../../../run/index.ts';
-import { type ExploreSettings, exploreOptionsSchema, type Log } from '../../logic/index.ts';
+import type { Log } from '../../verdict/index.ts';
 import { logIn } from './earlier-logs.ts';
 
 const head = z.object({

@@ -5,8 +5,9 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { digestOf, type ExploreSettings, labelOf, type PlannedTrial } from '../../../baseline/index.ts';
 import type { PreparedRun } from '../../../run/index.ts';
-import { digestOf, type ExploreSettings, entriesOf, type Log, labelOf, type PlannedTrial } from '../../logic/index.ts';
+import { entriesOf, type Log } from '../../verdict/index.ts';
 import type { Recorder } from './recorder.ts';
 
 /** What the first lane knows of the others. */

@@ -1,16 +1,16 @@
 /** What the terminal shows of an exploration under way. */
 import { verdictOfEnding } from '../../../../core/evidence/exploration.ts';
 import { formatDuration } from '../../../../reports/index.ts';
+import type { ExploreOptions } from '../../../baseline/index.ts';
 import {
   type Entry,
-  type ExploreOptions,
   entriesOf,
   estimateIn,
   explorationOf,
   type Log,
   standingIn,
   waitingIn,
-} from '../../logic/index.ts';
+} from '../../verdict/index.ts';
 import type { Recorder } from './recorder.ts';
 
 export function progressOf(recorder: Recorder, { budgetMs }: ExploreOptions, lanes: number): readonly string[] {

@@ -9,6 +9,7 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
 import type { Verdict } from '../../../../core/history/index.ts';
 import { type ReportInput, runReporters } from '../../../../reports/index.ts';
+import { knownFileOf, readKnown, withoutKnown } from '../../../baseline/index.ts';
 import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../../config/index.ts';
 import {
   checkLimits,
@@ -22,7 +23,6 @@ import {
   secretsOf,
   writeReports,
 } from '../../../run/index.ts';
-import { knownFileOf, readKnown, withoutKnown } from '../../logic/index.ts';
 
 export async function publish(
   run: Identity,

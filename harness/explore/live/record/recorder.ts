@@ -1,18 +1,10 @@
 /** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
 import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
+import type { Crash } from '../../../baseline/index.ts';
+import { digestOf, type Finding, type PlannedTrial } from '../../../baseline/index.ts';
 import type { Remark } from '../../../run/index.ts';
-import {
-  assertFollows,
-  digestOf,
-  type Entry,
-  entriesOf,
-  type Fact,
-  type Finding,
-  type Log,
-  type PlannedTrial,
-} from '../../logic/index.ts';
-import type { Crash } from '../system/index.ts';
+import { assertFollows, type Entry, entriesOf, type Fact, type Log } from '../../verdict/index.ts';
 import { stackIn } from './stack.ts';
 import { Timesheet } from './timesheet.ts';
 

@@ -1,5 +1,5 @@
 /** What real tests and services do that can blind the explorer. Each adds statements to the transaction of an order. */
-import { digestOf } from '../../logic/model/digest.ts';
+import { digestOf } from '../../../baseline/logic/model/digest.ts';
 import type { Statement } from './backends.ts';
 
 /** As a generator of test data would choose it. */

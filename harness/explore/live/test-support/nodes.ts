@@ -3,7 +3,7 @@ import type { Driver } from '../../../../core/contracts/driver.ts';
 import { deferred } from '../../../../core/util/deferred.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
-import type { NodeEnd } from '../system/running-system.ts';
+import type { NodeEnd } from '../../../baseline/live/system/running-system.ts';
 
 /** One life of a node. */
 export interface Process {

@@ -1,26 +1,24 @@
 /** What comes before the first attempt: the system starts, the baselines are learned, and the trials are planned. */
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
+import type { Learned, Scope } from '../../../baseline/index.ts';
 import {
   changedSince,
-  entriesOf,
-  estimateIn,
+  describeBlindSpots,
   fillsBudget,
   gating,
   inOrder,
   isNamed,
-  leftMsIn,
+  isPossibleAt,
+  noticesOnForeignStores,
   type PlannedTrial,
+  precautionsFor,
   seamFinder,
   sharing,
-  waitingIn,
-  widening,
-} from '../../logic/index.ts';
+} from '../../../baseline/index.ts';
+import { entriesOf, estimateIn, leftMsIn, waitingIn, widening } from '../../verdict/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import type { Learned, Scope } from '../learn/index.ts';
 import { journeyOf } from '../record/index.ts';
-import { isPossibleAt, noticesOnForeignStores, precautionsFor } from '../system/index.ts';
-import { describeBlindSpots } from './blind-spots.ts';
 import { expectedMsOf, type Pace, planInWords } from './expected-time.ts';
 import type { Lane } from './lane.ts';
 import { limitsOf, spareLeastMs } from './limits.ts';

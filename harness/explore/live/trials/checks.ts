@@ -1,5 +1,5 @@
 /** The task for each check that `next` can name. */
-import { type Check, type Fact, type Standing, standingIn } from '../../logic/index.ts';
+import { type Check, type Fact, type Standing, standingIn } from '../../verdict/index.ts';
 import type { Task } from '../attempt/index.ts';
 import { confirm } from './confirm.ts';
 import { controlCrashes } from './crashes.ts';

@@ -3,7 +3,7 @@
  * it took the same course, which on a busy machine it may not.
  */
 import { breaksPromise } from '../../../../core/evidence/exploration.ts';
-import type { Fact, Standing } from '../../logic/index.ts';
+import type { Fact, Standing } from '../../verdict/index.ts';
 import type { Task } from '../attempt/index.ts';
 import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';

@@ -2,9 +2,10 @@
  * One attempt alone may mislead, so others come before and after it. Each wrapper here has one such reason, and asks
  * for further attempts only when that reason applies.
  */
-import { isOpen } from '../../logic/index.ts';
+
+import type { Learned } from '../../../baseline/index.ts';
+import { isOpen } from '../../../baseline/index.ts';
 import { type Attempt, kindOf, type Outcome, outcomeOf, recordLateEnds, type Task } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import type { Lane } from './lane.ts';
 import { withNoiseControls } from './noise-controls.ts';
 

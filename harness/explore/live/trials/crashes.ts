@@ -5,9 +5,9 @@
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { type Entry, entriesOf } from '../../logic/index.ts';
+import type { Learned } from '../../../baseline/index.ts';
+import { type Entry, entriesOf } from '../../verdict/index.ts';
 import { recordEnds, type Task } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import { withoutFaults } from './controls.ts';
 import type { Lane } from './lane.ts';
 

@@ -1,8 +1,8 @@
 /** How long a trial may take if it holds, before any was made. */
 
+import type { ExploreOptions, Learned, PlannedTrial } from '../../../baseline/index.ts';
 import { delayMs, everyAttemptMs } from '../../../run/index.ts';
-import type { Estimate, ExploreOptions, PlannedTrial } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
+import type { Estimate } from '../../verdict/index.ts';
 import { roughly } from '../record/index.ts';
 
 export interface Pace {

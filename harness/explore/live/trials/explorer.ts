@@ -4,8 +4,9 @@
  * baseline or a race are no attempts: nothing judges them.
  */
 import assert from 'node:assert';
+import { describeUnread } from '../../../baseline/index.ts';
 import { lastLookAfterMs } from '../../../run/index.ts';
-import { next } from '../../logic/index.ts';
+import { next } from '../../verdict/index.ts';
 import {
   type Action,
   type Instances,
@@ -16,7 +17,6 @@ import {
   type Task,
 } from '../attempt/index.ts';
 import { learnAndPlan } from './begin.ts';
-import { describeUnread } from './blind-spots.ts';
 import { makeCheck } from './checks.ts';
 import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
 import { limitsOf } from './limits.ts';

@@ -1,9 +1,9 @@
 /** Makes an attempt count for its trial, and replaces a system that it has left unfit. */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { entriesOf, type Finding, isOpen, judgementIn, standingIn } from '../../logic/index.ts';
+import { type Finding, isOpen, judgementIn, withoutReset } from '../../../baseline/index.ts';
+import { entriesOf, standingIn } from '../../verdict/index.ts';
 import { type Outcome, type Task, type TrialAttempt, watchKey } from '../attempt/index.ts';
-import { withoutReset } from '../system/index.ts';
 import type { Lane } from './lane.ts';
 
 /**

@@ -2,16 +2,9 @@
 import assert from 'node:assert';
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
+import type { CodeChange, Earlier, ExploreOptions, PlannedTrial } from '../../../baseline/index.ts';
 import type { Clock } from '../../../run/index.ts';
-import {
-  type AttemptOfTrial,
-  type CodeChange,
-  type Earlier,
-  type ExploreOptions,
-  entriesOf,
-  type PlannedTrial,
-  type Recheck,
-} from '../../logic/index.ts';
+import { type AttemptOfTrial, entriesOf, type Recheck } from '../../verdict/index.ts';
 import type { Instances, Outcome, ReadControl, RestartControl, TrialAttempt } from '../attempt/index.ts';
 import type { OtherLanes, Recorder } from '../record/index.ts';
 import type { Planner } from './planner.ts';

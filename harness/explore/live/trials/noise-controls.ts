@@ -2,6 +2,8 @@
  * A difference may have nothing to do with the failure: the eleventh login removes a session, and a measured duration
  * grows with any delay. A customer for whom nothing fails shows that, and the attempt is then made again without it.
  */
+
+import type { Learned } from '../../../baseline/index.ts';
 import {
   columnsBetween,
   countsTries,
@@ -17,9 +19,8 @@ import {
   pairsOf,
   seamName,
   tablesOf,
-} from '../../logic/index.ts';
+} from '../../../baseline/index.ts';
 import { type Attempt, type Outcome, outcomeOf, type Task } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import type { Lane } from './lane.ts';
 
 export async function* withNoiseControls(lane: Lane, attempt: Attempt, begin: () => Task<Outcome>): Task<Outcome> {

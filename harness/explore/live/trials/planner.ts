@@ -1,6 +1,7 @@
 /** Writes into the log which trials are possible, which of them are to be made, and in what order. */
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
+import type { Learned } from '../../../baseline/index.ts';
 import {
   automaticRaces,
   type ExploreOptions,
@@ -8,7 +9,6 @@ import {
   isNamed,
   isSuspectedTable,
   leftOutByName,
-  type Planned,
   type PlannedTrial,
   type Precaution,
   Ranking,
@@ -22,9 +22,9 @@ import {
   trialsAt,
   whyNotNeeded,
   withPartsOfNames,
-} from '../../logic/index.ts';
+} from '../../../baseline/index.ts';
+import type { Planned } from '../../verdict/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import type { Recorder } from '../record/index.ts';
 
 /** All single failures and races that the seams of a journey allow. */

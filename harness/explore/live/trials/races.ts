@@ -3,15 +3,16 @@
  * counts.
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
+import type { Learned } from '../../../baseline/index.ts';
 import {
   isSentTwice,
+  isUnrepeatable,
   parseLine,
   type Race,
   raceInWords,
-  type Standing,
   serialSchedulesOf,
-  standingIn,
-} from '../../logic/index.ts';
+} from '../../../baseline/index.ts';
+import { type Standing, standingIn } from '../../verdict/index.ts';
 import {
   CheckBrokenForGood,
   NoRace,
@@ -21,9 +22,7 @@ import {
   type Task,
   type TrialAttempt,
 } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import type { Recorder } from '../record/index.ts';
-import { isUnrepeatable } from '../system/index.ts';
 import { controlled } from './controls.ts';
 import { attemptOf, type Lane } from './lane.ts';
 

@@ -3,15 +3,10 @@
  * beyond the horizon. But our own later kills and customers repair things too. So it is repeated alone and without
  * ageing, for as long as that took, and only if it comes right again is its ending one to review.
  */
+
+import { type Finding, loadObservation } from '../../../baseline/index.ts';
 import { lastLookAfterMs } from '../../../run/index.ts';
-import {
-  changedAfterTheirEnd,
-  type Finding,
-  loadObservation,
-  mayBeRepaired,
-  type Standing,
-  standingIn,
-} from '../../logic/index.ts';
+import { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from '../../verdict/index.ts';
 import { readLateChanges, type Task, watchKey } from '../attempt/index.ts';
 import { controlled } from './controls.ts';
 import { recordEnding } from './keep.ts';

@@ -1,9 +1,8 @@
 /** What the flags mean for learning, and what its first runs mean for further lanes. */
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { isNamed, type SeenSeam, trialsAt, withoutPart } from '../../logic/index.ts';
+import type { RunningSystem, Scope } from '../../../baseline/index.ts';
+import { isNamed, type SeenSeam, trialsAt, withoutPart } from '../../../baseline/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import type { Scope } from '../learn/index.ts';
-import type { RunningSystem } from '../system/index.ts';
 import { expectedMsOf, type Pace } from './expected-time.ts';
 import type { Lane } from './lane.ts';
 import { limitsOf } from './limits.ts';

@@ -5,9 +5,10 @@
  */
 import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
-import { endsNode, isOpen, standingIn } from '../../logic/index.ts';
+import type { Learned } from '../../../baseline/index.ts';
+import { endsNode, isOpen } from '../../../baseline/index.ts';
+import { standingIn } from '../../verdict/index.ts';
 import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 import { controlled, customersToMendPools, withoutFaults } from './controls.ts';
 import { isDisturbed, keep, resetAfter } from './keep.ts';
 import type { Lane } from './lane.ts';

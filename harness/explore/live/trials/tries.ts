@@ -2,7 +2,8 @@
 import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type DueTry, entriesOf, type Fact, type NodeCount, Pairs, type PlannedTrial } from '../../logic/index.ts';
+import { type NodeCount, Pairs, type PlannedTrial } from '../../../baseline/index.ts';
+import { type DueTry, entriesOf, type Fact } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimOf } from '../record/index.ts';
 import { isDisturbed } from './keep.ts';

@@ -1,9 +1,8 @@
 /** A handler of webhooks that no journey reaches gets no trial, and so has not held. */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { SeenSeam } from '../../logic/index.ts';
+import type { Learned, SeenSeam } from '../../../baseline/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 
 /** A test may play the provider itself. */
 const isWebhookOfTest = ({ from, name, view }: SeenSeam): boolean =>

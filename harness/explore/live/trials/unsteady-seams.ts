@@ -3,6 +3,7 @@
  * them is a question, because its failure is what the exploration is about.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
+import type { Learned } from '../../../baseline/index.ts';
 import {
   isDurable,
   type PlannedTrial,
@@ -11,9 +12,8 @@ import {
   traitsOf,
   trialsAt,
   withoutActions,
-} from '../../logic/index.ts';
+} from '../../../baseline/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
 
 const listedMax = 5;
 

@@ -8,7 +8,7 @@ import { pairOptions } from '../../../../nemesis/faults/random-pair.ts';
 import type { NemesisContext, PlannedFault } from '../../../../nemesis/index.ts';
 import { readOptions } from '../../../../nemesis/options.ts';
 import { callersNamed } from '../../../../nemesis/select-links.ts';
-import { type FailureKind, failureKinds, turnName } from '../../../explore/index.ts';
+import { type FailureKind, failureKinds, turnName } from '../../../baseline/index.ts';
 import { requestName } from '../../../load/index.ts';
 
 /**

@@ -5,7 +5,7 @@
 import type { EdgeName, FaultPlane, RequestView } from '../../../../core/contracts/links.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
-import { type NodeCount, type SeenSeam, seamName, trialsAt, turnName } from '../../../explore/index.ts';
+import { type NodeCount, type SeenSeam, seamName, trialsAt, turnName } from '../../../baseline/index.ts';
 import { type Background, isChange, requestName } from '../../../load/index.ts';
 import { outcomeOf, pickableFailures } from './fail.ts';
 

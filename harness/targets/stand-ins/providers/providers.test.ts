@@ -5,7 +5,7 @@ import OpenAI from 'openai';
 import { ServerClient } from 'postmark';
 import { Resend } from 'resend';
 import { expect, it } from 'vitest';
-import { tablesOfCalls } from '../../../explore/logic/effects/changes.ts';
+import { tablesOfCalls } from '../../../baseline/logic/effects/changes.ts';
 import { openStandIn } from '../test-support/open.ts';
 import { providerStandIn } from './index.ts';
 

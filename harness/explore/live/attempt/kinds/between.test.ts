@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Change } from '../../../logic/model/change.ts';
-import type { Effect } from '../../../logic/model/effect.ts';
-import type { PlannedFailure } from '../../../logic/plan/plan.ts';
-import type { Instance } from '../../system/instance.ts';
+import type { Instance } from '../../../../baseline/live/system/instance.ts';
+import type { Change } from '../../../../baseline/logic/model/change.ts';
+import type { Effect } from '../../../../baseline/logic/model/effect.ts';
+import type { PlannedFailure } from '../../../../baseline/logic/plan/plan.ts';
 import { DataLost, disturb } from './between.ts';
 
 const restart = { kind: { failure: { name: 'restart' } }, seam: { to: 'db' } } as PlannedFailure;

@@ -1,8 +1,8 @@
 /** Failures that come between two customers. The next one may fail, but then the system must serve them as before. */
 
 import { defined } from '../../../../../core/util/defined.ts';
-import type { Effect, PlannedFailure } from '../../../logic/index.ts';
-import { type ChangeLog, Halt, type Instance } from '../../system/index.ts';
+import type { Effect, PlannedFailure } from '../../../../baseline/index.ts';
+import { type ChangeLog, Halt, type Instance } from '../../../../baseline/index.ts';
 import { visitUnderFailures } from '../inject.ts';
 import type { AttemptKind } from './kind.ts';
 

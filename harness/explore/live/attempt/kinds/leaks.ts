@@ -3,7 +3,7 @@
  * the pool is unknown. It goes on for as long as each failure strands one more connection: that stays open, and no
  * later customer uses it. A pool without a leak shows that within two customers, or one round through its connections.
  */
-import { failureKinds, type PlannedFailure } from '../../../logic/index.ts';
+import { failureKinds, type PlannedFailure } from '../../../../baseline/index.ts';
 import { visitUnderFailures } from '../inject.ts';
 import { type AttemptContext, outcomeOf, type Task, type TrialAttempt } from '../types.ts';
 import type { AttemptKind } from './kind.ts';

@@ -1,6 +1,6 @@
 /** The customer leaves: one request is never sent, and neither is any later one. Nothing else fails. */
 import { clients } from '../../../../../nemesis/index.ts';
-import { type PlannedFailure, seamName } from '../../../logic/index.ts';
+import { type PlannedFailure, seamName } from '../../../../baseline/index.ts';
 import type { AttemptKind } from './kind.ts';
 
 export const leave: AttemptKind = {

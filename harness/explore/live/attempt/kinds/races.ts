@@ -1,5 +1,5 @@
 /** The attempts in which two actors overlap. `../races/` schedules them. */
-import { answerOf, hasFailed, type Overlap, type Schedule } from '../../../logic/index.ts';
+import { answerOf, hasFailed, type Overlap, type Schedule } from '../../../../baseline/index.ts';
 import { visitWithOverlap } from '../races/awaited.ts';
 import { type Raced, visitInRace } from '../races/visit.ts';
 import { ordersOf, scheduleOf } from '../types.ts';

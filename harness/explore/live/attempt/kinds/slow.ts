@@ -1,4 +1,4 @@
-import { seamName } from '../../../logic/index.ts';
+import { seamName } from '../../../../baseline/index.ts';
 import { visitUnderFailures } from '../inject.ts';
 import type { AttemptKind } from './kind.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Visit } from '../../sources/source.ts';
+import type { Visit } from '../../../../baseline/live/sources/source.ts';
 import { plainShop } from '../../test-support/blueprints.ts';
 import { exploreSimulated } from '../../test-support/index.ts';
 

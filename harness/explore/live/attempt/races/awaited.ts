@@ -6,11 +6,9 @@ import type { FaultAction, RequestView } from '../../../../../core/contracts/lin
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
+import type { Instance, Learned, Visit } from '../../../../baseline/index.ts';
+import { isAlike, type Overlap, traceIn } from '../../../../baseline/index.ts';
 import { delayMs, pollMs, raceMs, requestWaitMs } from '../../../../run/index.ts';
-import { isAlike, type Overlap, traceIn } from '../../../logic/index.ts';
-import type { Learned } from '../../learn/index.ts';
-import type { Visit } from '../../sources/index.ts';
-import type { Instance } from '../../system/index.ts';
 import type { Injected } from '../inject.ts';
 import { type Act, Scheduler } from './scheduler.ts';
 

@@ -1,11 +1,16 @@
 /** Lets customers come as far as the requests that race, and takes those from their links. */
 import type { Deliver, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
 import { clients } from '../../../../../nemesis/index.ts';
+import type { Instance, Learned } from '../../../../baseline/index.ts';
+import {
+  type Schedule,
+  type SeenSeam,
+  type Side,
+  seamName,
+  stepOfCopy,
+  type Visit,
+} from '../../../../baseline/index.ts';
 import { requestWaitMs } from '../../../../run/index.ts';
-import { type Schedule, type SeenSeam, type Side, seamName } from '../../../logic/index.ts';
-import type { Learned } from '../../learn/index.ts';
-import { stepOfCopy, type Visit } from '../../sources/index.ts';
-import type { Instance } from '../../system/index.ts';
 import { type Act, untilCalm } from './scheduler.ts';
 
 interface Captured {

@@ -1,15 +1,24 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { learningCalmMs } from '../../../../run/index.ts';
+import type { Visit } from '../../../../baseline/index.ts';
 import {
   type Answers,
   answerOf,
   areSameState,
+  awaitCalm,
+  awaitCheck,
   type Change,
+  forgetLastRun,
   isSentTwice,
+  isUnrepeatable,
+  Lateness,
+  type Learned,
+  type Learning,
   type Masks,
   type Order,
+  pauseMsOf,
+  problemOf,
   type Race,
   type Side,
   seamOfActor,
@@ -17,21 +26,11 @@ import {
   stepInWords,
   type Trace,
   traceIn,
+  Unrepeatable,
   withNames,
   withoutPolls,
-} from '../../../logic/index.ts';
-import {
-  awaitCalm,
-  awaitCheck,
-  forgetLastRun,
-  Lateness,
-  type Learned,
-  type Learning,
-  pauseMsOf,
-  problemOf,
-} from '../../learn/index.ts';
-import type { Visit } from '../../sources/index.ts';
-import { isUnrepeatable, Unrepeatable } from '../../system/index.ts';
+} from '../../../../baseline/index.ts';
+import { learningCalmMs } from '../../../../run/index.ts';
 import { recordLate } from '../late.ts';
 import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext, Orders } from '../types.ts';

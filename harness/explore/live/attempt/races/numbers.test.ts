@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Change } from '../../../logic/index.ts';
+import type { Change } from '../../../../baseline/index.ts';
 import { numberedIn, sameNumbersIn } from './numbers.ts';
 
 const rows = (...values: string[]): Change[] =>

@@ -3,7 +3,7 @@
  * can't show that two have got the same, and such values are compared for equality.
  */
 import { groupBy } from '../../../../../core/util/group-by.ts';
-import { type Change, namesNumber } from '../../../logic/index.ts';
+import { type Change, namesNumber } from '../../../../baseline/index.ts';
 
 /** By `table.column`, where there are two new rows or more. */
 function valuesIn(changes: readonly Change[]): ReadonlyMap<string, readonly string[]> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../../logic/oracle/judge.ts';
-import { explorationOf } from '../../../logic/verdict/exploration.ts';
-import { rejudge } from '../../../logic/verdict/rejudge.ts';
+import { readRulings } from '../../../../baseline/logic/oracle/judge.ts';
+import { explorationOf } from '../../../verdict/exploration.ts';
+import { rejudge } from '../../../verdict/rejudge.ts';
 import { plainShop } from '../../test-support/blueprints.ts';
 import { exploreSimulated, madeIn, type Simulation } from '../../test-support/index.ts';
 import type { RaceName } from '../../test-support/racing.ts';

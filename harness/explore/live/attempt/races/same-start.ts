@@ -3,9 +3,9 @@
  * one run. Nor does restoring alone, since services remember things in memory. So it takes both.
  */
 import { messageOf } from '../../../../../core/util/message-of.ts';
+import type { Change } from '../../../../baseline/index.ts';
+import { type ChangeLog, Halt, type Instance } from '../../../../baseline/index.ts';
 import type { Saved } from '../../../../targets/index.ts';
-import type { Change } from '../../../logic/index.ts';
-import { type ChangeLog, Halt, type Instance } from '../../system/index.ts';
 
 export class SameStart {
   /** Why the stores are not restored. */

@@ -8,8 +8,7 @@
  */
 import type { Choice, FaultAction, RequestView, SeenResponse } from '../../../../../core/contracts/links.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import { requestName } from '../../../../load/index.ts';
-import { raceMs } from '../../../../run/index.ts';
+import type { Instance } from '../../../../baseline/index.ts';
 import {
   type Answers,
   isSentTwice,
@@ -19,8 +18,9 @@ import {
   type Schedule,
   type Side,
   type Trace,
-} from '../../../logic/index.ts';
-import type { Instance } from '../../system/index.ts';
+} from '../../../../baseline/index.ts';
+import { requestName } from '../../../../load/index.ts';
+import { raceMs } from '../../../../run/index.ts';
 import { type Act, type Part, Scheduler, untilCalm } from './scheduler.ts';
 import type { Story } from './story.ts';
 

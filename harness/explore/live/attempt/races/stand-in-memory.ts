@@ -5,7 +5,7 @@
  */
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
 import { groupBy } from '../../../../../core/util/group-by.ts';
-import { tableOfCall } from '../../../logic/index.ts';
+import { tableOfCall } from '../../../../baseline/index.ts';
 
 const routeOf = ({ standIn, method, path }: StandInCall): string => `${method} ${tableOfCall(standIn, path)}`;
 

@@ -3,9 +3,9 @@
 import type { SeenResponse } from '../../../../../core/contracts/links.ts';
 import type { PlayedSchedule } from '../../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
+import type { Instance } from '../../../../baseline/index.ts';
+import { type Side, stepInWords, withoutPolls } from '../../../../baseline/index.ts';
 import { edgeOf, requestName, type SeenRequest, type ToldStep } from '../../../../load/index.ts';
-import { type Side, stepInWords, withoutPolls } from '../../../logic/index.ts';
-import type { Instance } from '../../system/index.ts';
 
 type Row = PlayedSchedule['rows'][number];
 

@@ -1,9 +1,7 @@
 /** The visit of an attempt at a race: the set-up, and then one schedule of its two actors. */
 
+import type { Instance, Learned, Schedule } from '../../../../baseline/index.ts';
 import { raceMs } from '../../../../run/index.ts';
-import type { Schedule } from '../../../logic/index.ts';
-import type { Learned } from '../../learn/index.ts';
-import type { Instance } from '../../system/index.ts';
 import type { Injected } from '../inject.ts';
 import { visitAndCapture } from './capture.ts';
 import { type Act, untilCalm } from './scheduler.ts';

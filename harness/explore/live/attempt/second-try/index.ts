@@ -5,9 +5,16 @@
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
+import {
+  areSameState,
+  isRecord,
+  matters,
+  mayTryAgain,
+  type SecondTry,
+  stepOfCopy,
+  withoutPolls,
+} from '../../../../baseline/index.ts';
 import { isRead } from '../../../../load/index.ts';
-import { areSameState, isRecord, matters, mayTryAgain, type SecondTry, withoutPolls } from '../../../logic/index.ts';
-import { stepOfCopy } from '../../sources/index.ts';
 import { ageingOf } from '../ageing.ts';
 import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext, Outcome } from '../types.ts';

@@ -2,9 +2,16 @@
 import type { Deliver, Delivered, RequestView } from '../../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { type Change, type Effect, namesId, type SecondTry, withoutCodes } from '../../../logic/index.ts';
-import { toldBy } from '../../sources/index.ts';
-import { fieldsIn, type Instance } from '../../system/index.ts';
+import {
+  type Change,
+  type Effect,
+  fieldsIn,
+  type Instance,
+  namesId,
+  type SecondTry,
+  toldBy,
+  withoutCodes,
+} from '../../../../baseline/index.ts';
 
 export interface Kept {
   readonly request: RequestView;

@@ -6,12 +6,11 @@ import {
   type Rechecked,
   type Seam,
   type Trial,
-} from '../../../../core/evidence/exploration.ts';
-import { type Finding, findingsOf, harmedBy, stepAt } from '../../../../core/evidence/findings/index.ts';
-import { counted } from '../../../../core/util/counted.ts';
-import { beginsLike } from '../../../../nemesis/index.ts';
-import { parseLine } from '../model/index.ts';
-import { seamName } from '../plan/index.ts';
+} from '../../../core/evidence/exploration.ts';
+import { type Finding, findingsOf, harmedBy, stepAt } from '../../../core/evidence/findings/index.ts';
+import { counted } from '../../../core/util/counted.ts';
+import { beginsLike } from '../../../nemesis/index.ts';
+import { parseLine, seamName } from '../../baseline/index.ts';
 import { entriesOf, type Log } from './log.ts';
 
 export interface Recheck {

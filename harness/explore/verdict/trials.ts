@@ -1,7 +1,7 @@
 /** How far each trial of one lane is: made, left out, or due. */
-import { sumOfSpent, type Trial, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
-import { sample } from '../plan/index.ts';
+import { sumOfSpent, type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
+import { sample } from '../../baseline/index.ts';
 import { standingIn } from './endings.ts';
 import { type Entry, entriesOf, type Log, type Planned } from './log.ts';
 

@@ -1,7 +1,7 @@
 /** What the oracle must know of an attempt's tables, and can't see in their masked effects. */
 import { type Change, namesForeignKey, type Observation } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
 import { carriesId } from '../system/index.ts';
+import type { Learned } from './baseline.ts';
 
 /** `polls`: the names of the requests with which idle workers look for work, such as `UPDATE jobs`. */
 export function aboutTables(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Learned } from '../learn/index.ts';
+import type { Learned } from '../../index.ts';
 import { noticeOnUnseenState } from './unseen-state.ts';
 
 const order = { table: 'orders', kind: 'rows', is: 'added', cells: new Map() };

@@ -2,7 +2,7 @@
  * What is due in one lane. The whole course of an exploration is here: the trials with their confirmations, then the
  * checks of what they may have missed. `live/trials/explorer.ts` does what this says, and appends what it saw.
  */
-import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { type Times, timeIn } from './budget.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';

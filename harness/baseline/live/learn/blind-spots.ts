@@ -6,8 +6,8 @@ import { errorsResult } from '../../../load/index.ts';
 import type { Remark } from '../../../run/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
 import type { SeenSeam } from '../../logic/index.ts';
-import type { AttemptContext } from '../attempt/index.ts';
-import type { Learned } from '../learn/index.ts';
+import type { Learned } from './baseline.ts';
+import type { LearningContext } from './clean-run.ts';
 import { noticeOnUnseenState } from './unseen-state.ts';
 
 export interface BlindSpots {
@@ -21,7 +21,7 @@ const isReadOnLink = ({ record, view }: SeenSeam): boolean =>
 
 export async function describeBlindSpots(
   journeys: readonly Learned[],
-  { instance, rulings, masks }: AttemptContext,
+  { instance, rulings, masks }: LearningContext,
   unread: Snapshot['unread'],
 ): Promise<BlindSpots> {
   const seams = journeys.flatMap((journey) => journey.seams);

@@ -10,11 +10,11 @@ import {
   type Trial,
   verdictOfEnding,
   wouldBeInvalid,
-} from '../../../../core/evidence/exploration.ts';
-import { defined } from '../../../../core/util/defined.ts';
-import { maxOf, minOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
-import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../plan/index.ts';
+} from '../../../core/evidence/exploration.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { maxOf, minOf } from '../../../core/util/extremes.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
+import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../../baseline/index.ts';
 import { changedAfterTheirEnd, endingsIn } from './endings.ts';
 import { lateChangesIn } from './late-changes.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';

@@ -4,11 +4,18 @@ import {
   type Exploration,
   type ExploredJourney,
   wouldBeInvalid,
-} from '../../../../core/evidence/exploration.ts';
-import { hasMask } from '../../../../core/secrets/index.ts';
-import { leavingOut, parseLine } from '../model/index.ts';
-import { judgementIn, loadBaseline, loadObservation, Oracle } from '../oracle/index.ts';
-import { libraryOf, type Rulings } from '../policy/index.ts';
+} from '../../../core/evidence/exploration.ts';
+import { hasMask } from '../../../core/secrets/index.ts';
+import {
+  judgementIn,
+  leavingOut,
+  libraryOf,
+  loadBaseline,
+  loadObservation,
+  Oracle,
+  parseLine,
+  type Rulings,
+} from '../../baseline/index.ts';
 import { explorationOf } from './exploration.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
 

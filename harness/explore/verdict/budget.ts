@@ -2,8 +2,8 @@
  * Which trials a budget still has time for. The checks after the trials must fit in as well, apart from their wait for
  * one horizon. A second horizon is for what takes longer than expected; then `live/command.ts` ends the run.
  */
-import { maxOf, minOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
+import { maxOf, minOf } from '../../../core/util/extremes.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
 import { mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn } from './late-changes.ts';
 import { horizonMsIn, type Log } from './log.ts';

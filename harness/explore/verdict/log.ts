@@ -2,10 +2,9 @@
  * What an exploration has observed, in order. Entries are plain data and are never changed: `next.ts` reads from them
  * what is due, and `exploration.ts` what was found. A log of lanes or shards is their logs, one after the other.
  */
-import type { Crash, Ending, Exploration, Question, SpentMs, Trial } from '../../../../core/evidence/exploration.ts';
-import type { CallSite } from '../../../../core/evidence/index.ts';
-import type { ExploreOptions } from '../model/index.ts';
-import type { Observation, Stored } from '../oracle/index.ts';
+import type { Crash, Ending, Exploration, Question, SpentMs, Trial } from '../../../core/evidence/exploration.ts';
+import type { CallSite } from '../../../core/evidence/index.ts';
+import type { ExploreOptions, Observation, Stored } from '../../baseline/index.ts';
 
 export interface Planned {
   /** Without a `why`, it is to be made. */

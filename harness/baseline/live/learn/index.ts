@@ -1,6 +1,7 @@
 /** Learns the baseline of each journey from runs without faults. */
 
 export { type Learned, pauseMsOf } from './baseline.ts';
+export { describeBlindSpots, describeUnread } from './blind-spots.ts';
 export { awaitCalm, awaitCheck, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
@@ -8,4 +9,5 @@ export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
 export type { Scope } from './scope.ts';
 export { learnSource } from './suite.ts';
+export { aboutTables } from './tables.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';

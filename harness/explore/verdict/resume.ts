@@ -1,5 +1,5 @@
 /** What `--resume` needn't make again. */
-import type { Trial } from '../../../../core/evidence/exploration.ts';
+import type { Trial } from '../../../core/evidence/exploration.ts';
 import { cutTimersIn } from './late-changes.ts';
 import { checksOf, entriesOf, horizonMsIn, type Log, lanesIn } from './log.ts';
 import { trialsIn } from './trials.ts';

@@ -1,8 +1,8 @@
 /** The endings of one lane, and whether they came again. */
-import { breaksPromise, type Ending, endingKinds } from '../../../../core/evidence/exploration.ts';
-import { defined } from '../../../../core/util/defined.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
-import { parseLine } from '../model/index.ts';
+import { breaksPromise, type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
+import { parseLine } from '../../baseline/index.ts';
 import { checkedIn, checksOf, type Entry, entriesOf, type Log } from './log.ts';
 
 export type Standing = Entry<'observed'> & { readonly ending: Ending };

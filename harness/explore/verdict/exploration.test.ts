@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Trial } from '../../../../core/evidence/exploration.ts';
-import type { ExploreOptions } from '../model/options.ts';
-import type { PlannedTrial } from '../plan/plan.ts';
-import { type Selection, select } from '../plan/selection.ts';
+import type { Trial } from '../../../core/evidence/exploration.ts';
+import type { ExploreOptions } from '../../baseline/logic/model/options.ts';
+import type { PlannedTrial } from '../../baseline/logic/plan/plan.ts';
+import { type Selection, select } from '../../baseline/logic/plan/selection.ts';
 import { explorationOf } from './exploration.ts';
 import type { Entry, Log } from './log.ts';
 

@@ -1,7 +1,7 @@
 /** Gives seams that have no line one from the stacks that their services have logged. */
-import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
-import type { CallSite } from '../../../../core/evidence/index.ts';
-import { seamName } from '../plan/index.ts';
+import type { ExploredJourney } from '../../../core/evidence/exploration.ts';
+import type { CallSite } from '../../../core/evidence/index.ts';
+import { seamName } from '../../baseline/index.ts';
 import { entriesOf, type Log } from './log.ts';
 
 const sitesMax = 3;

@@ -1,5 +1,5 @@
 /**
- * The explorer's logic, which touches no system. Each folder imports only those before it:
+ * The logic that touches no system. Each folder imports only those before it:
  *
  * 1. `model/`: effects, answers and options, as plain data.
  * 2. `policy/`: what people have said. The accept file, known libraries, and every list of names.
@@ -7,7 +7,6 @@
  * 4. `plan/`: seams, failures and races, and which trials are made in which order.
  * 5. `oracle/`: the allowed endings, and the rules that name a difference from them.
  * 6. `sight/`: whether the oracle would notice if a write were lost, or made twice.
- * 7. `verdict/`: the log of observations, what is due by it, and what it has found.
  */
 
 export * from './effects/index.ts';
@@ -16,4 +15,3 @@ export * from './oracle/index.ts';
 export * from './plan/index.ts';
 export * from './policy/index.ts';
 export * from './sight/index.ts';
-export * from './verdict/index.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { plainShop } from '../test-support/blueprints.ts';
-import { type Explored, exploreSimulated, lostCharge } from '../test-support/index.ts';
+import { plainShop } from '../../../explore/live/test-support/blueprints.ts';
+import { type Explored, exploreSimulated, lostCharge } from '../../../explore/live/test-support/index.ts';
 
 /** After each fault, the worker's port is closed for so long, while no process ends. */
 const exploreClosedFor = (closedMs: number): Promise<Explored> =>

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
+import { aboutTables } from '../../index.ts';
 import { parseLine } from '../../logic/model/lines.ts';
-import { aboutTables } from './tables.ts';
 
 const change = (key: string, line: string) => ({ ...parseLine(line), kind: 'rows', key: `["${key}"]` }) as const;
 const order = change('17', 'db/orders state=new');

@@ -1,13 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Exploration } from '../../../../core/evidence/exploration.ts';
-import { findingsOf } from '../../../../core/evidence/findings/index.ts';
-import {
-  lostMail,
-  type Met,
-  member,
-  teamExplored,
-  teamSeams,
-} from '../../../../core/evidence/test-support/findings.ts';
+import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { findingsOf } from '../../../core/evidence/findings/index.ts';
+import { lostMail, type Met, member, teamExplored, teamSeams } from '../../../core/evidence/test-support/findings.ts';
 import type { Log } from './log.ts';
 import { recheckedIn, widening } from './recheck.ts';
 

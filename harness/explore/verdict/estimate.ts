@@ -1,7 +1,7 @@
 /** How far the plan of one lane is, and how long the rest may take. */
-import { maxOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
-import { gapMax } from '../plan/index.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
+import { gapMax } from '../../baseline/index.ts';
 import type { Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 

@@ -3,7 +3,7 @@ import { clients } from '../../../../nemesis/index.ts';
 import { isRead } from '../../../load/index.ts';
 import type { StateReader } from '../../../targets/index.ts';
 import { minus, stepOf } from '../../logic/index.ts';
-import type { Learned } from '../learn/index.ts';
+import type { Learned } from './baseline.ts';
 
 export function noticeOnUnseenState(learned: Learned, state: Pick<StateReader, 'notCompared'>): string | undefined {
   const { name, hasCheck, reads } = learned;
