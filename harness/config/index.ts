@@ -27,7 +27,13 @@ export { packageVersion } from './package-version.ts';
 export { type PipelineSetting, pipelineSettings } from './pipeline-settings.ts';
 export { commandOf, partsOf, quoted, replayCommand } from './replay-command.ts';
 export { type ResolveOptions, resolveConfig, resolveReporters, type ScheduleSettings } from './resolve.ts';
-export { type NemesisChoice, type ResolvedConfig, resolvedConfigSchema } from './resolved.ts';
+export {
+  type Discovery,
+  discoverySchema,
+  type NemesisChoice,
+  type ResolvedConfig,
+  resolvedConfigSchema,
+} from './resolved.ts';
 export { environmentNameOf, flagOf } from './setting-names.ts';
 export { type Setting, type SettingKey, settingGroups, settingKeys, settings, type UserConfig } from './settings.ts';
 export type { ConfigSources } from './sources.ts';

@@ -16,6 +16,19 @@ export const nemesisChoiceSchema = z
   .strictObject({ name, options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).readonly() })
   .readonly();
 
+/** The flags from which a target is generated, for a command without a target file. */
+export const discoverySchema = z.strictObject({
+  /** Options of `compose()` in that target. */
+  without: z.array(z.string()).exactOptional(),
+  mayReach: z.array(z.string()).exactOptional(),
+  mountAsIs: z.array(z.string()).exactOptional(),
+  /** Options of `application()` in that target. */
+  start: z.array(z.string()).exactOptional(),
+  prepare: z.string().exactOptional(),
+  stripeWebhook: z.string().exactOptional(),
+});
+export type Discovery = z.infer<typeof discoverySchema>;
+
 /** The Zod schema of a `ResolvedConfig`. */
 export const resolvedConfigSchema = z
   .strictObject({

@@ -4,12 +4,12 @@ import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
 import { judgeAgain, ofStoredRun } from '../explore/judge-again.ts';
 import { lanesFor } from '../explore/lanes.ts';
-import { printPlan } from '../explore/print-plan.ts';
 import { recheckSettingsOf } from '../explore/recheck.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
+import { printPlan } from '../system/print-plan.ts';
 
 const lanesMax = 32;
 /** For the command that this one runs again in namespaces, so that a budget counts from here. */

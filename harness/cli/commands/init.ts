@@ -11,7 +11,7 @@ import { composeFiles } from '../compose-files.ts';
 import type { Draft } from '../init/draft.ts';
 import { ignoreRuns } from '../init/gitignore.ts';
 import { packageFile, tutorialFrom } from '../package-file.ts';
-import { startFlags } from '../start-flags.ts';
+import { startFlags } from '../system/flags.ts';
 
 const defaultFile = 'target.ts';
 

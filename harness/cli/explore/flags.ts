@@ -1,14 +1,13 @@
 /** The flags of `harness explore`, in the order of its help: first what every user needs. */
 
 import { notForExplore } from '../../api/index.ts';
-import { usualAcceptFile } from '../../baseline/index.ts';
 import { flagOf, pipelineSettings } from '../../config/index.ts';
 import type { Flag } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
-import { startFlags } from '../start-flags.ts';
+import { systemFlags } from '../system/flags.ts';
 
 const own: readonly Omit<Flag, 'group'>[] = [
-  ...startFlags,
+  ...systemFlags,
   {
     name: 'budget',
     kind: 'value',
@@ -88,38 +87,6 @@ const own: readonly Omit<Flag, 'group'>[] = [
     defaultText: 'on',
   },
   {
-    name: 'test',
-    kind: 'list',
-    placeholder: 'name',
-    description: 'One journey of the command, which gets the name as {test}. Can be given several times',
-    defaultText: 'those of Playwright or pytest',
-  },
-  {
-    name: 'without',
-    kind: 'list',
-    placeholder: 'services',
-    description: 'Without --target: services of the compose file to leave out, separated by commas',
-  },
-  {
-    name: 'stripe-webhook',
-    kind: 'value',
-    placeholder: 'path',
-    description: "Where your application takes Stripe's events, such as /webhooks/stripe or api:/webhooks/stripe",
-  },
-  {
-    name: 'mount-as-is',
-    kind: 'list',
-    placeholder: 'path',
-    description: 'Without --target: services get this bind mount itself, and may change it. Can be given several times',
-  },
-  {
-    name: 'may-reach',
-    kind: 'list',
-    placeholder: 'names',
-    description:
-      'Without network namespaces: variables, hosts, ports and files of yours that the application may use and change',
-  },
-  {
     name: 'read-back',
     kind: 'list',
     placeholder: 'path',
@@ -150,13 +117,6 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'crash-points',
     kind: 'switch',
     description: 'On Kubernetes: also the trials that kill, although the kubelet delays each restart more',
-  },
-  {
-    name: 'accept-file',
-    kind: 'value',
-    placeholder: 'path',
-    description: 'The endings that are accepted, and the tables that are ignored',
-    defaultText: usualAcceptFile,
   },
   {
     name: 'review',

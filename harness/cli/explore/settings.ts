@@ -4,14 +4,12 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { type ExploreOptions, type ExploreSettings, readRulings, usualAcceptFile } from '../../baseline/index.ts';
-import { defaults, durationSyntax, flagOf, parseDurationMs, UsageError } from '../../config/index.ts';
+import { durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
 import { explorationOf, heldIn, readJournal, whyOutdated } from '../../explore/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
-import { configOf, settingsIn } from '../config-of.ts';
-import { startOptionsIn } from '../find-application.ts';
-import { code } from '../init/target-text.ts';
+import { configOf } from '../config-of.ts';
 import { shardOf } from '../shard.ts';
-import { writeTarget } from './write-target.ts';
+import { discoverSystem, journeyOptionsIn, listOf, wrong } from '../system/options.ts';
 
 const withResume = [
   '_',
@@ -27,41 +25,13 @@ const withResume = [
   'repeat',
 ];
 
-const listOf = (given: unknown): string[] => [given ?? []].flat().map(String);
-const wrong = (flag: string, given: unknown, expected: string): UsageError =>
-  new UsageError({ code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(given)}`, expected });
-
 export async function exploreSettingsOf(args: Arguments, context: RegistryContext): Promise<ExploreSettings> {
   const budgetMs = args['budget'] === undefined ? undefined : parseDurationMs(String(args['budget']));
   if (budgetMs === undefined && args['budget'] !== undefined) throw wrong('budget', args['budget'], durationSyntax);
   const settings = { ...args, name: args['name'] ?? 'explore', nemesis: 'none', control: false };
-  const { target, attach, runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
-  const hasNoTargetFile = args['command'] !== undefined && target === undefined;
-  const ofCompose = composeOptionsIn(args, hasNoTargetFile);
-  const ofStart = startOptionsIn(args);
-  if (!hasNoTargetFile && Object.keys(ofStart).length > 0)
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: `--${flagOf(Object.keys(ofStart)[0] ?? '')} is for a command without a target file`,
-      advice: `add your test, as in -- npx playwright test; or in a target, write: ...application('.', ${code(ofStart)})`,
-    });
-  const stripeWebhook = args['stripe-webhook'] === undefined ? undefined : String(args['stripe-webhook']);
-  if (!hasNoTargetFile && stripeWebhook !== undefined)
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: '--stripe-webhook is for a command without a target file',
-      advice: "in a target, write: stripeStandIn({ webhooks: { role: 'api', path: '/webhooks/stripe' } })",
-    });
-  const made = hasNoTargetFile && {
-    target: writeTarget(
-      context.workingDirectory,
-      runsDirectory,
-      { ...ofCompose, ...ofStart },
-      listOf(args['command']),
-      { stripeWebhook, isAttached: attach !== undefined },
-    ),
-  };
-  const given = await configOf({ ...settings, ...made }, context);
+  const journey = journeyOptionsIn(args, 'explore');
+  const { target, discovery } = await discoverSystem(args, context);
+  const given = await configOf({ ...settings, ...defined({ target }) }, context);
   if (args['resume'] !== undefined) {
     const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !withResume.includes(flag));
     if (extra !== undefined)
@@ -90,40 +60,22 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     const since = options.since !== undefined && existsSync(options.since) ? options.since : undefined;
     return { config: { ...config, ...output }, options: { ...options, since, ...defined({ budgetMs }) }, done };
   }
-  const command = args['command'] === undefined ? undefined : listOf(args['command']);
-  if (command?.length === 0)
-    throw new UsageError({
-      code: 'invalid-arguments',
-      happened: 'no command follows --',
-      advice: 'harness explore -- ./place-order.sh',
-    });
   const readBack = listOf(args['read-back']).join(' ') || undefined;
   if (readBack?.split(' ').some((one) => !one.startsWith('/')))
     throw wrong('read-back', readBack, "a path in single quotes, such as '/orders?key=$SEAMPROOF_ID'");
-  if (readBack !== undefined && command === undefined)
+  if (readBack !== undefined && journey.command === undefined)
     throw new UsageError({
       code: 'conflicting-settings',
       happened: '--read-back is for a command as the journey',
       advice: "in a journey, write: await t.readBack('/orders')",
     });
-  const test = args['test'] === undefined ? undefined : listOf(args['test']);
-  if (test !== undefined && command === undefined)
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: '--test is for a command as the journey',
-      advice: "to choose among the journeys of a target: --only 'checkout:'",
-    });
   // `runs/latest` is about to lead elsewhere.
   const earlier =
     args['since'] === undefined ? undefined : path.resolve(context.workingDirectory, String(args['since']));
   const since = earlier !== undefined && existsSync(earlier) ? realpathSync(earlier) : earlier;
-  const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
-  if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
-    throw wrong('accept-file', acceptFile, 'a file that exists');
   const options: ExploreOptions = {
+    ...journey,
     ...defined({
-      command,
-      test,
       readBack,
       budgetMs,
       shard: shardOf(args['shard']),
@@ -131,11 +83,9 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       since,
       changed: args['changed']?.toString(),
     }),
-    hasNoTargetFile,
-    ...ofCompose,
-    ...ofStart,
-    ...defined({ stripeWebhook }),
-    acceptFile,
+    hasNoTargetFile: discovery !== undefined,
+    ...discovery,
+    acceptFile: journey.acceptFile ?? usualAcceptFile,
     only: listOf(args['only']),
     skip: listOf(args['skip']),
     ages: args['ageing'] !== false,
@@ -146,18 +96,4 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     allowWrites: args['allow-writes'] === true,
   };
   return { config: given, options, done: [] };
-}
-
-function composeOptionsIn(args: Arguments, hasNoTargetFile: boolean): { without?: string[]; mountAsIs?: string[] } {
-  const without = listOf(args['without']).flatMap((names) => names.split(','));
-  const mountAsIs = listOf(args['mount-as-is']);
-  // An empty path would stand for the whole project.
-  if (mountAsIs.includes('')) throw wrong('mount-as-is', '', 'the source of a bind mount, such as ./models');
-  const options = { ...(without.length > 0 && { without }), ...(mountAsIs.length > 0 && { mountAsIs }) };
-  if (hasNoTargetFile || Object.keys(options).length === 0) return options;
-  throw new UsageError({
-    code: 'conflicting-settings',
-    happened: `--${without.length > 0 ? 'without' : 'mount-as-is'} is for a command without a target file`,
-    advice: `in the target, write: compose(file, ${code(options)})`,
-  });
 }

@@ -1,7 +1,7 @@
 /** What only `harness explore` can be told. */
 import { z } from 'zod';
 import type { Trial } from '../../../../core/evidence/exploration.ts';
-import type { ResolvedConfig } from '../../../config/index.ts';
+import { discoverySchema, type ResolvedConfig } from '../../../config/index.ts';
 
 const part = z.strictObject({ index: z.int().min(1), of: z.int().min(1) });
 
@@ -14,14 +14,7 @@ export const exploreOptionsSchema = z.strictObject({
   readBack: z.string().optional(),
   /** The target was made from the compose file of the working directory. */
   hasNoTargetFile: z.boolean(),
-  /** Options of `compose()` in that target. */
-  without: z.array(z.string()).optional(),
-  mayReach: z.array(z.string()).optional(),
-  mountAsIs: z.array(z.string()).optional(),
-  /** Options of `application()` in that target. */
-  start: z.array(z.string()).optional(),
-  prepare: z.string().optional(),
-  stripeWebhook: z.string().optional(),
+  ...discoverySchema.shape,
   budgetMs: z.number().optional(),
   only: z.array(z.string()),
   skip: z.array(z.string()),

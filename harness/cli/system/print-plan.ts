@@ -1,4 +1,4 @@
-/** Says what an exploration is about to start, where that was put together from several files. */
+/** Says what a run is about to start, where that was put together from several files. */
 import { isInside } from '../../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
 import { secretsOf, withDefinitions } from '../../run/index.ts';

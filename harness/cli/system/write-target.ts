@@ -1,4 +1,4 @@
-/** The target of `harness explore -- command` in a project that has no target file. */
+/** The target of a run with `-- command` in a project that has no target file. */
 
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';

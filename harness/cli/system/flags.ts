@@ -1,0 +1,63 @@
+/** The flags that `test` and `explore` share: how a system starts, and what its customers do. */
+import { usualAcceptFile } from '../../baseline/index.ts';
+import type { Flag } from '../command.ts';
+
+/** `init` has these too. */
+export const startFlags: readonly Omit<Flag, 'group'>[] = [
+  {
+    name: 'start',
+    kind: 'list',
+    placeholder: 'command',
+    description: "Starts your application; once for each process, as in --start 'worker: bin/jobs'",
+    defaultText: "Playwright's webServer, and the Procfile",
+  },
+  {
+    name: 'prepare',
+    kind: 'list',
+    placeholder: 'command',
+    description: 'Runs once for fresh stores, before that application starts: migrations, seeds, a build',
+  },
+];
+
+export const systemFlags: readonly Omit<Flag, 'group'>[] = [
+  ...startFlags,
+  {
+    name: 'test',
+    kind: 'list',
+    placeholder: 'name',
+    description: 'One journey of the command, which gets the name as {test}. Can be given several times',
+    defaultText: 'those of Playwright or pytest',
+  },
+  {
+    name: 'without',
+    kind: 'list',
+    placeholder: 'services',
+    description: 'Without --target: services of the compose file to leave out, separated by commas',
+  },
+  {
+    name: 'stripe-webhook',
+    kind: 'value',
+    placeholder: 'path',
+    description: "Where your application takes Stripe's events, such as /webhooks/stripe or api:/webhooks/stripe",
+  },
+  {
+    name: 'mount-as-is',
+    kind: 'list',
+    placeholder: 'path',
+    description: 'Without --target: services get this bind mount itself, and may change it. Can be given several times',
+  },
+  {
+    name: 'may-reach',
+    kind: 'list',
+    placeholder: 'names',
+    description:
+      'Without network namespaces: variables, hosts, ports and files of yours that the application may use and change',
+  },
+  {
+    name: 'accept-file',
+    kind: 'value',
+    placeholder: 'path',
+    description: 'The endings that are accepted, and the tables that are ignored',
+    defaultText: usualAcceptFile,
+  },
+];

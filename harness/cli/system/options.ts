@@ -1,0 +1,85 @@
+/** Reads the flags of `flags.ts`, and the command after `--`. */
+import { existsSync } from 'node:fs';
+import { defined } from '../../../core/util/defined.ts';
+import { usualAcceptFile } from '../../baseline/index.ts';
+import { type Discovery, defaults, flagOf, UsageError } from '../../config/index.ts';
+import type { Arguments, RegistryContext } from '../command.ts';
+import { settingsIn } from '../config-of.ts';
+import { startOptionsIn } from '../find-application.ts';
+import { code } from '../init/target-text.ts';
+import { writeTarget } from './write-target.ts';
+
+export const listOf = (given: unknown): string[] => [given ?? []].flat().map(String);
+export const wrong = (flag: string, given: unknown, expected: string): UsageError =>
+  new UsageError({ code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(given)}`, expected });
+
+export function journeyOptionsIn(
+  args: Arguments,
+  name: 'test' | 'explore',
+): { command?: string[]; test?: string[]; acceptFile?: string } {
+  const command = args['command'] === undefined ? undefined : listOf(args['command']);
+  if (command !== undefined && !command[0]?.trim())
+    throw new UsageError({
+      code: 'invalid-arguments',
+      happened: 'no command follows --',
+      advice: `harness ${name} -- ./place-order.sh`,
+    });
+  const test = args['test'] === undefined ? undefined : listOf(args['test']);
+  if (test !== undefined && command === undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--test is for a command as the journey',
+      advice: `to choose among the journeys of a target: ${name === 'test' ? '--workload checkout' : "--only 'checkout:'"}`,
+    });
+  const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
+  if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
+    throw wrong('accept-file', acceptFile, 'a file that exists');
+  return { ...defined({ command, test }), ...(acceptFile !== usualAcceptFile && { acceptFile }) };
+}
+
+/** For a command without a target file, generates one from the working directory. Otherwise the result is empty. */
+export async function discoverSystem(
+  args: Arguments,
+  context: RegistryContext,
+): Promise<{ target?: string; discovery?: Discovery }> {
+  const { target, attach, runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
+  const hasNoTargetFile = args['command'] !== undefined && target === undefined;
+  const ofCompose = composeOptionsIn(args, hasNoTargetFile);
+  const ofStart = startOptionsIn(args);
+  if (!hasNoTargetFile && Object.keys(ofStart).length > 0)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: `--${flagOf(Object.keys(ofStart)[0] ?? '')} is for a command without a target file`,
+      advice: `add your test, as in -- npx playwright test; or in a target, write: ...application('.', ${code(ofStart)})`,
+    });
+  const stripeWebhook = args['stripe-webhook'] === undefined ? undefined : String(args['stripe-webhook']);
+  if (!hasNoTargetFile && stripeWebhook !== undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--stripe-webhook is for a command without a target file',
+      advice: "in a target, write: stripeStandIn({ webhooks: { role: 'api', path: '/webhooks/stripe' } })",
+    });
+  if (!hasNoTargetFile) return {};
+  const options = { ...ofCompose, ...ofStart };
+  return {
+    target: writeTarget(context.workingDirectory, runsDirectory, options, listOf(args['command']), {
+      stripeWebhook,
+      isAttached: attach !== undefined,
+    }),
+    discovery: { ...options, ...defined({ stripeWebhook }) },
+  };
+}
+
+function composeOptionsIn(args: Arguments, hasNoTargetFile: boolean): { without?: string[]; mountAsIs?: string[] } {
+  const without = listOf(args['without']).flatMap((names) => names.split(','));
+  const mountAsIs = listOf(args['mount-as-is']);
+  // An empty path would stand for the whole project.
+  if (mountAsIs.includes('')) throw wrong('mount-as-is', '', 'the source of a bind mount, such as ./models');
+  const options = { ...(without.length > 0 && { without }), ...(mountAsIs.length > 0 && { mountAsIs }) };
+  if (hasNoTargetFile || Object.keys(options).length === 0) return options;
+  throw new UsageError({
+    code: 'conflicting-settings',
+    happened: `--${without.length > 0 ? 'without' : 'mount-as-is'} is for a command without a target file`,
+    advice: `in the target, write: compose(file, ${code(options)})`,
+  });
+}
