@@ -14,6 +14,7 @@ import {
   flagOf,
   type ReadSettings,
   type ResolvedConfig,
+  type ResolveOptions,
   readSettings,
   resolveConfig,
   settingGroups,
@@ -44,7 +45,11 @@ export const settingFlags: readonly Flag[] = [
   },
 ];
 
-export async function configOf(args: Arguments, context: RegistryContext): Promise<ResolvedConfig> {
+export async function configOf(
+  args: Arguments,
+  context: RegistryContext,
+  customers?: ResolveOptions['customers'],
+): Promise<ResolvedConfig> {
   const sources = await sourcesOf(args, context);
   const { registry, use } = await knownTo(sources, context);
   const own = await targetFileOf(sources, { ...context, registry });
@@ -52,6 +57,7 @@ export async function configOf(args: Arguments, context: RegistryContext): Promi
     ...sources,
     targetFile: own?.entry,
     use,
+    customers,
     catalogue: await loadCatalogue(registry, context.known.catalogue.bugs),
     drawSeed: () => randomInt(2 ** 32),
     readText: (file) => decodeText(readFileSync(path.resolve(context.workingDirectory, file))),

@@ -16,15 +16,22 @@ import type { SettingKey } from './settings.ts';
  * leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
-  return commandOf('test', partsOf(config, known));
+  const { command, test, acceptFile, discovery } = config;
+  const words = [
+    ...Object.entries({ ...discovery, test, acceptFile }).flatMap(([key, value = []]) =>
+      [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),
+    ),
+    ...(command === undefined ? [] : ['--', ...command]),
+  ];
+  return [commandOf('test', partsOf(config, known)), ...words.map(quoted)].join(' ');
 }
 
 export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
   const majority = majorityOf(config.replicas);
   return [
-    ['target', unlessDefault(defaults.target, config.target)],
+    ['target', targetOf(config)],
     ['use', config.use?.join(',')],
-    ['workload', config.workload],
+    ['workload', config.command === undefined ? config.workload : undefined],
     ...faultsOf(config, known),
     ['seed', config.seed],
     ['bug', config.bug],
@@ -77,6 +84,12 @@ function faultsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): reado
     ['nemesisInterval', config.nemesisIntervalMs === undefined ? undefined : formatDuration(config.nemesisIntervalMs)],
     ['time', config.timeMs % 1_000 === 0 ? config.timeMs / 1_000 : formatDuration(config.timeMs)],
   ];
+}
+
+/** With a command, the default is the system in the working directory. */
+function targetOf({ target, command, discovery }: ResolvedConfig): string | undefined {
+  if (command === undefined) return unlessDefault(defaults.target, target);
+  return discovery === undefined ? target : undefined;
 }
 
 function assignments(options: ResolvedConfig['targetOptions']): string | undefined {

@@ -29,6 +29,8 @@ export interface ResolveOptions extends ConfigSources {
   readonly targetFile?: TargetEntry | undefined;
   /** The files that the setting `use` names, as absolute paths. */
   readonly use?: readonly string[] | undefined;
+  /** What `harness test` is told besides its settings. */
+  readonly customers?: Pick<ResolvedConfig, 'command' | 'test' | 'acceptFile' | 'discovery'> | undefined;
   /** Draws a random seed. Called if no seed is given. */
   readonly drawSeed: () => number;
   /** Reads the file that the setting `schedule` names. Throws a `UsageError` if it can't. */
@@ -52,12 +54,16 @@ export function resolveConfig({
   catalogue,
   targetFile,
   use,
+  customers,
   drawSeed,
   readSchedule,
   readText,
   ...sources
 }: ResolveOptions): ResolvedConfig {
-  const { values, origins } = withBugDefaults(readSettings(sources), catalogue);
+  const read = readSettings(sources);
+  const hasCommand = customers?.command !== undefined;
+  if (hasCommand) refuseConflictsWithCommand(read);
+  const { values, origins } = withBugDefaults(read, catalogue);
   const originOf = (key: SettingKey): string => origins.get(key) ?? key;
 
   const target = targetFile?.name ?? values.target ?? defaults.target;
@@ -75,8 +81,8 @@ export function resolveConfig({
   requireName('driver', driver, catalogue.drivers, originOf('driver'));
   const ssh = resolveHosts(values, driver, originOf, readText);
   const attach = resolveAttach(values, driver, originOf);
-  const workload = values.workload ?? targetEntry?.workload ?? defaults.workload;
-  requireName('workload', workload, catalogue.workloads, originOf('workload'));
+  const workload = hasCommand ? 'command' : (values.workload ?? targetEntry?.workload ?? defaults.workload);
+  if (!hasCommand) requireName('workload', workload, catalogue.workloads, originOf('workload'));
   if (values.bug !== undefined) requireName('bug', values.bug, catalogue.bugs, originOf('bug'));
   if (targetFile !== undefined) refuseBugs(values, originOf);
   for (const checker of values.checkers ?? [])
@@ -99,6 +105,7 @@ export function resolveConfig({
     target,
     ...defined({ use }),
     workload,
+    ...customers,
     nemeses,
     timeMs: values.time ?? schedule?.timeMs ?? defaultTimeMs(nemeses, catalogue),
     ...defined({
@@ -189,6 +196,17 @@ function refuseBugs(values: SettingValues, originOf: (key: SettingKey) => string
     code: 'conflicting-settings',
     happened: `${originOf('bug')} works only with the reference pipeline, but ${originOf('target')} names another target`,
     expected: 'only one of the two',
+  });
+}
+
+/** A command is a flag too, so it wins over a workload from the environment or the file. */
+function refuseConflictsWithCommand({ origins }: ReadSettings): void {
+  const bug = origins.get('bug');
+  if (bug === undefined && origins.get('workload') !== '--workload') return;
+  throw new UsageError({
+    code: 'conflicting-settings',
+    happened: `${bug ?? '--workload'} and a command after -- are both given`,
+    expected: `only one of the two: ${bug === undefined ? 'the command is the workload' : 'a seeded bug needs a workload of the reference pipeline'}`,
   });
 }
 

@@ -37,6 +37,14 @@ export const resolvedConfigSchema = z
     /** Files with workloads, checkers and faults of the user's own. Absent: none besides the target's. */
     use: z.array(name).min(1).readonly().exactOptional(),
     workload: name,
+    /** For `harness test`: the program that is one customer, with its arguments. `workload` is then `command`. */
+    command: z.array(z.string()).min(1).readonly().exactOptional(),
+    /** Each of these names is one journey of the command. */
+    test: z.array(z.string()).readonly().exactOptional(),
+    /** The endings that are accepted, and the tables that are ignored. Absent: the usual file. */
+    acceptFile: name.exactOptional(),
+    /** Present if `target` was generated from the working directory, with these flags. */
+    discovery: discoverySchema.exactOptional(),
     /** Nemeses that inject faults, each with all its options. */
     nemeses: z.array(nemesisChoiceSchema).min(1).readonly(),
     /** Length of the load, including the clean windows before and after the faults. */

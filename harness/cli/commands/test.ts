@@ -6,17 +6,22 @@ import path from 'node:path';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
-import { configOf, settingFlags } from '../config-of.ts';
+import { settingFlags } from '../config-of.ts';
 import { describeSchedule } from '../describe-schedule.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { runRepeatedly } from '../run-repeatedly.ts';
+import { systemFlags } from '../system/flags.ts';
+import { testConfigOf } from '../system/options.ts';
+import { printPlan } from '../system/print-plan.ts';
 
 export const testCommand: Command = {
   name: 'test',
   positionals: '',
+  takesCommand: true,
   summary: 'Start a target, send it load, inject faults, and check whether it still works correctly',
   flags: [
+    ...systemFlags.map((flag) => ({ ...flag, group: 'Your system, with a command after --' })),
     ...settingFlags,
     { name: 'dry-run', group: 'Faults', kind: 'switch', description: 'Print the schedule, and do not run it' },
     {
@@ -28,8 +33,12 @@ export const testCommand: Command = {
   ],
   examples: [
     {
+      line: 'harness test --nemesis pause-leader -- sh order.sh',
+      explanation: 'test the system in this folder; each run of the command is one customer',
+    },
+    {
       line: 'harness test --nemesis pause-leader --time 300',
-      explanation: 'pause the leader again and again, for five minutes',
+      explanation: 'pause the leader of the reference pipeline again and again, for five minutes',
     },
     {
       line: 'harness test --nemesis pause-leader:hold=8s --seed 42',
@@ -54,8 +63,9 @@ export const testCommand: Command = {
   ],
   ownsNodes: true,
   run: async (args, context) => {
-    const config = await configOf(args, context);
+    const config = await testConfigOf(args, context);
     if (args['dry-run'] === true) return printSchedule(args, config, context);
+    await printPlan(config, context);
     const run = async (): Promise<number> => {
       const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
       if (elsewhere !== undefined) return elsewhere;

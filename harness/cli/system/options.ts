@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { defined } from '../../../core/util/defined.ts';
 import { usualAcceptFile } from '../../baseline/index.ts';
-import { type Discovery, defaults, flagOf, UsageError } from '../../config/index.ts';
+import { type Discovery, defaults, flagOf, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
-import { settingsIn } from '../config-of.ts';
+import { configOf, settingsIn } from '../config-of.ts';
 import { startOptionsIn } from '../find-application.ts';
 import { code } from '../init/target-text.ts';
 import { writeTarget } from './write-target.ts';
@@ -12,6 +12,13 @@ import { writeTarget } from './write-target.ts';
 export const listOf = (given: unknown): string[] => [given ?? []].flat().map(String);
 export const wrong = (flag: string, given: unknown, expected: string): UsageError =>
   new UsageError({ code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(given)}`, expected });
+
+/** The configuration of a run under load, which may have a command. */
+export async function testConfigOf(args: Arguments, context: RegistryContext): Promise<ResolvedConfig> {
+  const journey = journeyOptionsIn(args, 'test');
+  const { target, discovery } = await discoverSystem(args, context);
+  return configOf({ ...args, ...defined({ target }) }, context, { ...journey, ...defined({ discovery }) });
+}
 
 export function journeyOptionsIn(
   args: Arguments,

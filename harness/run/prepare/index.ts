@@ -2,7 +2,15 @@
 
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { defaults, isTargetFile, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { allJourneys, callsFor, limitedTo, missingIn, missingLibraries, type Workload } from '../../load/index.ts';
+import {
+  allJourneys,
+  callsFor,
+  limitedTo,
+  missingIn,
+  missingLibraries,
+  type Workload,
+  workloadOf,
+} from '../../load/index.ts';
 import { asFound, findTarget, refuseUnfenced, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
@@ -28,11 +36,14 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   refuseUnknownClientRole(target, config);
   refuseServiceNamedClient(target, config);
   refuseUnreachableStandIns(target, config);
-  const workload = workloadFor(target, config.workload, registry);
+  const workload =
+    config.command === undefined
+      ? workloadFor(target, config.workload, registry)
+      : workloadOf(config.workload, 'Each run of the command is one customer.', []);
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);
   refuseWhatCannotBeJudged(config, target, workload, registry);
-  const prepared = {
+  const prepared: PreparedRun = {
     // A replay must not go to whatever context is the current one by then.
     config: found === undefined ? config : { ...config, kubeContext: found.context },
     registry,
@@ -42,6 +53,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     secrets: secretsOf(config, target),
     workload,
     plan,
+    ...(config.command !== undefined && { awaitsSilent: true }),
     fitsLoad: given === undefined && hasOurDefaultLoad(config),
     breaks: partsToBreak(plan.faults, config, target, registry),
   };
@@ -55,7 +67,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
  */
 function hasOurDefaultLoad(config: ResolvedConfig): boolean {
   const { target, rate, concurrency, opDeadlineMs, schedule, bug, thresholds } = config;
-  const given = [rate, concurrency, opDeadlineMs, schedule, bug, thresholds[0]];
+  const given = [rate, concurrency, opDeadlineMs, schedule, bug, thresholds[0], config.command];
   return !isTargetFile(target) && given.every((setting) => setting === undefined);
 }
 

@@ -81,6 +81,7 @@ const flagReasons: Readonly<Record<string, Reason>> = {
   'keep-going': ({ config }) => config.repeat === 1 && 'there is no --repeat',
   'recover-within': ({ config }) => config.checkers?.includes('recovery') === false && '--checkers leaves out recovery',
   horizon: ({ workload }) => workload.journeys === undefined && 'it is for journeys',
+  'accept-file': ({ workload }) => workload.journeys === undefined && 'it is for commands and journeys',
   'fail-fast': ({ workload }) =>
     !['write', 'cas', 'txn'].some((f) => Object.hasOwn(workload.functions, f)) &&
     'only registers and transactions are judged during the load',
