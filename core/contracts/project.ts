@@ -11,6 +11,8 @@ export interface Application {
   readonly plan: readonly string[];
   /** The nodes that are never containers. */
   readonly processes: readonly string[];
+  /** Their roles. */
+  readonly roles: readonly string[];
   /** The stores that only its variables name, as containers. */
   readonly stores: readonly AddedStore[];
   /** Each set that it may read. */
@@ -50,7 +52,10 @@ export interface ComposeProject {
     options: Readonly<Record<string, string | number | boolean>>,
   ): readonly (PublishedPort & { readonly isMailHog: boolean })[];
   /** By node. Only for nodes that are processes: with an engine, compose reads this itself. */
-  hostsOf?(options: Readonly<Record<string, string | number | boolean>>): ReadonlyMap<string, ServiceHost>;
+  hostsOf?(
+    options: Readonly<Record<string, string | number | boolean>>,
+    scale?: ComposeProject['replicas'],
+  ): ReadonlyMap<string, ServiceHost>;
   /** Likewise. */
   filesOf?(options: Readonly<Record<string, string | number | boolean>>): ServiceFiles;
 }

@@ -53,6 +53,7 @@ export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]):
     ['lease', config.leaseMs === defaults.leaseMs ? undefined : formatDuration(config.leaseMs)],
     ['inventoryConsistency', unlessDefault(defaults.inventoryConsistency, config.inventoryConsistency)],
     ['targetOption', assignments(config.targetOptions)],
+    ['scale', assignments(config.scale ?? {})],
     ['network', config.network],
     ['basePort', config.basePort],
     ['attach', config.attach],

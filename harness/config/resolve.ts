@@ -145,6 +145,7 @@ export function resolveConfig({
     name: values.name ?? nameOf(workload, nemeses, values.bug),
     ...defined({
       nemesisIntervalMs: values.nemesisInterval,
+      scale: values.scale,
       basePort: values.basePort,
       attach,
       kubeContext: values.kubeContext,

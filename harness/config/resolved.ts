@@ -86,6 +86,8 @@ export const resolvedConfigSchema = z
       .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
       .readonly()
       .default({}),
+    /** By role, how many nodes it has, whatever the target says. */
+    scale: z.record(name, count).readonly().exactOptional(),
     /** Limits on metrics, written as `parseThreshold` reads them. */
     thresholds: z.array(name).readonly().default([]),
     reporters: z.array(name).readonly(),

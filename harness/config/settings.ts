@@ -56,6 +56,13 @@ const thresholdList = z.union([
     .transform((limits) => Object.entries(limits).flatMap(([metric, all]) => all.map((limit) => `${metric}:${limit}`))),
 ]);
 
+const largestScale = 20;
+const countsByRole = list
+  .transform((items): unknown => items.map((item) => item.split('=')))
+  .pipe(z.array(z.tuple([text, wholeNumber(1, largestScale).schema])))
+  .refine((pairs) => new Map(pairs).size === pairs.length)
+  .transform((pairs) => Object.fromEntries(pairs));
+
 const largestReplicas = 15;
 const runNamePattern = /^[A-Za-z0-9][A-Za-z0-9._+-]{0,99}$/;
 
@@ -257,6 +264,15 @@ export const settings = {
     defaultText: 'those that the nemeses need',
     schema: list,
     expected: 'name=value, with a name from `harness list targets`',
+  },
+  scale: {
+    group: 'Target settings',
+    kind: 'list',
+    placeholder: 'role=count',
+    description: 'How many nodes a service or process has, such as worker=2. Can be given several times',
+    defaultText: 'as in the compose file, or 1',
+    schema: countsByRole,
+    expected: `role=count, such as worker=2, with each role once and a count from 1 to ${largestScale}; --without leaves a role out`,
   },
   network: {
     group: 'Target settings',

@@ -20,6 +20,7 @@ export { optionValuesOf } from './option-values.ts';
 export { expectsHttp, mainPortOf, type Port, type Ports, portNumbers, portsByName } from './ports.ts';
 export { isReady } from './readiness.ts';
 export { requestsFor } from './requests-for.ts';
+export { scaled } from './scale.ts';
 export type { HealthCheck, RestartPolicy, ServiceLife } from './services.ts';
 export {
   type AwaitedWebhooks,

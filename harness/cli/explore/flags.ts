@@ -163,6 +163,7 @@ const headings: Readonly<Record<string, readonly string[]>> = {
     'horizon',
     'op-deadline',
     'target-option',
+    'scale',
     'without',
     'mount-as-is',
     'may-reach',

@@ -2,16 +2,29 @@
 import { isInside } from '../../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
 import { secretsOf, withDefinitions } from '../../run/index.ts';
-import { findTarget } from '../../targets/index.ts';
+import { findTarget, scaled, type Target } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 export async function printPlan(config: ResolvedConfig, { environment, registry, io }: RegistryContext): Promise<void> {
   // Inside, the command runs for the second time.
   if (config.quiet || isInside(environment)) return;
-  const target = await findTarget(config.target, await withDefinitions(registry, config));
+  const target = scaled(await findTarget(config.target, await withDefinitions(registry, config)), config);
   const plan = target.project?.application?.plan;
-  if (plan === undefined) return;
-  const standIns = Object.keys(target.standIns ?? {});
-  const lines = [...plan, ...(standIns.length === 0 ? [] : [`stand-ins: ${standIns.join(', ')}`])];
-  io.stderr(secretsOf(config, target).shown(`${lines.join('\n')}\n\n`));
+  const standIns = plan === undefined ? [] : Object.keys(target.standIns ?? {});
+  const lines = [
+    ...(plan ?? []),
+    ...(standIns.length === 0 ? [] : [`stand-ins: ${standIns.join(', ')}`]),
+    ...scaleLines(target, config),
+  ];
+  if (lines.length > 0) io.stderr(secretsOf(config, target).shown(`${lines.join('\n')}\n\n`));
+}
+
+function scaleLines({ project }: Target, { scale = {}, targetOptions }: ResolvedConfig): readonly string[] {
+  return Object.entries(scale).map(([role, count]) => {
+    const first = `${role}-1`;
+    const published = project?.hostsOf?.(targetOptions).get(first)?.published ?? [];
+    return [`scaled: ${count} × ${role}`, ...published.map(({ port }) => `localhost:${port} leads to ${first}`)].join(
+      '; ',
+    );
+  });
 }

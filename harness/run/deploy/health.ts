@@ -140,8 +140,7 @@ async function failure(
   await Promise.all(failed.map(({ name }) => collectLog(driver, name)));
   const errors = failed.map((node) => ({ ...node, error: errorInLog(runDirectory, node.name) }));
   const steps = errors.flatMap(({ role, error }) => {
-    const isMoved =
-      target.project?.application?.processes.includes(role) && target.ports?.[role] && !isInside(process.env);
+    const isMoved = target.project?.application?.roles.includes(role) && target.ports?.[role] && !isInside(process.env);
     if (isMoved && (error.length === 0 || /EADDRINUSE|in use/i.test(error.join()) || message.includes('ECONNREFUSED')))
       return `without network namespaces, ${role} must listen on $PORT, as with --start 'vite --port $PORT'`;
     const dockerfile = 'prepare' in driver ? lives.get(role)?.dockerfile : undefined;

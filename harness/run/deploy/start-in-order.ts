@@ -51,7 +51,9 @@ export async function startInOrder(
     const conditions = options.lives.get(role)?.dependsOn;
     const needed = nodes.filter((node) => (conditions?.get(node.role) ?? 'service_started') !== 'service_started');
     await awaitReady(needed);
-    await startAll(ofRole, (node) => startNode(node, options, specOf));
+    // The first node of an application runs the migrations, which its replicas need too.
+    const waves = target.project?.application === undefined ? [ofRole] : [ofRole.slice(0, 1), ofRole.slice(1)];
+    for (const wave of waves) await startAll(wave, (node) => startNode(node, options, specOf));
     if (role !== roles.at(-1)) await awaitReady(ofRole, 'started');
   }
 }

@@ -11,7 +11,15 @@ import {
   type Workload,
   workloadOf,
 } from '../../load/index.ts';
-import { asFound, findTarget, refuseUnfenced, requestsFor, rolesNotFound, type Target } from '../../targets/index.ts';
+import {
+  asFound,
+  findTarget,
+  refuseUnfenced,
+  requestsFor,
+  rolesNotFound,
+  scaled,
+  type Target,
+} from '../../targets/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { secretsOf } from '../secrets.ts';
@@ -29,7 +37,7 @@ export type { PreparedRun } from './prepared-run.ts';
  */
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
   const registry = await withDefinitions(packaged, config);
-  const described = await findTarget(config.target, registry);
+  const described = scaled(await findTarget(config.target, registry), config);
   await refuseUnfenced(described, config);
   const found = await entryNamed(registry.drivers, 'driver', config.driver).survey?.(config);
   const target = found === undefined ? described : asFound(described, found, config);

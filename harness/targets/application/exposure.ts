@@ -80,7 +80,7 @@ export function exposureOf(target: Target, values: OptionValues = {}, shell = pr
   const { project, standIns = {}, clientRole } = target;
   const application = project?.application;
   if (application === undefined) throw new Error(`${target.name} has no application`);
-  const { processes, variables: sets, commands, mayReach } = application;
+  const { processes, roles, variables: sets, commands, mayReach } = application;
   const settings = target.services?.(values).settings ?? new Map<string, never>();
   const hosts = project?.hostsOf?.(values);
   const isOurs = (host: string): boolean => hosts?.has(host) === true || Object.hasOwn(standIns, host);
@@ -94,7 +94,7 @@ export function exposureOf(target: Target, values: OptionValues = {}, shell = pr
   // No proxy sees a call to localhost, so there the other addresses of the shell count too.
   const ofServices = all.filter(([name]) => ofService.test(name) && mayBeCalled(name));
   const logins = [...settings].flatMap(([role, { environment }]) =>
-    processes.includes(role) ? [] : Object.entries(environment).filter(([name]) => /ROOT|MASTER/.test(name)),
+    roles.includes(role) ? [] : Object.entries(environment).filter(([name]) => /ROOT|MASTER/.test(name)),
   );
 
   const isCredential = (name: string, value: string): boolean =>

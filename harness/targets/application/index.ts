@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { request } from 'undici';
 import { z } from 'zod';
 import type { Application } from '../../../core/contracts/project.ts';
+import type { ServiceHost } from '../../../core/contracts/service-host.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -15,12 +16,12 @@ import { hostOf } from '../compose/hosts.ts';
 import { isVariant } from '../compose/images/index.ts';
 import { type Parts, partsOf } from '../compose/index.ts';
 import { reasonsForContainers } from '../compose/obstacles.ts';
-import { nodesOf } from '../compose/replicas.ts';
+import { nodesOf, withReplicas } from '../compose/replicas.ts';
 import type { Service } from '../compose/services.ts';
 import { quoted } from '../compose/shell.ts';
 import type { GivenCommand } from '../definition.ts';
 import type { Services } from '../services.ts';
-import type { Target } from '../target.ts';
+import type { Target, TargetNode } from '../target.ts';
 import { dotenvsAround, dotenvsIn, dotenvsNamedBy } from './dotenv.ts';
 import { type Plan, planOf } from './plan.ts';
 import { type Command, foldersOf, type Process, portIn, withScripts } from './process.ts';
@@ -68,20 +69,16 @@ export function application(
       ...parts.project,
       without: [...without, ...plan.replaced],
       application: description,
-      hostsOf(values) {
-        // Also of services that are left out: a stand-in may have the name, as for mail.
-        const loopback = project
-          .read(values)
-          .started.flatMap((service) =>
-            hostOf(service.given).published.map((port) => ({ ...port, to: nodesOf(service)[0]?.name ?? '' })),
-          );
-        const hosts = [...(parts.project.hostsOf?.(values) ?? [])];
-        return new Map(
-          hosts.map(([node, host]) => [
-            node,
-            own.has(node) ? { ...host, loopback: [...loopback, ...plan.mail] } : host,
-          ]),
-        );
+      hostsOf(values, scale) {
+        // Also services that are left out: a stand-in may have the name, as for mail.
+        const services = project.read(values).started.map((one) => withReplicas(one, scale));
+        const hosts = new Map(parts.project.hostsOf?.(values, scale));
+        for (const node of services.flatMap(nodesOf)) {
+          const host = hosts.get(node.name);
+          if (host !== undefined && own.has(node.role))
+            hosts.set(node.name, { ...host, loopback: [...loopbackOf(node, services), ...plan.mail] });
+        }
+        return hosts;
       },
       filesOf(values) {
         const files = parts.project.filesOf?.(values);
@@ -100,7 +97,7 @@ export function application(
         whyContainers(project.read(values).started.filter(({ name }) => !own.has(name) && !without.includes(name))),
     }),
     prepare(node, placement, given) {
-      if (node.role === processes[0]?.name) return prepare && commandOf(prepare);
+      if (node.role === processes[0]?.name) return prepare && isFirst(node) ? commandOf(prepare) : undefined;
       const usual = parts.prepare(node, placement, given);
       const script = stores.find(({ name }) => name === node.role)?.script;
       return usual && script ? { ...usual, argv: usual.argv.with(2, `${usual.argv[2]}\n${script}`) } : usual;
@@ -114,6 +111,16 @@ export function application(
       ...Object.fromEntries(processes.filter(({ readyPath }) => readyPath).map((one) => [one.name, responds(one)])),
     },
   };
+}
+
+const isFirst = ({ name, role }: TargetNode): boolean => name === role || name === `${role}-1`;
+
+/** A port leads to the first node of its role. But each node of that role listens there itself. */
+function loopbackOf(node: TargetNode, services: readonly Service[]): NonNullable<ServiceHost['loopback']> {
+  return services.flatMap((service) => {
+    const to = service.name === node.role ? node.name : (nodesOf(service)[0]?.name ?? '');
+    return hostOf(service.given).published.map((port) => ({ ...port, to }));
+  });
 }
 
 function described(
@@ -137,6 +144,7 @@ function described(
     folders: folders.filter((one) => one === directory || path.relative(directory, one).startsWith('..')),
     plan: lines,
     processes: names,
+    roles: names,
     stores: stores.map(({ name, keysOfContainer: keys }) => ({ name, keys })),
     variables: [
       ...folders.flatMap(dotenvsAround),

@@ -22,7 +22,7 @@ import { withLoginFiles } from './login-files.ts';
 import { reasonsForContainers } from './obstacles.ts';
 import { inboxesOf } from './outside-hosts.ts';
 import { type Location, openProject, type Project } from './project.ts';
-import { hostsOf, nodesOf, twinOf } from './replicas.ts';
+import { hostsOf, nodesOf, twinOf, withReplicas } from './replicas.ts';
 import { type Service, wordsRun } from './services.ts';
 import { quoted } from './shell.ts';
 
@@ -97,10 +97,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
   if (unknown !== undefined) throw new Error(`compose: there is no service ${unknown}, only ${names.join(', ')}`);
   const servicesWith = (values: OptionValues = {}): readonly Service[] =>
     read(values)
-      .started.map((service) => ({
-        ...service,
-        replicas: new Map(Object.entries(replicas)).get(service.name) ?? service.replicas,
-      }))
+      .started.map((service) => withReplicas(service, replicas))
       .filter((service) => !without.includes(service.name) && service.replicas > 0)
       .map((service) =>
         Object.hasOwn(commands, service.name)
@@ -130,7 +127,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
         read(values)
           .started.filter(({ name }) => without.includes(name))
           .flatMap(inboxesOf),
-      hostsOf: (values) => new Map(servicesWith(values).flatMap(hostsOf)),
+      hostsOf: (values, scale) => new Map(servicesWith(values).flatMap((one) => hostsOf(withReplicas(one, scale)))),
       filesOf: (values) => ({ ...filesOf(servicesWith(values)), arePrivate: privateFiles, asIs: mountAsIs }),
     },
     services: (values) => ({

@@ -6,11 +6,15 @@ import { hostOf } from './hosts.ts';
 import { calls } from './obstacles.ts';
 import type { Service } from './services.ts';
 
-export function nodesOf({ name, replicas }: Service): readonly TargetNode[] {
+export function nodesOf({ name, replicas }: Pick<Service, 'name' | 'replicas'>): readonly TargetNode[] {
   return Array.from({ length: replicas }, (_, index) => ({
     name: replicas === 1 ? name : `${name}-${index + 1}`,
     role: name,
   }));
+}
+
+export function withReplicas(service: Service, counts: Readonly<Record<string, number>> = {}): Service {
+  return { ...service, replicas: new Map(Object.entries(counts)).get(service.name) ?? service.replicas };
 }
 
 /** By node. The name of the service has the addresses of all, and its published ports lead to the first. */

@@ -45,6 +45,7 @@ export async function shareMachine(
   const linkTo = relayedLinks(options, nodes, options.identityOf);
   /** By a node that runs, since a migration may have other settings than the application. */
   const called = new Set<string>();
+  const web = nodes.find(({ role }) => role === target.clientRole)?.name ?? target.clientRole;
 
   const admit = async ({ to, port, target: inner }: (typeof published)[number], socket: Socket): Promise<void> => {
     const caller = await callerOf(socket);
@@ -54,7 +55,7 @@ export async function shareMachine(
       return void socket.destroy();
     }
     // One that has gone may have left a write. As the test's, that would get no trial.
-    const likely = caller.is === 'unknown' && to !== target.clientRole ? target.clientRole : clientCaller;
+    const likely = caller.is === 'unknown' && to !== web ? web : clientCaller;
     const from = caller.is === 'node' ? caller.node : likely;
     if (caller.is === 'node' && (await pidOf(from)) !== undefined) called.add(to);
     if (socket.destroyed) return;
