@@ -58,15 +58,13 @@ const harnessFolders = [
   'api',
   'cli',
 ];
-/** It hands the package to users' files, which stand above everything else. */
-const userCodeLoader = '^harness/user-code/load-module\\.ts$';
 
 const rulesOfHarnessFolder = (folder, at) => [
   {
     name: 'harness-imports-run-one-way',
     comment: `The folders of harness/ import only those before them: ${harnessFolders.join(', ')}.`,
     severity: 'error',
-    from: { path: `^harness/${folder}/`, pathNot: [aTest, userCodeLoader] },
+    from: { path: `^harness/${folder}/`, pathNot: aTest },
     to: { path: '^harness/[^/]+/', pathNot: `^harness/(${harnessFolders.slice(0, at + 1).join('|')})/` },
   },
   {
@@ -188,7 +186,7 @@ module.exports = {
         'A cycle makes two modules one, and their order of evaluation a surprise. Types count too: neither file can be read alone.',
       severity: 'error',
       from: { path: ours },
-      to: { circular: true, viaOnly: { pathNot: userCodeLoader } },
+      to: { circular: true },
     },
     {
       name: 'nothing-unresolved',

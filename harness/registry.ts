@@ -69,6 +69,7 @@ import { queue as queueWorkload } from './load/workloads/queue.ts';
 import { registers, uniqueRegisters } from './load/workloads/registers.ts';
 import { set as setWorkload } from './load/workloads/set.ts';
 import { uniqueIds as uniqueIdsWorkload } from './load/workloads/unique-ids.ts';
+import { packageModules } from './package-modules.ts';
 import type { Registry } from './run/registry.ts';
 import { failPick, pickableFailures } from './stress/inject/picks/fail.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
@@ -143,6 +144,7 @@ const faultsOfLeaders: readonly Candidate[] = [
 ];
 
 export const registry: Registry = {
+  packageModules,
   targets: [completeTarget({ ...reference, requests }, conventions)],
   targetFields: { ...fencingFields, ...ordersFields, ...retriesFields },
   findIneffective: [ineffectiveRetries],

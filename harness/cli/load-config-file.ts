@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { UsageError } from '../config/index.ts';
+import { packageModules } from '../package-modules.ts';
 import { loadDefaultExport } from '../user-code/index.ts';
 
 const fileNames = ['harness.config.ts', 'harness.config.mts', 'harness.config.js', 'harness.config.mjs'] as const;
@@ -45,7 +46,7 @@ export async function loadConfigFile(
 
 async function evaluate(file: string, shown: string): Promise<unknown> {
   try {
-    return await loadDefaultExport(file);
+    return await loadDefaultExport(file, packageModules);
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     throw new UsageError(

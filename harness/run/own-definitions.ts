@@ -28,11 +28,11 @@ export async function withDefinitions(
 ): Promise<Registry> {
   const besideTarget =
     target !== undefined && isTargetFile(target) && existsSync(target)
-      ? await loadExports(target).catch(() => ({}))
+      ? await loadExports(target, registry.packageModules).catch(() => ({}))
       : {};
   let known = add(registry, target ?? '', definitionsIn(besideTarget));
   for (const file of use) {
-    const found = definitionsIn(await read(file));
+    const found = definitionsIn(await read(file, registry));
     if (found.length === 0) throw unusable(`${file} exports nothing that a run can use`);
     known = add(known, file, found);
   }
@@ -48,10 +48,10 @@ export async function withDefinitions(
   return { ...known, workloads: [...known.workloads, mixed] };
 }
 
-async function read(file: string): Promise<Readonly<Record<string, unknown>>> {
+async function read(file: string, { packageModules }: Registry): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(file)) throw unusable(`there is no ${file}`);
   try {
-    return await loadExports(file);
+    return await loadExports(file, packageModules);
   } catch (cause) {
     throw unusable(`${file} could not be loaded: ${whyUnloaded(cause)}`, cause);
   }

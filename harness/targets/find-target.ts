@@ -28,7 +28,7 @@ async function loadTarget(file: string, known: Known, shown: string): Promise<Ta
       advice: `harness init ${shown}, which writes an example; or harness list targets`,
     });
   }
-  const definition = await loadDefaultExport(file).catch((error: unknown) => {
+  const definition = await loadDefaultExport(file, known.packageModules).catch((error: unknown) => {
     throw unreadable(`${shown} could not be loaded: ${whyUnloaded(error)}`, { cause: error });
   });
   if (typeof definition !== 'object' || definition === null)

@@ -1,11 +1,13 @@
 import type { z } from 'zod';
 import type { LinkProtocol } from '../../proxy/index.ts';
 import type { Workload } from '../load/index.ts';
+import type { PackageModules } from '../user-code/index.ts';
 import type { TargetConventions } from './conventions.ts';
 import type { Target } from './target.ts';
 
 /** The entries of the registry that are needed to read and validate a target file. */
 export interface Known {
+  readonly packageModules: PackageModules;
   readonly targets: readonly Target[];
   /** The properties of `requests` must be functions of these workloads. */
   readonly workloads: readonly Workload[];

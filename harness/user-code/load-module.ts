@@ -1,29 +1,30 @@
 /** Loads a user's TypeScript or JavaScript file and returns its default export. */
 import { types } from 'node:util';
 
+/** By the name that a file imports, the URL of a module. Unlike a module, a URL can be passed to a worker thread. */
+export type PackageModules = Readonly<Record<string, string>>;
+
 /** Rejects with the error that the file throws. */
-export async function loadDefaultExport(file: string): Promise<unknown> {
-  return defaultExportOf(await load(file));
+export async function loadDefaultExport(file: string, modules: PackageModules): Promise<unknown> {
+  return defaultExportOf(await load(file, modules));
 }
 
 /** Everything that the file exports, by name. */
-export async function loadExports(file: string): Promise<Readonly<Record<string, unknown>>> {
-  const loaded = await load(file);
+export async function loadExports(file: string, modules: PackageModules): Promise<Readonly<Record<string, unknown>>> {
+  const loaded = await load(file, modules);
   return { ...(typeof loaded === 'object' ? loaded : {}), default: defaultExportOf(loaded) };
 }
 
-async function load(file: string): Promise<unknown> {
+async function load(file: string, modules: PackageModules): Promise<unknown> {
   const { createJiti } = await import('jiti');
   // jiti gets these modules directly, so that a file can import them even where this package isn't installed.
+  const virtualModules: Record<string, unknown> = {};
+  for (const [name, url] of Object.entries(modules)) virtualModules[name] = await import(url);
   const jiti = createJiti(import.meta.url, {
     fsCache: false,
     moduleCache: false,
     interopDefault: false,
-    virtualModules: {
-      seamproof: await import('../api/exports/index.ts'),
-      'seamproof/config': await import('../api/exports/config.ts'),
-      'seamproof/target': await import('../api/exports/target.ts'),
-    },
+    virtualModules,
   });
   return jiti.import(file);
 }

@@ -64,12 +64,13 @@ export async function openClient(
 }
 
 export async function startThread(
-  { config, target, observer, directory }: Run,
+  { config, target, observer, directory, registry }: Run,
   { nodes, addresses, clientUrls: endpoints, redirects }: Deployment,
   options: Pick<ThreadClientOptions, 'file' | 'workload' | 'random' | 'affinity' | 'journeys'>,
 ): Promise<ThreadClient> {
   return startThreadClient({
     ...options,
+    packageModules: registry.packageModules,
     endpoints,
     nodes: placesOf(nodes, addresses, endpoints),
     redirects: await redirects(),

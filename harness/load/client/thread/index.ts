@@ -17,6 +17,7 @@ import { heartbeatMs, type Order, type Reply, type ThreadData } from './messages
 export interface ThreadClientOptions extends Pick<ClientOptions, 'affinity'> {
   /** The target's file, which the thread loads again. */
   readonly file: ThreadData['file'];
+  readonly packageModules: ThreadData['packageModules'];
   /** Is called for each thread that starts. */
   readonly journeys?: (() => ThreadData['journeys']) | undefined;
   readonly workload: {
@@ -151,6 +152,7 @@ class Client implements ThreadClient {
     return startThread(
       {
         file,
+        packageModules: this.#options.packageModules,
         journeys: this.#options.journeys?.(),
         workload: { name, functions: Object.keys(functions), initial },
         nodes,

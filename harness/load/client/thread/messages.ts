@@ -1,6 +1,7 @@
 /** What the harness and the thread of a user's client tell each other. */
 import type { MessagePort } from 'node:worker_threads';
 import type { ErrorCode } from '../../../../core/history/index.ts';
+import type { PackageModules } from '../../../user-code/index.ts';
 import type { CallContext, NodePlace } from '../definition.ts';
 import type { Redirects } from '../places.ts';
 import type { ThrownWhile } from '../thrown.ts';
@@ -9,6 +10,7 @@ import type { ClientOperation, Endpoint } from '../types.ts';
 export interface ThreadData {
   /** The target's file. `undefined`: the target comes with the package, and the thread is only for journeys. */
   readonly file: string | undefined;
+  readonly packageModules: PackageModules;
   /** The way to the host of the journeys, and further files that define some. */
   readonly journeys: { readonly port: MessagePort; readonly files: readonly string[] } | undefined;
   readonly workload: { readonly name: string; readonly functions: readonly string[]; readonly initial: unknown };

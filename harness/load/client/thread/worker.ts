@@ -20,7 +20,7 @@ import { perform } from './perform.ts';
 import { NoSession, Sessions } from './sessions.ts';
 import { interceptConnections } from './sockets.ts';
 
-const { file, journeys, workload, nodes, redirects, options, heartbeat } = workerData as ThreadData;
+const { file, packageModules, journeys, workload, nodes, redirects, options, heartbeat } = workerData as ThreadData;
 interceptConnections(redirects);
 const beats = new Int32Array(heartbeat);
 setInterval(() => Atomics.add(beats, 0, 1), heartbeatMs).unref();
@@ -39,11 +39,12 @@ interface Properties extends ClientProperties {
 }
 
 async function load(): Promise<Properties> {
-  const exported = file === undefined ? {} : await loadExports(file);
+  const exported = file === undefined ? {} : await loadExports(file, packageModules);
   const properties = (exported['default'] ?? {}) as ClientProperties;
   if (journeys !== undefined) {
     const { serveJourneys } = await import('../../journeys/performer/serve.ts');
-    serveJourneys(journeys.port, [exported, ...(await Promise.all(journeys.files.map(loadExports)))]);
+    const further = await Promise.all(journeys.files.map((one) => loadExports(one, packageModules)));
+    serveJourneys(journeys.port, [exported, ...further]);
   }
   const functions = Object.fromEntries(workload.functions.map((name) => [name, {}]));
   const calls = callsFor(properties, { name: workload.name, functions });
