@@ -15,7 +15,7 @@ inputs:
     description: "`true`: judge the shards that earlier jobs have made under this `name` as one exploration"
     default: "false"
   test:
-    description: "Flags of `harness test`, for example: --target ./target.ts --workload registers --nemesis partition --time 60"
+    description: "Flags of `harness test`, for example: --nemesis pause-leader --time 60 -- sh order.sh"
     default: ""
   name:
     description: Folder of the runs, and name of the artifact. Give each test or exploration of a workflow its own.
@@ -72,14 +72,14 @@ runs:
         flags=()
         while IFS= read -r -d '' word; do flags+=("$word"); done < "$words"
         rm "$words"
+        # The user's flags come last, because they may end with -- and a command.
         if [ "$COMMAND" != explore ]; then
-          exec npx --no-install harness test "${flags[@]}" --name "$NAME" --add-reporter github,trend
+          exec npx --no-install harness test --name "$NAME" --add-reporter github,trend "${flags[@]}"
         fi
         # The merge reports for all shards, so that no finding is shown twice.
         if [ -n "$SHARD" ]; then ours=(--shard "$SHARD"); else ours=(--add-reporter github); fi
         if [ -n "$CHANGED" ]; then ours+=("--changed=$CHANGED"); fi
         if [ -f "runs/.since/$NAME/exploration.json" ]; then ours+=(--since "runs/.since/$NAME"); fi
-        # The user's flags come last, because they may end with -- and a command.
         exec npx --no-install harness explore --name "$NAME" "${ours[@]}" "${flags[@]}"
     - uses: actions/download-artifact@v7
       if: ${{ steps.plan.outputs.command == 'merge' }}

@@ -40,7 +40,7 @@ export function jsonReport({ verdict, run, evidence }: ReportInput) {
     name: run.name,
     workload: run.workload,
     nemeses: run.nemeses,
-    ...defined({ bug: run.bug }),
+    ...defined({ tested: run.tested, bug: run.bug }),
     seed: run.seed,
     startedAt: run.startedAtIso,
     durationMs: run.durationMs,

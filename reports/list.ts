@@ -88,7 +88,7 @@ export function listReport(
       [...heldLines(input, story, paint), ...doubtLines(input, story, limits, paint)],
       isOfWorst ? [] : told,
       verdictLines(input, story, paint),
-      wayForward(input, out.reporters ?? [], paint),
+      [...testedLines(input, paint), ...wayForward(input, out.reporters ?? [], paint)],
     ];
     const lines = linesOf(parts);
     text = `${lines.join('\n')}\n\n`;
@@ -230,6 +230,11 @@ function verdictLines(
   const word = `${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}`;
   const count = verdict.verdict === 'invalid' ? `${plural(violationCount, 'violation')}. ` : '';
   return [`${paint(verdictTone[verdict.verdict], paint('strong', word))}  ${count}${figures}`];
+}
+
+function testedLines({ run: { tested } }: ReportInput, paint: Paint): readonly string[] {
+  if (tested === undefined) return [];
+  return wrapText(escapeLine(tested), width - 13, 1).map((line) => `${paint('quiet', 'Tested   ')}  ${line}`);
 }
 
 function wayForward({ run }: ReportInput, reporters: readonly string[], paint: Paint): readonly string[] {

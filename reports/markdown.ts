@@ -77,6 +77,7 @@ function loadLines(input: ReportInput, rules: Rules, featured?: Featured): reado
     ...checkers.map(([name, result]) => row(name, result)),
     '',
     ...invalid.flatMap(([name, result]) => violations(name, result)),
+    ...(run.tested === undefined ? [] : [`Tested: ${markdownText(run.tested)}.`]),
     `Load: ${markdownText(run.workload)}, ${formatRate(run.stats.opsPerSecond)} for ${formatDuration(run.durationMs)}. Faults: ${markdownText(run.nemeses.join(', '))}.${bug} Seed: ${run.seed}.`,
     ...run.remarks.map((remark) => `\n${markdownText(remark)}.`),
     ...run.thresholds.map((one) => `\n${one.crossed ? '✗' : '✓'} ${markdownText(describeThreshold(one))}`),

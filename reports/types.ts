@@ -28,6 +28,8 @@ export interface RunSummary {
   readonly workload: string;
   /** The name of the system under test. Earlier versions did not record it. */
   readonly target?: string;
+  /** That system in words, with the command if there is one. Earlier versions did not record it. */
+  readonly tested?: string;
   /** The bug that was switched on in the target on purpose, if any. */
   readonly bug?: string;
   readonly stats: {

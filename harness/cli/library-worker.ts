@@ -83,7 +83,7 @@ async function reportOf(
 }
 
 const launcher: Launcher = {
-  run: (settings) => explained(() => reportOf(testCommand, settings)),
+  run: (settings, flags) => explained(() => reportOf(testCommand, settings, flags)),
   explore: (settings, flags) =>
     explained(async () => reportOf((await import('./commands/explore.ts')).exploreCommand, settings, flags)),
   start: (settings, again) =>

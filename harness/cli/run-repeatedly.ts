@@ -4,7 +4,7 @@
  */
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
-import { exitCodes, type ResolvedConfig } from '../config/index.ts';
+import { describeTested, exitCodes, type ResolvedConfig } from '../config/index.ts';
 import type { CountedRun, CountedRunWithReport, Repetition } from '../stress/index.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
@@ -33,7 +33,9 @@ export async function runRepeatedly(
     },
   });
   io.stdout(
-    config.json ? `${JSON.stringify(jsonOf(repetition, config))}\n` : `\n${describeRate(repetition, config)}\n`,
+    config.json
+      ? `${JSON.stringify(jsonOf(repetition, config))}\n`
+      : `\ntested ${describeTested(config)}\n${describeRate(repetition, config)}\n`,
   );
   return exitCodeAfter(repetition.exitCode, io.signal);
 }

@@ -40,5 +40,6 @@ export type { ConfigSources } from './sources.ts';
 export { type ReadSettings, readSettings, refuseUnknownKeys } from './sources.ts';
 export { suggest } from './suggest.ts';
 export { definitionFilesIn, isTargetFile, targetFileIn, targetName } from './target-file.ts';
+export { describeTested } from './tested.ts';
 export { type JudgedThreshold, judgeThresholds } from './thresholds/index.ts';
 export { describeUsageError, UsageError, type UsageErrorCode, type UsageProblem } from './usage-error.ts';

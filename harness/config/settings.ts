@@ -59,7 +59,7 @@ const thresholdList = z.union([
 const largestScale = 20;
 const countsByRole = list
   .transform((items): unknown => items.map((item) => item.split('=')))
-  .pipe(z.array(z.tuple([text, wholeNumber(1, largestScale).schema])))
+  .pipe(z.array(z.tuple([text.refine((role) => role !== '__proto__'), wholeNumber(1, largestScale).schema])))
   .refine((pairs) => new Map(pairs).size === pairs.length)
   .transform((pairs) => Object.fromEntries(pairs));
 

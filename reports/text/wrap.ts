@@ -16,7 +16,7 @@ export function wrapText(text: string, width: number, maxLines: number): readonl
 export function wrapCommand(command: string, width: number): readonly string[] {
   // Within quotes a backslash would become part of the value.
   if (command.includes("'")) return [command];
-  const parts = command.split(/ (?=--?[a-z])/);
+  const parts = command.split(/ (?=--?[a-z]|-- )/);
   const lines = brokenLines(parts, width - 4);
   return lines.map(
     (line, position) => `${position === 0 ? '' : '  '}${line}${position < lines.length - 1 ? ' \\' : ''}`,

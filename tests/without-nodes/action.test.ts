@@ -39,7 +39,7 @@ const run = (id: string, variables: Variables = {}): SpawnSyncReturns<string> =>
 const step = (flags: string): SpawnSyncReturns<string> => run('run', { COMMAND: 'test', FLAGS: flags });
 
 const around = (words: string): string =>
-  `--no-install|harness|test|${words}--name|my seams|--add-reporter|github,trend|`;
+  `--no-install|harness|test|--name|my seams|--add-reporter|github,trend|${words}`;
 
 it('passes on the flags as words, and never runs or expands them', () => {
   expect(step('--time 60\n--target ./* $(id) "`id` $NAME";id\n').stdout).toBe(

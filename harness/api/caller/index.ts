@@ -10,6 +10,7 @@ import {
   type ExploreOptions,
   notForExplore,
   ofExplore,
+  ofSystem,
   type RunOptions,
   type StartOptions,
   type System,
@@ -33,18 +34,24 @@ export async function start<Target = unknown>(
 
 /** `harness test`, with the keys of `harness.config.ts`. Resolves whatever the verdict is; rejects if there is none. */
 export async function run(options: RunOptions = {}): Promise<RunReport> {
-  const settings = settingsOf('run', options);
-  return await reportOf((harness) => harness('run', settings));
+  const { flags, rest } = withoutFlags(settingsOf('run', options), ofSystem);
+  return await reportOf((harness) => harness('run', rest, flags));
 }
 
 /** `harness explore`. Resolves like `run`. */
 export async function explore(options: ExploreOptions = {}): Promise<RunReport> {
-  const isOwn = (key: string): boolean => ofExplore.some((own) => own === key);
-  const given = Object.entries(options);
-  const flags = Object.fromEntries(given.flatMap(([key, value]) => (isOwn(key) ? [[flagOf(key), value]] : [])));
-  const rest = Object.fromEntries(given.filter(([key]) => !isOwn(key)));
+  const { flags, rest } = withoutFlags(options, ofExplore);
   const settings = settingsOf('explore', rest, notForExplore);
   return await reportOf((harness) => harness('explore', settings, flags));
+}
+
+/** `keys`: the options that are flags, but no settings. */
+function withoutFlags(options: object, keys: readonly string[]): { flags: object; rest: object } {
+  const given = Object.entries(options);
+  return {
+    flags: Object.fromEntries(given.flatMap(([key, value]) => (keys.includes(key) ? [[flagOf(key), value]] : []))),
+    rest: Object.fromEntries(given.filter(([key]) => !keys.includes(key))),
+  };
 }
 
 async function reportOf(begin: (harness: Harness) => Promise<RunReport | Elsewhere>): Promise<RunReport> {

@@ -45,8 +45,8 @@ export interface Judged {
 }
 
 export interface Launcher {
-  run(settings: UserConfig): Promise<RunReport | Elsewhere>;
   /** `flags`: those that are no settings. */
+  run(settings: UserConfig, flags: object): Promise<RunReport | Elsewhere>;
   explore(settings: UserConfig, flags: object): Promise<RunReport | Elsewhere>;
   /** `again`: the command that repeats the tests. */
   start(settings: UserConfig, again: string): Promise<Started | Elsewhere>;

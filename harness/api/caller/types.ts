@@ -28,12 +28,22 @@ export const notForExplore = [
   'keepGoing',
 ] as const;
 
-/** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
-export const ofExplore = [
+/** The options of `run` that are no settings. Each is a flag of the same name. */
+export const ofSystem = [
   'command',
   'start',
   'prepare',
   'stripeWebhook',
+  'test',
+  'acceptFile',
+  'without',
+  'mountAsIs',
+  'mayReach',
+] as const satisfies readonly (keyof CommandOptions)[];
+
+/** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
+export const ofExplore = [
+  ...ofSystem,
   'budget',
   'only',
   'skip',
@@ -48,16 +58,11 @@ export const ofExplore = [
   'killStores',
   'compareLibraries',
   'readBack',
-  'test',
   'crashPoints',
-  'acceptFile',
-  'without',
-  'mountAsIs',
-  'mayReach',
 ] as const satisfies readonly (keyof ExploreOptions)[];
 
-/** The flags of `harness explore`. */
-export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
+/** For `run` and `explore`: a command as the journey, and how its system starts. */
+export interface CommandOptions {
   /** A program and its arguments, as the journey. */
   readonly command?: readonly string[];
   /** For a command without a target: the shell commands that start the application. */
@@ -68,6 +73,18 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly stripeWebhook?: string;
   /** Makes one journey of the command for each of these names, which it gets as `{test}` or `$SEAMPROOF_TEST`. */
   readonly test?: string | readonly string[];
+  /** The file of accepted endings. Default: `explore.accepted.yaml`. */
+  readonly acceptFile?: string;
+  /** For a command without a target: services of the compose file to leave out. */
+  readonly without?: readonly string[];
+  /** For a command without a target: sources of bind mounts that services get as they are, and may change. */
+  readonly mountAsIs?: readonly string[];
+  /** For a command without a target, and without network namespaces: what of yours the application may change. */
+  readonly mayReach?: readonly string[];
+}
+
+/** The flags of `harness explore`. */
+export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
   /** It ends after this time and two horizons. Default: when the reduced failures have been tried. */
   readonly budget?: Duration;
   /** Only trials with this in their name; `*` stands for any text. */
@@ -98,20 +115,13 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly readBack?: string;
   /** On Kubernetes: also the trials that kill. */
   readonly crashPoints?: boolean;
-  /** The file of accepted endings. Default: `explore.accepted.yaml`. */
-  readonly acceptFile?: string;
-  /** For a command without a target: services of the compose file to leave out. */
-  readonly without?: readonly string[];
-  /** For a command without a target: sources of bind mounts that services get as they are, and may change. */
-  readonly mountAsIs?: readonly string[];
-  /** For a command without a target, and without network namespaces: what of yours the application may change. */
-  readonly mayReach?: readonly string[];
 }
 
-/** The settings of `run`, as in `harness.config.ts`. */
-export type RunOptions = Omit<UserConfig, 'target' | (typeof ofCommand)[number]> & { readonly target?: string | URL };
+/** The settings of `run`, as in `harness.config.ts`, and a command. */
+export type RunOptions = Omit<UserConfig, 'target' | (typeof ofCommand)[number]> &
+  CommandOptions & { readonly target?: string | URL };
 /** The settings of `start`: those of a run, without load and scheduled faults. */
-export type StartOptions = Omit<RunOptions, 'target' | (typeof ofLoad)[number]>;
+export type StartOptions = Omit<RunOptions, 'target' | keyof CommandOptions | (typeof ofLoad)[number]>;
 
 /** A fault that a test has armed. */
 export interface Fault {

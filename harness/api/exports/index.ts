@@ -72,6 +72,7 @@ export {
 export { explore, run, start } from '../caller/index.ts';
 export type { RunReport } from '../caller/messages.ts';
 export type {
+  CommandOptions,
   ExploreOptions,
   Fault,
   HeldRequest,

@@ -9,9 +9,11 @@ import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.t
 import { readRun } from '../../run/index.ts';
 import type { Command, CommandContext, Flag } from '../command.ts';
 import { type Compared, planComparison } from '../compare-plan.ts';
-import { configOf, settingFlags } from '../config-of.ts';
+import { settingFlags } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
+import { commandFlags } from '../system/flags.ts';
+import { testConfigOf } from '../system/options.ts';
 
 /**
  * Flags of `harness test` that don't apply: `compare` does each run once, prints its own results, and doesn't fail for
@@ -46,8 +48,9 @@ const ownFlags: readonly Flag[] = [
 export const compareCommand: Command = {
   name: 'compare',
   positionals: '[runs..]',
+  takesCommand: true,
   summary: 'Compare the figures of several runs: new runs with different settings, or finished runs',
-  flags: [...ownFlags, ...settingFlags.filter(({ name }) => !excludedFlags.has(name))],
+  flags: [...ownFlags, ...commandFlags, ...settingFlags.filter(({ name }) => !excludedFlags.has(name))],
   examples: [
     {
       line: 'harness compare --vary lease=1s,4s --nemesis pause-leader --time 60',
@@ -64,7 +67,7 @@ export const compareCommand: Command = {
     const { io, workingDirectory } = context;
     const plan = planComparison(args, workingDirectory);
     const figureNames = splitNames(args['figures']);
-    const settings = await configOf({ ...args, config: undefined }, context);
+    const settings = await testConfigOf({ ...args, config: undefined }, context);
     const configs = await configsOf(plan, String(settings.seed), context);
     const elsewhere = await runInOwnNetworks(configs.values(), context);
     if (elsewhere !== undefined) return elsewhere;
@@ -111,7 +114,7 @@ async function configsOf(
 ): Promise<ReadonlyMap<Compared, ResolvedConfig>> {
   const configs = new Map<Compared, ResolvedConfig>();
   for (const compared of plan)
-    if (compared.kind === 'run') configs.set(compared, await configOf({ seed, ...compared.args }, context));
+    if (compared.kind === 'run') configs.set(compared, await testConfigOf({ seed, ...compared.args }, context));
   return configs;
 }
 

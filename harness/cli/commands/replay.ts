@@ -7,8 +7,10 @@ import { definitionFilesIn, type ResolvedConfig, targetFileIn, UsageError } from
 import { readRunSetup } from '../../run/index.ts';
 import type { Arguments, Command, Flag } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
+import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { runRepeatedly } from '../run-repeatedly.ts';
+import { rediscover } from '../system/rediscover.ts';
 
 const movedFiles: Readonly<Record<string, string>> = {
   target: "The target's file, if it is not where the run had it",
@@ -44,16 +46,18 @@ export const replayCommand: Command = {
     const { target: _target, use: _use, ...others } = args;
     const requested = await configOf(others, context);
     const given = path.resolve(workingDirectory, String(args['run']));
-    const {
-      directory,
-      config: saved,
-      plan,
-      verdict,
-    } = await readRunSetup(given, context.registry, filesIn(args, workingDirectory));
+    const files = filesIn(args, workingDirectory);
+    const setup = await readRunSetup(given, context.registry, (stored, run) => ({
+      ...(files.target === undefined && rediscover(stored, run, workingDirectory, requested.runsDirectory)),
+      ...files,
+    }));
+    const { directory, plan, verdict } = setup;
+    const { discovery, ...saved } = setup.config;
     const { reporters, json, quiet, verbose, allowUnknown, runsDirectory, repeat, keepGoing } = requested;
     const thresholds = requested.thresholds.length > 0 ? requested.thresholds : saved.thresholds;
     const config = {
       ...saved,
+      ...(files.target === undefined && defined({ discovery })),
       thresholds,
       reporters,
       json,
@@ -64,7 +68,7 @@ export const replayCommand: Command = {
       repeat,
       keepGoing,
     };
-    const elsewhere = await runInOwnNetworks([config], context);
+    const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
     if (elsewhere !== undefined) return elsewhere;
     if (!quiet) {
       io.stderr(

@@ -16,8 +16,10 @@ import {
 } from '../../stress/index.ts';
 import type { Command } from '../command.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
+import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { describeShrunk } from '../shrink-words.ts';
+import { rediscover } from '../system/rediscover.ts';
 import { wholeNumber } from '../whole-number.ts';
 
 const defaultLimits = { runs: 3, maxRuns: 60, maxTimeMs: 30 * 60_000 };
@@ -86,10 +88,14 @@ export const shrinkCommand: Command = {
     const maxRuns = wholeNumber('max-runs', args['max-runs'], 1, highestLimit) ?? defaultLimits.maxRuns;
     const maxTimeMs = durationOf(args['max-time']) ?? defaultLimits.maxTimeMs;
     const checker = typeof args['checker'] === 'string' ? args['checker'] : undefined;
-    const subject = await openSubject(path.resolve(workingDirectory, String(args['run'])), checker, registry);
-    const elsewhere = await runInOwnNetworks([subject.config], context);
-    if (elsewhere !== undefined) return elsewhere;
     const runsDirectory = typeof args['runs-directory'] === 'string' ? args['runs-directory'] : defaults.runsDirectory;
+    const given = path.resolve(workingDirectory, String(args['run']));
+    const subject = await openSubject(given, checker, registry, (stored, run) =>
+      rediscover(stored, run, workingDirectory, runsDirectory),
+    );
+    const elsewhere =
+      (await runInOwnNetworks([subject.config], context)) ?? (await runWithOwnLoopback(subject.config, context));
+    if (elsewhere !== undefined) return elsewhere;
     const { runCounted } = await import('../../stress/several/counted-run.ts');
     const printProgress = (text: string): void => (args['quiet'] === true ? undefined : io.stderr(`${text}\n`));
 

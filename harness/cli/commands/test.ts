@@ -11,7 +11,8 @@ import { describeSchedule } from '../describe-schedule.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { runRepeatedly } from '../run-repeatedly.ts';
-import { systemFlags } from '../system/flags.ts';
+import { announce } from '../system/announce.ts';
+import { commandFlags } from '../system/flags.ts';
 import { testConfigOf } from '../system/options.ts';
 import { printPlan } from '../system/print-plan.ts';
 
@@ -21,7 +22,7 @@ export const testCommand: Command = {
   takesCommand: true,
   summary: 'Start a target, send it load, inject faults, and check whether it still works correctly',
   flags: [
-    ...systemFlags.map((flag) => ({ ...flag, group: 'Your system, with a command after --' })),
+    ...commandFlags,
     ...settingFlags,
     { name: 'dry-run', group: 'Faults', kind: 'switch', description: 'Print the schedule, and do not run it' },
     {
@@ -65,6 +66,7 @@ export const testCommand: Command = {
   run: async (args, context) => {
     const config = await testConfigOf(args, context);
     if (args['dry-run'] === true) return printSchedule(args, config, context);
+    const conclude = await announce(config, args, context);
     await printPlan(config, context);
     const run = async (): Promise<number> => {
       const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
@@ -76,9 +78,11 @@ export const testCommand: Command = {
       return runRepeatedly(config, context);
     };
     // Where the command runs again to give nodes networks of their own, a browser could not reach it.
-    if (args['live'] !== true || isInside(context.environment)) return run();
+    if (args['live'] !== true || isInside(context.environment)) return run().finally(conclude);
     const { withLivePage } = await import('../serve/live-page.ts');
-    return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, run);
+    return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, () =>
+      run().finally(conclude),
+    );
   },
 };
 

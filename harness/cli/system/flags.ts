@@ -61,3 +61,6 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
     defaultText: usualAcceptFile,
   },
 ];
+
+/** For the help of runs under load. */
+export const commandFlags: readonly Flag[] = systemFlags.map((flag) => ({ ...flag, group: 'With a command after --' }));

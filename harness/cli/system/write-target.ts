@@ -1,6 +1,7 @@
 /** The target of a run with `-- command` in a project that has no target file. */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -51,13 +52,16 @@ export function writeTarget(
       });
   }
   const name = path.basename(directory).replace(/[^\w-]/g, '-');
-  const file = path.resolve(directory, runsDirectory, '.targets', `${name}.ts`);
+  const text = targetText({ ...parts, name, outside, isForCommand: true });
+  // A run loads its target many times, so another run with other flags must not overwrite it.
+  const digest = createHash('sha256').update(text).digest('hex').slice(0, 8);
+  const file = path.resolve(directory, runsDirectory, '.targets', `.${digest}`, `${name}.ts`);
   const runs = path.resolve(directory, runsDirectory);
   const isNew = !existsSync(runs);
   mkdirSync(path.dirname(file), { recursive: true });
   // Runs have secrets in clear, and without `harness init` nothing else keeps them out of the user's repository.
   if (isNew) writeFileSync(path.join(runs, '.gitignore'), '*\n');
-  writeFileSync(file, targetText({ ...parts, name, outside, isForCommand: true }));
+  if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   return file;
 }
 

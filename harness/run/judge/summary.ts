@@ -4,7 +4,7 @@ import path from 'node:path';
 import { NEMESIS, type Operation } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { OutcomeCounts, RunSummary } from '../../../reports/index.ts';
-import { isTargetFile, packageVersion, replayCommand, targetName } from '../../config/index.ts';
+import { describeTested, isTargetFile, packageVersion, replayCommand, targetName } from '../../config/index.ts';
 import type { Run } from '../run.ts';
 import { withRelativePaths } from '../stored/project-paths.ts';
 import type { Judgement } from './index.ts';
@@ -45,6 +45,7 @@ export function identify({
     nemeses: config.nemeses.map(({ name }) => name),
     workload: config.workload,
     target: targetName(isTargetFile(config.target) ? path.resolve(config.target) : config.target),
+    tested: describeTested(config),
     ...defined({ bug: config.bug }),
   };
 }

@@ -26,7 +26,7 @@ export function withRelativePaths(config: ResolvedConfig, here = process.cwd()):
     const way = path.relative(here, file);
     return leadsUp(way) ? way : `./${way}`;
   };
-  const { target, use, schedule, runsDirectory, ssh } = config;
+  const { target, use, schedule, acceptFile, runsDirectory, ssh } = config;
   const ifGiven = (file: string | undefined): string | undefined => (file === undefined ? undefined : relative(file));
   return {
     ...config,
@@ -34,6 +34,7 @@ export function withRelativePaths(config: ResolvedConfig, here = process.cwd()):
     runsDirectory: relative(runsDirectory),
     ...defined({
       use: use?.map(relative),
+      acceptFile: ifGiven(acceptFile),
       schedule: ifGiven(schedule),
       ssh: ssh && { ...ssh, ...defined({ key: ifGiven(ssh.key), knownHosts: ifGiven(ssh.knownHosts) }) },
     }),

@@ -32,7 +32,7 @@ import type { Registry } from '../registry.ts';
 import { maskedResults, secretsOf } from '../secrets.ts';
 import { migratedExploration } from './earlier-explorations.ts';
 import { findLargeFile, isLongRun, runFiles } from './files.ts';
-import { locatedConfig, storedConfig } from './project-paths.ts';
+import { locatedConfig, type StoredConfig, storedConfig } from './project-paths.ts';
 import { readSchedule } from './schedule-file.ts';
 import { maskedSettings, readOriginals, realSettings } from './unmasked.ts';
 
@@ -202,11 +202,14 @@ export interface RunSetup {
   readonly faults: readonly FaultRecord[];
 }
 
-/** `instead` replaces the files that the run names. Throws like `readRun`, and if one of those files is missing. */
+/** Returns the files that replace those which a stored run names. */
+export type FilesInstead = (stored: StoredConfig, directory: string) => Partial<Pick<ResolvedConfig, 'target' | 'use'>>;
+
+/** Throws like `readRun`, and if one of the files that the run names is missing. */
 export async function readRunSetup(
   given: string,
   packaged: Registry,
-  instead: Partial<Pick<ResolvedConfig, 'target' | 'use'>> = {},
+  filesInstead: FilesInstead = () => ({}),
 ): Promise<RunSetup> {
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
@@ -220,6 +223,7 @@ export async function readRunSetup(
   }
   return unlessUnreadable(directory, async () => {
     const stored = realSettings(directory, runHeader.parse(await readJson(file(runFiles.run))));
+    const instead = filesInstead(stored, directory);
     const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
     refuseMissingFiles(config, instead);
     const registry = await withDefinitions(packaged, config);

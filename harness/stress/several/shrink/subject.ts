@@ -2,7 +2,14 @@
 
 import { defined } from '../../../../core/util/defined.ts';
 import { type ResolvedConfig, suggest, UsageError } from '../../../config/index.ts';
-import { entryNamed, type Registry, readRun, readRunSetup, scheduleSettings } from '../../../run/index.ts';
+import {
+  entryNamed,
+  type FilesInstead,
+  type Registry,
+  readRun,
+  readRunSetup,
+  scheduleSettings,
+} from '../../../run/index.ts';
 import { detectionTimes } from '../score/detection.ts';
 import type { Candidate, LengthOf } from './candidate.ts';
 
@@ -21,8 +28,13 @@ export interface Subject {
 const judgesEarly = 'linearizable';
 
 /** `checker` defaults to the first one that found a violation. Throws a `UsageError` when it found none in this run. */
-export async function openSubject(given: string, checker: string | undefined, registry: Registry): Promise<Subject> {
-  const { directory, config, plan, verdict, registry: known } = await readRunSetup(given, registry);
+export async function openSubject(
+  given: string,
+  checker: string | undefined,
+  registry: Registry,
+  filesInstead?: FilesInstead,
+): Promise<Subject> {
+  const { directory, config, plan, verdict, registry: known } = await readRunSetup(given, registry, filesInstead);
   const { nemeses, workloads } = known;
   const violated = Object.entries(verdict.checkers).flatMap(([name, result]) =>
     result.verdict === 'invalid' ? [name] : [],
