@@ -8,6 +8,7 @@ import { randomPair } from '../core/evidence/facts.ts';
 import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
+import { isExcusedPause, takeoversInWords } from './takeovers.ts';
 
 const question = 'Was every fault applied where it was meant to be, proven to have had its effect, and healed?';
 
@@ -37,7 +38,7 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
     ({ fault, shortcomings }) => isFault(fault, randomPair) && shortcomings.length === 0,
   );
   const isExcused = (fault: FaultRecord): boolean =>
-    hasProvenPick && isFault(fault, randomPair) && fault.facts.hits === 0;
+    (hasProvenPick && isFault(fault, randomPair) && fault.facts.hits === 0) || isExcusedPause(fault, faults);
   const counted = judged.filter(({ fault }) => !isExcused(fault));
   const spoiling = failing.filter(
     ({ fault }) => fault.healedAt === undefined || !(isExcused(fault) || isMostlyProven(fault.nemesis, counted)),
@@ -51,7 +52,7 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
     verdict,
     question,
-    summary,
+    summary: [summary, ...takeoversInWords(faults)].join(' '),
     examined,
     evidence: judged.map(({ fault, shortcomings }) => evidenceOf(fault, shortcomings)),
   });

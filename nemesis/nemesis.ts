@@ -4,6 +4,7 @@ import type { Ability } from '../core/contracts/found.ts';
 import type { FaultAction, FaultPlane } from '../core/contracts/links.ts';
 import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
 import type { NodeFaultSwitch } from './node-fault-switch.ts';
+import type { BackgroundWork } from './takeover/work.ts';
 
 /** What a nemesis can find out about the target, and ask of it. */
 export interface TargetProbe {
@@ -54,6 +55,8 @@ export interface TargetProbe {
   readonly nodeFaults?: NodeFaultSwitch;
   /** Capacity that was measured before the load began. Present only if a nemesis of the run needs it. */
   readonly calibration?: Calibration;
+  /** What the baseline has shown. Present only if a nemesis of the run needs it. */
+  readonly backgroundWork?: BackgroundWork;
 }
 
 /** The functions reject if the system doesn't allow the change in time. */
@@ -129,6 +132,10 @@ export interface PlanWindow {
 export interface NemesisNeeds {
   /** Length of the load. */
   readonly timeMs?: number;
+  /** It aims at background work, which the run must learn before the load. */
+  readonly backgroundWork?: true;
+  /** How long a fault may wait for the target, beyond its typical duration. The load goes on meanwhile. */
+  readonly patienceMs?: number;
   /** How operations arrive, unless the workload has a default of its own. */
   readonly arrivals?: Arrivals;
   /** The role whose capacity is measured before the load, and the share of that capacity that the load uses. */
@@ -141,6 +148,16 @@ export interface PlannedRun {
   readonly target: { readonly work?: Readonly<Record<string, unknown>> };
   readonly roles: readonly string[];
   readonly workload: { readonly name: string; readonly callsPerOperation?: Readonly<Record<string, number>> };
+}
+
+/** What a nemesis does in a run of journeys whose target has no description for it: it goes by the traffic. */
+export interface ObservedVariant {
+  /** The property of a target that has the description. */
+  readonly unless: string;
+  /** The options that have no effect in this variant. */
+  readonly ignores: readonly string[];
+  /** The members that replace those of the nemesis. */
+  create(horizonMs: number): Partial<Omit<Nemesis, 'name' | 'options' | 'observed'>>;
 }
 
 export interface Nemesis {
@@ -193,6 +210,7 @@ export interface Nemesis {
   /** CSS colour of its faults in charts. */
   readonly colour: string;
   readonly needs?: NemesisNeeds;
+  readonly observed?: ObservedVariant;
   /**
    * For `--control`: runs the same fault against the same target with a seeded bug, to compare the two. Absent: no
    * comparison.

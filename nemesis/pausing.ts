@@ -1,10 +1,10 @@
 /** Pauses nodes and resumes them. They are resumed even if something fails in between. */
 import type { OutageContext } from './outage.ts';
 
-/** Proves both. `onPaused` is called once all nodes stand still. */
+/** Proves both. `duration` is in milliseconds, or a function that waits. `onPaused` is called once all nodes stand still. */
 export async function pauseNodes(
   nodes: readonly string[],
-  durationMs: number,
+  duration: number | (() => Promise<void>),
   { recorder, context, signal }: OutageContext,
   onPaused?: () => void,
 ): Promise<void> {
@@ -27,7 +27,7 @@ export async function pauseNodes(
     }
     onPaused?.();
     context.note(`${nodes.join(', ')} paused`);
-    await context.sleep(durationMs, signal).catch(() => undefined);
+    await (typeof duration === 'number' ? context.sleep(duration, signal).catch(() => undefined) : duration());
     for (const node of nodes) await proveState(node, 'stayed paused until it was resumed', 'paused');
   } finally {
     await Promise.all(nodes.map((node) => driver.resume(node)));

@@ -142,6 +142,8 @@ export interface TrafficRecord extends RequestFacts {
   readonly faults: readonly string[];
   /** The keys of all journeys whose ids are in the request, or in the messages that it fetched. Absent if none are. */
   readonly journeys?: readonly string[];
+  /** The same for a store's response, if the request names no journey. Absent for a long list. */
+  readonly returned?: readonly string[];
   /** The messages that it asks a broker to publish. Only in runs with journeys. */
   readonly published?: readonly PublishedMessage[];
 }

@@ -19,6 +19,7 @@ import {
   type ProjectDriver,
   type RunDriver,
 } from '../../drivers/index.ts';
+import type { BackgroundWork } from '../../nemesis/takeover/index.ts';
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
 import type { ClientStats } from '../load/index.ts';
 import type { DeploymentOptions } from '../targets/index.ts';
@@ -92,6 +93,7 @@ export interface Seen {
   /** Operations a second, when the run calculated them from a measurement before the load. */
   ratePerSecond: number | undefined;
   fitted?: FittedLoad;
+  backgroundWork?: BackgroundWork;
   /** How much longer than planned the load lasted, because of faults. */
   extendedMs?: number;
   /** The final state of the target, read once it was quiet. */
@@ -198,7 +200,11 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   return {
     ...prepared,
     ...place,
-    limits: { ...place.limits, ...defined({ healthyMs: target.readyWithinMs }) },
+    limits: {
+      ...place.limits,
+      extensionMs: place.limits.extensionMs + patienceOfFaultsMs(prepared),
+      ...defined({ healthyMs: target.readyWithinMs }),
+    },
     signal: evidence.signal,
     driver,
     runId: journal.runId,
@@ -255,6 +261,12 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
       return hasFailed;
     },
   };
+}
+
+/** The longest that a fault of this run may wait for the target. */
+function patienceOfFaultsMs({ plan, registry }: PreparedRun): number {
+  const planned = registry.nemeses.filter(({ name }) => plan.faults.some(({ nemesis }) => nemesis === name));
+  return planned.reduce((longest, { needs }) => Math.max(longest, needs?.patienceMs ?? 0), 0);
 }
 
 function deploymentOptionsOf({ config, plan, registry }: PreparedRun): DeploymentOptions {

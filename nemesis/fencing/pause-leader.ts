@@ -17,6 +17,7 @@ import { startRecording } from '../fault-recorder.ts';
 import { type Hold, holdRequests } from '../hold.ts';
 import type { Nemesis, NemesisContext, PlannedFault, TargetProbe } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
+import { pauseWorker } from '../takeover/index.ts';
 import { waitFor } from '../wait.ts';
 
 const replicaWrite = requestKinds.replicaWrite;
@@ -67,6 +68,7 @@ export const pauseLeader: Nemesis = {
   colour: '#c2410c',
   typicalDurationMs: ({ leaseMs }, given) => leaseMs * 1.5 + 1500 + millisecondsOf(given, 'holdMs', options.holdMs),
   inject,
+  observed: pauseWorker,
 };
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {

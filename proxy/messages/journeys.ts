@@ -5,6 +5,9 @@ import { JourneySearch } from '../journey-search.ts';
 import { readPayloads } from './payloads.ts';
 import type { MessageReader, RequestHead, ResponseSummary } from './reader.ts';
 
+/** Enough for a worker's batch. A list of all orders would make the records grow with the run. */
+const returnedMax = 50;
+
 export class ExchangeJourneys {
   readonly addRequest: (chunk: Buffer) => void;
   readonly addResponse: (chunk: Buffer) => void;
@@ -26,7 +29,7 @@ export class ExchangeJourneys {
     this.#isPublish = publishes.includes(head.method);
   }
 
-  found(answer: ResponseSummary | undefined): Pick<TrafficRecord, 'journeys' | 'published'> {
+  found(answer: ResponseSummary | undefined): Pick<TrafficRecord, 'journeys' | 'returned' | 'published'> {
     const { path, isPoll, published: batch } = this.#head;
     // A response counts only if it hands over work. Otherwise a list of all orders would belong to every journey.
     const delivered =
@@ -35,6 +38,8 @@ export class ExchangeJourneys {
       this.#request.addText(key);
     const journeys = this.#request.keys;
     const single: PublishedMessage = { topic: path, ...defined({ journeys }) };
-    return defined({ journeys, published: this.#isPublish ? [single] : batch });
+    const listed = journeys === undefined ? this.#response.keys : undefined;
+    const returned = listed !== undefined && listed.length <= returnedMax ? listed : undefined;
+    return defined({ journeys, returned, published: this.#isPublish ? [single] : batch });
   }
 }

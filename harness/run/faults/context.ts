@@ -33,7 +33,7 @@ export function contextFor(
       leaseMs: config.leaseMs,
       healthyMs: limits.healthyMs,
       faultKey: deploymentOptions.faultKey,
-      ...defined({ calibration }),
+      ...defined({ calibration, backgroundWork: run.seen.backgroundWork }),
     }),
     now: clock.now,
     sleep: clock.sleep,

@@ -2,20 +2,19 @@
 import { request } from 'undici';
 import { withDeadline } from '../../../core/util/deadline.ts';
 import { defined } from '../../../core/util/defined.ts';
-import type { Calibration, TargetProbe } from '../../../nemesis/index.ts';
+import type { TargetProbe } from '../../../nemesis/index.ts';
 import { expectsHttp, isStoreRole, portsByName, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 
-export interface ProbeOptions {
+export interface ProbeOptions extends Pick<TargetProbe, 'calibration' | 'backgroundWork'> {
   readonly target: Target;
   readonly deployment: Deployment;
   readonly leaseMs: number;
   readonly healthyMs: number;
   readonly faultKey: string | undefined;
-  readonly calibration?: Calibration;
 }
 
-export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, calibration }: ProbeOptions): TargetProbe {
+export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, ...learned }: ProbeOptions): TargetProbe {
   const nodeFaults = faultKey === undefined ? undefined : target.nodeFaults?.(deployment.addresses, faultKey);
   return {
     ...defined({ nodeFaults, membership: deployment.membership }),
@@ -35,7 +34,7 @@ export function probeOf({ target, deployment, leaseMs, healthyMs, faultKey, cali
     runVersion: deployment.runVersion,
     clockOf: (name, signal) => readClock(target, deployment, name, signal),
     leaseMs,
-    ...defined({ calibration }),
+    ...learned,
   };
 }
 

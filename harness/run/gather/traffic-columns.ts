@@ -48,6 +48,7 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   outcome: 'value',
   faults: 'value',
   journeys: 'value',
+  returned: 'value',
   published: 'value',
 };
 const names = Object.keys(columns) as (keyof TrafficRecord)[];

@@ -24,6 +24,7 @@ import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { secretsOf } from '../secrets.ts';
 import { controlBugOf } from './control-bug.ts';
+import { refuseWithoutSuccessor, withObservedVariants } from './observed.ts';
 import { partsToBreak } from './parts-to-break.ts';
 import type { PreparedRun } from './prepared-run.ts';
 import { scheduled } from './schedule.ts';
@@ -36,20 +37,22 @@ export type { PreparedRun } from './prepared-run.ts';
  * impossible, or could prove nothing.
  */
 export async function prepare(config: ResolvedConfig, packaged: Registry, given?: SchedulePlan): Promise<PreparedRun> {
-  const registry = await withDefinitions(packaged, config);
-  const described = scaled(await findTarget(config.target, registry), config);
+  const known = await withDefinitions(packaged, config);
+  const described = scaled(await findTarget(config.target, known), config);
   await refuseUnfenced(described, config);
-  const found = await entryNamed(registry.drivers, 'driver', config.driver).survey?.(config);
+  const found = await entryNamed(known.drivers, 'driver', config.driver).survey?.(config);
   const target = found === undefined ? described : asFound(described, found, config);
   refuseUnknownClientRole(target, config);
   refuseServiceNamedClient(target, config);
   refuseUnreachableStandIns(target, config);
   const workload =
     config.command === undefined
-      ? workloadFor(target, config.workload, registry)
+      ? workloadFor(target, config.workload, known)
       : workloadOf(config.workload, 'Each run of the command is one customer.', []);
+  const registry = withObservedVariants(known, { config, target, workload });
   await refuseWithoutLibraries(target);
   const plan = scheduled(config, target, registry, given);
+  refuseWithoutSuccessor(plan, registry, { config, target, workload });
   refuseWhatCannotBeJudged(config, target, workload, registry);
   const prepared: PreparedRun = {
     // A replay must not go to whatever context is the current one by then.

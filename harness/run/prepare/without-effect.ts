@@ -2,17 +2,25 @@
  * Finds what a user defined, and what can have no effect. It gets a note rather than a refusal, since earlier versions
  * accepted it. A part that only this run doesn't need gets neither.
  */
+
 import { defaultHeaderNames } from '../../../core/contracts/headers.ts';
 import { membersOf } from '../../../core/contracts/loose-part.ts';
 import { type ResolvedConfig, suggest } from '../../config/index.ts';
 import { callsFor } from '../../load/index.ts';
+import { ignoredOptions } from './observed.ts';
 import type { PreparedRun } from './prepared-run.ts';
 
 /** One sentence for each part of a user's target, without a full stop. */
-export function partsWithoutEffect({ config, registry, target, absentRoles = [] }: PreparedRun): readonly string[] {
-  if (target.file === undefined) return [];
+export function partsWithoutEffect({
+  config,
+  registry,
+  target,
+  workload,
+  absentRoles = [],
+}: PreparedRun): readonly string[] {
+  const found = [...ignoredOptions(registry, { config, target, workload })];
+  if (target.file === undefined) return found;
   const { client, operations, setup, teardown, options = {}, work = {} } = target;
-  const found: string[] = [];
   const add = (part: string, reason: string): void =>
     void found.push(`\`${part}\` of the target has no effect: ${reason}`);
   const addUnknown = (part: string, given: object, what: string, known: readonly string[]): void => {

@@ -55,7 +55,13 @@ export async function inject(
       );
     },
     hasTimeFor: (fault) => plannedNowMs() + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
-    limitsOf: (fault) => limitsOf(run, usualMs(run, fault) * unusualFactor + unusualMs),
+    limitsOf: (fault) =>
+      limitsOf(
+        run,
+        usualMs(run, fault) * unusualFactor +
+          unusualMs +
+          (entryNamed(run.registry.nemeses, 'nemesis', fault.nemesis).needs?.patienceMs ?? 0),
+      ),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
     onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
     active: run.activeFaults,

@@ -8,6 +8,7 @@ export type { Learning, Lessons } from './learn.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
 export type { Scope } from './scope.ts';
+export { type Disturbance, learnSideEffects, mayBeSideEffect } from './side-effects.ts';
 export { learnSource } from './suite.ts';
 export { aboutTables } from './tables.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';

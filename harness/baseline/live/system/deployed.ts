@@ -137,6 +137,11 @@ export async function connect(
     mayCompile: run.target.project?.application !== undefined,
     kill: (node) => driver.kill(node),
     stop: (node) => driver.stop(node),
+    whilePaused: (node, wait) =>
+      driver
+        .pause(node)
+        .then(wait)
+        .finally(() => driver.resume(node)),
     closedNodes: await watchPorts(urls, signal),
     silentNodes: () =>
       run.remarks.all.flatMap(({ kind, node = '' }) =>

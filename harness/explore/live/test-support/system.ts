@@ -137,6 +137,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     },
     kill: (node) => nodes.driver.kill(node),
     stop: (node) => nodes.driver.stop(node),
+    whilePaused: (_node, wait) => wait(),
     silentNodes: () => [],
     calledOutside: async () => [],
     storyOf: async () => ({ rows: [] }),

@@ -1,0 +1,59 @@
+/**
+ * A service that starts may register itself, and a new leader raises a token. Neither is an effect of a customer. A
+ * control finds such changes: the same disturbance with no customer.
+ */
+import { type Change, changesBetween } from '../../logic/index.ts';
+import { carriesId, type Instance } from '../system/index.ts';
+import type { LearningContext } from './clean-run.ts';
+
+export interface Disturbance {
+  readonly does: 'kill' | 'pause';
+  readonly node: string;
+  /** How long a pause lasts. Default: a horizon. */
+  readonly forMs?: number;
+}
+
+/** What a customer writes, or what the user has ruled on, is always compared. */
+export const mayBeSideEffect = ({ masks, rulings }: LearningContext, change: Change): boolean =>
+  !masks.isWritten(change.table) &&
+  !rulings.isNamed(change.table) &&
+  !carriesId(change) &&
+  masks.effectsOf([change]).length > 0;
+
+/**
+ * Resolves with whether the disturbance alone explains some of the changes in `seen`. From then on they are listed, and
+ * not compared. The system must be quiet. The change log is read, but not closed.
+ */
+export async function learnSideEffects(
+  context: LearningContext,
+  { does, node, forMs }: Disturbance,
+  seen: readonly Change[],
+): Promise<boolean> {
+  if (!seen.some((change) => mayBeSideEffect(context, change))) return false;
+  const { instance, changeLog } = context;
+  const role = instance.roleOf(node);
+  const tables = new Set(seen.map(({ table }) => table));
+  const why = `${does === 'kill' ? 'a start of' : 'a takeover in'} ${role} changes it`;
+  // By now another node may lead.
+  const nodes = does === 'kill' ? [node] : instance.system.nodes.flatMap((one) => (one.role === role ? one.name : []));
+  let hasLearned = false;
+  await changeLog.read();
+  for (const name of nodes) {
+    // Each turn is compared by itself, because the second may give a lock back to its first owner.
+    const before = changeLog.latest;
+    await (does === 'kill' ? instance.system.kill(name) : pause(instance, name, forMs));
+    await instance.settle();
+    await changeLog.read();
+    for (const change of changeLog.idle.without(changesBetween(before, changeLog.latest))) {
+      if (!tables.has(change.table) || !mayBeSideEffect(context, change)) continue;
+      changeLog.idle.learn(change, why, 'at a start');
+      hasLearned = true;
+    }
+  }
+  return hasLearned;
+}
+
+async function pause({ system }: Instance, node: string, forMs = system.settler.horizonMs): Promise<void> {
+  await system.whilePaused(node, () => system.clock.sleep(forMs, system.signal));
+  system.settler.activity.markChanged();
+}

@@ -1,0 +1,60 @@
+/** Chooses between the two variants of a nemesis: one reads the target's description, the other observes its traffic. */
+import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
+import { defaults, parseDurationMs, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import type { Workload } from '../../load/index.ts';
+import { isStoreRole, type Target } from '../../targets/index.ts';
+import { withTwinsAsReplicas } from '../deploy/twins.ts';
+import { entryNamed, type Registry } from '../registry.ts';
+
+interface Setting {
+  readonly config: ResolvedConfig;
+  readonly target: Target;
+  readonly workload: Workload;
+}
+
+/** Only journeys have a baseline, from which the variant learns. */
+const isObserving = ({ observed }: Nemesis, { target, workload }: Setting): boolean =>
+  observed !== undefined && workload.journeys !== undefined && Reflect.get(target, observed.unless) === undefined;
+
+/** The rest of the run then sees one nemesis under each name. */
+export function withObservedVariants(registry: Registry, setting: Setting): Registry {
+  const horizonMs = setting.config.horizonMs ?? parseDurationMs(setting.target.horizon ?? '') ?? defaults.horizonMs;
+  const nemeses = registry.nemeses.map((nemesis) =>
+    isObserving(nemesis, setting)
+      ? { ...nemesis, requires: () => [], ...nemesis.observed?.create(horizonMs) }
+      : nemesis,
+  );
+  return { ...registry, nemeses };
+}
+
+/** One sentence for each option that the user has set, and that only the other variant reads. */
+export function ignoredOptions({ nemeses }: Registry, setting: Setting): readonly string[] {
+  return setting.config.nemeses.flatMap(({ name, options }) => {
+    const nemesis = nemeses.find((one) => one.name === name);
+    if (nemesis?.observed === undefined || !isObserving(nemesis, setting)) return [];
+    const { ignores, unless } = nemesis.observed;
+    return ignores
+      .filter((option) => option in options && options[option] !== nemesis.options[option]?.default)
+      .map((option) => `${name}:${option} has no effect: it is for a target with \`${unless}\``);
+  });
+}
+
+/** Which role does background work shows only later. But if none has two nodes, no node can have a successor. */
+export function refuseWithoutSuccessor({ faults }: SchedulePlan, { nemeses }: Registry, setting: Setting): void {
+  const { config, target } = setting;
+  const fault = faults.find(({ nemesis }) => entryNamed(nemeses, 'nemesis', nemesis).needs?.backgroundWork);
+  // The nodes of a system that runs already are counted when the run attaches to it.
+  if (fault === undefined || config.attach !== undefined) return;
+  const roles = withTwinsAsReplicas(setting, target.nodes(config)).flatMap(({ role }) =>
+    isStoreRole(target, role) ? [] : role,
+  );
+  if (new Set(roles).size < roles.length) return;
+  const behind = roles.filter((role) => role !== target.clientRole);
+  const flags = (behind.length > 0 ? behind : [target.clientRole]).map((role) => `--scale ${role}=2`);
+  throw new UsageError({
+    code: 'unsupported-fault',
+    happened: `${fault.nemesis} needs a node that can take over, but each service of ${target.name} has only one`,
+    expected: 'two nodes of the service that does the background work, if it may run twice',
+    advice: flags.join(', or '),
+  });
+}

@@ -1,0 +1,26 @@
+/** What has become of the write that a node was about to make when it was paused. */
+import type { TakeoverFacts } from '../../core/evidence/takeover.ts';
+import { does, endsTransaction, hasEffect, hasFailed, type Sent, transactionOf, withItsTransaction } from './watch.ts';
+
+export interface Fate {
+  readonly fate: TakeoverFacts['staleWrite']['fate'];
+  /** The request that shows it. */
+  readonly by?: Sent;
+}
+
+/** `undefined`: the held request, or its transaction, has not ended yet. */
+export function fateOf(held: Sent, sent: readonly Sent[]): Fate | undefined {
+  const all = withItsTransaction(held, sent);
+  const rest = all.slice(all.indexOf(held));
+  const end = transactionOf(held) === undefined ? held : rest.find(endsTransaction);
+  const failed = rest.find(hasFailed);
+  if (failed !== undefined) return { fate: 'refused', by: failed };
+  if (end?.record === undefined) return undefined;
+  const writes = rest.filter((one) => does(one, 'write'));
+  const [first = does(held, 'commit') ? held : undefined] = writes;
+  if (first === undefined) return { fate: 'never sent' };
+  const empty = writes.find(({ record }) => record?.effect === 'none' && record.purpose !== 'ack');
+  if (empty !== undefined && (empty === first || !hasEffect(end))) return { fate: 'matched no row', by: empty };
+  if (hasEffect(end) || end.record.effect === 'applied') return { fate: 'applied', by: first };
+  return { fate: end.record.effect === 'none' ? 'refused' : 'unknown', by: first };
+}

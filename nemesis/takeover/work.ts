@@ -1,0 +1,56 @@
+/** The background work of a system, as plain data. The harness learns it from customers without faults. */
+import type { RequestFacts } from '../../core/evidence/index.ts';
+import type { PointKind } from '../../core/evidence/takeover.ts';
+
+export interface JobRequest {
+  /** A role or a stand-in. */
+  readonly to: string;
+  /** `*` and `:id` stand for any segment. */
+  readonly name: string;
+  readonly shape?: string;
+  /** `start`: the poll, claim or delivery that brings the work. */
+  readonly does: 'start' | 'read' | 'write' | 'commit';
+  /** It carries the id of its customer. */
+  readonly namesCustomer: boolean;
+  /** The role also sends it while it serves a request. */
+  readonly isShared: boolean;
+}
+
+/** What one node does in the background for one customer. */
+export interface Job {
+  readonly role: string;
+  readonly requests: readonly JobRequest[];
+  readonly durationMs: number;
+}
+
+/** The moment before one request of a job. */
+export interface PausePoint {
+  readonly job: Job;
+  readonly request: JobRequest;
+  readonly kind: PointKind;
+  /** Such as `INSERT payouts (worker → db)`. */
+  readonly place: string;
+}
+
+export interface BackgroundWork {
+  /** The most telling first. */
+  readonly points: readonly PausePoint[];
+  readonly nodes: readonly { readonly name: string; readonly role: string }[];
+  /** What the ids of customers begin with. Absent: there is one customer at a time, so all work is theirs. */
+  readonly idPrefix?: string;
+}
+
+/** A client of Redis sends a script as text on each new connection, and by its digest from then on. */
+const segmentsOf = (name: string): readonly string[] =>
+  name
+    .replace(/^EVALSHA/, 'EVAL')
+    .replaceAll('/:id', '/*')
+    .split(/[ /:.]/);
+
+/** Is `seen` this request, with whatever values? */
+export function isLike(known: JobRequest, to: string, seen: Pick<RequestFacts, 'name' | 'shape'>): boolean {
+  if (known.to !== to || known.shape !== seen.shape) return false;
+  const wanted = segmentsOf(known.name);
+  const given = segmentsOf(seen.name ?? '');
+  return wanted.length === given.length && wanted.every((segment, at) => segment === '*' || segment === given[at]);
+}
