@@ -98,6 +98,8 @@ export function fixOf({ ending, trials: [trial] }: Placed): FixName | undefined 
   const { fix, harmed, harm, isOfRace, isOutside, kind } = ending;
   const failure = trial?.failures[0]?.failure ?? '';
   if (fix === undefined || endingKinds[kind].needsName) return fix;
+  // A provider knows no fencing token.
+  if (failure === 'pause-leader' && !isOutside) return 'fencing';
   if (failure === 'race-consumer' && harmed?.is === 'missing') return 'outbox';
   if (isOfRace || failure.startsWith('race')) return 'lock-or-constraint';
   // Nothing was repeated, so the other answer is the service's own error.

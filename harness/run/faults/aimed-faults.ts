@@ -1,6 +1,8 @@
 /** The aimed faults of a run, from arming to healing. Their records go to `run.seen.faults`. */
+
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { AimedFault, type Failure, type Occurrences } from '../../../nemesis/aimed/index.ts';
+import type { Nemesis } from '../../../nemesis/index.ts';
 import { longestDurationMs } from '../../config/index.ts';
 import type { Deployment } from '../deploy/index.ts';
 import type { Run } from '../run.ts';
@@ -18,6 +20,12 @@ export interface AimedFaults {
   /** Those that are not healed yet. */
   readonly armed: ReadonlySet<ArmedFault>;
   arm(failure: Failure, occurrences: Occurrences): ArmedFault;
+  /** For a fault that aims by itself. The caller must heal it. `at`: its request, in words. */
+  inject(
+    nemesis: string,
+    at: string,
+    fault: Pick<Nemesis, 'inject'>,
+  ): Omit<ArmedFault, 'fault'> & { readonly ended: Promise<FaultRecord> };
   healAll(): Promise<unknown>;
 }
 
@@ -29,36 +37,35 @@ export function openAimedFaults(run: Run, deployment: Deployment, isSuspended: (
   const healAll = (): Promise<unknown> => Promise.all([...armed].map(({ heal }) => heal()));
   run.atEnd(async () => void (await healAll()));
   let count = 0;
+  const inject: AimedFaults['inject'] = (nemesis, at, fault) => {
+    count += 1;
+    const planned = { id: `${nemesis}-${count}`, nemesis, atMs: 0, options: { at } };
+    const healing = new AbortController();
+    const ended = runOne(planned, fault, {
+      contextFor: () => contextFor(run, planned, deployment),
+      limitsOf: () => ({ ...limitsOf(run, 0), limitMs: longestDurationMs }),
+      recorder: run.recorder,
+      active: run.activeFaults,
+      signal: healing.signal,
+    }).then((record) => {
+      run.seen.faults = [...run.seen.faults, record];
+      for (const one of armed) if (one.id === planned.id) armed.delete(one);
+      return record;
+    });
+    const heal = (): Promise<FaultRecord> => {
+      healing.abort(new Error('the fault is healed'));
+      return ended;
+    };
+    return { id: planned.id, ended, heal };
+  };
   return {
     armed,
     healAll,
+    inject,
     arm(failure, occurrences) {
-      count += 1;
-      const id = `${failure.name}-${count}`;
-      const planned = { id, nemesis: failure.name, atMs: 0, options: { at: occurrences.description } };
-      const fault = new AimedFault({
-        failure,
-        occurrences,
-        isSuspended,
-        replicasOf,
-        isConnected: run.links.isConnected,
-      });
-      const healing = new AbortController();
-      const healed = runOne(planned, fault, {
-        contextFor: () => contextFor(run, planned, deployment),
-        limitsOf: () => ({ ...limitsOf(run, 0), limitMs: longestDurationMs }),
-        recorder: run.recorder,
-        active: run.activeFaults,
-        signal: healing.signal,
-      }).then((record) => {
-        run.seen.faults = [...run.seen.faults, record];
-        armed.delete(one);
-        return record;
-      });
-      const heal = (): Promise<FaultRecord> => {
-        healing.abort(new Error('the fault is healed'));
-        return healed;
-      };
+      const { isConnected } = run.links;
+      const fault = new AimedFault({ failure, occurrences, isSuspended, replicasOf, isConnected });
+      const { id, heal } = inject(failure.name, occurrences.description, fault);
       const one: ArmedFault = { id, fault, heal };
       armed.add(one);
       return one;

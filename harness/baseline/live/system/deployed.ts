@@ -116,6 +116,7 @@ export async function connect(
   const services = nodes.filter(({ role }) => !state.stores.includes(role) && run.config.attach === undefined);
   const urls = new Map(services.map(({ name }) => [name, deployment.addresses.get(name) ?? '']));
   signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
+  const { arm, inject } = openAimedFaults(run, deployment, isSparing);
   return {
     clock,
     signal,
@@ -131,7 +132,8 @@ export async function connect(
       run.target.services?.(optionValuesOf(run.target, run.config.targetOptions)).settings,
     ),
     plane: run.links,
-    arm: openAimedFaults(run, deployment, isSparing).arm,
+    arm,
+    ...(run.target.leader === undefined && { inject }),
     isAttached: run.config.attach !== undefined,
     restartsSlowly: driver.restartsNodes !== undefined,
     mayCompile: run.target.project?.application !== undefined,

@@ -1,6 +1,13 @@
 /** The failures that a system gets only with a flag. */
 
-import type { ExploreOptions, PlannedFailure, PlannedTrial, Precaution, SeenSeam } from '../../logic/index.ts';
+import {
+  type ExploreOptions,
+  type PlannedFailure,
+  type PlannedTrial,
+  type Precaution,
+  pausesNode,
+  type SeenSeam,
+} from '../../logic/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
 /** `seams`: of all journeys, without faults. */
@@ -15,7 +22,8 @@ export function precautionsFor(
       flag: '--crash-points',
       isHarmless: true,
       notice: () => 'mistakes that only a crash shows need --crash-points',
-      covers: (failure) => stoppedBy(failure) !== undefined,
+      // A liveness probe ends a paused node.
+      covers: (failure) => stoppedBy(failure) !== undefined || pausesNode(failure.kind),
     });
   if (killStores !== true)
     precautions.push({
@@ -44,7 +52,7 @@ export const noticesOnForeignStores = ({ foreign }: RunningSystem['state'], allo
  * `seams`: of all journeys.
  */
 export function isPossibleAt(
-  { survives, primariesOf }: RunningSystem['state'],
+  { state: { survives, primariesOf, stores }, inject }: RunningSystem,
   seams: readonly SeenSeam[],
   notice: (text: string) => void,
 ): (trial: PlannedTrial) => boolean {
@@ -52,6 +60,7 @@ export function isPossibleAt(
   const isReplica = (role: string): boolean =>
     (primariesOf?.(role).length ?? 0) > 0 && !seams.some(({ from, view }) => from === role && view !== undefined);
   return ({ planned: [first] }) => {
+    if (first && pausesNode(first.kind)) return inject !== undefined && !stores.includes(first.seam.from);
     if (first?.kind.failure.name === 'lag') return isReplica(first.seam.to);
     if (first?.kind.failure.name !== 'restart') return true;
     const survival = survives.get(first.seam.to);

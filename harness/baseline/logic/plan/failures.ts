@@ -22,7 +22,7 @@ export interface Ends {
 
 export interface FailureKind {
   readonly name: string;
-  readonly failure: Failure | { readonly name: 'restart' | 'close-idle' | 'leak' | 'lag' | 'leave' };
+  readonly failure: Failure | { readonly name: 'restart' | 'close-idle' | 'leak' | 'lag' | 'leave' | 'pause-leader' };
   /** It is aimed at no request of the customer who is judged. Most come before that one. */
   readonly isUnaimed?: true;
   /** It hits one customer after another, and only the next one is judged. One journey with its request is enough. */
@@ -44,6 +44,8 @@ export interface FailureKind {
 }
 
 export const endsNode = ({ failure }: FailureKind): boolean => failure.name === 'crash-point';
+
+export const pausesNode = ({ failure }: FailureKind): boolean => failure.name === 'pause-leader';
 
 type Row = Pick<FailureKind, 'failure' | 'isPossible'>;
 
@@ -200,6 +202,13 @@ export const failureKinds: readonly FailureKind[] = [
     reduced: ['in-work', 'after-answer'],
     also: writes,
     inWords: ({ request, from }) => `${from} gets its stop signal just before ${request}`,
+  },
+  {
+    name: 'pause-leader',
+    failure: { name: 'pause-leader' },
+    reduced: ['stale-check'],
+    also: ['in-job'],
+    inWords: ({ request, from }) => `a node of ${from} is paused before ${request} until another takes over`,
   },
   {
     name: 'close-idle',

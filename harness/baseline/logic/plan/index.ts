@@ -2,7 +2,7 @@
 
 export { occurrencesAt } from './aim.ts';
 export { type CodeChange, changeMarker } from './change.ts';
-export { endsNode, type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 export { pausePointsIn } from './jobs.ts';
 export { writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';

@@ -1,12 +1,17 @@
 /**
  * The few seams of a journey at which a slow failure is tried, such as a deploy, in place of all that are like them.
  */
+
 import { clients } from '../../../../nemesis/index.ts';
+import type { NodeCount } from './failures.ts';
+import { pausePointsIn } from './jobs.ts';
 import { isDurable, type SeenSeam } from './seams.ts';
 
 /**
  * - `after-answer`: a service's first write after the customer was told of success, unless a job has caused it.
  * - `in-work`: the last write of the journey's last step, and the first of each job.
+ * - `in-job`: each point at which a node can be paused in a job that another node could take over.
+ * - `stale-check`: the two most telling of those in each job, but no COMMIT, before which row locks are held.
  * - `last-lock`: the last statement of a transaction that can deadlock, when there is most to repeat.
  * - `first-to-role`: the first request of a service to that role.
  * - `first-inner`: the first request of any service.
@@ -20,6 +25,8 @@ export type Landmark =
   | 'after-payment'
   | 'after-answer'
   | 'in-work'
+  | 'in-job'
+  | 'stale-check'
   | 'last-lock'
   | 'first-to-role'
   | 'first-inner'
@@ -27,6 +34,9 @@ export type Landmark =
 
 /** The drivers of other stores give a connection back by themselves. */
 const ofPools = ['postgres', 'mysql'];
+
+/** Each takes a lease, or two horizons if no node takes over. */
+const pausesOfJob = 2;
 
 const isWrite = ({ record, isPoll }: SeenSeam): boolean => record?.purpose === 'work' && !isPoll && isDurable(record);
 const bringsWork = ({ isPoll, poll, record }: SeenSeam): boolean =>
@@ -36,12 +46,11 @@ const firstOfEach = (seams: readonly SeenSeam[], keyOf: (seam: SeenSeam) => unkn
   ...new Map(seams.toReversed().map((seam) => [keyOf(seam), seam])).values(),
 ];
 
-/** `isService`: does this role have nodes? */
 export function landmarksIn(
   all: readonly SeenSeam[],
-  isService: (role: string) => boolean,
+  nodesOf: NodeCount,
 ): readonly (readonly [Landmark, readonly SeenSeam[]])[] {
-  const inner = all.filter(({ from, view }) => isService(from) && view !== undefined);
+  const inner = all.filter(({ from, view }) => nodesOf(from) > 0 && view !== undefined);
   const lastSteps = all
     .filter(({ from }) => from === clients)
     .map((step) => inner.findLast((one) => isWrite(one) && isDuring(step, one) && !isOfJob(one, all)));
@@ -58,7 +67,12 @@ export function landmarksIn(
   const steps = all.filter(({ from, view }) => from === clients && view !== undefined);
   const behind = (at: number): readonly SeenSeam[] => (at === -1 ? [] : steps.slice(at + 1));
   const writes = (step: SeenSeam): boolean => inner.some((one) => isWrite(one) && isDuring(step, one));
+  const points = pausePointsIn(all, (role) => nodesOf(role) > 1).filter(({ isUnqueued }) => !isUnqueued);
+  const telling = points.filter(({ kind }) => kind === 'call' || kind === 'write' || kind === 'begin');
+  const best = telling.filter((point) => telling.filter(({ job }) => job === point.job).indexOf(point) < pausesOfJob);
   return [
+    ['in-job', points.map(({ seam }) => seam)],
+    ['stale-check', best.map(({ seam }) => seam)],
     ['later-step', behind(steps.findIndex(({ view }) => view?.mayWrite))],
     ['after-payment', behind(steps.findIndex(({ pays }) => pays)).filter((step, at) => at === 0 || writes(step))],
     [

@@ -1,6 +1,6 @@
 /** Second failures go to what the first has caused: retries, compensation, recovery. */
 
-import type { NodeCount } from './failures.ts';
+import { type NodeCount, pausesNode } from './failures.ts';
 import { inOrder, type PlannedTrial, trialsAt } from './plan.ts';
 import { isDurable, type SeenSeam, seamName } from './seams.ts';
 
@@ -16,7 +16,14 @@ export class Pairs {
     nodesOf: NodeCount,
   ): readonly PlannedTrial[] {
     const [only, second] = first.planned;
-    if (only === undefined || second !== undefined || only.kind.isUnaimed || only.kind.name === 'leave') return [];
+    if (
+      only === undefined ||
+      second !== undefined ||
+      only.kind.isUnaimed ||
+      only.kind.name === 'leave' ||
+      pausesNode(only.kind)
+    )
+      return [];
     const { kind, seam: hit } = only;
     const known = new Set(usual.map(seamName));
     const opened = seen.filter((seam) => !known.has(seamName(seam)));
@@ -30,7 +37,8 @@ export class Pairs {
     if (this.#sequels.has(sequel)) return [];
     this.#sequels.add(sequel);
     const pairs = trialsAt(first.journey, seen, nodesOf, { first }).filter(
-      ({ planned: [, next] }) => next?.seam.record?.faults.length === 0 && !next.kind.isUnaimed,
+      ({ planned: [, next] }) =>
+        next?.seam.record?.faults.length === 0 && !next.kind.isUnaimed && !pausesNode(next.kind),
     );
     const stopsRecovery = ({ planned: [, next] }: PlannedTrial): boolean =>
       next !== undefined && recovery.includes(next.seam) && ['kill-caller', 'deploy'].includes(next.kind.name);

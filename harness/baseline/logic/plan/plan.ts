@@ -1,6 +1,6 @@
 /** Makes trials of seams. */
 import type { Seam, Trial } from '../../../../core/evidence/exploration.ts';
-import { endsNode, type FailureKind, failureKinds, type NodeCount } from './failures.ts';
+import { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 import { landmarksIn } from './landmarks.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
@@ -39,7 +39,7 @@ export function trialsAt(
   nodesOf: NodeCount,
   { first, ranking = new Ranking(seams, noHints) }: { readonly first?: PlannedTrial; readonly ranking?: Ranking } = {},
 ): readonly PlannedTrial[] {
-  const landmarks = landmarksIn(seams, (role) => nodesOf(role) > 0);
+  const landmarks = landmarksIn(seams, nodesOf);
   const groupOf = sampleGroupsIn(seams);
   return seams.flatMap((seam) => {
     const [seamKind, ...finer] = traitsOf(seam, seams);
@@ -50,7 +50,7 @@ export function trialsAt(
       (kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf),
     );
     // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
-    const own = possible.filter(({ isUnaimed }) => !isUnaimed);
+    const own = possible.filter((kind) => !kind.isUnaimed && !pausesNode(kind));
     const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];
     return possible.map((kind): PlannedTrial => {
       const { from, to, request } = seam;
@@ -69,8 +69,8 @@ export function trialsAt(
         isReduced: isReduced(kind) || kind === substitute,
         rank: ranking.rankOf(kind, seam, isAmong(kind.reducedLast)),
         ...(group && { group }),
-        // A service may connect anew each time, and a replica may be sent nothing.
-        ...(kind.isUnaimed && kind.name !== 'restart' && { isOptional: true }),
+        // A service may connect anew each time, a replica may be sent nothing, and a job may never be taken over.
+        ...(((kind.isUnaimed && kind.name !== 'restart') || pausesNode(kind)) && { isOptional: true }),
       };
     });
   });

@@ -3,7 +3,7 @@
  * depth. These are guesses, but they decide only when a trial is made.
  */
 import { clients } from '../../../../nemesis/index.ts';
-import { endsNode, type FailureKind, failureKinds } from './failures.ts';
+import { endsNode, type FailureKind, failureKinds, pausesNode } from './failures.ts';
 import { type SeamKind, seamKinds, traitsOf } from './seam-kinds.ts';
 import { isDurable, objectsOf, type SeenSeam, stepOf } from './seams.ts';
 
@@ -64,7 +64,7 @@ export class Ranking {
   rankOf(kind: FailureKind, seam: SeenSeam, isSlow: boolean): number {
     const position = isSlow ? failureKinds.length : failureKinds.indexOf(kind);
     // Its seam only gives it a place in the table.
-    const stake = kind.isUnaimed ? 'write' : this.#stakeOf(seam);
+    const stake = kind.isUnaimed || pausesNode(kind) ? 'write' : this.#stakeOf(seam);
     const isFirst = kind.isQuick && (stake === 'high' || stake === 'write');
     const round = isFirst ? (`${stake}, quick` as const) : endsNode(kind) ? (`${stake}, kill` as const) : stake;
     return rankOfRound(round) + position * seamKinds.length + seamKinds.indexOf(this.#kindOf(seam));

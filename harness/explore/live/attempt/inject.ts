@@ -1,7 +1,7 @@
 /** A visit under failures: arm them, let the customer make the journey, heal. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
-import type { Instance, Learned, RunningSystem, Visit } from '../../../baseline/index.ts';
+import type { Disturbance, Instance, Learned, RunningSystem, Visit } from '../../../baseline/index.ts';
 import { occurrencesAt, type PlannedFailure } from '../../../baseline/index.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
 import type { Story } from './races/story.ts';
@@ -21,6 +21,8 @@ export interface Injected {
   readonly silentMs?: number;
   /** A caller has given up on a request that a race held. That is a time-out, for which there are other trials. */
   readonly wasHeldTooLong?: true;
+  /** The pause that a control would have to repeat. */
+  readonly paused?: Disturbance;
   readonly story?: Story;
 }
 

@@ -139,7 +139,9 @@ const endedBy = ({ kind: { failure }, seam }: PlannedFailure): readonly string[]
 
 /** A node may take longer to start again, and an outage may last longer, than the customer keeps trying. */
 function unansweredStep({ trial, retries }: Attempt, { steps, mayRetry }: Visit): string | undefined {
-  const mayOutlastRetries = trial?.planned.some(({ kind }) => kind.isLong ?? kind.failure.name === 'crash-point');
+  const mayOutlastRetries = trial?.planned.some(
+    ({ kind }) => kind.isLong ?? ['crash-point', 'pause-leader'].includes(kind.failure.name),
+  );
   if (!retries || !mayRetry || mayOutlastRetries) return undefined;
   // GraphQL reports its errors with 200.
   return steps.find(({ outcome, status = 500 }) => outcome === 'no answer' && (status >= 500 || status < 300))?.name;

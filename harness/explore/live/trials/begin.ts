@@ -86,7 +86,7 @@ function plan(
   planner.precautions = precautionsFor(instance.system, ofAll, options);
   planner.expectedMsOf = (trial) =>
     expectedMsOf(trial, all.find(({ name }) => name === trial.journey) as Learned, pace);
-  const isPossible = isPossibleAt(instance.system.state, ofAll, (text) => recorder.notice(text));
+  const isPossible = isPossibleAt(instance.system, ofAll, (text) => recorder.notice(text));
   const { earlier, others, rechecking } = options;
   const described = entriesOf(recorder.log, 'learned').flatMap(({ journeys }) => journeys);
   if (rechecking !== undefined) planner.isBesidesOnly = widening(rechecking, described);

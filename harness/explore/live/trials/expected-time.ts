@@ -28,7 +28,7 @@ export function expectedMsOf(
     failure.name === 'crash-point' || failure.name === 'restart' ? restartShare * startMs : 0,
     failure.name === 'hold' || failure.name === 'lag' ? delayMs : 0,
     isRepeated ? 2 * runMs : 0,
-    isLong ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
+    isLong || failure.name === 'pause-leader' ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
   ];
   // About every other failure leaves the customer without an answer, and is made again with one who retries.
   return (repeatable.length > 0 ? 1.5 : 1) * waits.reduce((all, ms) => all + ms, runMs);

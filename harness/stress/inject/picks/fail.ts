@@ -17,7 +17,7 @@ import { requestName } from '../../../load/index.ts';
  */
 export const pickableFailures = failureKinds.filter(
   (kind): kind is FailureKind & { readonly failure: Failure } =>
-    !['crash-point', 'deadlock', 'leave'].includes(kind.failure.name) && !kind.isUnaimed,
+    !['crash-point', 'deadlock', 'leave', 'pause-leader'].includes(kind.failure.name) && !kind.isUnaimed,
 );
 
 /** What tells a poll that has found work from an empty one. */

@@ -1,4 +1,5 @@
 /** The kinds of attempts. A new one is a file here, and a line in this list. */
+
 import type { Attempt } from '../types.ts';
 import { aimed } from './aimed.ts';
 import { betweenCustomers } from './between.ts';
@@ -6,6 +7,7 @@ import type { AttemptKind } from './kind.ts';
 import { lag } from './lag.ts';
 import { leak } from './leaks.ts';
 import { leave } from './leave.ts';
+import { pause } from './pause.ts';
 import { declaredRace, overlap, repeatedRequest } from './races.ts';
 import { slow } from './slow.ts';
 
@@ -16,6 +18,7 @@ const kinds: readonly AttemptKind[] = [
   lag,
   leak,
   leave,
+  pause,
   slow,
   betweenCustomers,
   overlap,
