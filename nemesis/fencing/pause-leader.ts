@@ -60,7 +60,7 @@ export const pauseLeader: Nemesis = {
   description:
     'Pauses the leader until its lease has ended and holds its last writes, then resumes it and lets the stale writes arrive.',
   provenBy:
-    'the state of the process, a higher fencing token at every replica, and stale writes that reached every replica',
+    'the state of the process, and another node that does its work; with `leader`, a higher fencing token at every replica, and stale writes that reached every replica',
   options,
   actsOnCalls: () => true,
   requires: () => ['leader', 'leaderScope', 'replicaTokens', 'classify', 'finalReads'],

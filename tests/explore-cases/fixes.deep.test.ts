@@ -1,4 +1,5 @@
 /** The code on the page of the usual fixes, before and after. */
+import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { findingsOf } from '../../core/evidence/findings/index.ts';
 import type { FixName } from '../../core/evidence/fixes.ts';
@@ -14,6 +15,7 @@ const trials: Record<FixName, string> = {
   'one-transaction': 'lost-request api>db INSERT invoices',
   'lock-or-constraint': 'race',
   lease: 'lost-response api>db UPDATE jobs',
+  fencing: 'pause-leader',
   reconciliation: 'lost-response api>pay.example',
   expiry: 'lost-response api>db INSERT orders',
   'error-handling': 'lost-response api>db INSERT orders',
@@ -24,6 +26,8 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the usual fix', patient, () => {
     '%s is named, and then the service passes that trial, lost responses and kills',
     async (fix, only) => {
       const project = await projectOf('fixes');
+      if (fix === 'fencing')
+        writeFileSync(project.file('compose.override.yaml'), 'services: { api: { deploy: { replicas: 2 } } }');
       deploy(project, codeOf(fix, 'before'));
       const { exploration } = await project.explore({ only: [only], failFast: true });
       expect(findingsOf(exploration).map((finding) => finding.fix)).toEqual([fix]);

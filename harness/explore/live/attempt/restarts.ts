@@ -37,7 +37,7 @@ function disturbancesIn({ instance }: AttemptContext, { ends, paused }: Outcome)
   });
   // The end of a leader leads to a takeover too, but only once its lease is over. A restart doesn't wait for that.
   const takeovers = restarts.flatMap(({ node }): Disturbance | [] =>
-    instance.nodesOf(instance.roleOf(node)) > 1 ? { does: 'pause', node } : [],
+    !restartsSlowly && instance.nodesOf(instance.roleOf(node)) > 1 ? { does: 'pause', node } : [],
   );
   return [...restarts, ...(paused === undefined ? takeovers : [paused])];
 }
