@@ -127,12 +127,13 @@ export async function loadRules(): Promise<Rules> {
 
 /** What the HTML report shows of single faults. */
 export async function loadProofs(): Promise<readonly Proof[]> {
-  const [{ pausedLeaderProof }, { lostResponseProof }, { retryStormProof }] = await Promise.all([
+  const [{ pausedLeaderProof }, { takeoverProof }, { lostResponseProof }, { retryStormProof }] = await Promise.all([
     import('../reports/html/proofs/fencing/paused-leader.ts'),
+    import('../reports/html/proofs/takeover/takeover.ts'),
     import('../reports/html/proofs/orders/lost-response.ts'),
     import('../reports/html/proofs/retries/retry-storm.ts'),
   ]);
-  return [pausedLeaderProof, lostResponseProof, retryStormProof];
+  return [pausedLeaderProof, takeoverProof, lostResponseProof, retryStormProof];
 }
 
 const conventions: TargetConventions = { requests, requestsByWorkload: usualRequests, stepOf };

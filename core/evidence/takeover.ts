@@ -40,7 +40,7 @@ export const takeover = faultKind(
 
 export type TakeoverFacts = FactsOf<typeof takeover>;
 
-const fates: Readonly<Record<TakeoverFacts['staleWrite']['fate'], string>> = {
+export const fates: Readonly<Record<TakeoverFacts['staleWrite']['fate'], string>> = {
   refused: 'was refused',
   'matched no row': 'matched no row',
   'never sent': 'was never sent',

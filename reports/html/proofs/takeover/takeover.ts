@@ -1,0 +1,82 @@
+/**
+ * Shows the pauses of a leader that the harness found by itself. A long run repeats a few points many times, so pauses
+ * with the same point and outcome share one entry and one picture.
+ */
+import { factsOf } from '../../../../core/evidence/index.ts';
+import { fates, type TakeoverFacts, takeover } from '../../../../core/evidence/takeover.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
+import { second } from '../../../aggregate/axis.ts';
+import { formatCount, formatDuration, plural } from '../../../text/format.ts';
+import type { ReportInput } from '../../../types.ts';
+import { mark } from '../../lanes/signs.ts';
+import { html, type Markup } from '../../markup.ts';
+import { aroundFault } from '../../time-figure.ts';
+import type { Proof } from '../proof.ts';
+import { takeoverPicture } from './picture.ts';
+
+interface Pause extends TakeoverFacts {
+  readonly id: string;
+  /** A violation names it. */
+  readonly isBlamed: boolean;
+}
+
+const linkedPauses = 10;
+
+export const takeoverProof: Proof = {
+  title: 'A node was paused in the middle of its work',
+  picture({ example }, { input }) {
+    const pause = pausesIn(input).find(({ id }) => id === example.data?.['fault']);
+    return pause === undefined ? undefined : takeoverPicture(pause, true);
+  },
+  render({ input }) {
+    const pauses = pausesIn(input);
+    if (pauses.length === 0) return undefined;
+    const replaced = pauses.filter(({ successor }) => successor !== undefined).length;
+    const kinds = groupBy(
+      [...pauses].sort((a, b) => rankOf(a) - rankOf(b)),
+      (pause) => `${pause.place} ${outcomeOf(pause)}`,
+    );
+    const untried = new Set(pauses.flatMap(({ places }) => places));
+    for (const { place } of pauses) untried.delete(place);
+    return html`<p>In ${formatCount(replaced)} of ${plural(pauses.length, 'pause')}, another node took over the work, or waited for the paused one’s lock.</p>
+<div class="rows pauses">${[...kinds.values()].map((alike, at) => entryOf(alike, at === 0))}</div>
+${untried.size === 0 ? undefined : html`<p class="small quiet">No node was paused before ${[...untried].join(', ')}.</p>`}`;
+  },
+};
+
+function pausesIn({ evidence, verdict }: ReportInput): readonly Pause[] {
+  const findings = Object.values(verdict.checkers).flatMap((result) => result.evidence);
+  const blamed = new Set(findings.filter(({ kind }) => kind === 'violation').map(({ data }) => data?.['fault']));
+  return evidence.faults.flatMap((fault) => {
+    const facts = factsOf(fault, takeover);
+    return facts === undefined ? [] : [{ ...facts, id: fault.id, isBlamed: blamed.has(fault.id) }];
+  });
+}
+
+/** Harm comes first, then a stale write that the store stopped, since that shows the safeguard at work. */
+function rankOf({ isBlamed, successor, staleWrite: { fate } }: Pause): number {
+  if (isBlamed) return 0;
+  if (successor === undefined) return 3;
+  return fate === 'refused' || fate === 'matched no row' ? 1 : 2;
+}
+
+function outcomeOf({ successor, staleWrite }: Pause): string {
+  if (successor === undefined) return 'No takeover was seen.';
+  const write = `${staleWrite.request?.name ?? 'write'} ${fates[staleWrite.fate]}`;
+  return successor.how === 'blocked'
+    ? `Another node waited for the lock, and the delayed ${write}.`
+    : `Another node took over, and the stale ${write}.`;
+}
+
+function entryOf(alike: readonly Pause[], isOpen: boolean): Markup {
+  const [first] = alike;
+  if (first === undefined) return html``;
+  const links = alike.slice(0, linkedPauses).map(({ pausedAt, resumedAt }, at) => {
+    const span = aroundFault({ from: pausedAt / second, to: resumedAt / second });
+    return html`${at === 0 ? '' : ' · '}<a class="whole" href="#lanes" data-zoom="${span}">${formatDuration(pausedAt / 1e6)}</a>`;
+  });
+  const more = alike.length > links.length ? `, and ${formatCount(alike.length - links.length)} more` : '';
+  return html`<details${isOpen ? html` open` : undefined}><summary>${first.isBlamed ? mark('invalid', 'led to a violation') : undefined} <b>${formatCount(alike.length)} × before ${first.place}.</b> ${outcomeOf(first)}</summary>
+${takeoverPicture(first, first.isBlamed)}<p class="small quiet">Show in the whole run: ${links}${more}</p></details>
+`;
+}
