@@ -54,6 +54,7 @@ export async function createProject(creation: Creation): Promise<CreatedProject>
       image,
       labels,
       outside: [...project.outside, ...(outside?.standIns ?? [])],
+      replicas: project.replicas,
       usualName: given.name,
     });
   // What can be refused is, before anything takes time.

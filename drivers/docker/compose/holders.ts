@@ -6,6 +6,8 @@ import { defined } from '../../../core/util/defined.ts';
 import { type Model, mapValues, omit, type Service } from './model.ts';
 
 export interface HolderOptions {
+  /** By service. They are not in the model, since compose refuses them beside `container_name` or `scale`. */
+  readonly replicas?: Readonly<Record<string, number>> | undefined;
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
   /** Hosts that the harness serves: stand-ins, and those that it passes calls on to. */
@@ -32,9 +34,10 @@ const replaced = ['networks', 'dns', 'extra_hosts', 'ports', 'expose', 'links', 
 /** The images must have been built. Each replica becomes a service, so that faults can tell them apart. */
 export function withHolders(model: Model, options: HolderOptions): { model: Model; nodes: Map<string, HeldNode> } {
   const { outside, usualName } = options;
+  const replicas = new Map(Object.entries(options.replicas ?? {}));
   const nodesOf = (name: string): readonly string[] => {
     const { scale, deploy } = model.services[name] ?? {};
-    const count = deploy?.replicas ?? scale ?? 1;
+    const count = replicas.get(name) ?? deploy?.replicas ?? scale ?? 1;
     return count === 1 ? [name] : Array.from({ length: count }, (_, index) => `${name}-${index + 1}`);
   };
   const first = (name: string): string => nodesOf(name)[0] ?? name;

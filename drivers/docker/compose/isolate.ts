@@ -10,10 +10,9 @@ export interface Isolation {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly without: readonly string[];
-  readonly replicas?: Readonly<Record<string, number>>;
 }
 
-export function isolate(model: Model, { name, labels, without, replicas = {} }: Isolation): Model {
+export function isolate(model: Model, { name, labels, without }: Isolation): Model {
   const services = omit(model.services, without);
   refuseWaysOut(services);
   return {
@@ -22,7 +21,6 @@ export function isolate(model: Model, { name, labels, without, replicas = {} }: 
     services: mapValues(services, (service, key) => ({
       ...omit(service, ['profiles', 'external_links', 'develop', 'label_file']),
       ...imageOf(service, key, model),
-      ...(Object.hasOwn(replicas, key) && { deploy: { ...service.deploy, replicas: replicas[key] as number } }),
       labels: { ...service.labels, ...labels },
       // Logs are evidence, and other log drivers send them elsewhere.
       logging: { driver: 'json-file' },
