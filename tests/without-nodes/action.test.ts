@@ -41,6 +41,10 @@ const step = (flags: string): SpawnSyncReturns<string> => run('run', { COMMAND: 
 const around = (words: string): string =>
   `--no-install|harness|test|--name|my seams|--add-reporter|github,trend|${words}`;
 
+it('keeps its own flags out of the command after --', () => {
+  expect(step('--time 60 -- sh order.sh').stdout).toMatch(/trend\|--time\|60\|--\|sh\|order.sh\|$/);
+});
+
 it('passes on the flags as words, and never runs or expands them', () => {
   expect(step('--time 60\n--target ./* $(id) "`id` $NAME";id\n').stdout).toBe(
     around('--time|60|--target|./*|$(id)|`id` $NAME;id|'),

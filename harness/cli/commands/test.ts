@@ -69,22 +69,28 @@ export const testCommand: Command = {
     const conclude = await announce(config, args, context);
     await printPlan(config, context);
     const run = async (): Promise<number> => {
-      const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
-      if (elsewhere !== undefined) return elsewhere;
-      const { prepare } = await import('../../run/prepare/index.ts');
-      const { flagsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
-      printNotes(flagsWithoutEffect(flagsIn(args), await prepare(config, context.registry)), context);
-      if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
-      return runRepeatedly(config, context);
+      const exitCode = await runWhereItFits(args, config, context);
+      conclude();
+      return exitCode;
     };
     // Where the command runs again to give nodes networks of their own, a browser could not reach it.
-    if (args['live'] !== true || isInside(context.environment)) return run().finally(conclude);
+    if (args['live'] !== true || isInside(context.environment)) return run();
     const { withLivePage } = await import('../serve/live-page.ts');
     return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, () =>
       run().finally(conclude),
     );
   },
 };
+
+async function runWhereItFits(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
+  const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
+  if (elsewhere !== undefined) return elsewhere;
+  const { prepare } = await import('../../run/prepare/index.ts');
+  const { flagsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
+  printNotes(flagsWithoutEffect(flagsIn(args), await prepare(config, context.registry)), context);
+  if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
+  return runRepeatedly(config, context);
+}
 
 function flagsIn(args: Arguments): readonly string[] {
   return Object.keys(args).filter((flag) => args[flag] !== undefined && args[flag] !== false);
