@@ -5,8 +5,7 @@ export const fixes = {
   'one-transaction': 'one transaction for these writes, and no success unless it has committed',
   'lock-or-constraint': 'a lock, or a unique constraint, in place of a check before the write',
   lease: 'a lease, so that a worker takes over the work that another has dropped',
-  fencing:
-    'fencing: the store takes the write only under the current token or claim, or a unique key refuses the second',
+  fencing: 'fencing, so that the store refuses a write under an old token or claim; or a unique key',
   reconciliation: 'reconciliation: store the intent first, and let a job ask the provider what came of it',
   expiry: 'an expiry for what is cached, so that reads come back to what is stored',
   'error-handling': 'handle the error: drop the broken connection, and answer that the request has failed',

@@ -12,7 +12,7 @@ import { pauseNodes } from '../pausing.ts';
 import { waitFor } from '../wait.ts';
 import { fateOf } from './stale-write.ts';
 import { customersInHand, type Scene, successionIn } from './successor.ts';
-import { bringsWork, does, hasEffect, type Sent, watchWork } from './watch.ts';
+import { bringsWork, does, hasEffect, isBegin, type Sent, watchWork } from './watch.ts';
 import { type BackgroundWork, isLike, type PausePoint } from './work.ts';
 
 export interface PauseOptions {
@@ -50,7 +50,9 @@ export async function pauseAtWork(
   const watch = watchWork(context.plane, fault.id, work, (request, isServing) => {
     if (first !== undefined) return undefined;
     const wanted = msOf(context.now() - beganAt) < catchMs / 2 ? [options.point] : work.points;
-    const point = wanted.find((one) => !(isServing && one.request.isShared) && isAt(one, request, watch.sent));
+    const point = wanted.find(
+      (one) => !(isServing && (one.request.isShared || isBegin(request.head))) && isAt(one, request, watch.sent),
+    );
     if (point === undefined) return undefined;
     first = { held: request, point };
     return { label: 'held', does: 'hold', until: released.promise };
@@ -95,9 +97,16 @@ export async function pauseAtWork(
 
 const secondsOf = (ns: number): number => Math.round(ns / 1e9);
 
-function isAt({ job, request }: PausePoint, one: Sent, sent: readonly Sent[]): boolean {
-  if (!one.like.includes(request)) return false;
+function isAt({ job, request, kind }: PausePoint, one: Sent, sent: readonly Sent[]): boolean {
   const own = sent.filter((other) => other.from === one.from && other !== one);
+  if (kind === 'begin' && isBegin(one.head)) {
+    // One BEGIN looks like another, so the request before it must tell. Some drivers send none of its own.
+    const previous = job.requests[job.requests.indexOf(request) - 1];
+    const last = own.findLast(({ like }) => like.length > 0);
+    if (previous === undefined || last?.record === undefined || !last.like.includes(previous)) return false;
+    return previous.does !== 'start' || bringsWork(last);
+  }
+  if (!one.like.includes(request)) return false;
   const start = own.findLastIndex(bringsWork);
   const [customer] = one.customers;
   // Only the request that brought the work could tell whose it is.

@@ -18,7 +18,8 @@ export function fateOf(held: Sent, sent: readonly Sent[]): Fate | undefined {
   if (end?.record === undefined) return undefined;
   const writes = rest.filter((one) => does(one, 'write'));
   const [first = does(held, 'commit') ? held : undefined] = writes;
-  if (first === undefined) return { fate: 'never sent' };
+  // A bare BEGIN may turn out to be that of a poll.
+  if (first === undefined) return { fate: rest.some((one) => does(one, 'read')) ? 'never sent' : 'unknown' };
   const empty = writes.find(({ record }) => record?.effect === 'none' && record.purpose !== 'ack');
   if (empty !== undefined && (empty === first || !hasEffect(end))) return { fate: 'matched no row', by: empty };
   if (hasEffect(end) || end.record.effect === 'applied') return { fate: 'applied', by: first };

@@ -3,7 +3,16 @@
  * has in hand. A node that is resumed too early writes before its successor checks, and its bug stays hidden.
  */
 import { groupBy } from '../../core/util/group-by.ts';
-import { bringsWork, does, endsTransaction, hasEffect, type Sent, transactionOf, withItsTransaction } from './watch.ts';
+import {
+  bringsWork,
+  does,
+  endsTransaction,
+  hasEffect,
+  isBegin,
+  type Sent,
+  transactionOf,
+  withItsTransaction,
+} from './watch.ts';
 import type { JobRequest, PausePoint } from './work.ts';
 
 export interface Scene {
@@ -109,9 +118,7 @@ function waitsForLock(one: Sent, { sent, held, until }: Scene): boolean {
   if ((protocol !== 'postgres' && protocol !== 'mysql') || /sleep\s*\(/i.test(path)) return false;
   const own = sent.filter((other) => other.from === held.from && other.to === one.to && hasEnded(other, until));
   const isOpen = ([transaction, statements]: [string | undefined, readonly Sent[]]): boolean =>
-    transaction !== undefined &&
-    !statements.some(endsTransaction) &&
-    statements.some(({ head }) => head.name !== 'BEGIN');
+    transaction !== undefined && !statements.some(endsTransaction) && statements.some(({ head }) => !isBegin(head));
   return /advisory_lock|get_lock/i.test(path) || [...groupBy(own, transactionOf)].some(isOpen);
 }
 

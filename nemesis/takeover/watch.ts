@@ -36,7 +36,7 @@ function valuesIn(text: string, { path, idempotencyKey }: Sent['head']): Sent['v
   return new Map(Object.entries({ ...words, path, key: idempotencyKey ?? '', tail: text.slice(-64) } as object));
 }
 
-/** `decide` is asked about each request of a job, before it is forwarded. */
+/** `decide` is asked about each request of a job and each BEGIN, before it is forwarded. */
 export function watchWork(
   plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>,
   id: string,
@@ -72,12 +72,14 @@ export function watchWork(
     },
     decide(request) {
       const { edge, receivedAt, purpose } = request;
-      if (purpose === 'setup') return undefined;
+      if (purpose === 'setup' && !isBegin(request)) return undefined;
       if (isWorker(edge.to) && purpose !== 'idle') served.set(receivedAt, edge.to);
       if (!isWorker(edge.from)) return undefined;
       const one = add(edge, request, texts.get(request));
       open.set(receivedAt, one);
-      return one.like.length > 0 ? decide(one, [...served.values()].includes(edge.from)) : undefined;
+      return one.like.length > 0 || isBegin(request)
+        ? decide(one, [...served.values()].includes(edge.from))
+        : undefined;
     },
   });
   const stopListening = plane.onTraffic((record) => {
@@ -101,6 +103,8 @@ export function watchWork(
     },
   };
 }
+
+export const isBegin = ({ name = '' }: Sent['head']): boolean => /^(?:BEGIN|START(?: TRANSACTION)?)$/.test(name);
 
 export const does = ({ like }: Sent, what: JobRequest['does']): boolean => like.some((known) => known.does === what);
 

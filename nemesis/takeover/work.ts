@@ -26,6 +26,7 @@ export interface Job {
 /** The moment before one request of a job. */
 export interface PausePoint {
   readonly job: Job;
+  /** Of `begin`: the first statement of the transaction. */
   readonly request: JobRequest;
   readonly kind: PointKind;
   /** Such as `INSERT payouts (worker → db)`. */

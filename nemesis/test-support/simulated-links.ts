@@ -90,6 +90,7 @@ export function createPlane(time: Time, nodes: readonly string[]): FakePlane {
       edge: `${edge.from}->${edge.to}`,
       from,
       to,
+      ...(effect !== undefined && { effect }),
       requestDigest: body,
       requestBytes: body.length,
       responseBytes: 0,

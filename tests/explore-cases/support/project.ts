@@ -34,6 +34,8 @@ export interface Project {
   file(name: string): string;
   /** With `--json`. Throws if the run comes to no verdict. */
   explore(flags?: Flags): Promise<Report>;
+  /** `harness test`, with the output for people. */
+  test(flags?: Flags): Promise<FinishedRun>;
   /** With the output for people. */
   run(flags?: Flags): Promise<FinishedRun>;
 }
@@ -51,9 +53,11 @@ function wordsOf({ command, options = {}, horizon, only = [], failFast, more = [
   ];
 }
 
-function runIn(folder: string, words: readonly string[]): Promise<FinishedRun> {
-  // Otherwise the number of lanes, and so the order of the trials, would depend on what else the machine does.
-  const { child, finished } = startHarness(folder, ['explore', '--lanes', '1', ...words]);
+/** Otherwise the number of lanes, and so the order of the trials, would depend on what else the machine does. */
+const exploring = ['explore', '--lanes', '1'];
+
+function runIn(folder: string, words: readonly string[], command = exploring): Promise<FinishedRun> {
+  const { child, finished } = startHarness(folder, [...command, ...words]);
   // A test that has failed or timed out must not leave its run behind.
   onTestFinished(async () => {
     child.kill();
@@ -84,6 +88,7 @@ export async function projectOf(service: string): Promise<Project> {
   return {
     file: (name) => path.join(folder, name),
     run: (flags = {}) => runIn(folder, wordsOf(flags)),
+    test: (flags = {}) => runIn(folder, wordsOf(flags), ['test']),
     async explore(flags = {}) {
       const run = await runIn(folder, ['--json', ...wordsOf(flags)]);
       const report = run.report() as Report;

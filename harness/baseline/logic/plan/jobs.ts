@@ -139,28 +139,26 @@ function isOfQueue(step: Step, steps: readonly Step[]): boolean {
   );
 }
 
-function kindOf(step: Step, steps: readonly Step[], all: readonly Step[]): PointKind | undefined {
+function kindsOf(step: Step, steps: readonly Step[]): readonly PointKind[] {
   const { does, record } = step;
   const unit = unitOf(step, steps);
   const writes = writesIn(unit);
-  if (does === 'start' || writes.length === 0) return undefined;
-  if (record.purpose === 'ack') return 'ack';
-  if (!isStatement(record)) return does === 'write' ? 'call' : undefined;
+  if (does === 'start' || writes.length === 0) return [];
+  if (record.purpose === 'ack') return ['ack'];
+  if (!isStatement(record)) return does === 'write' ? ['call'] : [];
   const hasOnlyRead = steps
     .slice(0, steps.indexOf(writes[0] ?? step))
     .every((one) => one.record.effect === 'none' && one.record.purpose !== 'delivery');
   const isClaim =
     hasOnlyRead && writes.every((one) => isOfQueue(one, steps)) && writesIn(steps).at(-1) !== writes.at(-1);
-  if (isClaim) return step === writes[0] ? 'claim' : undefined;
+  if (isClaim) return step === writes[0] ? ['claim'] : [];
   // Redis carries out nothing before EXEC, so all points of its transaction are one.
-  if (record.protocol === 'redis') return step === writes[0] ? 'write' : undefined;
-  if (does === 'commit') return 'commit';
-  if (does === 'write')
-    return step === writes[0] || unit[unit.indexOf(step) - 1]?.does === 'read' ? 'write' : undefined;
-  // One BEGIN looks like another. If the role has several, the first statement behind it stands for it.
-  const isAmbiguous = (one: Step): boolean =>
-    objectsOf(one).length === 0 && all.filter((other) => isAlike(one, other)).length > 1;
-  return step === unit.find((one) => !isAmbiguous(one)) ? 'begin' : undefined;
+  if (record.protocol === 'redis') return step === writes[0] ? ['write'] : [];
+  if (does === 'commit') return ['commit'];
+  const isBehindCheck = step === writes[0] || unit[unit.indexOf(step) - 1]?.does === 'read';
+  const kinds: PointKind[] = does === 'write' && isBehindCheck ? ['write'] : [];
+  // BEGIN is no seam, so the first statement behind it stands for it.
+  return step === unit[0] && record.transaction !== undefined ? [...kinds, 'begin'] : kinds;
 }
 
 function pointsOf(steps: readonly Step[], all: readonly Step[]): readonly RankedPoint[] {
@@ -174,16 +172,17 @@ function pointsOf(steps: readonly Step[], all: readonly Step[]): readonly Ranked
   };
   const isUnqueued = first.does !== 'start' && all.some(({ to }) => to === role);
   return steps.flatMap((step, at) => {
-    const kind = kindOf(step, steps, all);
-    const request = job.requests[at];
-    if (kind === undefined || request === undefined) return [];
     const { seam } = step;
     const writes = writesIn(unitOf(step, steps));
-    const rank =
-      ranks[kind] +
-      (kind === 'write' && !writes.some(({ name }) => /insert/i.test(name)) ? penalties.noInsert : 0) +
-      (writes.every((one) => isOfQueue(one, steps)) ? penalties.ofQueue : 0) +
-      (isUnqueued ? penalties.unqueued : 0);
-    return { job, request, kind, place: `${seam.request} (${role} → ${seam.to})`, seam, rank, isUnqueued };
+    const request = job.requests[at] as JobRequest;
+    return kindsOf(step, steps).map((kind) => {
+      const rank =
+        ranks[kind] +
+        (kind === 'write' && !writes.some(({ name }) => /insert/i.test(name)) ? penalties.noInsert : 0) +
+        (writes.every((one) => isOfQueue(one, steps)) ? penalties.ofQueue : 0) +
+        (isUnqueued ? penalties.unqueued : 0);
+      const place = `${kind === 'begin' ? 'the BEGIN of ' : ''}${seam.request} (${role} → ${seam.to})`;
+      return { job, request, kind, place, seam, rank, isUnqueued };
+    });
   });
 }

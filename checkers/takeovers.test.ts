@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
+import type { PointKind, TakeoverFacts } from '../core/evidence/takeover.ts';
+import { checkEfficacy } from './efficacy.ts';
+import { fencing } from './fencing/index.ts';
+import { evidenceOf } from './test-support/evidence.ts';
+
+function pauseAt(point: PointKind, holds: boolean): FaultRecord {
+  const request = { name: 'INSERT payouts', to: 'db', at: 0 };
+  const facts: TakeoverFacts = {
+    ...{ node: 'worker-1', role: 'worker', held: request, point, place: point, places: ['write', 'begin', 'commit'] },
+    ...{ customers: [], pausedAt: 0, resumedAt: 4e9, staleWrite: { fate: 'refused', request }, work: [] },
+    ...(holds && { successor: { node: 'worker-2', at: 3e9, how: 'took over', request } }),
+  };
+  const proofs = [{ claim: 'another node took over', holds }];
+  return { id: point, nemesis: 'pause-leader', targets: ['worker-1'], startedAt: 0, healedAt: 5e9, proofs, facts };
+}
+
+const runOf = (...faults: FaultRecord[]): RunEvidence => evidenceOf({ faults, nemeses: ['pause-leader'] });
+
+it('needs one takeover, and names the fate of its stale write and the points that were not tried', () => {
+  const { verdict, summary } = checkEfficacy(runOf(pauseAt('write', true), pauseAt('commit', false)));
+  expect(verdict).toBe('valid');
+  expect(summary).toMatch(/proven in 1 of 2.*INSERT payouts was refused.*No node was paused before begin;/);
+});
+
+it('is unknown without a takeover, or with one only of work that the node had not claimed', () => {
+  expect(checkEfficacy(runOf(pauseAt('write', false))).verdict).toBe('unknown');
+  expect(checkEfficacy(runOf(pauseAt('write', false), pauseAt('claim', true))).verdict).toBe('unknown');
+});
+
+it('does not ask for tokens', () => {
+  expect(fencing.applies?.(runOf(pauseAt('write', true)))).toBe(false);
+});

@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import { factsOf } from '../../core/evidence/index.ts';
+import { idLengths } from '../../core/evidence/journeys.ts';
+import { type TakeoverFacts, takeover } from '../../core/evidence/takeover.ts';
+import { allHold, createWorld } from '../test-support/index.ts';
+import type { FakeCall } from '../test-support/simulated-links.ts';
+import { type JobRequest, type PausePoint, pauseAtWork } from './index.ts';
+
+const horizonMs = 5000;
+const giveUpMs = 15_000;
+const keyOf = (customer: number): string => `q${String(customer).padStart(idLengths.key - 1, '0')}`;
+
+type Step = readonly [atMs: number, node: 1 | 2, call: Partial<FakeCall>];
+
+const claim = (customer: number): Partial<FakeCall> => ({ name: 'UPDATE jobs', path: keyOf(customer) });
+const pay = (customer: number): Partial<FakeCall> => ({ name: 'INSERT payouts', path: keyOf(customer) });
+const caught: readonly Step[] = [
+  [10, 1, claim(1)],
+  [20, 1, pay(1)],
+];
+
+/** Plays the steps while `order-1` is to be paused before its INSERT, or before the BEGIN of that. */
+async function play(
+  steps: readonly Step[],
+  { kind = 'write' as PausePoint['kind'], namesCustomer = true, abortMs = 1e6 } = {},
+) {
+  const world = createWorld();
+  const request: JobRequest = { to: 'replica', name: 'INSERT payouts', does: 'write', namesCustomer, isShared: false };
+  const start: JobRequest = { ...request, name: 'UPDATE jobs', does: 'start' };
+  const point = { job: { role: 'order', requests: [start, request], durationMs: 10 }, request, kind, place: 'here' };
+  const nodes = world.context.target.nodes.map((name) => ({ name, role: name.slice(0, -2) }));
+  for (const [atMs, node, call] of steps)
+    world.at(atMs, () => void world.call({ from: `order-${node}`, to: 'replica-1', ...call }));
+  world.at(abortMs, world.abort);
+  const options = {
+    work: { points: [point], nodes, idPrefix: 'q' },
+    point,
+    catchMs: 1000,
+    horizonMs,
+    giveUpMs,
+    holdMs: 0,
+  };
+  const fault = { id: 'pause-leader-1', nemesis: 'pause-leader', atMs: 0, options: {} };
+  const record = await world.run(pauseAtWork(fault, options, world.context, world.signal));
+  expect(world.states.get('order-1')).toBe('running');
+  expect(world.rules.size).toBe(0);
+  const facts = factsOf(record, takeover);
+  return { record, facts, resumedMs: (facts?.resumedAt ?? 0) / 1e6 };
+}
+
+describe('a pause at background work', () => {
+  it('ends once another node has made the same write, and not at its claim', async () => {
+    const { record, facts, resumedMs } = await play([...caught, [1000, 2, claim(1)], [4000, 2, pay(1)]]);
+    expect(allHold(record)).toBe(true);
+    expect(facts).toMatchObject({ node: 'order-1', customers: [keyOf(1)], successor: { node: 'order-2' } });
+    expect(resumedMs).toBeGreaterThan(4000);
+    expect(resumedMs).toBeLessThan(horizonMs);
+  });
+
+  it.each<[string, Partial<FakeCall>]>([
+    ['work for another customer', pay(2)],
+    ['a claim that fails', { ...claim(1), effect: 'none' }],
+    ['a request that is no part of the job', { ...pay(1), name: 'INSERT visits' }],
+  ])('does not take %s for a takeover', async (_what, call) => {
+    const { record, resumedMs } = await play([...caught, [2000, 2, call]]);
+    expect(record.proofs.at(-1)).toMatchObject({ holds: false, detail: expect.stringMatching(/15 s.*--horizon/) });
+    expect(resumedMs).toBeGreaterThan(giveUpMs);
+  });
+
+  it('waits at a bare BEGIN for every customer whom the node has in hand', async () => {
+    const { facts, resumedMs } = await play(
+      [
+        [10, 1, claim(1)],
+        [20, 1, claim(2)],
+        [90, 1, { name: 'BEGIN', purpose: 'setup' }],
+        [1000, 2, pay(2)],
+        [7000, 2, pay(1)],
+      ],
+      { kind: 'begin' },
+    );
+    expect(facts).toMatchObject({ held: { name: 'BEGIN' }, successor: { how: 'took over' } });
+    expect(resumedMs).toBeGreaterThan(7000);
+  });
+
+  it.each([
+    [[8, 9, 7], true],
+    [[8, 9, 10], false],
+    [[8, 8, 7], false],
+  ])('knows job 7 by a value that never repeats: %j is a takeover: %s', async (numbers, isTakeover) => {
+    const of = (number: number): Partial<FakeCall> => ({ name: 'INSERT payouts', path: `/${number}` });
+    const others = numbers.map((number, at): Step => [2000 + 100 * at, 2, of(number)]);
+    const { record, resumedMs } = await play([[10, 1, { name: 'UPDATE jobs' }], [90, 1, of(7)], ...others], {
+      namesCustomer: false,
+    });
+    expect(allHold(record)).toBe(isTakeover);
+    expect(resumedMs).toBeGreaterThan(horizonMs);
+  });
+
+  it.each<[TakeoverFacts['staleWrite']['fate'], Partial<FakeCall>]>([
+    ['applied', {}],
+    ['refused', { status: 409 }],
+    ['matched no row', { effect: 'none' }],
+    ['unknown', { effect: 'pending', transaction: 'never ends' }],
+  ])('tells the fate of the stale write: %s', async (fate, response) => {
+    const { facts } = await play([
+      [20, 1, { ...pay(1), ...response }],
+      [2000, 2, pay(1)],
+    ]);
+    expect(facts?.staleWrite.fate).toBe(fate);
+  });
+
+  it('proves nothing if no node works', async () => {
+    expect((await play([])).record).toMatchObject({ targets: [], proofs: [{ holds: false }] });
+  });
+
+  it('heals at once when the run is stopped', async () => {
+    expect((await play(caught, { abortMs: 500 })).resumedMs).toBe(500);
+  });
+});

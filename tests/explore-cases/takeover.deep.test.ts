@@ -1,0 +1,52 @@
+/** `pause-leader` on services that don't describe their leader, in both commands. */
+import { describe, expect, it } from 'vitest';
+import { findingsOf } from '../../core/evidence/findings/index.ts';
+import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import type { FinishedRun } from '../test-support/whole-run.ts';
+import { explore, type Flags, patient, projectOf, type Report } from './support/project.ts';
+import { expectFinding, expectVerdict } from './support/verdicts.ts';
+
+const flagsOf = (mode: string, fix: string): Flags => ({
+  command: 'sh journey.sh',
+  horizon: '4s',
+  options: { MODE: mode, FIX: fix },
+});
+
+const explored = (mode: string, fix: string): Promise<Report> =>
+  explore('stale-worker', { ...flagsOf(mode, fix), only: ['pause-leader'] });
+
+async function underLoad(mode: string, fix: string): Promise<FinishedRun> {
+  const project = await projectOf('stale-worker');
+  return project.test({ ...flagsOf(mode, fix), more: ['--nemesis', 'pause-leader', '--time', '25', '--rate', '3'] });
+}
+
+describe.runIf(hasOwnNetworksAnd('psql'))('a paused worker', patient, () => {
+  describe.each(['elected', 'serial'])('%s', (mode) => {
+    it('pays twice in a trial, and fencing is named', async () => {
+      const report = await explored(mode, 'off');
+      expectFinding(report, 'doubled', /\+payouts/);
+      expect(findingsOf(report.exploration).map(({ fix }) => fix)).toEqual(['fencing']);
+    });
+
+    it('passes the trial with a fence', async () => {
+      expectVerdict(await explored(mode, 'on'), 'valid');
+    });
+
+    it('pays twice under load', async () => {
+      const { code, stdout } = await underLoad(mode, 'off');
+      expect(code, stdout).toBe(1);
+      expect(stdout).toContain('payouts');
+    });
+
+    it('is valid under load with a fence', async () => {
+      const { code, stdout } = await underLoad(mode, 'on');
+      expect(code, stdout).toBe(0);
+    });
+  });
+
+  it('proves nothing under load if its job is never taken over, although the other node works', async () => {
+    const { code, stdout } = await underLoad('locked', 'off');
+    expect(code, stdout).toBe(2);
+    expect(stdout).toMatch(/raise\s+--horizon/);
+  });
+});
