@@ -34,12 +34,20 @@ const histories: Readonly<Record<string, readonly string[]>> = {
   'etcd.log': ['INFO  jepsen.util - 0\t:invoke\t:write\t1', 'INFO  jepsen.util - 0\t:ok\t:write\t1'],
 };
 
+/** The system of the lines that end with `-- command`. */
+const composeFile = `services:
+  db: { image: postgres }
+  api: { build: ., command: node api.js, expose: [8080] }
+  worker: { build: ., command: node worker.js, deploy: { replicas: 2 } }
+`;
+
 /** Writes the files that commands in the docs refer to. */
 export async function writeExampleFiles(directory: string): Promise<void> {
   cpSync(path.join(root, 'examples/target.ts'), path.join(directory, 'target.ts'));
   symlinkSync(path.join(root, 'examples'), path.join(directory, 'examples'));
   // Examples import the libraries of their clients.
   symlinkSync(path.join(root, 'node_modules'), path.join(directory, 'node_modules'));
+  writeFileSync(path.join(directory, 'compose.yaml'), composeFile);
   writeFileSync(path.join(directory, 'nodes.txt'), 'ada@host-1\nada@host-2\n');
   mkdirSync(path.join(directory, 'runs/latest'), { recursive: true });
   for (const [name, lines] of Object.entries(histories))
@@ -108,7 +116,7 @@ let everything: ReturnType<typeof loadKnown> | undefined;
  */
 export async function planRun(settings: readonly string[], directory: string): Promise<string> {
   const { io, printed } = silentIo();
-  const { args } = await parseArguments(['test', ...settings, '--dry-run'], [testCommand]);
+  const { args } = await parseArguments(['test', '--dry-run', ...settings], [testCommand]);
   everything ??= loadKnown();
   const known = await everything;
   await testCommand.run(args, {

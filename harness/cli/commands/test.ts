@@ -76,9 +76,7 @@ export const testCommand: Command = {
     // Where the command runs again to give nodes networks of their own, a browser could not reach it.
     if (args['live'] !== true || isInside(context.environment)) return run();
     const { withLivePage } = await import('../serve/live-page.ts');
-    return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, () =>
-      run().finally(conclude),
-    );
+    return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, run);
   },
 };
 
