@@ -30,6 +30,7 @@ export interface PauseOptions {
 type Caught = Pick<Scene, 'held' | 'point'>;
 
 const lookMs = 100;
+const finishMs = 300;
 /** How long the resumed node gets to end its transaction, beyond the usual time of its job. */
 const staleWriteMs = 3000;
 /** Requests of one node that are closer than this are one stretch of work. */
@@ -132,7 +133,9 @@ async function awaitTakeover(
     if (found === undefined && pausedMs >= giveUpMs) return;
     if (found !== undefined && (found.isCertain || pausedMs >= horizonMs)) {
       // The successor gets the time to finish, so that a stale write can also undo its later steps.
-      const restMs = found.isCertain ? scene.point.job.durationMs + 300 : 2 * scene.point.job.durationMs + 1000;
+      // One that has only claimed the job may have a backlog before it.
+      const hasOnlyClaimed = found.how === 'took over' && !found.isCertain && does(found.by, 'start');
+      const restMs = 2 * scene.point.job.durationMs + (hasOnlyClaimed ? horizonMs : finishMs);
       if (msOf(scene.until - timeOf(found.by, scene.until)) >= restMs || pausedMs >= giveUpMs + restMs) return;
     }
     await sleep(lookMs, signal).catch(() => undefined);

@@ -93,10 +93,8 @@ export function successionIn(scene: Scene): Succession | undefined {
   if (rival !== undefined) return { by: rival, how: 'blocked', isCertain: true };
 
   // A successor that finds the work half done may claim it, and then skip the write.
-  const by =
-    completing(done) ??
-    withSameMessage(done, scene) ??
-    (held.customers.length > 0 ? undefined : withSameValue(done, scene));
+  const byValue = held.customers.length > 0 ? undefined : withSameValue(done, scene);
+  const by = byValue ?? completing(done) ?? withSameMessage(done, scene);
   if (by !== undefined) return { by, how: 'took over', isCertain: false };
 
   // A new leader may wait to raise the token. But another job that waits for a shared counter is no successor.
@@ -133,12 +131,14 @@ function withSameMessage(others: readonly Sent[], { sent, held }: Scene): Sent |
  * For jobs that carry only the system's own ids. A position of a request identifies the job if the other nodes never
  * repeat a value there: of `(17, 500)`, `(18, 500)` and `(19, 500)`, the first does.
  */
-function withSameValue(others: readonly Sent[], { sent, held }: Scene): Sent | undefined {
+function withSameValue(others: readonly Sent[], { sent, held, point }: Scene): Sent | undefined {
   for (const own of withItsTransaction(held, sent).filter((one) => does(one, 'write'))) {
     const alike = sent.filter(({ from, like }) => from !== held.from && like[0] === own.like[0]);
+    const timesInJob = own.like.filter((known) => point.job.requests.includes(known)).length;
     for (const [position, value] of own.values) {
       const values = alike.flatMap((one) => one.values.get(position) ?? []);
-      if (values.length < distinctValuesMin || new Set(values).size < values.length) continue;
+      const groups = [...groupBy(values, (one) => one).values()];
+      if (groups.length < distinctValuesMin || groups.some(({ length }) => length > timesInJob)) continue;
       const same = alike.find((one) => one.values.get(position) === value);
       // A time of day is the same in two jobs of one moment.
       if (same && others.includes(same) && same.head.receivedAt - held.head.receivedAt >= blockedNs) return same;

@@ -57,6 +57,12 @@ describe('a pause at background work', () => {
     expect(resumedMs).toBeLessThan(horizonMs);
   });
 
+  it('goes on for a horizon after a claim that no write follows', async () => {
+    const { record, resumedMs } = await play([...caught, [6000, 2, claim(1)]]);
+    expect(allHold(record)).toBe(true);
+    expect(resumedMs).toBeGreaterThan(6000 + horizonMs);
+  });
+
   it.each<[string, Partial<FakeCall>]>([
     ['work for another customer', pay(2)],
     ['a claim that fails', { ...claim(1), effect: 'none' }],
@@ -85,7 +91,7 @@ describe('a pause at background work', () => {
   it.each([
     [[8, 9, 7], true],
     [[8, 9, 10], false],
-    [[8, 8, 7], false],
+    [[8, 8, 9, 7], false],
   ])('knows job 7 by a value that never repeats: %j is a takeover: %s', async (numbers, isTakeover) => {
     const of = (number: number): Partial<FakeCall> => ({ name: 'INSERT payouts', path: `/${number}` });
     const others = numbers.map((number, at): Step => [2000 + 100 * at, 2, of(number)]);

@@ -1,4 +1,5 @@
 /** Before a run deploys anything, it checks that its target supports its workload. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -7,6 +8,7 @@ import type { ResolvedConfig } from '../../config/index.ts';
 import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { prepare as prepareRun } from './index.ts';
+import { partsWithoutEffect } from './without-effect.ts';
 
 /** Prepares a run with a minimal target definition and these additional properties. */
 function prepare(workload: string, more: string, settings: Partial<ResolvedConfig> = {}) {
@@ -119,4 +121,26 @@ it.each([
   [`'pay.example': ${pay}`, { nemeses: [{ name: 'kill', options: { targets: 'pay.example' } }] }, /no such node/],
 ])('refuses the stand-ins { %s } with %j', async (standIns, settings, message) => {
   await expect(prepare('registers', `standIns: { ${standIns} }`, settings)).rejects.toThrow(message);
+});
+
+describe('pause-leader for a target without `leader`', () => {
+  const nemeses = [{ name: 'pause-leader', options: { heldKeys: 3 } }];
+  const ofCommand = { nemeses, command: ['sh', 'order.sh'] };
+
+  it('observes the customers of a command, and tells of an option that has no effect then', async () => {
+    const prepared = await prepare('order', 'nodes: { api: 1, worker: 2 }', ofCommand);
+    expect(partsWithoutEffect(prepared)).toContainEqual(expect.stringContaining('heldKeys has no effect'));
+  });
+
+  it('is refused if no node can have a successor', async () => {
+    await expect(prepare('order', 'nodes: { api: 1, worker: 1 }', ofCommand)).rejects.toMatchObject({
+      problem: { advice: '--scale worker=2' },
+    });
+  });
+
+  it('needs the description under a workload, which has no baseline', async () => {
+    await expect(prepare('registers', 'nodes: { api: 2 }', { nemeses })).rejects.toMatchObject({
+      problem: { expected: expect.stringContaining('`leader`') },
+    });
+  });
 });

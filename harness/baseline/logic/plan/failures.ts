@@ -208,7 +208,7 @@ export const failureKinds: readonly FailureKind[] = [
     failure: { name: 'pause-leader' },
     reduced: ['stale-check'],
     also: ['in-job'],
-    inWords: ({ request, from }) => `a node of ${from} is paused before ${request} until another takes over`,
+    inWords: ({ request, from }) => `${from} is paused before ${request}, and replaced`,
   },
   {
     name: 'close-idle',
