@@ -2,6 +2,7 @@
  * A service that starts may register itself, and a new leader raises a token. Neither is an effect of a customer. A
  * control finds such changes: the same disturbance with no customer.
  */
+import type { Snapshot } from '../../../targets/index.ts';
 import { type Change, changesBetween } from '../../logic/index.ts';
 import { carriesId, type Instance } from '../system/index.ts';
 import type { LearningContext } from './clean-run.ts';
@@ -38,13 +39,15 @@ export async function learnSideEffects(
   const nodes = does === 'kill' ? [node] : instance.system.nodes.flatMap((one) => (one.role === role ? one.name : []));
   let hasLearned = false;
   await changeLog.read();
+  const earlier: Snapshot[] = [];
   for (const name of nodes) {
-    // Each turn is compared by itself, because the second may give a lock back to its first owner.
-    const before = changeLog.latest;
+    earlier.push(changeLog.latest);
     await (does === 'kill' ? instance.system.kill(name) : pause(instance, name, forMs));
     await instance.settle();
     await changeLog.read();
-    for (const change of changeLog.idle.without(changesBetween(before, changeLog.latest))) {
+    // A second turn may give a lock back to its first owner, so both turns together look different from each.
+    const changes = earlier.flatMap((before) => changesBetween(before, changeLog.latest));
+    for (const change of changeLog.idle.without(changes)) {
       if (!tables.has(change.table) || !mayBeSideEffect(context, change)) continue;
       changeLog.idle.learn(change, why, 'at a start');
       hasLearned = true;
