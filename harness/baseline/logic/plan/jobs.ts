@@ -133,6 +133,9 @@ const writesIn = (steps: readonly Step[]): readonly Step[] => steps.filter(({ do
 /** It probably keeps the books of the queue or of a lock, and is no effect for the customer. */
 function isOfQueue(step: Step, steps: readonly Step[]): boolean {
   const polled = steps.filter(({ does }) => does === 'start').flatMap(objectsOf);
+  // The functions of one library, as in `SELECT queue_fetch_job` and `SELECT queue_finish_job`.
+  const [, library] = /^SELECT ([a-z]+_)/.exec(step.name) ?? [];
+  if (library !== undefined && polled.some((object) => object.startsWith(library))) return true;
   if (step.record.protocol === 'redis') return !/^(?:[HZ]?INCR|DECR|[LR]PUSH|XADD)/.test(step.name);
   return (
     isStatement(step.record) && objectsOf(step).every((object) => polled.includes(object) || /lock|lease/i.test(object))
