@@ -4,9 +4,10 @@
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { defined } from '../../../core/util/defined.ts';
 import { type ComparedRun, compareRun, comparisonHtml, comparisonText } from '../../../reports/index.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { readRun } from '../../run/index.ts';
+import { readRun, readRunSetup } from '../../run/index.ts';
 import type { Command, CommandContext, Flag } from '../command.ts';
 import { type Compared, planComparison } from '../compare-plan.ts';
 import { settingFlags } from '../config-of.ts';
@@ -76,6 +77,8 @@ export const compareCommand: Command = {
     const { prepare } = await import('../../run/prepare/index.ts');
 
     const runs: ComparedRun[] = [];
+    // The warm-up of a command picks a rate even for a given plan. The later runs must get the same one.
+    let pickedRate: number | undefined;
     let exitCode: number = exitCodes.valid.code;
     for (const [index, compared] of plan.entries()) {
       if (io.signal.aborted) break;
@@ -90,7 +93,15 @@ export const compareCommand: Command = {
       printProgress(`[${index + 1}/${plan.length}] ${compared.label}, seed ${config.seed} …`);
       // With a given plan, the warm-up keeps the rate. Runs under different loads could not be compared.
       const { plan: faults } = await prepare(config, context.registry);
-      const result = await runCounted({ ...config, reporters: ['html'] }, context.registry, io, faults);
+      const rate = config.rate ?? pickedRate;
+      const result = await runCounted(
+        { ...config, ...defined({ rate }), reporters: ['html'] },
+        context.registry,
+        io,
+        faults,
+      );
+      if (rate === undefined && result.report !== undefined)
+        pickedRate = (await readRunSetup(result.report.run.runDirectory, context.registry)).config.rate;
       if (result.exitCode === exitCodes.leftovers.code) exitCode = result.exitCode;
       if (io.signal.aborted) break;
       printProgress(`    ${result.verdict ?? `no verdict: ${result.summary}`}`);
