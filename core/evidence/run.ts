@@ -5,6 +5,7 @@
 
 import type { Operation } from '../history/index.ts';
 import type { CpuSample } from './cpu.ts';
+import type { EffectsEvidence } from './effects.ts';
 import type { Exploration } from './exploration.ts';
 import type { FaultRecord } from './faults.ts';
 import type { JourneysEvidence } from './journeys.ts';
@@ -67,6 +68,8 @@ export interface RunEvidence {
   readonly recovery?: RecoveryEvidence;
   /** Absent unless journeys were performed. */
   readonly journeys?: JourneysEvidence;
+  /** Absent unless customers were judged by what they left behind. */
+  readonly effects?: EffectsEvidence;
   /** From the calibration or the overtime on. Absent when the run had neither. */
   readonly cpu?: readonly CpuSample[];
   /** Only of `harness explore`, which has no other evidence here: each copy of its system has a folder of its own. */

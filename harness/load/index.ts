@@ -79,6 +79,6 @@ export {
 } from './journeys/quiet/background.ts';
 export { Activity, type Busy, type Waiting } from './journeys/quiet/index.ts';
 export { sortRare } from './journeys/quiet/rare.ts';
-export { allJourneys, workloadOf } from './journeys/workload.ts';
+export { allJourneys, mixOf, workloadOf } from './journeys/workload.ts';
 export { limitedTo, missingIn, untilDone, type Workload } from './workloads/index.ts';
 export type { ScriptStep, Scripts } from './workloads/scripts.ts';

@@ -101,6 +101,7 @@ export interface Seen {
   control: RunControl | undefined;
   recovery: RunEvidence['recovery'];
   journeys?: RunEvidence['journeys'];
+  effects?: RunEvidence['effects'];
   cpu?: RunEvidence['cpu'];
   cpuUnderLoad?: RunEvidence['cpu'];
   /** What the driver could not clean up, one text for each process, container or change. */

@@ -1,7 +1,6 @@
 /** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
 
-import type { Recorder } from '../../core/history/index.ts';
-import { longestDurationMs } from '../config/index.ts';
+import { codeSource, forgetLastRun, Halt } from '../baseline/index.ts';
 import { errorsResult, isRead, type JourneyOutline, type Performance } from '../load/index.ts';
 import {
   type Check,
@@ -17,7 +16,15 @@ import {
   stageInThread,
   totalsOf,
 } from '../run/index.ts';
-import { load, type OwnClients } from './drive/index.ts';
+import { loadOfCustomers } from './customer-load.ts';
+import {
+  type JudgedLoad,
+  type Learner,
+  needsBaseline,
+  noteBackgroundWork,
+  openLearner,
+  prepareJudgedLoad,
+} from './customers/index.ts';
 
 /** Writes `run.seen.journeys`. */
 export async function exerciseJourneys(
@@ -31,21 +38,76 @@ export async function exerciseJourneys(
   run.signal.addEventListener('abort', () => void host.interrupt('the run was stopped'));
   let checks: Check[] = [];
   try {
+    const mayLearn = needsBaseline(run) || !outlines.every(isChecked);
+    const learner = mayLearn
+      ? await openLearner(
+          run,
+          deployment,
+          codeSource(run.workload, outlines, async () => stage),
+        )
+      : undefined;
     run.observer.phase('dry run');
     const problem = await dryRun(run, stage, outlines, checks);
     if (problem !== undefined) {
       stage.doubts.push('there had been no fault yet');
       return run.doubt(`the load did not begin: ${problem}`);
     }
-    await remarkOnSpared(run, () => load(run, deployment, clientsOf(run, stage, outlines), stage.activity.background));
+    const judged = learner && (await learnForLoad(run, learner, outlines));
+    if (typeof judged === 'string') return run.doubt(`the load did not begin: ${judged}`);
+    if (judged === undefined)
+      for (const { name } of outlines.filter((one) => !isChecked(one)))
+        run.remarks.add({ text: `${name} has no \`check\`, so its effects are not judged`, preventsValid: false });
+
+    const isWhole = await loadOfCustomers(run, deployment, stage, {
+      journeys: outlines,
+      beforeFaults: judged?.beforeFaults,
+      async visit(name) {
+        const outline = outlines.find((one) => one.name === name) as JourneyOutline;
+        const steps = judged
+          ? (await judged.crowd.arrive(name)).stepsIn([])
+          : (await host.perform(outline, { isUnderLoad: true })).steps;
+        return steps.every(({ outcome }) => outcome !== 'no answer');
+      },
+      close: () => judged?.crowd.close() ?? host.interrupt('the load has ended'),
+    });
     checks = [...checksOf(host.performed.values()), ...totalsOf(outlines)];
-    const { isWhole, remarks } = await stage.settler.heal('the load');
-    for (const remark of remarks) run.remarks.add(remark);
     if (!isWhole) stage.doubts.push('not all nodes were running');
-    run.enter('quiesce');
-    await lastRound(run, stage, checks, true);
+    if (checks.length > 0 || judged === undefined) await lastRound(run, stage, checks, true);
+    await judged?.conclude(isWhole);
   } finally {
     run.seen.journeys = evidenceOf(stage, host.performed.values(), checks);
+  }
+}
+
+const isChecked = ({ hasCheck, hasCheckAll }: JourneyOutline): boolean => hasCheck || hasCheckAll;
+
+/** A text says why a load would show nothing. `undefined`: only the checks judge it. */
+async function learnForLoad(
+  run: Run,
+  learner: Learner,
+  outlines: readonly JourneyOutline[],
+): Promise<JudgedLoad | string | undefined> {
+  const hasUncheckedWrites = [...learner.source.stage.host.performed.values()].some(
+    ({ outline, steps }) => !isChecked(outline) && steps.some(({ name }) => !isRead(name)),
+  );
+  const isJudged =
+    (hasUncheckedWrites || !outlines.some(isChecked)) && run.config.checkers?.includes('effects') !== false;
+  try {
+    if (!isJudged && !needsBaseline(run)) return undefined;
+    await forgetLastRun(learner.context);
+    const baselines = await learner.learn().finally(learner.stepAside);
+    const obstacle = noteBackgroundWork(run, learner.context.instance, baselines.journeys);
+    if (obstacle !== undefined || !isJudged) return obstacle;
+    if (baselines.journeys.length < outlines.length)
+      throw new Halt(baselines.doubts[0] ?? 'a journey with `t.race` has no single baseline');
+    return await prepareJudgedLoad(run, learner, baselines);
+  } catch (error) {
+    if (!(error instanceof Halt)) throw error;
+    if (needsBaseline(run)) return error.message;
+    run.remarks.add({ text: error.message, preventsValid: !outlines.some(isChecked) });
+    return undefined;
+  } finally {
+    learner.stepAside();
   }
 }
 
@@ -78,7 +140,6 @@ async function dryRun(
       if (step.outcome === 'refused')
         remark(`without any fault, ${step.name} of ${name} was refused${step.status ? ` with ${step.status}` : ''}`);
       else if (step.result === errorsResult) remark(`without any fault, ${step.name} of ${name} got only errors`);
-    if (!outline.hasCheck && !outline.hasCheckAll) remark(`${name} has no \`check\`, so its effects are not judged`);
   }
   const writes = [...host.performed.values()].flatMap(({ steps }) => steps).filter(({ name }) => !isRead(name));
   if (writes.length > 0 && writes.every(({ outcome }) => outcome === 'refused'))
@@ -95,36 +156,4 @@ function problemWithoutFaults({ recorder }: Run, { record, steps }: Performance)
     (one) => one.key === record.key && one.error && one.f.endsWith(wrong.name),
   )?.error;
   return `${wrong.name} of ${record.name} fails without faults${error === undefined ? '' : `: ${error.message}`}`;
-}
-
-/** A short run has few faults. Whoever reads `valid` must know the links that they never met. */
-async function remarkOnSpared({ links, seen, remarks }: Run, work: () => Promise<void>): Promise<void> {
-  const written = new Set<string>();
-  await work().finally(links.onTraffic(({ edge, effect }) => void (effect === 'applied' && written.add(edge))));
-  const hit = new Set(seen.faults.flatMap(({ targets }) => targets));
-  const spared = [...written].filter((link) => ![link, ...link.split('->')].some((part) => hit.has(part)));
-  if (hit.size === 0 || spared.length === 0) return;
-  const listed = spared.length > 5 ? `${spared.slice(0, 5).join(', ')} and others` : spared.join(', ');
-  remarks.add({ text: `no fault hit the writes on ${listed}; \`harness explore\` tries each`, preventsValid: false });
-}
-
-/** The generator schedules whole journeys, but only their steps are operations of the history. */
-function clientsOf({ clock }: Run, { host }: Stage, outlines: readonly JourneyOutline[]): OwnClients {
-  const byName = new Map(outlines.map((outline) => [outline.name, outline]));
-  const recorder: Pick<Recorder, 'append'> = {
-    append: (entry) => Object.assign({ index: 0, time: clock.now() }, entry),
-  };
-  return {
-    recorder,
-    opDeadlineMs: longestDurationMs,
-    client: {
-      pureFunctions: [],
-      async invoke({ f }) {
-        const { steps } = await host.perform(byName.get(f) as JourneyOutline, { isUnderLoad: true });
-        if (steps.every(({ outcome }) => outcome !== 'no answer')) return { type: 'ok', value: null };
-        return { type: 'info', error: { code: 'indeterminate', message: 'a step got no answer' } };
-      },
-      close: () => host.interrupt('the load has ended'),
-    },
-  };
 }

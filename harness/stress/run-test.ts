@@ -39,7 +39,9 @@ export async function runTest(
   io: RunIo,
   given?: SchedulePlan,
 ): Promise<RunResult> {
-  return carryOut(await prepare(config, registry, given), io);
+  const prepared = await prepare(config, registry, given);
+  const use = config.command && (await (await import('./command.ts')).useOfCommand(prepared, config.command));
+  return carryOut(prepared, io, use);
 }
 
 /** The same for a run that is prepared. `use` replaces its load. */

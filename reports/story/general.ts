@@ -17,6 +17,11 @@ export const generalRules: Rules = {
     },
   },
   journeys: { check: { lasting: true, outlastsOperations: true }, 'check-all': { lasting: true } },
+  effects: {
+    doubled: { lasting: true, atMember: 'atMs' },
+    lost: { lasting: true, atMember: 'atMs' },
+    'wrong-state': { lasting: true, atMember: 'atMs' },
+  },
   endings: {
     doubled: { lasting: true },
     lost: { lasting: true },

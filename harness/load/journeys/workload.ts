@@ -7,6 +7,11 @@ import type { JourneyOutline } from './messages.ts';
 export const allJourneys = 'journeys';
 
 export function workloadOf(name: string, description: string, journeys: readonly JourneyOutline[]): Workload {
+  return { ...mixOf(name, description, journeys), journeys };
+}
+
+/** Each operation is one of these journeys, drawn at random. */
+export function mixOf(name: string, description: string, journeys: readonly { readonly name: string }[]): Workload {
   const draw = (before: Random): { template: OperationTemplate; next: Random } => {
     const next = before.clone();
     return { template: { f: next.pick(journeys).name, value: null }, next };
@@ -14,7 +19,6 @@ export function workloadOf(name: string, description: string, journeys: readonly
   return withLoad({
     name,
     description,
-    journeys,
     checkers: ['journeys'],
     defaults: { ratePerSecond: 10, concurrency: 100, opDeadlineMs: 5000 },
     functions: Object.fromEntries(journeys.map((journey) => [journey.name, { result: () => null }])),

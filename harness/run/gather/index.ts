@@ -8,7 +8,7 @@ import { readTraffic } from './traffic.ts';
 
 export async function gather(run: Run): Promise<RunEvidence> {
   const { config, registry, target, directory, recorder, traffic, signals, windows, seen } = run;
-  const { faults, nodes, replicas, ledger, control, recovery, journeys } = seen;
+  const { faults, nodes, replicas, ledger, control, recovery, journeys, effects } = seen;
   // The target without its functions. Checkers read settings such as `retries` from it.
   const setup = { nodes, target: JSON.parse(JSON.stringify(target)) as object, revision: rulesRevision };
   return {
@@ -23,6 +23,6 @@ export async function gather(run: Run): Promise<RunEvidence> {
     ...(config.attach === undefined ? {} : { attached: true }),
     workload: config.workload,
     nemeses: config.nemeses.map(({ name }) => name),
-    ...defined({ ledger, control, recovery, journeys, cpu: seen.cpu, initial: run.workload.initial }),
+    ...defined({ ledger, control, recovery, journeys, effects, cpu: seen.cpu, initial: run.workload.initial }),
   };
 }

@@ -28,6 +28,7 @@ export const runFiles = {
   faults: 'faults.json',
   ledger: 'ledger.json',
   journeys: 'journeys.json',
+  effects: 'effects.json',
   /** Of `harness explore`. The second is written line by line. */
   exploration: 'exploration.json',
   trials: 'trials.jsonl',

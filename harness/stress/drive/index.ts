@@ -2,12 +2,19 @@
  * Runs clients and faults at the same time, until the time is up, `--fail-fast` finds a violation, or the run is
  * interrupted.
  */
+
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
 import { waitFor } from '../../../nemesis/wait.ts';
 import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
-import { type Background, type RunClientsOptions, runClients, type WorkloadClient } from '../../load/index.ts';
+import {
+  type Background,
+  type RunClientsOptions,
+  runClients,
+  type Workload,
+  type WorkloadClient,
+} from '../../load/index.ts';
 import { type Deployment, openClient, type Run, runFiles, runOnce } from '../../run/index.ts';
 import { inject } from '../inject/index.ts';
 import { prepareToLearn } from '../inject/picks/index.ts';
@@ -18,11 +25,17 @@ import { prepareToFit } from './fit.ts';
 import { overtime } from './overtime.ts';
 
 /** For operations that keep their own deadlines and records. */
-export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'>;
+export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'> & {
+  /** In place of the run's. */
+  readonly workload: Workload;
+  /** Is awaited under load, just before the first fault. */
+  readonly beforeFaults?: (() => Promise<void>) | undefined;
+};
 
 /** Writes the results of clients and faults to `run.seen`. When the load ends, active faults end too. */
 export async function load(run: Run, deployment: Deployment, own?: OwnClients, background?: Background): Promise<void> {
-  const { config, target, workload, signal, clock, recorder, seen } = run;
+  const { config, target, signal, clock, recorder, seen } = run;
+  const { workload } = own ?? run;
   if (mayContainEarlierData(config)) seen.keySuffix = `-${randomUUID().slice(0, 8)}`;
   const learn = await prepareToLearn(run, deployment, background);
   const calibrated = await calibrateLoad(run, deployment);
@@ -66,7 +79,11 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     signal: loading.signal,
   });
   let failure: { readonly error: unknown } | undefined;
-  const injected = inject(run, deployment, learn, injecting.signal, calibrated?.calibration, fitLoad).then(
+  const injected = inject(run, deployment, learn, injecting.signal, {
+    calibration: calibrated?.calibration,
+    fitLoad,
+    beforeFaults: own?.beforeFaults,
+  }).then(
     (faults) => {
       seen.faults = faults;
     },

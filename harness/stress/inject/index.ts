@@ -16,6 +16,12 @@ import { awaitRareChange } from './rare-change.ts';
 const unusualFactor = 3;
 const unusualMs = 60_000;
 
+interface Extras {
+  readonly calibration: Calibration | undefined;
+  readonly fitLoad: Fit | undefined;
+  readonly beforeFaults: (() => Promise<void>) | undefined;
+}
+
 /**
  * Resolves with the injected faults. `signal` ends the load; if it aborts before the window of faults, this rejects.
  */
@@ -24,8 +30,7 @@ export async function inject(
   deployment: Deployment,
   learn: Learn,
   signal: AbortSignal,
-  calibration?: Calibration,
-  fitLoad?: Fit,
+  { calibration, fitLoad, beforeFaults }: Extras,
 ): Promise<readonly FaultRecord[]> {
   const { plan, clock, limits, observer, remarks, recorder } = run;
   const beganAt = clock.now();
@@ -39,6 +44,7 @@ export async function inject(
   const faultsAtMs = plan.warmUpMs + plan.cleanBeforeMs;
   await until(faultsAtMs, signal);
   if (plan.faults.length === 0) return [];
+  await beforeFaults?.();
   run.enter('faults');
   const faults = await runFaults({
     faults: pick(),

@@ -27,6 +27,10 @@ export interface LearningContext {
   readonly scope?: Scope | undefined;
   /** Gets each visit, as soon as that has ended. */
   onVisit?(visit: Visit, mode: RunMode): void;
+  /** Gets each whole run. It may throw `Unrepeatable`. */
+  onRun?(name: string, run: CleanRun, mode: RunMode): void;
+  /** No card will be declined, so that needs no baseline. */
+  readonly isForLoad?: true;
 }
 
 /**
@@ -95,6 +99,7 @@ export async function runClean(
   if (visit.isSurvey) return runClean(context, name, mode, lateness, extras);
   if (ended !== undefined) context.onVisit?.(ended, mode);
   if (ended?.mistake !== undefined) throw new Unrepeatable(`${name} fails without faults: ${ended.mistake}`);
+  context.onRun?.(name, { ...run, visit }, mode);
   return { ...run, visit };
 }
 

@@ -2,9 +2,10 @@
 
 export { type Learned, pauseMsOf } from './baseline.ts';
 export { describeBlindSpots, describeUnread } from './blind-spots.ts';
-export { awaitCalm, awaitCheck, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
+export { awaitCalm, awaitCheck, type CleanRun, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
+export { notComparedIn } from './not-compared.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
 export type { Scope } from './scope.ts';

@@ -88,7 +88,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const undeclined: string[] = [];
   // A test that fails here is no sign that the suite builds on earlier tests.
   const { onVisit: _, ...unheard } = context;
-  for (const runs of context.source?.checksEverything ? [] : [...all]) {
+  for (const runs of context.isForLoad || context.source?.checksEverything ? [] : [...all]) {
     const declined = await learnDeclined(unheard, runs, (first) => runWithoutFaults(unheard, first, watched));
     if (typeof declined === 'string') undeclined.push(declined);
     else if (declined !== undefined) all.push(declined);

@@ -41,10 +41,8 @@ async function sourceOf(
 ): Promise<JourneySource> {
   const registry = await withDefinitions(packaged, config);
   const target = await findTarget(config.target, registry);
-  const exposure = await refuseUnfenced(target, config);
-  // While the tests are listed, nothing of the run listens yet, and neither does anything at port 1.
-  const unfenced = exposure?.variablesFor(new Map(exposure.published.map(({ port }) => [port, 1])));
-  if (options.command !== undefined) return sourceOfCommand(options.command, options, target, unfenced);
+  if (options.command !== undefined) return sourceOfCommand(options.command, options, target, config);
+  await refuseUnfenced(target, config);
   const workload = registry.workloads.find(({ name }) => name === allJourneys);
   if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
   const scripted = scriptedWorkloadOf(target, registry);
@@ -57,12 +55,16 @@ async function sourceOf(
   });
 }
 
-async function sourceOfCommand(
+export async function sourceOfCommand(
   argv: readonly string[],
-  options: ExploreOptions,
-  { project }: Target,
-  unfenced: Readonly<Record<string, string>> | undefined,
+  options: Pick<ExploreOptions, 'only' | 'acceptFile' | 'test' | 'readBack' | 'lane'>,
+  target: Target,
+  config: ExploreSettings['config'],
 ): Promise<JourneySource> {
+  const { project } = target;
+  const exposure = await refuseUnfenced(target, config);
+  // While the tests are listed, nothing of the run listens yet, and neither does anything at port 1.
+  const unfenced = exposure?.variablesFor(new Map(exposure.published.map(({ port }) => [port, 1])));
   const commands = await commandsIn(argv, {
     ...options,
     ...defined({ application: project?.application && { ...project.application, unfenced } }),

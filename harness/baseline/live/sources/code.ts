@@ -1,11 +1,12 @@
 /** Explores the journeys that `defineJourney` has made. */
+
 import { type CheckOutcome, idLengths } from '../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { type JourneyOutline, type Performance, type ToldStep, toldIn, type Workload } from '../../../load/index.ts';
 import { askAll, type Check, checksOf, stageInThread, totalsOf } from '../../../run/index.ts';
 import { reportsFailure, reportsSuccess } from '../../logic/index.ts';
 import { type Reads, readsOf } from './reads.ts';
-import type { JourneySource } from './source.ts';
+import type { JourneySource, Visit } from './source.ts';
 import { StepTimes } from './step-times.ts';
 
 export function codeSource(
@@ -25,6 +26,18 @@ export function codeSource(
       return {
         stage,
         isSparing: () => stage.host.isSparing,
+        async arrive(name) {
+          const journey = await stage.host.perform(outlines.find((one) => one.name === name) as JourneyOutline, {
+            isUnderLoad: true,
+          });
+          const { key, thrown } = journey.record;
+          return {
+            key,
+            ids: withHeader((await readsIn(journey)).ids, key),
+            failure: thrown?.message,
+            stepsIn: () => toldIn(journey).map(withOutcomeOnly),
+          };
+        },
         async visit(name, { beforeStep, ...customer }) {
           const outline = outlines.find((one) => one.name === name) as JourneyOutline;
           const journey = await stage.host.perform(outline, {
@@ -50,8 +63,7 @@ export function codeSource(
             mayRetry: journey.mayRetry === true,
             repeatable: [...journey.repeatable],
             subject: { title: name, journey: key, words },
-            // A service may store the headers of a request.
-            ids: new Map([...reads.ids, ['journey-header', key.padEnd(idLengths.id, '0')]]),
+            ids: withHeader(reads.ids, key),
             ...defined({
               actors: journey.actors && ([...journey.actors.keys()] as [string, string]),
               hasOverlap: journey.hasOverlap,
@@ -68,6 +80,10 @@ export function codeSource(
     },
   };
 }
+
+/** A service may store the headers of a request. */
+const withHeader = (ids: Visit['ids'], key: string): Visit['ids'] =>
+  new Map([...ids, ['journey-header', key.padEnd(idLengths.id, '0')]]);
 
 /** All that have failed, each with the values that it compared. An error before them hides them. */
 function together(outcomes: readonly CheckOutcome[]): CheckOutcome {

@@ -1,5 +1,8 @@
 /** What can be explored: journeys in code, a command, or the customers that a workload brings. */
+
+import type { RequestView } from '../../../../core/contracts/links.ts';
 import type { Question } from '../../../../core/evidence/exploration.ts';
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
 import type { Actor, ToldStep, Workload } from '../../../load/index.ts';
 import type { Deployment, Run, Stage } from '../../../run/index.ts';
@@ -77,11 +80,22 @@ export interface Visit {
   recheck?(): Promise<CheckOutcome>;
 }
 
+/** A customer who has come among others. */
+export interface Arrival extends Pick<Visit, 'ids'> {
+  readonly key: string;
+  /** How its program or its code has failed. */
+  readonly failure: string | undefined;
+  /** What these requests of it were told. A journey in code knows that without them. */
+  stepsIn(sent: readonly (TrafficRecord | RequestView)[]): readonly ToldStep[];
+}
+
 export interface OpenSource {
   readonly stage: Stage;
   /** Failures wait, and requests are no seams. */
   isSparing(): boolean;
   visit(journey: string, customer: Customer): Promise<Visit>;
+  /** For a load. The journey must have been visited before. */
+  arrive?(journey: string, signal: AbortSignal): Promise<Arrival>;
 }
 
 export interface JourneySource {

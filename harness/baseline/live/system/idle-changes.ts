@@ -9,7 +9,7 @@ export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
 export const carriesId = ({ key, cells }: Change): boolean =>
   [key, ...cells.values()].some((text) => text.search(anyJourneyId) !== -1 || /\$[a-z]/i.test(text));
 
-export const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
+export const rowOf = ({ table, key }: Pick<Change, 'table' | 'key'>): string => `${table}\n${key}`;
 
 /** The elements of an array are one column, since a history grows by one each time. */
 export const columnOf = (path: string): string => path.replace(/(?<=\.)\d+(?=\.|$)/g, '*');

@@ -8,5 +8,5 @@ export { anyJourneyId, carriesId, columnOf, IdleChanges, rowOf } from './idle-ch
 export { type Crash, Instance } from './instance.ts';
 export { isPossibleAt, killedBy, noticesOnForeignStores, precautionsFor } from './precautions.ts';
 export type { NodeEnd, RunningSystem } from './running-system.ts';
-export { fieldsIn } from './sent-values.ts';
+export { fieldsIn, valuesSentIn } from './sent-values.ts';
 export { missingReaders, refuseWithoutReaders } from './state.ts';

@@ -148,17 +148,17 @@ export class Instance {
     made.to = clock.now();
     made.attempts = maxOf([1, ...visit.steps.map(({ attempts }) => attempts)]);
     const reads = visit.reads && this.compilation.withPatience(visit.reads, made.from);
-    return { ...visit, ...(reads && { reads }), steps: visit.steps.map((step) => this.#withSteadyNames(step)) };
+    return { ...visit, ...(reads && { reads }), steps: visit.steps.map((step) => this.withSteadyNames(step)) };
   }
 
   /** Call it after each visit has been judged. See `Visit.cleanUp`. `undefined`: no command was waiting. */
   async cleanUp(isAsExpected = true): Promise<Visit | undefined> {
     let visit: Visit | undefined;
     for (const waiting of this.#waiting.splice(0).reverse()) visit = await waiting.cleanUp?.(isAsExpected);
-    return visit && { ...visit, steps: visit.steps.map((step) => this.#withSteadyNames(step)) };
+    return visit && { ...visit, steps: visit.steps.map((step) => this.withSteadyNames(step)) };
   }
 
-  #withSteadyNames(step: ToldStep): ToldStep {
+  withSteadyNames(step: ToldStep): ToldStep {
     const { steady } = this.names;
     return { ...step, name: steady(step.name), ...(step.result !== undefined && { result: steady(step.result) }) };
   }

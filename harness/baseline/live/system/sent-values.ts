@@ -32,22 +32,34 @@ export class SentValues {
 
   /** `isPausing`: the harness holds the open requests, so no service has their values yet. */
   author(isPausing = false): Author {
-    const sent = new Map<string, string>();
-    let unserved = '';
-    for (const request of this.#requests) {
-      if (request.bodyParts === undefined || (isPausing && !this.#ended.has(request.receivedAt))) continue;
-      const body = Buffer.concat(request.bodyParts).toString();
-      const isRetry = unserved === request.path + body;
-      unserved = this.#ended.get(request.receivedAt) ? '' : request.path + body;
-      for (const [given, value] of isRetry ? [] : fieldsOf(request.path, body).slice(0, fieldsMax)) {
-        const stem = given.match(/[A-Za-z]\w*/g)?.at(-1) ?? 'value';
-        let name = stem;
-        for (let count = 2; sent.has(name); count += 1) name = `${stem}_${count}`;
-        sent.set(name, value);
-      }
-    }
+    const arrived = this.#requests.filter(({ receivedAt }) => !isPausing || this.#ended.has(receivedAt));
+    const sent = valuesSentIn(arrived.map((view) => ({ view, isServed: this.#ended.get(view.receivedAt) === true })));
     return { journey: this.#journey, sent };
   }
+}
+
+/** Takes the requests of one customer, in their order. */
+export function valuesSentIn(
+  requests: readonly { readonly view: RequestView; readonly isServed: boolean }[],
+): Author['sent'] {
+  const sent = new Map<string, string>();
+  let unserved = '';
+  for (const {
+    view: { path, bodyParts },
+    isServed,
+  } of requests) {
+    if (bodyParts === undefined) continue;
+    const body = Buffer.concat(bodyParts).toString();
+    const isRetry = unserved === path + body;
+    unserved = isServed ? '' : path + body;
+    for (const [given, value] of isRetry ? [] : fieldsOf(path, body).slice(0, fieldsMax)) {
+      const stem = given.match(/[A-Za-z]\w*/g)?.at(-1) ?? 'value';
+      let name = stem;
+      for (let count = 2; sent.has(name); count += 1) name = `${stem}_${count}`;
+      sent.set(name, value);
+    }
+  }
+  return sent;
 }
 
 export const fieldsIn = ({ path, bodyParts = [] }: RequestView): readonly Field[] =>

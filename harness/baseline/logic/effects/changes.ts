@@ -27,11 +27,16 @@ const isoTime = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/;
 const portOfPage = /(?<=127\.0\.0\.1:)\d+(?=\/\w+\.stripe\.com\/)/;
 const fresh = new RegExp(`${freshId.source}|${portOfPage.source}|${isoTime.source}`, 'gi');
 
-export function changesBetween(before: Snapshot, after: Snapshot): readonly Change[] {
+/** `periodOf`: when a row was written, if that is known better. After an hour of load, `+2h` would be `+3h`. */
+export function changesBetween(
+  before: Snapshot,
+  after: Snapshot,
+  periodOf?: (row: Pick<Change, 'table' | 'key'>) => Period | undefined,
+): readonly Change[] {
   const old = byId(before);
   const now = byId(after);
   const toMs = after.atMs ?? Date.now();
-  const period = { fromMs: before.atMs ?? toMs, toMs };
+  const whole = { fromMs: before.atMs ?? toMs, toMs };
   const unread = new Set(
     [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
   );
@@ -47,6 +52,7 @@ export function changesBetween(before: Snapshot, after: Snapshot): readonly Chan
   return differences
     .map((difference): Change => {
       const { table, key, is, values, messages } = difference;
+      const period = periodOf?.({ table: table.name, key }) ?? whole;
       const freshIds = byColumn(values, (value) => String(value.is).match(freshId)?.join());
       const appointments = byColumn(values, (value, column) => {
         const ms = timeOf(value.is, column, period)?.ms ?? 0;

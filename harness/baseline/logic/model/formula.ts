@@ -28,12 +28,25 @@ export function textOfFormula({ terms, constant }: Formula): string {
 
 export const isFormula = (text: string): boolean => /^(?:[+-](?:[\d.]+×)?\$\w+(?:×\$\w+)?)+(?:[+-][\d.]+)?$/.test(text);
 
+/** Takes a text for which `isFormula` holds, or a number with its sign. */
+export function parseFormula(text: string): Formula {
+  const parts = [...text.matchAll(/([+-])([^+-]+)/g)].map(([, sign, product = '']) => {
+    const factors = product.split('×');
+    const names = factors.flatMap((one) => (one.startsWith('$') ? one.slice(1) : []));
+    return { names, factor: Number(`${sign}${factors.find((one) => !one.startsWith('$')) ?? 1}`) };
+  });
+  return {
+    terms: parts.filter(({ names }) => names.length > 0),
+    constant: parts.find(({ names }) => names.length === 0)?.factor ?? 0,
+  };
+}
+
 /** Its value for arbitrary amounts, which tells whether one formula is a multiple of another. */
 export function exampleOf(text: string): number {
-  const numberOf = (factor: string): number =>
-    factor.startsWith('$') ? 1e5 + Number.parseInt(digestOf(factor).slice(0, 5), 16) : Number(factor);
-  const terms = [...text.matchAll(/([+-])([^+-]+)/g)].map(([, sign, product = '']) =>
-    product.split('×').reduce((all, factor) => all * numberOf(factor), sign === '-' ? -1 : 1),
+  const formula = parseFormula(text);
+  const amountOf = (name: string): string => String(1e5 + Number.parseInt(digestOf(`$${name}`).slice(0, 5), 16));
+  return evaluate(
+    formula,
+    new Map(formula.terms.flatMap(({ names }) => names.map((name) => [name, amountOf(name)] as const))),
   );
-  return terms.reduce((sum, term) => sum + term, 0);
 }

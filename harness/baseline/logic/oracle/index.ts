@@ -1,7 +1,7 @@
 /** Decides whether an ending is allowed, and names what is wrong with it. */
 
 export { Oracle } from './assess.ts';
-export { steadySteps } from './bodies.ts';
+export { readBodies, steadySteps } from './bodies.ts';
 export { briefly } from './brief.ts';
 export type { Baseline } from './compare.ts';
 export type { SecondTry } from './facts.ts';

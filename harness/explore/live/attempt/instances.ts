@@ -11,6 +11,7 @@ import {
   type LearningContext,
   learnSource,
   Masks,
+  notComparedIn,
   Oracle,
   type Race,
   type Rulings,
@@ -83,19 +84,16 @@ export class Instances {
 
   /** Beyond the masks, and what the user has ignored. */
   get notCompared(): NonNullable<Exploration['notCompared']> {
-    const { libraries } = this.masks;
-    const isListed = (name: string): boolean => this.options.rulings.isIgnored(name) || this.masks.isOfLibrary(name);
+    const {
+      masks,
+      idle,
+      journeys,
+      options: { rulings },
+    } = this;
+    const unread = [...this.#leftUnread].map(([name, why]) => ({ name, why }));
     return [
-      ...[...libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
-      ...[...new Map([...this.#leftUnread, ...this.idle.reasons])].flatMap(([name, why]) =>
-        isListed(name) ? [] : { name, why },
-      ),
+      ...notComparedIn({ masks, idle, rulings }, journeys, unread),
       ...[...this.noise.durations].map((name) => ({ name, why: 'a mere delay makes it grow, as a duration does' })),
-      ...this.journeys.flatMap(({ reads, filledOnce = [] }) => [
-        ...filledOnce.map((name) => ({ name: `the first rows of ${name}`, why: 'only the first customer adds them' })),
-        ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
-        ...(reads?.usual.notCompared ?? []),
-      ]),
     ];
   }
 

@@ -23,7 +23,7 @@ export interface Performance extends Browser {
   readonly beganAt: number;
   /** In the order in which they began. */
   readonly steps: StepOutcome[];
-  /** By position in `steps`: see `saidBy`. Only while it is alone. */
+  /** By position in `steps`: see `saidBy`. */
   readonly said: Map<number, Pick<ToldStep, 'said' | 'gist'>>;
   /** The names of the steps that may be repeated. */
   readonly repeatable: Set<string>;
@@ -64,7 +64,7 @@ export type RecordStep = (
 export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
   const free: number[] = [];
   let processes = 0;
-  return async ({ record: { key, alone }, steps, said }, { name, f, actor }, begin) => {
+  return async ({ record: { key }, steps, said }, { name, f, actor }, begin) => {
     const process = free.pop() ?? processes++;
     const at = steps.push({ name, outcome: 'no answer', attempts: 1 }) - 1;
     recorder.append({ process, type: 'invoke', f, key, value: null });
@@ -80,7 +80,7 @@ export function stepRecorder(recorder: Pick<Recorder, 'append'>): RecordStep {
     if (type !== 'info') free.push(process);
     steps[at] = result ? { name, outcome, result, ...value } : { name, outcome, ...value };
     if (actor !== undefined) Object.assign(steps[at], { actor });
-    if (alone !== undefined && response !== undefined)
+    if (response !== undefined)
       said.set(at, { said: saidBy(response), ...(!isRead(name) && { gist: gistOf(response) }) });
     return ended;
   };

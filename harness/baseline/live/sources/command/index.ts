@@ -3,24 +3,23 @@
  * proxies passed back. An exit code matters without faults, where a test that fails may have left out steps.
  */
 
-import path from 'node:path';
 import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { idLengths } from '../../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { workloadOf } from '../../../../load/index.ts';
-import { openStage, type Run, runFiles, type Stage, setUp } from '../../../../run/index.ts';
+import { openStage, type Run, setUp } from '../../../../run/index.ts';
 import { type ExploreOptions, nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
-import { execute } from '../execute.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
 import { noticeOnFixtures, questionsOnParts } from './fixtures.ts';
 import { Forms } from './forms.ts';
 import { Gate } from './gate.ts';
+import { arrive, type LaunchPlace, launch } from './launch.ts';
 import { Pace } from './pace.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
-import { type Fitting, fittingFor, setUpSuite, withOwnFiles } from './suites/in-run.ts';
+import { fittingFor, setUpSuite, withOwnFiles } from './suites/in-run.ts';
 import type { Command } from './suites/index.ts';
 import { withTimeOuts } from './suites/playwright-wrapper.ts';
 import { type Known, type KnownPart, learnParts, passed, toldIn } from './told.ts';
@@ -62,6 +61,8 @@ export function commandSource(
       await setUpSuite(run, fitting, ofSuite);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));
       let visits = 0;
+      const nextKey = (): string =>
+        run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
       const gates: Gate[] = [];
       // This rule comes before that of the seams, and before all faults.
       run.links.addRule({ id: 'fixtures', decide: (request) => gates.at(-1)?.decide(request) });
@@ -69,9 +70,10 @@ export function commandSource(
       return {
         stage,
         isSparing: () => gates.at(-1)?.isSparing === true,
+        arrive: (journey, signal) =>
+          arrive({ run, stage, fitting, key: nextKey() }, known.get(journey) as Known, signal),
         visit(journey, customer) {
-          const key = run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
-          const place = { run, stage, readBack, key, gates, fitting, part: partOf(journey) };
+          const place = { run, stage, readBack, key: nextKey(), gates, fitting, part: partOf(journey) };
           return visit(place, known.get(withoutPart(journey)) as Known, customer);
         },
       };
@@ -79,13 +81,9 @@ export function commandSource(
   };
 }
 
-interface Place {
-  readonly run: Run;
-  readonly stage: Stage;
+interface Place extends LaunchPlace {
   readonly readBack: readonly string[];
-  readonly key: string;
   readonly part: number;
-  readonly fitting: Fitting;
   /** Of the commands that have not ended. All but the last wait before their clean-up. */
   readonly gates: Gate[];
 }
@@ -97,8 +95,8 @@ function newPart({ config }: Run): KnownPart {
 }
 
 async function visit(place: Place, command: Known, customer: Customer): Promise<Visit> {
-  const { run, stage, readBack, key, part, gates, fitting } = place;
-  const { name, argv } = command;
+  const { run, stage, readBack, key, part, gates } = place;
+  const { name } = command;
   const { beforeStep, isFaultFree, setAside } = customer;
   const known = command.parts.get(part) ?? newPart(run);
   command.parts.set(part, known);
@@ -108,8 +106,6 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
   const readsAfter = (views: readonly RequestView[], steps: readonly SeenStep[]): Reads =>
     readsOf(stage, [...namedReads(readBack, id), ...seenReads(views, steps)], steps, ids);
   const watch = new Watch(run, beforeStep && ((step, views) => beforeStep(step, async () => readsAfter(views, []))));
-  const log = path.join(run.directory, runFiles.clientLog);
-  const url = stage.surroundings.addresses.get(run.target.clientRole)?.url ?? '';
   const gate = new Gate({
     part,
     outline: command.outline ?? new Map(),
@@ -122,21 +118,11 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
   gates.push(gate);
   const beganAt = run.clock.now();
   let hasEnded = false;
-  const executing = execute([...fitting.enter, ...argv], {
-    log,
-    // A proxy that the environment names would take the requests to loopback elsewhere.
-    variables: {
-      ...command.variables,
-      SEAMPROOF_ID: id,
-      SEAMPROOF_URL: url,
-      no_proxy: '*',
-      NO_PROXY: '*',
-      ...fitting.variables,
-      ...withTimeOuts(
-        isFaultFree ? pace.faultFreeDeadlineMs : pace.neededMs,
-        (customer.isFirst && customer.compileMs) || 0,
-      ),
-    },
+  const executing = launch(place, command, {
+    variables: withTimeOuts(
+      isFaultFree ? pace.faultFreeDeadlineMs : pace.neededMs,
+      (customer.isFirst && customer.compileMs) || 0,
+    ),
     signal: run.signal,
     deadlineMs: isFaultFree ? pace.faultFreeDeadlineMs : pace.deadlineMs,
     elapsedMs: () => watch.ownMs - pace.excusedMs(watch, customer.compileMs),

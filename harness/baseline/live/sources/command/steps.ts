@@ -67,7 +67,7 @@ export function failedPageData(all: readonly Sent[], steps: readonly SeenStep[])
 export function withExpectedErrors(
   steps: readonly SeenStep[],
   expected: Set<string>,
-  { isFaultFree }: Customer,
+  { isFaultFree }: Pick<Customer, 'isFaultFree'>,
 ): readonly StepOutcome[] {
   const lastWrite = steps.findLastIndex(({ name, outcome }) => outcome === 'ok' && !isRead(name));
   return steps.map(({ graphqlError, receivedAt: _, ...step }, at) => {

@@ -109,7 +109,7 @@ function withFailedTest(steps: readonly ToldStep[], odd: number): readonly ToldS
 const shownLines = 3;
 const shownLengthMax = 300;
 
-function inWords({ isSuccess, how, lastLines }: Executed, { secrets }: Run): string {
+export function inWords({ isSuccess, how, lastLines }: Executed, { secrets }: Run): string {
   // The error stands above the frames of its stack.
   const telling = lastLines.filter((line) => !/^at |^Node\.js v/.test(line)).slice(-shownLines);
   const output = isSuccess ? '' : secrets.shown(telling).join(' ⏎ ').slice(-shownLengthMax);

@@ -1,0 +1,48 @@
+/** What the customers of a load have left behind, as the oracle has judged it. */
+import type { EndingKind } from './exploration.ts';
+import type { FixName } from './fixes.ts';
+
+/** One run of a command or of a journey. Times are nanoseconds since the run began. */
+export interface CustomerRecord {
+  readonly key: string;
+  readonly journey: string;
+  readonly from: number;
+  readonly to: number;
+  /** `served`: its requests got their usual responses. `unknown`: a request that may have been its own has failed. */
+  readonly outcome: 'served' | 'failed' | 'unknown';
+  /** When the last write with its id ended. */
+  readonly lastWriteAt?: number;
+}
+
+/** A difference from what customers leave without faults. */
+export interface EffectFinding {
+  readonly kind: EndingKind;
+  /** A clause. */
+  readonly summary: string;
+  /** The table that is harmed most. */
+  readonly table?: string;
+  /** The key of its customer. Absent: it is about the sum over all customers. */
+  readonly customer?: string;
+  /** The ids that the system has given to this customer's rows. */
+  readonly words?: readonly string[];
+  /** The accept file rejects it. */
+  readonly isRejected?: true;
+  /** Why it is no violation, whatever its kind. Completes "…, but …". */
+  readonly excuse?: string;
+  readonly fix?: FixName;
+  /** The entry of the accept file that would accept it. */
+  readonly acceptance?: string;
+}
+
+/** The content of `effects.json`. */
+export interface EffectsEvidence {
+  readonly horizonMs: number;
+  readonly customers: readonly CustomerRecord[];
+  readonly findings: readonly EffectFinding[];
+  /** The tables that were compared for each customer, and those of which only the sum is known. */
+  readonly compared: readonly string[];
+  readonly summed: readonly string[];
+
+  /** What could not be judged, as clauses. */
+  readonly doubts: readonly string[];
+}

@@ -1,0 +1,28 @@
+/** What is left out of every comparison, beyond the masks and what the user has ignored. */
+
+import type { Masks, Rulings } from '../../logic/index.ts';
+import type { IdleChanges } from '../system/index.ts';
+import type { Learned } from './baseline.ts';
+
+interface LeftOut {
+  readonly name: string;
+  readonly why: string;
+}
+
+/** `unread`: what the readers of the stores have left out. */
+export function notComparedIn(
+  { masks, rulings, idle }: { readonly masks: Masks; readonly rulings: Rulings; readonly idle: IdleChanges },
+  journeys: readonly Learned[],
+  unread: readonly LeftOut[],
+): readonly LeftOut[] {
+  const reasons = new Map([...unread.map(({ name, why }) => [name, why] as const), ...idle.reasons]);
+  return [
+    ...[...masks.libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
+    ...[...reasons].flatMap(([name, why]) => (rulings.isIgnored(name) || masks.isOfLibrary(name) ? [] : { name, why })),
+    ...journeys.flatMap(({ reads, filledOnce = [] }) => [
+      ...filledOnce.map((name) => ({ name: `the first rows of ${name}`, why: 'only the first customer adds them' })),
+      ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
+      ...(reads?.usual.notCompared ?? []),
+    ]),
+  ];
+}

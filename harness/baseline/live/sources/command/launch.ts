@@ -1,0 +1,58 @@
+/** Starts a command as one customer. */
+
+import path from 'node:path';
+import { idLengths } from '../../../../../core/evidence/journeys.ts';
+import { type Run, runFiles, type Stage } from '../../../../run/index.ts';
+import { type Executed, type Execution, execute } from '../execute.ts';
+import type { Arrival } from '../source.ts';
+import { stepsOf, withExpectedErrors } from './steps.ts';
+import type { Fitting } from './suites/in-run.ts';
+import { withTimeOuts } from './suites/playwright-wrapper.ts';
+import { inWords, type Known, type KnownPart } from './told.ts';
+
+export interface LaunchPlace {
+  readonly run: Run;
+  readonly stage: Stage;
+  readonly fitting: Fitting;
+  readonly key: string;
+}
+
+export function launch(
+  { run, stage, fitting, key }: LaunchPlace,
+  command: Known,
+  execution: Omit<Execution, 'log'>,
+): Promise<Executed> {
+  return execute([...fitting.enter, ...command.argv], {
+    ...execution,
+    log: path.join(run.directory, runFiles.clientLog),
+    variables: {
+      ...command.variables,
+      SEAMPROOF_ID: key.padEnd(idLengths.id, '0'),
+      SEAMPROOF_URL: stage.surroundings.addresses.get(run.target.clientRole)?.url ?? '',
+      // A proxy that the environment names would take the requests to loopback elsewhere.
+      no_proxy: '*',
+      NO_PROXY: '*',
+      ...fitting.variables,
+      ...execution.variables,
+    },
+  });
+}
+
+/** Among other customers. Nothing follows or holds its requests, since they can't be told from theirs yet. */
+export async function arrive(place: LaunchPlace, command: Known, signal: AbortSignal): Promise<Arrival> {
+  const { run, stage, key } = place;
+  const { pace, forms, expectedErrors } = command.parts.get(1) as KnownPart;
+  signal.throwIfAborted();
+  const executed = await launch(place, command, {
+    signal,
+    deadlineMs: pace.deadlineMs,
+    variables: withTimeOuts(pace.neededMs, 0),
+  });
+  stage.activity.markChanged();
+  return {
+    key,
+    ids: new Map([['id', key.padEnd(idLengths.id, '0')]]),
+    failure: executed.isSuccess ? undefined : `the command ${inWords(executed, run)}`,
+    stepsIn: (sent) => withExpectedErrors(forms.steady(stepsOf(sent), false), expectedErrors, {}),
+  };
+}

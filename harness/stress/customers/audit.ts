@@ -1,0 +1,98 @@
+/** Reads the stores and stand-ins, and has the customers judged, until what is wrong has stayed so for a horizon. */
+
+import type { EffectFinding } from '../../../core/evidence/effects.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
+import { changesBetween, type LearningContext } from '../../baseline/index.ts';
+import type { Busy } from '../../load/index.ts';
+import type { Run } from '../../run/index.ts';
+import type { Snapshot } from '../../targets/index.ts';
+import { EffectsJudge, type Judged } from '../effects/index.ts';
+import type { Crowd } from './crowd.ts';
+import type { Baselines } from './learn.ts';
+
+const causeOf = ({ kind, table }: EffectFinding): string => `${kind} ${table}`;
+
+/** No timer takes back a second row, but anything else may still come right. */
+const mayComeRight = ({ findings, strays }: Judged): number =>
+  findings.filter(({ kind }) => kind !== 'doubled').length + strays.filter(({ is }) => is === 'added').length;
+
+export class Audit {
+  readonly #run: Run;
+  readonly #context: LearningContext;
+  readonly #crowd: Crowd;
+  readonly #judge: EffectsJudge;
+  readonly #before: Snapshot;
+  /** See `causeOf`: what has happened without faults. */
+  readonly #ofControl = new Set<string>();
+  #busy: Busy | undefined;
+
+  /** All that changes from now on is the crowd's. */
+  constructor(run: Run, context: LearningContext, { references }: Baselines, crowd: Crowd) {
+    this.#run = run;
+    this.#context = context;
+    this.#crowd = crowd;
+    this.#before = context.changeLog.latest;
+    const { standIns } = context.instance.system;
+    this.#judge = new EffectsJudge({ ...context, references, idPrefix: run.idPrefix, calls: () => standIns.calls });
+  }
+
+  get changedAt(): number {
+    return this.#context.instance.system.settler.activity.changedAt;
+  }
+
+  /** What has kept the system from becoming quiet in the last `settle`. */
+  get busy(): Busy | undefined {
+    return this.#busy;
+  }
+
+  takeAsControl(findings: readonly EffectFinding[]): void {
+    for (const finding of findings) this.#ofControl.add(causeOf(finding));
+  }
+
+  happensWithoutFaults(finding: EffectFinding): boolean {
+    return this.#ofControl.has(causeOf(finding));
+  }
+
+  async snapshot(): Promise<Snapshot> {
+    await this.#context.changeLog.take();
+    return this.#context.changeLog.latest;
+  }
+
+  judge(snapshot: Snapshot, customers = this.#crowd.customers): Judged {
+    const { instance, changeLog } = this.#context;
+    const { state, ends } = instance.system;
+    const startedMs = Date.now() - msOf(this.#run.clock.now());
+    const changesOf: Parameters<EffectsJudge['judge']>[0] = (ownerOf) =>
+      changeLog.idle.without(
+        changesBetween(this.#before, snapshot, (row) => {
+          const owner = ownerOf?.(row);
+          return owner && { fromMs: startedMs + msOf(owner.from), toMs: startedMs + msOf(owner.to) };
+        }),
+      );
+    return this.#judge.judge(changesOf, customers, {
+      leftOut: state.notCompared?.().map(({ name }) => name) ?? [],
+      unaged: state.sqlite?.tablesWithTimes(),
+      forgetful: ends
+        .map(({ node }) => instance.roleOf(node))
+        .find((role) => (state.survives.get(role) ?? 'a kill') !== 'a kill'),
+      // Under load, nothing tells whether a fault has hit the sender just after this email.
+      mayRepeatMail: this.#run.seen.faults.length > 0,
+    });
+  }
+
+  async settle(): Promise<Judged> {
+    const { settler, signal } = this.#context.instance.system;
+    let fewest = Number.POSITIVE_INFINITY;
+    for (const wait = settler.beginWait(); ; await wait.pause()) {
+      const busy = await settler.untilQuiet(signal);
+      signal.throwIfAborted();
+      const { seen, isTorn, isHorizonOver, isOverdue } = await wait.look(async () => this.judge(await this.snapshot()));
+      const open = mayComeRight(seen);
+      const isFinal = !isTorn && (isHorizonOver || (open === 0 && busy === undefined));
+      this.#busy = isFinal ? busy : (busy ?? settler.activity.ongoing);
+      if (isFinal || (isOverdue && open >= fewest)) return seen;
+      if (open < fewest && Number.isFinite(fewest)) wait.markProgress();
+      fewest = Math.min(fewest, open);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+/** The customers of a load: it lets them come, and knows what each was told. */
+
+import { setMaxListeners } from 'node:events';
+import { defined } from '../../../core/util/defined.ts';
+import { type Arrival, type Learned, type OpenSource, toldBy, valuesSentIn } from '../../baseline/index.ts';
+import type { ToldStep } from '../../load/index.ts';
+import type { Run } from '../../run/index.ts';
+import type { LoadCustomer } from '../effects/index.ts';
+import { answersOf } from './answers.ts';
+import type { Baselines, Learner } from './learn.ts';
+import { type CustomerRequest, CustomerRequests, recordInHistory } from './requests.ts';
+
+interface Visited extends Arrival {
+  readonly journey: string;
+  readonly from: number;
+  readonly to: number;
+  /** Those of all customers, while it was running. */
+  readonly requests: readonly CustomerRequest[];
+}
+
+export class Crowd {
+  readonly #run: Run;
+  readonly #learner: Learner;
+  readonly #baselines: Baselines;
+  readonly #requests: CustomerRequests;
+  readonly #visits: Visited[] = [];
+  readonly #running = new Set<Promise<unknown>>();
+  readonly #ending = new AbortController();
+
+  constructor(run: Run, learner: Learner, baselines: Baselines) {
+    this.#run = run;
+    this.#learner = learner;
+    this.#baselines = baselines;
+    this.#requests = new CustomerRequests(run);
+    setMaxListeners(0, this.#ending.signal);
+    run.signal.addEventListener('abort', () => this.#ending.abort());
+    run.atEnd(() => this.close());
+  }
+
+  get running(): number {
+    return this.#running.size;
+  }
+
+  recordRequests(): void {
+    this.#requests.onRequest = recordInHistory(this.#run.recorder, this.#learner.context.instance.names.steady);
+  }
+
+  /** Resolves when this customer has ended. */
+  arrive(journey: string): Promise<Arrival> {
+    const { clock } = this.#run;
+    const { all } = this.#requests;
+    const [from, first] = [clock.now(), all.length];
+    const arrive = this.#learner.source.arrive as NonNullable<OpenSource['arrive']>;
+    const visiting = arrive(journey, this.#ending.signal)
+      .then((arrival) => {
+        this.#visits.push({ ...arrival, journey, from, to: clock.now(), requests: all.slice(first) });
+        return arrival;
+      })
+      .finally(() => this.#running.delete(visiting));
+    this.#running.add(visiting);
+    return visiting;
+  }
+
+  /** Ends those that still run. */
+  async close(): Promise<void> {
+    this.#ending.abort();
+    await this.#learner.source.stage.host.interrupt('the load has ended');
+    await Promise.allSettled(this.#running);
+  }
+
+  /** Those that have ended. */
+  get customers(): readonly LoadCustomer[] {
+    const usual = [...this.#baselines.usualSteps.values()].flat();
+    return this.#visits.map((visit) => this.#customerOf(visit, usual));
+  }
+
+  #customerOf(
+    { key, journey, from, to, ids, requests, failure, stepsIn }: Visited,
+    usual: readonly ToldStep[],
+  ): LoadCustomer {
+    const { steps, failedExit } = this.#baselines.journeys.find(({ name }) => name === journey) as Learned;
+    const told = (some: readonly CustomerRequest[]): readonly ToldStep[] =>
+      stepsIn(some.map(({ record, view }) => record ?? view)).map((step) =>
+        this.#learner.context.instance.withSteadyNames(step),
+      );
+    const keys = new Map(
+      requests.flatMap((one) => (one.key === undefined ? [] : [[one.view.connection, one.key] as const])),
+    );
+    const keyOf = (one: CustomerRequest): string | undefined => one.key ?? keys.get(one.view.connection);
+    const own = requests.filter((one) => keyOf(one) === key);
+    // A journey in code knows its steps.
+    const anonymous = this.#run.config.command === undefined ? [] : requests.filter((one) => keyOf(one) === undefined);
+    const heard = {
+      own: told(own),
+      anonymous: anonymous.flatMap((one) => told([one])),
+      hasPassed: failure === undefined || failedExit !== undefined,
+    };
+    const writes = own.map(({ view, record }) => ({
+      view,
+      isServed: record !== undefined && toldBy(record).outcome === 'ok',
+    }));
+    return {
+      key,
+      journey,
+      from,
+      to,
+      ids,
+      sent: valuesSentIn(writes),
+      ...answersOf(heard, steps, usual),
+      ...defined({ lastWriteAt: this.#requests.lastWriteAt.get(key) }),
+    };
+  }
+}

@@ -1,0 +1,94 @@
+/**
+ * A load whose customers are judged by what they leave behind, with no `check`:
+ *
+ * 1. `learn.ts`: the baseline, from single customers.
+ * 2. `rehearsal.ts`: a few at once, as a control, and to choose the rate.
+ * 3. The load. `crowd.ts` notes what each customer is told.
+ * 4. `conclude.ts`: `audit.ts` reads the stores, and `../effects/` judges them.
+ */
+
+import { nsOf } from '../../../core/util/nanoseconds.ts';
+import { Halt, notComparedIn, tablesOf } from '../../baseline/index.ts';
+import type { Run } from '../../run/index.ts';
+import type { Judged } from '../effects/index.ts';
+import { Audit } from './audit.ts';
+import { type BeforeFaults, conclude } from './conclude.ts';
+import { Crowd } from './crowd.ts';
+import type { Baselines, Learner } from './learn.ts';
+import { rehearse } from './rehearsal.ts';
+
+export { needsBaseline, noteBackgroundWork } from './background-work.ts';
+export { type Baselines, type Learner, openLearner, rulingsOf } from './learn.ts';
+
+export interface JudgedLoad {
+  readonly crowd: Crowd;
+  /** Call it under load, just before the first fault. */
+  beforeFaults(): Promise<void>;
+  /** Call it once the nodes are healed. Writes `run.seen.effects`. */
+  conclude(isWhole: boolean): Promise<void>;
+}
+
+/** Throws a `Halt` if the customers of a load could not be judged. */
+export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: Baselines): Promise<JudgedLoad> {
+  const { context } = learner;
+  const crowd = new Crowd(run, learner, baselines);
+  const audit = new Audit(run, context, baselines, crowd);
+  const { ratePerSecond, workMs, problem } = await rehearse(run, crowd, audit, baselines.journeys);
+  if (problem !== undefined) throw new Halt(problem);
+  if (run.config.rate === undefined) {
+    run.seen.fitted = { ratePerSecond, addedMs: 0, isServed: true };
+    run.observer.note(`${ratePerSecond} customers a second; --rate sets another load`);
+  }
+  let before: BeforeFaults | undefined;
+  return {
+    crowd,
+    async beforeFaults() {
+      before = { doneBy: run.clock.now() - nsOf(2 * workMs), snapshot: await context.instance.snapshot() };
+    },
+    async conclude(isWhole) {
+      const { findings, doubts, compared, summed } = await conclude(
+        run,
+        context,
+        audit,
+        crowd.customers,
+        before,
+        isWhole,
+      ).catch(asDoubt);
+      const cached = tablesOf(
+        baselines.journeys.flatMap(({ states }) => states.flat().filter(({ kind }) => kind === 'cache')),
+      );
+      const notCompared = [
+        ...notComparedIn(
+          { ...context, idle: context.changeLog.idle },
+          baselines.journeys,
+          context.instance.system.state.notCompared?.() ?? [],
+        ),
+        ...cached.map((name) => ({ name, why: 'its keys expire' })),
+      ];
+      if (notCompared.length > 0)
+        run.remarks.add({
+          text: `not compared: ${notCompared.map(({ name, why }) => `${name} (${why})`).join(', ')}`,
+          preventsValid: false,
+        });
+      if (compared.length === 0 && summed.length > 0)
+        run.remarks.add({
+          text: 'no row has the id of a customer, so only sums were judged; put $SEAMPROOF_ID or t.id() into a name or a key',
+          preventsValid: false,
+        });
+      run.seen.effects = {
+        horizonMs: context.instance.system.settler.horizonMs,
+        customers: crowd.customers.map(({ ids, sent, answers, ...record }) => record),
+        findings,
+        compared,
+        summed,
+        doubts: [...doubts, ...baselines.doubts],
+      };
+    },
+  };
+}
+
+/** A store can no longer be read. */
+function asDoubt(error: unknown): Omit<Judged, 'owned' | 'strays'> {
+  if (!(error instanceof Halt)) throw error;
+  return { findings: [], compared: [], summed: [], doubts: [error.message] };
+}

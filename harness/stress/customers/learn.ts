@@ -1,0 +1,143 @@
+/** Learns what one customer leaves behind, as the explorer does before its trials. */
+
+import { defined } from '../../../core/util/defined.ts';
+import { clients } from '../../../nemesis/index.ts';
+import {
+  aboutTables,
+  ChangeLog,
+  type CleanRun,
+  connect,
+  describeBlindSpots,
+  IdleChanges,
+  Instance,
+  type JourneySource,
+  type Learned,
+  type LearningContext,
+  learnSource,
+  Masks,
+  type OpenSource,
+  type Rulings,
+  readRulings,
+  Unrepeatable,
+  usualAcceptFile,
+  type Visit,
+} from '../../baseline/index.ts';
+import type { ToldStep } from '../../load/index.ts';
+import type { Deployment, PreparedRun, Run } from '../../run/index.ts';
+import type { Reference } from '../effects/index.ts';
+
+export interface Learner {
+  readonly context: LearningContext;
+  readonly source: OpenSource;
+  /** Throws a `Halt` if no journey is left. */
+  learn(): Promise<Baselines>;
+  /** Ends what keeps single customers repeatable, such as the turns of pollers. A load must meet the system as it is. */
+  stepAside(): void;
+}
+
+export interface Baselines {
+  readonly journeys: readonly Learned[];
+  readonly references: readonly Reference[];
+  /** By journey: all that its customers were told, with each answer to a poll. */
+  readonly usualSteps: ReadonlyMap<string, readonly ToldStep[]>;
+  /** What keeps the effects from being `valid`. */
+  readonly doubts: readonly string[];
+}
+
+export const rulingsOf = ({ config, secrets }: PreparedRun): Rulings =>
+  readRulings(config.acceptFile ?? usualAcceptFile, secrets);
+
+/** The system must have had no customer yet. */
+export async function openLearner(run: Run, deployment: Deployment, given: JourneySource): Promise<Learner> {
+  const rulings = rulingsOf(run);
+  const source = await given.open(run, deployment);
+  const system = await connect(
+    run,
+    deployment,
+    { ...given, open: async () => source },
+    { rulings, allowWrites: false },
+  );
+  const stops: (() => void)[] = [];
+  const kept = (stop: () => void): (() => void) => {
+    stops.push(stop);
+    return stop;
+  };
+  const instance = new Instance({
+    ...system,
+    plane: {
+      ...run.links,
+      addRule: (rule) => kept(run.links.addRule(rule)),
+      onTraffic: (listener) => kept(run.links.onTraffic(listener)),
+    },
+    startedAt: run.openedAt,
+    close: async () => ({ remarks: [], leftovers: [] }),
+  });
+  const changeLog = new ChangeLog<unknown>(instance, new IdleChanges());
+  const context = { instance, changeLog, rulings, masks: new Masks(rulings.isIgnored, false, rulings.isNamed) };
+  await changeLog.open();
+  return {
+    context,
+    source,
+    learn: () => learn(run, context, given),
+    stepAside() {
+      for (const stop of stops.splice(0)) stop();
+    },
+  };
+}
+
+async function learn(run: Run, context: LearningContext, source: JourneySource): Promise<Baselines> {
+  const { instance, changeLog, masks, rulings } = context;
+  const notice = (text: string): void => run.remarks.add({ text, preventsValid: false });
+  for (const text of source.notices ?? []) notice(text);
+  run.observer.phase('learn');
+  const runs: (CleanRun & { readonly name: string })[] = [];
+  const onRun: LearningContext['onRun'] = (name, one, mode) => {
+    refuseUnfit(name, one.visit, mode === 'cold', rulings);
+    if (mode !== 'cold') runs.push({ ...one, name });
+  };
+  const { journeys, doubts, questions } = await learnSource({ ...context, onRun, isForLoad: true }, source, notice);
+  instance.system.requireProxied?.();
+
+  const writing = journeys.filter(({ states }) => states.flat().length > 0);
+  const unread = changeLog.unread.filter(({ name }) => !rulings.isIgnored(name));
+  const blind = await describeBlindSpots(writing.length > 0 ? writing : journeys, context, unread);
+  const runsOf = (journey: string): typeof runs => runs.filter(({ name }) => name === journey);
+  const references = journeys.map((learned): Reference => {
+    const own = runsOf(learned.name).map((one) => ({ ...one, ids: one.visit.ids }));
+    const { polled } = aboutTables(own[0]?.changes ?? [], learned, instance.system.settler.activity.background.polls);
+    const webhooks = learned.seams.filter(({ from }) => from !== clients && instance.nodesOf(from) === 0).length;
+    const facts = {
+      suite: source.suite?.name,
+      polled,
+      changedByReads: learned.reads?.suspected,
+      webhooks: webhooks || undefined,
+    };
+    return { ...learned, runs: own, facts: { ...defined(facts), unmasked: masks.unmaskedIn(learned.states.flat()) } };
+  });
+  const asked = [...questions, ...blind.questions].filter(({ name }) => !rulings.isIgnored(name));
+  return {
+    journeys,
+    references,
+    usualSteps: new Map(journeys.map(({ name }) => [name, runsOf(name).flatMap(({ visit }) => visit.steps)])),
+    doubts: [
+      ...new Set([
+        ...doubts,
+        ...[...asked, ...blind.remarks.filter(({ preventsValid }) => preventsValid)].map(({ text }) => text),
+      ]),
+    ],
+  };
+}
+
+function refuseUnfit(
+  name: string,
+  { failedExit, laterParts, notice }: Visit,
+  isFirst: boolean,
+  rulings: Rulings,
+): void {
+  if (failedExit !== undefined && !isFirst && !rulings.isIgnored(failedExit.name))
+    throw new Unrepeatable(failedExit.text);
+  if (laterParts !== undefined || notice !== undefined)
+    throw new Unrepeatable(
+      `${name} prepares or removes data by itself, which under load would disturb other customers or hide its effects; move the set-up to --prepare and leave out the clean-up, or use \`harness explore\``,
+    );
+}

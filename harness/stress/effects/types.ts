@@ -1,0 +1,35 @@
+/** What the judge is given. */
+
+import type { CustomerRecord } from '../../../core/evidence/effects.ts';
+import type { Baseline, Change, Observation } from '../../baseline/index.ts';
+import type { ToldStep } from '../../load/index.ts';
+
+/** One customer without faults, while the system had no other. */
+export interface SingleRun {
+  readonly ids: ReadonlyMap<string, string>;
+  readonly changes: readonly Change[];
+  /** The changes before each step, and after each write. Only some runs have them. */
+  readonly earlier: readonly (readonly Change[])[];
+  readonly path: readonly { readonly changes: readonly Change[] }[];
+}
+
+/** A journey's baseline, with the runs that it was learned from. */
+export interface Reference extends Baseline {
+  readonly name: string;
+  readonly runs: readonly SingleRun[];
+  /** Its own `check` judges its customers. */
+  readonly hasCheck?: boolean;
+  /** What the oracle must know of the journey in every observation. */
+  readonly facts?: Partial<Observation>;
+}
+
+export interface LoadCustomer extends CustomerRecord {
+  /** Its ids, and the values that it has sent, by their names. */
+  readonly ids: ReadonlyMap<string, string>;
+  readonly sent: ReadonlyMap<string, string>;
+  /** What it was told. Several if requests can't be assigned to customers; any of them may be the true one. */
+  readonly answers: readonly (readonly ToldStep[])[];
+}
+
+/** The rows that a table gets, changes or loses. Either all of them have owners, or only their sum is judged. */
+export const groupOf = ({ is, table }: Pick<Change, 'is' | 'table'>): string => `${is} ${table}`;
