@@ -40,8 +40,10 @@ export async function reportPage(
     view === undefined ? await loadContent(input, proofs, rules) : explorationContent(view, input);
   const shown = sections.filter((section) => section.body !== undefined);
   const target = run.target === undefined ? '' : ` on ${run.target}`;
+  // The workload of a command is only called `command`.
+  const tested = (run.workload === 'command' ? run.tested : undefined) ?? `${run.workload}${target}`;
   const body = html`<a class="skip" href="#main">Skip to the report</a>
-<header class="bar"><b>Seamproof</b><span>${run.workload}${target}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>seeded bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map((section) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
+<header class="bar"><b>Seamproof</b><span>${tested}</span><span>${formatDate(run.startedAtIso)}</span>${run.bug === undefined ? undefined : html`<span>seeded bug: ${run.bug}</span>`}<nav aria-label="Sections">${shown.map((section) => html`<a href="#${section.id}">${section.link}</a>`)}</nav></header>
 <main id="main">
 ${top}
 ${shown.map(
@@ -93,7 +95,7 @@ function firstScreen(
   return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}</b> <span>${prose(reason)}</span></p>
 <h1>${prose(headline)}</h1>
 ${explanation === undefined ? undefined : html`<p class="lead">${prose(explanation)}</p>`}
-${featured?.evidence === story.groups[0]?.example ? undefined : pictureOf(model, proofs)}${featured && featuredFigure(featured)}${figure}
+${pictureOf(model, proofs, featured)}${featured && featuredFigure(featured)}${figure}
 ${verdict === 'valid' ? undefined : html`<h2 class="next">See it again</h2>${command(input.run.replayCommand)}`}
 <p class="small quiet under">${violationCount === 0 ? undefined : `${plural(violationCount, 'violation')}. `}${figures}</p>
 ${crossed(input)}${doubts.length === 0 ? undefined : html`<ul class="doubts small">${doubts.slice(0, 3).map(doubt)}</ul>`}
@@ -111,17 +113,19 @@ function crossed({ run }: ReportInput): Markup | undefined {
 }
 
 /** A domain knows best how to draw its violations. */
-function pictureOf(model: ReportModel, proofs: readonly Proof[]): Markup | undefined {
+function pictureOf(model: ReportModel, proofs: readonly Proof[], featured: Featured | undefined): Markup | undefined {
   const [worst] = model.story.groups;
   if (worst === undefined) return undefined;
-  if (worst.story !== undefined) return shortContradiction(worst.story);
-  const result = model.input.verdict.checkers[worst.checker];
-  const anomaly = result === undefined ? undefined : isolationStoryIn(result);
-  if (anomaly !== undefined) return isolationFigure(anomaly);
   for (const proof of proofs) {
     const picture = proof.picture?.(worst, model);
     if (picture !== undefined) return picture;
   }
+  // The sequence diagram shows more than a general picture would.
+  if (featured?.evidence === worst.example) return undefined;
+  if (worst.story !== undefined) return shortContradiction(worst.story);
+  const result = model.input.verdict.checkers[worst.checker];
+  const anomaly = result === undefined ? undefined : isolationStoryIn(result);
+  if (anomaly !== undefined) return isolationFigure(anomaly);
   return (
     evidencePicture(worst, model) ??
     html`<div class="facts-of-violation">${evidenceDetails(worst.example, model.input.evidence)}</div>`

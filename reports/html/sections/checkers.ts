@@ -20,13 +20,19 @@ export const checkersSection: Section = {
     const checkers = checkersByVerdict(verdict);
     const notExercised = Object.entries(verdict.notExercised ?? {});
     if (checkers.length === 0) return html`<p>No checker ran, so this run shows nothing.</p>`;
+    // Their questions are about other workloads and the reference pipeline, and would puzzle someone who tests a
+    // command.
+    const idle =
+      evidence.effects === undefined
+        ? html`<ul class="plain small quiet">${notExercised.map(
+            ([name, { question, summary }]) => html`<li><b>${name}</b>: ${question} ${prose(summary)}</li>`,
+          )}</ul>`
+        : html`<p class="small quiet">${notExercised.map(([name]) => name).join(', ')}</p>`;
     return html`<div class="rows checkers">${checkers.map(([name, result]) => checker(name, result, evidence))}</div>
 ${
   notExercised.length === 0
     ? undefined
-    : html`<details><summary>${plural(notExercised.length, 'more checker')} had nothing to examine</summary><ul class="plain small quiet">${notExercised.map(
-        ([name, { question, summary }]) => html`<li><b>${name}</b>: ${question} ${prose(summary)}</li>`,
-      )}</ul></details>`
+    : html`<details><summary>${plural(notExercised.length, 'more checker')} had nothing to examine</summary>${idle}</details>`
 }`;
   },
 };

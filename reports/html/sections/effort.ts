@@ -91,12 +91,18 @@ function operationTiles({ input: { run, evidence }, operations }: ReportModel): 
 function faultList(faults: readonly FaultRecord[]): Markup | undefined {
   if (faults.length === 0) return undefined;
   const sorted = [...faults].sort((a, b) => a.startedAt - b.startedAt);
-  // A fault without its effect is always visible, because the run may have shown less than planned.
+  // A fault without its effect is always listed, because the run may have shown less than planned.
   const isOpen = (fault: FaultRecord, position: number): boolean =>
     position < unfoldedFaults || fault.proofs.some(({ holds }) => !holds);
+  const listed = sorted.filter(isOpen);
+  const unproven = listed.slice(2 * unfoldedFaults);
   const folded = sorted.filter((fault, position) => !isOpen(fault, position));
   return html`<h3 class="apart">What shows that each fault had its effect</h3>
-<ul class="rows faults">${sorted.filter(isOpen).map(faultItem)}</ul>${
+<ul class="rows faults">${listed.slice(0, 2 * unfoldedFaults).map(faultItem)}</ul>${
+    unproven.length === 0
+      ? undefined
+      : html`<details><summary>${plural(unproven.length, 'more fault')}, not proven</summary><ul class="rows faults">${unproven.map(faultItem)}</ul></details>`
+  }${
     folded.length === 0
       ? undefined
       : html`<details><summary>${plural(folded.length, 'more fault')}, ${folded.length === 1 ? 'proven' : 'each proven'}</summary><ul class="rows faults">${folded.slice(0, foldedFaults).map(faultItem)}</ul>${folded.length > foldedFaults ? html`<p class="quiet">The other ${formatCount(folded.length - foldedFaults)} are in <code>faults.json</code>.</p>` : undefined}</details>`

@@ -26,8 +26,13 @@ const refused: TakeoverFacts = { ...applied, staleWrite: { fate: 'refused', requ
 
 /** `blamed`: the position of the pause that a violation names. */
 function pageOf(pauses: readonly Partial<TakeoverFacts>[], blamed?: number): Promise<string> {
-  const fault = { nemesis: 'pause-leader', targets: ['worker-1'], startedAt: 10e9, healedAt: 15e9, proofs: [] };
-  const faults = pauses.map((facts, at) => ({ ...fault, id: `pause-${at}`, facts }));
+  const fault = { nemesis: 'pause-leader', targets: ['worker-1'], startedAt: 10e9, healedAt: 15e9 };
+  const faults = pauses.map((facts, at) => ({
+    ...fault,
+    id: `pause-${at}`,
+    facts,
+    proofs: [{ claim: 'another node took over', holds: facts.successor !== undefined }],
+  }));
   const evidence = [{ kind: 'violation', summary: 'Paid twice.', data: { fault: `pause-${blamed}` } }] as const;
   const effects = smallResult(blamed === undefined ? {} : { verdict: 'invalid', evidence });
   return reportPage(smallInput({ effects }, { evidence: { faults } }), { script: '', style: '' }, proofs, rules);
@@ -71,6 +76,10 @@ it('draws one picture for each outcome of 30 pauses, and unfolds the refused wri
   expect(page.match(/<figure class="takeover"/g)).toHaveLength(3);
   expect(page.match(/<details open>.*?<\/summary>/g)).toEqual([expect.stringMatching(/2 × before.*was refused/)]);
   expect(page).toContain(', and 17 more');
+});
+
+it('folds most of 30 pauses that had no takeover, and counts them', async () => {
+  expect(await pageOf(Array.from({ length: 30 }, () => alone))).toContain('<summary>22 more faults, not proven<');
 });
 
 it('is left out if the fault caught no node at work', async () => {
