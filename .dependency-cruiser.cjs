@@ -196,7 +196,10 @@ module.exports = {
       // explorer's cases import packages that their tests install.
       from: {
         path: ours,
-        pathNot: ['^examples/(?:better-auth|medusa|vendure)/[^/]+\\.cjs$', '^tests/explore-cases/services/.+\\.mjs$'],
+        pathNot: [
+          '^examples/(?:better-auth|medusa|pg-boss|vendure)/[^/]+\\.[cm]js$',
+          '^tests/explore-cases/services/.+\\.mjs$',
+        ],
       },
       to: { couldNotResolve: true },
     },

@@ -6,7 +6,8 @@ import { z } from 'zod';
 const setupSchema = z.strictObject({
   name: z.string(),
   /**
-   * The file of the target, in the folder. For `explore` it is a folder with a compose file, where the command runs.
+   * The file of the target, in the folder. If the flags end in `-- command`, it is a folder with a compose file, where
+   * the harness runs.
    */
   target: z.string(),
   command: z.enum(['test', 'explore']).default('test'),
@@ -29,6 +30,8 @@ const exampleSchema = z.strictObject({
 });
 
 export type Setup = z.infer<typeof setupSchema>;
+
+export const hasTargetFile = ({ flags }: Setup): boolean => !flags.split(' ').includes('--');
 
 export interface Example extends z.infer<typeof exampleSchema> {
   readonly name: string;

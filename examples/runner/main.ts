@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { type Example, examplesIn, type Setup } from './examples.ts';
+import { type Example, examplesIn, hasTargetFile, type Setup } from './examples.ts';
 import { adviceFor, install, isInstalled } from './install.ts';
 import { anomaliesIn, firstEndingOf, isExpected, type Report } from './outcome.ts';
 
@@ -79,10 +79,12 @@ const printRow = (...cells: readonly string[]): void =>
 function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefined, replays: number): boolean {
   const began = performance.now();
   const target = path.relative('.', path.join(folder, setup.target));
-  const [explores, flags] = [setup.command === 'explore', setup.flags.split(' ')];
-  const report = explores
-    ? runHarness(['explore', '--runs-directory', path.resolve('runs'), ...flags], target)
-    : runHarness(['test', '--target', target, ...flags, ...(seed === undefined ? [] : ['--seed', seed])]);
+  const explores = setup.command === 'explore';
+  const flags = [...(explores || seed === undefined ? [] : ['--seed', seed]), ...setup.flags.split(' ')];
+  const [where, cwd] = hasTargetFile(setup)
+    ? [['--target', target], '.']
+    : [['--runs-directory', path.resolve('runs')], target];
+  const report = runHarness([setup.command, ...where, ...flags], cwd);
   const seconds = ((performance.now() - began) / 1000).toFixed(0);
   if (typeof report === 'string') {
     printRow(system, setup.name, 'none', '', seconds, 'NOT AS EXPECTED');
@@ -92,7 +94,7 @@ function tryOut({ system, folder }: Example, setup: Setup, seed: string | undefi
   const ending = explores ? firstEndingOf(report) : undefined;
   const isRight = isExpected(report, setup);
   const tries = isRight && !explores && setup.finds !== undefined ? replays : 0;
-  const again = Array.from({ length: tries }, () => runHarness(['replay', report.runDirectory])).filter(
+  const again = Array.from({ length: tries }, () => runHarness(['replay', report.runDirectory], cwd)).filter(
     (replayed) => typeof replayed !== 'string' && isExpected(replayed, setup),
   ).length;
   const isGood = isRight && 2 * again >= tries;

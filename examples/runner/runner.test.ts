@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { examplesIn } from './examples.ts';
+import { examplesIn, hasTargetFile } from './examples.ts';
 import { isExpected } from './outcome.ts';
 
 const examples = examplesIn(path.resolve(import.meta.dirname, '..'));
@@ -14,11 +14,11 @@ it('every example has a weak and a sound set-up', () => {
 
 it.each(examples)('the README of $name shows the commands that are run', ({ name, folder, setups }) => {
   const text = readFileSync(path.join(folder, 'README.md'), 'utf8').replace(/\\\n/g, ' ').replace(/ +/g, ' ');
-  for (const { command, target, flags, finds } of setups) {
-    const line =
-      command === 'test'
-        ? `--target examples/${name}/${target} ${flags}`
-        : `(cd ${target} && npx harness explore ${flags})`;
+  for (const setup of setups) {
+    const { command, target, flags, finds } = setup;
+    const typed = `npx harness ${command} ${flags}`;
+    const inFolder = target === '.' ? typed : `(cd ${target} && ${typed})`;
+    const line = hasTargetFile(setup) ? `--target examples/${name}/${target} ${flags}` : inFolder;
     expect(text).toContain(`${line} # ${finds ? 'invalid' : 'valid'}`);
   }
 });
