@@ -6,9 +6,10 @@
 
 import { randomPair } from '../core/evidence/facts.ts';
 import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/index.ts';
+import { takeoversInWords } from '../core/evidence/takeover.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
-import { isExcusedPause, takeoversInWords } from './takeovers.ts';
+import { isExcusedPause, lackOfTakeover } from './takeovers.ts';
 
 const question = 'Was every fault applied where it was meant to be, proven to have had its effect, and healed?';
 
@@ -59,6 +60,8 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   const neverInjected = requestedNemeses(evidence).filter((name) => !faults.some((fault) => injectedBy(fault, name)));
   if (!faultsRequested(evidence)) return result('unknown', 'No fault was requested.');
   if (neverInjected.length > 0) return result('unknown', `Requested but never injected: ${neverInjected.join(', ')}.`);
+  const lack = lackOfTakeover(faults);
+  if (lack !== undefined) return result('unknown', lack);
   if (spoiling.length > 0) {
     const named = spoiling.slice(0, 3).map(({ fault, shortcomings }) => `${fault.id}: ${shortcomings.join(', ')}`);
     return result('unknown', `${spoiling.length} of ${faults.length} faults prove nothing; ${named.join('; ')}.`);

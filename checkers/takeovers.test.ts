@@ -21,11 +21,14 @@ const runOf = (...faults: FaultRecord[]): RunEvidence => evidenceOf({ faults, ne
 it('needs one takeover, and names the fate of its stale write and the points that were not tried', () => {
   const { verdict, summary } = checkEfficacy(runOf(pauseAt('write', true), pauseAt('commit', false)));
   expect(verdict).toBe('valid');
-  expect(summary).toMatch(/proven in 1 of 2.*INSERT payouts was refused.*No node was paused before begin;/);
+  expect(summary).toMatch(/proven.*INSERT payouts was refused.*No node was paused before begin;/);
 });
 
 it('is unknown without a takeover, or with one only of work that the node had not claimed', () => {
-  expect(checkEfficacy(runOf(pauseAt('write', false))).verdict).toBe('unknown');
+  expect(checkEfficacy(runOf(pauseAt('write', false)))).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringMatching(/4 s.*--horizon/),
+  });
   expect(checkEfficacy(runOf(pauseAt('write', false), pauseAt('claim', true))).verdict).toBe('unknown');
 });
 

@@ -1,7 +1,10 @@
 /** Pauses nodes and resumes them. They are resumed even if something fails in between. */
 import type { OutageContext } from './outage.ts';
 
-/** Proves both. `duration` is in milliseconds, or a function that waits. `onPaused` is called once all nodes stand still. */
+/**
+ * Proves both. `duration` is in milliseconds, or a function that waits. `onPaused` is called once all nodes stand
+ * still.
+ */
 export async function pauseNodes(
   nodes: readonly string[],
   duration: number | (() => Promise<void>),

@@ -2,7 +2,9 @@
  * `list`: the end of a run in the terminal, on one screen: the faults, what was violated, what held, the verdict, and
  * how to go on. The details are in the report, and printed before this with `--verbose`.
  */
+
 import path from 'node:path';
+import { takeoversInWords } from '../core/evidence/takeover.ts';
 import { groupBy } from '../core/util/group-by.ts';
 import { detailedReport } from './details.ts';
 import { conclusionLines, explorationIn, explorationParagraphs, findingsFile } from './exploration/index.ts';
@@ -85,7 +87,7 @@ export function listReport(
       worstViolation(story, limits, paint),
       isOfWorst ? told : [],
       otherViolations(story, limits, paint),
-      [...heldLines(input, story, paint), ...doubtLines(input, story, limits, paint)],
+      [...heldLines(input, story, paint), ...takeoverLines(input), ...doubtLines(input, story, limits, paint)],
       isOfWorst ? [] : told,
       verdictLines(input, story, paint),
       [...testedLines(input, paint), ...wayForward(input, out.reporters ?? [], paint)],
@@ -184,6 +186,13 @@ function otherViolations({ groups }: RunStory, { checkers, linesEach }: Limits, 
       ? []
       : wrapText(`also violated: ${escapeLine(more.join(', '))}`, width - 4, 1).map((line) => `${mark} ${line}`)),
   ];
+}
+
+/** What became of the stale write of each paused leader. */
+function takeoverLines({ evidence }: ReportInput): readonly string[] {
+  return takeoversInWords(evidence.faults).flatMap((text) =>
+    wrapText(escapeLine(text), width - 4, 4).map((line, position) => `${position === 0 ? '•' : ' '} ${line}`),
+  );
 }
 
 function heldLines({ verdict }: ReportInput, { held, explanation }: RunStory, paint: Paint): readonly string[] {

@@ -1,6 +1,8 @@
 /** What `pause-leader` records of a target that doesn't describe its leader. Times are nanoseconds of the run. */
+
 import { z } from 'zod';
-import { type FactsOf, faultKind } from './faults.ts';
+import { groupBy } from '../util/group-by.ts';
+import { type FactsOf, type FaultRecord, factsOf, faultKind } from './faults.ts';
 
 /** `name` is such as `INSERT payouts`, `to` a node or a stand-in, and `at` the `receivedAt` of its traffic record. */
 const request = z.object({ name: z.string(), to: z.string(), at: z.number() });
@@ -57,4 +59,21 @@ export function takeoverInWords({ node, held, pausedAt, successor, resumedAt, st
   return successor.how === 'blocked'
     ? `${paused}, ${successor.node} came after ${seconds} s and waited for its lock, and the delayed ${write}`
     : `${paused}, ${successor.node} took over after ${seconds} s, and the stale ${write}`;
+}
+
+export const pausesIn = (faults: readonly FaultRecord[]): readonly TakeoverFacts[] =>
+  faults.flatMap((fault) => factsOf(fault, takeover) ?? []);
+
+/** Sentences: one for each point and outcome, and one for the points that the run never reached. */
+export function takeoversInWords(faults: readonly FaultRecord[]): readonly string[] {
+  const pauses = pausesIn(faults);
+  const kinds = groupBy(pauses, ({ place, successor, staleWrite }) => `${place} ${successor?.how} ${staleWrite.fate}`);
+  const examples = [...kinds.values()].flatMap((alike) => alike.slice(0, 1));
+  const untried = pauses[0]?.places.filter((place) => !pauses.some((pause) => pause.place === place)) ?? [];
+  return [
+    ...examples.map((one) => `${one.successor ? 'Takeover proven' : 'No takeover'}: ${takeoverInWords(one)}.`),
+    ...(untried.length > 0
+      ? [`No node was paused before ${untried.join(', ')}; a longer --time tries more points.`]
+      : []),
+  ];
 }

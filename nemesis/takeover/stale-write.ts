@@ -1,5 +1,7 @@
 /** What has become of the write that a node was about to make when it was paused. */
+
 import type { TakeoverFacts } from '../../core/evidence/takeover.ts';
+import { isStatement } from '../../core/evidence/traffic.ts';
 import { does, endsTransaction, hasEffect, hasFailed, type Sent, transactionOf, withItsTransaction } from './watch.ts';
 
 export interface Fate {
@@ -22,6 +24,8 @@ export function fateOf(held: Sent, sent: readonly Sent[]): Fate | undefined {
   if (first === undefined) return { fate: rest.some((one) => does(one, 'read')) ? 'never sent' : 'unknown' };
   const empty = writes.find(({ record }) => record?.effect === 'none' && record.purpose !== 'ack');
   if (empty !== undefined && (empty === first || !hasEffect(end))) return { fate: 'matched no row', by: empty };
+  // A function, a script or a `WITH … UPDATE` doesn't tell whether it has matched a row.
+  if (isStatement(end.record) && end.record.effect === 'unknown') return { fate: 'unknown', by: first };
   if (hasEffect(end) || end.record.effect === 'applied') return { fate: 'applied', by: first };
   return { fate: end.record.effect === 'none' ? 'refused' : 'unknown', by: first };
 }

@@ -1,6 +1,6 @@
 /**
- * Has another node taken over? Under load the others work all the time, so it must be the very work that the paused node
- * has in hand. A node that is resumed too early writes before its successor checks, and its bug stays hidden.
+ * Has another node taken over? Under load the others work all the time, so it must be the very work that the paused
+ * node has in hand. A node that is resumed too early writes before its successor checks, and its bug stays hidden.
  */
 import { groupBy } from '../../core/util/group-by.ts';
 import {

@@ -41,6 +41,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a paused worker', patient, () => {
     it('is valid under load with a fence', async () => {
       const { code, stdout } = await underLoad(mode, 'on');
       expect(code, stdout).toBe(0);
+      expect(stdout).toContain('Takeover proven');
     });
   });
 

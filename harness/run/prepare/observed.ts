@@ -1,4 +1,6 @@
-/** Chooses between the two variants of a nemesis: one reads the target's description, the other observes its traffic. */
+/**
+ * Chooses between the two variants of a nemesis: one reads the target's description, the other observes its traffic.
+ */
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
 import { defaults, parseDurationMs, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import type { Workload } from '../../load/index.ts';

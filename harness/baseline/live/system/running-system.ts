@@ -47,7 +47,9 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
   kill(node: string): Promise<unknown>;
   /** The same by its stop signal. */
   stop(node: string): Promise<unknown>;
-  /** For the pause of a leader. Absent if the target describes its leader, for which `harness test` has exact proofs. */
+  /**
+   * For the pause of a leader. Absent if the target describes its leader, for which `harness test` has exact proofs.
+   */
   readonly inject?: AimedFaults['inject'];
   /** For a control: it leaves no record of a fault. The node is resumed whatever happens. */
   whilePaused(node: string, wait: () => Promise<void>): Promise<void>;

@@ -71,7 +71,9 @@ function actionOf({ purpose, effect, transaction, name = '', path }: TrafficReco
 const isAlike = (a: Step, b: Step): boolean =>
   a.seam.from === b.seam.from && a.to === b.to && a.name === b.name && a.shape === b.shape;
 
-/** A node that both serves and works may get a job while a request is open, such as a customer's wait for the result. */
+/**
+ * A node that both serves and works may get a job while a request is open, such as a customer's wait for the result.
+ */
 function isServing({ record }: Step, all: readonly Step[]): boolean {
   const start = all.findLast(
     (one) => one.does === 'start' && one.record.from === record.from && one.record.endedAt <= record.endedAt,
