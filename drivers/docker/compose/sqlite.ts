@@ -35,7 +35,9 @@ export function searchOfOwnFiles(node: string, container: Docker.Container): () 
   const found: SqliteFile[] = [];
   return async () => {
     const { Mounts } = await container.inspect();
-    const changes = ((await container.changes()) ?? []) as readonly { Path: string; Kind: number }[];
+    // Without changes the engine responds with `null`, for which dockerode returns the bytes of the response.
+    const response: unknown = await container.changes();
+    const changes = (Array.isArray(response) ? response : []) as readonly { Path: string; Kind: number }[];
     const noFiles = new Set([
       ...changes.map(({ Path }) => path.posix.dirname(Path)),
       ...Mounts.map((one) => one.Destination),
