@@ -7,6 +7,8 @@ import type { CustomerRecord, EffectFinding } from '../../core/evidence/effects.
 import { breaksPromise } from '../../core/evidence/exploration.ts';
 import { fixes } from '../../core/evidence/fixes.ts';
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import { factsOf } from '../../core/evidence/index.ts';
+import { takeover } from '../../core/evidence/takeover.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -48,7 +50,7 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
     const hit = fault && { fault: fault.id, atMs: Math.max(customer.from, fault.startedAt) / 1e6 + 1 };
     findings.violation(clauses.find((clause) => clause === finding.kind) ?? 'wrong-state', {
       summary: sentences.filter(Boolean).join(' '),
-      data: { ...dataOf(finding, customer), ...hit },
+      data: { ...dataOf(finding, customer, fault), ...hit },
     });
   }
 
@@ -92,24 +94,40 @@ function toReview(
     const customer = customers.get(first.customer ?? '');
     const who = customer === undefined ? '' : counted`, for ${same.length + 1} customer[s]`;
     const excuse = first.excuse === undefined ? '' : `, but ${first.excuse}`;
-    return { kind: 'context', summary: `To review${who}: ${first.summary}${excuse}.`, data: dataOf(first, customer) };
+    const advice =
+      first.column === undefined
+        ? ''
+        : ` If ${first.table}.${first.column} is only bookkeeping, name it under \`ignore\` in the accept file.`;
+    return {
+      kind: 'context',
+      summary: `To review${who}: ${first.summary}${excuse}.${advice}`,
+      data: dataOf(first, customer),
+    };
   });
 }
 
 function dataOf(
-  { words = [], table, acceptance }: EffectFinding,
+  { words = [], writes = [], table, acceptance }: EffectFinding,
   customer: CustomerRecord | undefined,
+  fault?: FaultRecord,
 ): NonNullable<Evidence['data']> {
-  const subject = customer && { title: `${customer.journey} ${customer.key}`, journey: customer.key, words };
+  // With serial keys, no request of the workers has the customer's id.
+  const pause = fault && factsOf(fault, takeover);
+  const ofPause = pause?.customers.length === 0 ? [pause.held, pause.successor?.request, pause.staleWrite.request] : [];
+  const arrivals = [...writes, ...ofPause.flatMap((request) => request?.at ?? [])];
+  const subject = customer && { title: `${customer.journey} ${customer.key}`, journey: customer.key, words, arrivals };
   return defined({ subject, table, acceptance });
 }
 
-/** The one that overlaps most with the work for this customer. Work without its id may go on until the next. */
+/** The one that names this customer, or overlaps most with its work. Work without its id may go on until the next. */
 function faultOf(
-  { from, to, lastWriteAt = to }: CustomerRecord,
+  { key, from, to, lastWriteAt = to }: CustomerRecord,
   faults: readonly FaultRecord[],
 ): FaultRecord | undefined {
   const overlapOf = ({ startedAt, healedAt = Number.POSITIVE_INFINITY }: FaultRecord): number =>
     Math.min(healedAt, Math.max(to, lastWriteAt)) - Math.max(startedAt, from);
-  return faults.filter(({ healedAt = from }) => healedAt >= from).sort((a, b) => overlapOf(b) - overlapOf(a))[0];
+  const naming = faults.find((fault) => factsOf(fault, takeover)?.customers.includes(key));
+  return (
+    naming ?? faults.filter(({ healedAt = from }) => healedAt >= from).sort((a, b) => overlapOf(b) - overlapOf(a))[0]
+  );
 }

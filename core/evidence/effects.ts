@@ -21,6 +21,9 @@ export interface EffectFinding {
   readonly summary: string;
   /** The table that is harmed most. */
   readonly table?: string;
+  readonly column?: string;
+  /** The `receivedAt` of the requests that wrote it for this customer. */
+  readonly writes?: readonly number[];
   /** The key of its customer. Absent: it is about the sum over all customers. */
   readonly customer?: string;
   /** The ids that the system has given to this customer's rows. */

@@ -16,6 +16,8 @@ export interface Subject {
   readonly journey?: string;
   /** Ids that count as whole words: those that a journey follows, the id of an order, an idempotency key. */
   readonly words: readonly string[];
+  /** The `receivedAt` of requests that belong to it, although they may carry none of its ids. */
+  readonly arrivals?: readonly number[];
   /** Nothing else ran in this time, so all work in it belongs to the subject. Nanoseconds since the run began. */
   readonly alone?: { readonly from: number; readonly to: number };
 }

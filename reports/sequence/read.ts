@@ -31,7 +31,9 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
     else callOf.set(record, call);
   }
   const matters = (record: TrafficRecord): boolean =>
-    cited.includes(record.id) || callOf.get(record)?.isEffect === true;
+    cited.includes(record.id) ||
+    subject.arrivals?.includes(record.receivedAt) === true ||
+    callOf.get(record)?.isEffect === true;
   const repeated = findRepeats(records, roleOf);
   const crucial = subject.alone === undefined ? new Set() : crucialAmong(records);
   for (const record of records) {

@@ -46,8 +46,10 @@ export async function findRequests(
 
   const hints = inJson([subject.journey ?? [], subject.words, ...new Set(calls.map(({ standIn }) => standIn))].flat());
   const citedIds = new Set(cited);
+  const arrivals = new Set(subject.arrivals);
   const isNamed = (line: string): boolean =>
     citedIds.has(numberIn(line, '"id":')) ||
+    arrivals.has(numberIn(line, '"receivedAt":')) ||
     ['"receivedAt":', '"endedAt":'].some((label) => isAloneAt(subject, numberIn(line, label)));
   const carries = carrierOf(subject);
   await search(
@@ -55,6 +57,7 @@ export async function findRequests(
     (record) =>
       carries(record) ||
       citedIds.has(record.id) ||
+      arrivals.has(record.receivedAt) ||
       isAloneAt(subject, record.receivedAt) ||
       // A long poll begins before the journey.
       (isHit(record) && isAloneAt(subject, record.endedAt)) ||

@@ -5,6 +5,7 @@ import { answersGolden } from './answers.ts';
 import { assertionsGolden } from './assertions.ts';
 import { boundedRetriesGolden } from './bounded-retries.ts';
 import { causalGolden } from './causal.ts';
+import { effectsGolden } from './effects.ts';
 import { endingsGolden } from './endings.ts';
 import { exactlyOnceGolden } from './exactly-once.ts';
 import { fencingGolden } from './fencing.ts';
@@ -36,6 +37,7 @@ export const goldenByChecker: Readonly<Record<string, Golden>> = {
   lock: lockGolden,
   recovery: recoveryGolden,
   journeys: journeysGolden,
+  effects: effectsGolden,
   endings: endingsGolden,
   assertions: assertionsGolden,
   'log-pattern': logPatternGolden,

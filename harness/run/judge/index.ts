@@ -42,6 +42,8 @@ export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement>
   ]);
   const wentBadly = verdict.verdict === 'unknown' || doubt !== undefined || thresholds.some(({ crossed }) => crossed);
   // No machine excuses a violation, and a run that was stopped has its reason.
-  const needsCause = wentBadly && verdict.verdict !== 'invalid' && !run.signal.aborted;
+  // Nor does it explain a difference in the stores.
+  const hasOwnReason = verdict.checkers['effects']?.verdict === 'unknown';
+  const needsCause = wentBadly && !hasOwnReason && verdict.verdict !== 'invalid' && !run.signal.aborted;
   return { verdict, thresholds, exitCode, ...defined({ busyMachine: needsCause ? blameMachine(run) : undefined }) };
 }

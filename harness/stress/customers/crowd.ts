@@ -1,8 +1,17 @@
 /** The customers of a load: it lets them come, and knows what each was told. */
 
 import { setMaxListeners } from 'node:events';
+import type { EffectFinding } from '../../../core/evidence/effects.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { type Arrival, type Learned, type OpenSource, toldBy, valuesSentIn } from '../../baseline/index.ts';
+import {
+  type Arrival,
+  isTableOf,
+  type Learned,
+  type OpenSource,
+  objectsOf,
+  toldBy,
+  valuesSentIn,
+} from '../../baseline/index.ts';
 import type { ToldStep } from '../../load/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { LoadCustomer } from '../effects/index.ts';
@@ -68,6 +77,18 @@ export class Crowd {
     await Promise.allSettled(this.#running);
   }
 
+  /** With the requests that its story must show. */
+  withWrites(finding: EffectFinding): EffectFinding {
+    const { customer = '', table = '' } = finding;
+    const writes = this.#requests.writes
+      .get(customer)
+      ?.filter(
+        ({ name = '', to }) =>
+          table.startsWith(`${to}/`) || objectsOf({ name }).some((object) => isTableOf(object, table)),
+      );
+    return { ...finding, ...defined({ writes: writes?.map(({ receivedAt }) => receivedAt) }) };
+  }
+
   /** Those that have ended. */
   get customers(): readonly LoadCustomer[] {
     const usual = [...this.#baselines.usualSteps.values()].flat();
@@ -107,7 +128,7 @@ export class Crowd {
       ids,
       sent: valuesSentIn(writes),
       ...answersOf(heard, steps, usual),
-      ...defined({ lastWriteAt: this.#requests.lastWriteAt.get(key) }),
+      ...defined({ lastWriteAt: this.#requests.writes.get(key)?.at(-1)?.endedAt }),
     };
   }
 }

@@ -78,7 +78,7 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
       run.seen.effects = {
         horizonMs: context.instance.system.settler.horizonMs,
         customers: crowd.customers.map(({ ids, sent, answers, ...record }) => record),
-        findings,
+        findings: findings.map((finding) => crowd.withWrites(finding)),
         compared,
         summed,
         doubts: [...doubts, ...baselines.doubts],

@@ -18,11 +18,14 @@ export interface CustomerRequest {
   key: string | undefined;
 }
 
+/** A retry loop may write without end. */
+const writesKept = 50;
+
 export class CustomerRequests {
   /** In the order of their arrival. */
   readonly all: CustomerRequest[] = [];
-  /** By customer: when a service last wrote something with its id. */
-  readonly lastWriteAt = new Map<string, number>();
+  /** By customer: what services have written with its id. */
+  readonly writes = new Map<string, readonly Pick<TrafficRecord, 'receivedAt' | 'name' | 'to' | 'endedAt'>[]>();
   /** Is called for each request. Its result is called when that has ended. */
   onRequest: ((request: CustomerRequest) => (record: TrafficRecord) => void) | undefined;
 
@@ -51,7 +54,12 @@ export class CustomerRequests {
     });
     links.onTraffic((record) => {
       if (record.from !== clients) {
-        for (const key of isChange(record) ? (record.journeys ?? []) : []) this.lastWriteAt.set(key, record.endedAt);
+        const { receivedAt, name = '', to, endedAt } = record;
+        for (const key of isChange(record) ? (record.journeys ?? []) : [])
+          this.writes.set(key, [
+            ...(this.writes.get(key) ?? []).slice(1 - writesKept),
+            { receivedAt, name, to, endedAt },
+          ]);
       } else if (!record.faults.includes(copyLabel)) {
         open.get(record.receivedAt)?.(record);
         open.delete(record.receivedAt);

@@ -136,7 +136,12 @@ export function effectFindingOf(finding: Finding | undefined, excuse: string | u
     kind,
     summary,
     acceptance: acceptanceOf(finding),
-    ...defined({ table: harmed?.table, fix, excuse: excuse ?? (ruling ? undefined : excuses?.[0]?.because) }),
+    ...defined({
+      table: harmed?.table,
+      column: harmed?.column,
+      fix,
+      excuse: excuse ?? (ruling ? undefined : excuses?.[0]?.because),
+    }),
     ...(ruling && { isRejected: true }),
   };
 }

@@ -118,7 +118,7 @@ export class EffectsJudge {
           ([table, rows]) =>
             `${table} has ${counted`${rows.length} change[s]`} that no customer explains, such as ${linesOf(masks.effectsOf(rows.slice(0, 1)))[0]}`,
         ),
-        ...[...suspects].map((name) => `${name} differs, but may be only bookkeeping`),
+        ...(suspects.size > 0 ? [`what differs in ${[...suspects].join(', ')} may be only bookkeeping`] : []),
         ...unjudged.map((name) => `customers share ${name}, and their changes can't be added up`),
         ...single.unjudged.map((name) => `${name} follows a value in a request that has no id of its customer`),
       ],
@@ -138,6 +138,9 @@ export class EffectsJudge {
     const { steps, states, facts } = this.#references.get(journey) as Reference;
     const effects = [...minus(states.at(-1) ?? [], [usual]), ...instead];
     const { finding, suspects } = this.#oracle.assess({ ...facts, ...circumstances, journey, steps, effects });
+    // No difference may vanish without a word.
+    if (finding === undefined && suspects.length === 0)
+      return { suspects, finding: { kind: 'review', summary, table: usual.table } };
     const found = effectFindingOf(
       finding,
       isCertain ? undefined : "that may be the unfinished work of customers who weren't served",

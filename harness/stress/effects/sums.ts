@@ -74,8 +74,8 @@ export class Sums {
       const run = runs.find(({ earlier }) => earlier.length > 0) ?? runs[0];
       const states = [...steps.map((_, at) => run?.earlier[at] ?? []), run?.changes ?? []];
       this.#journeys.set(name, {
-        states: states.map((changes) => this.#termsOf(changes)),
-        passing: [[], ...(run?.path ?? []).map(({ changes }) => this.#termsOf(changes))],
+        states: states.map((changes) => this.#termsOf(masks.keyedEffectsOf(changes))),
+        passing: [[], ...(run?.path ?? []).map(({ changes }) => this.#termsOf(masks.keyedEffectsOf(changes)))],
       });
     }
   }
@@ -85,7 +85,8 @@ export class Sums {
     changes: readonly Change[],
     all: readonly Progress[],
   ): { deviations: readonly Deviation[]; unjudged: readonly string[] } {
-    const found = groupBy(this.#termsOf(changes), ({ sum }) => sum);
+    // A sum over many customers follows no formula, so its numbers must not be masked.
+    const found = groupBy(this.#termsOf(this.#masks.compared(changes)), ({ sum }) => sum);
     const usual = [...this.#journeys].flatMap(([journey, { states }]) =>
       (states.at(-1) ?? []).map((term) => ({ ...term, journey })),
     );
@@ -145,10 +146,8 @@ export class Sums {
     return { likely, possible };
   }
 
-  #termsOf(changes: readonly Change[]): readonly Term[] {
-    const summed = changes.filter((change) => change.kind !== 'cache' && this.#groups.has(groupOf(change)));
-    // A sum over many customers follows no formula, so its numbers must stay as they are.
-    const effects = summed[0]?.by === undefined ? this.#masks.compared(summed) : this.#masks.keyedEffectsOf(summed);
+  #termsOf(all: readonly Keyed[]): readonly Term[] {
+    const effects = all.filter((one) => one.kind !== 'cache' && this.#groups.has(groupOf(one)));
     return effects.flatMap((effect): readonly Term[] => {
       const { is, table, cells, messages = 1 } = effect;
       if (is !== 'changed') return [{ sum: groupOf(effect), effect, amount: String(messages) }];

@@ -1,0 +1,101 @@
+/** A shop in memory, whose rows refer to each other by serial keys and by a UUID, and share a stock. */
+import { randomUUID } from 'node:crypto';
+import { changesBetween, Masks, type Rulings, readRulings, withNames } from '../../../baseline/index.ts';
+import type { Row, Snapshot } from '../../../targets/stores/state.ts';
+import { EffectsJudge, type Judged, type LoadCustomer } from '../index.ts';
+
+const idPrefix = 'qshop000';
+const step = { name: 'POST /orders', outcome: 'ok', status: 201, attempts: 1 } as const;
+
+/** How often each write of one customer happens. Default: once. */
+export interface Purchase extends Partial<Record<'orders' | 'payments' | 'receipts' | 'stock' | 'parcels', number>> {
+  readonly outcome?: LoadCustomer['outcome'];
+  /** It runs at the same time as the one before it. */
+  readonly overlaps?: true;
+}
+
+export class Shop {
+  readonly #tables = new Map<string, Map<string, Row>>();
+  readonly #sequences = new Map<string, number>();
+  readonly #customers: LoadCustomer[] = [];
+  readonly #judge: EffectsJudge;
+  readonly #before: Snapshot;
+  readonly #reference: string;
+  #left = 1_000_000;
+  #visits = 0;
+
+  /** `reference`: the column by which a payment refers to its order. */
+  constructor(reference = 'order_id', rulings: Rulings = readRulings('none.accepted.yaml')) {
+    this.#reference = reference;
+    const runs = [1, 2, 3].map(() => {
+      const before = this.#snapshot();
+      const { ids } = this.buy();
+      return { ids, earlier: [], path: [], changes: withNames(changesBetween(before, this.#snapshot()), ids) };
+    });
+    const masks = new Masks(rulings.isIgnored);
+    masks.learn(runs.map(({ changes }) => changes));
+    const done = masks.effectsOf(runs[0]?.changes ?? []);
+    const baseline = {
+      name: 'buy',
+      runs,
+      steps: [step],
+      states: [[], done],
+      path: done.map((one) => ({ forms: [one] })),
+    };
+    this.#judge = new EffectsJudge({ references: [baseline], masks, rulings, idPrefix, calls: () => [] });
+    this.#customers.length = 0;
+    this.#before = this.#snapshot();
+  }
+
+  buy({
+    orders = 1,
+    payments = 1,
+    receipts = 1,
+    stock = 1,
+    parcels = 1,
+    outcome = 'served',
+    overlaps,
+  }: Purchase = {}): LoadCustomer {
+    const from = 10 * ++this.#visits;
+    const key = idPrefix + this.#visits.toString(36).padStart(5, '0');
+    const token = randomUUID();
+    const order = this.insert('orders', { email: `${key}000@shop.example`, token }, orders);
+    this.insert('payments', { [this.#reference]: order, cents: 500 }, payments);
+    this.insert('receipts', { about: token }, receipts);
+    this.insert('parcels', { size: 'small' }, parcels);
+    this.#left -= 20 * stock;
+    const answers = [[outcome === 'served' ? step : ({ ...step, outcome: 'no answer', status: 500 } as const)]];
+    const ids = new Map([['id', `${key}000`]]);
+    const customer = {
+      key,
+      journey: 'buy',
+      from: overlaps ? from - 10 : from,
+      to: from + 5,
+      outcome,
+      answers,
+      ids,
+      sent: new Map(),
+    };
+    this.#customers.push(customer);
+    return customer;
+  }
+
+  /** Returns the last key. With 0 `times` it only uses one up, as a rollback does. */
+  insert(table: string, row: Row, times = 1): number {
+    const rows = this.#tables.get(table) ?? new Map<string, Row>();
+    const id = (this.#sequences.get(table) ?? 0) + 1;
+    this.#sequences.set(table, id);
+    if (times > 0) this.#tables.set(table, rows.set(`["${id}"]`, { id, ...row }));
+    return times > 1 ? this.insert(table, row, times - 1) : id;
+  }
+
+  judge(): Judged {
+    const after = this.#snapshot();
+    return this.#judge.judge(() => changesBetween(this.#before, after), this.#customers);
+  }
+
+  #snapshot(): Snapshot {
+    const tables = new Map(this.#tables).set('stock', new Map([['["widget"]', { left: this.#left }]]));
+    return { unread: [], tables: [...tables].map(([name, rows]) => ({ name, kind: 'rows', rows: new Map(rows) })) };
+  }
+}

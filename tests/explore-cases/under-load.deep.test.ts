@@ -1,0 +1,32 @@
+/** The checker `effects`, on a service whose second request and whose payments have no id of their customer. */
+import { describe, expect, it } from 'vitest';
+import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import { patient, projectOf } from './support/project.ts';
+
+const atPayments = 'lost-response:name=INSERT payments';
+
+describe.runIf(hasOwnNetworksAnd('psql'))('a command under load', patient, () => {
+  it.each([
+    ['finds a write that is repeated without a key', 'off', atPayments, 'sh journey.sh', 1, /payments is there/],
+    [
+      'passes it with a key, also if curl ignores errors',
+      'on',
+      'lost-response:to=db',
+      'sh journey.sh',
+      0,
+      /exactly once/,
+    ],
+    ['is not blamed on the system if it shares a jar', 'on', atPayments, 'sh journey.sh jar', 2, /beside itself/],
+    ['is not blamed on the system if it fails', 'on', atPayments, 'sh missing.sh', 2, /fails without faults/],
+  ])('%s', async (_, fix, nemesis, command, expected, text) => {
+    const project = await projectOf('cookie-jar');
+    const { code, stdout } = await project.test({
+      command,
+      horizon: '2s',
+      options: { FIX: fix },
+      more: ['--nemesis', nemesis, '--time', '12'],
+    });
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(text);
+    expect(code, stdout).toBe(expected);
+  });
+});
