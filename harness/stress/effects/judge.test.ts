@@ -15,7 +15,7 @@ describe('the effects of many customers', () => {
   it('are compared for each customer where references lead to one, and otherwise in sum', () => {
     const shop = new Shop();
     expect(found([turnedAway, { outcome: 'failed' }, { outcome: 'unknown' }], shop)).toEqual([]);
-    expect(shop.judge()).toMatchObject({ compared: ['orders', 'payments', 'receipts'], summed: ['parcels', 'stock'] });
+    expect(shop.judge()).toMatchObject({ compared: ['orders', 'payments', 'receipts'], summed: ['stock', 'parcels'] });
   });
 
   it.each(['order_id', 'purchase'])('follow a serial key in %s after the sequences have parted', (column) => {

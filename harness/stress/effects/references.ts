@@ -78,7 +78,8 @@ function linksAmong(columns: readonly FreshColumn[]): readonly Link[] {
       );
       if (!areEqual || from.table === to.table || (isId(from) && isId(to))) return [];
       const isNamed = names(from, to) || names(to, from) || (from.column === to.column && namesId(from.column));
-      return isNamed || from.isKey || to.isKey ? { from, to, isNamed } : [];
+      // Without a name, a row's own serial key would seem to be referred to by every column that runs in step.
+return isNamed || (to.isKey && !isId(from)) ? { from, to, isNamed } : [];
     }),
   );
 }
