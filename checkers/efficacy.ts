@@ -61,7 +61,7 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   if (!faultsRequested(evidence)) return result('unknown', 'No fault was requested.');
   if (neverInjected.length > 0) return result('unknown', `Requested but never injected: ${neverInjected.join(', ')}.`);
   const lack = lackOfTakeover(faults);
-  if (lack !== undefined) return result('unknown', lack);
+  if (lack !== undefined) return { ...result('unknown', lack), summary: lack };
   if (spoiling.length > 0) {
     const named = spoiling.slice(0, 3).map(({ fault, shortcomings }) => `${fault.id}: ${shortcomings.join(', ')}`);
     return result('unknown', `${spoiling.length} of ${faults.length} faults prove nothing; ${named.join('; ')}.`);

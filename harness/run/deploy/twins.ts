@@ -1,9 +1,9 @@
 /** A compose file may have a replica as a service of its own. What both send is the work of one role. */
 import { optionValuesOf, type TargetNode } from '../../targets/index.ts';
-import type { Run } from '../run.ts';
+import type { PreparedRun } from '../prepare/prepared-run.ts';
 
 export function withTwinsAsReplicas(
-  { target, config }: Pick<Run, 'target' | 'config'>,
+  { target, config }: Pick<PreparedRun, 'target' | 'config'>,
   nodes: readonly TargetNode[],
 ): readonly TargetNode[] {
   const { settings } = target.services?.(optionValuesOf(target, config.targetOptions)) ?? {};

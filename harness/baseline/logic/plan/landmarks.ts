@@ -3,7 +3,6 @@
  */
 
 import { clients } from '../../../../nemesis/index.ts';
-import type { NodeCount } from './failures.ts';
 import { pausePointsIn } from './jobs.ts';
 import { isDurable, type SeenSeam } from './seams.ts';
 
@@ -48,7 +47,7 @@ const firstOfEach = (seams: readonly SeenSeam[], keyOf: (seam: SeenSeam) => unkn
 
 export function landmarksIn(
   all: readonly SeenSeam[],
-  nodesOf: NodeCount,
+  nodesOf: (role: string) => number,
 ): readonly (readonly [Landmark, readonly SeenSeam[]])[] {
   const inner = all.filter(({ from, view }) => nodesOf(from) > 0 && view !== undefined);
   const lastSteps = all
