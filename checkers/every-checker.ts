@@ -30,6 +30,7 @@ import { boundedRetries } from './retries/index.ts';
 import { set } from './set/index.ts';
 import { signals } from './signals/index.ts';
 import { stats } from './stats.ts';
+import { storms } from './storms/index.ts';
 import { uniqueIds } from './unique-ids.ts';
 
 export const everyChecker: readonly Checker[] = [
@@ -41,6 +42,7 @@ export const everyChecker: readonly Checker[] = [
   exactlyOnce,
   followUps,
   boundedRetries,
+  storms,
   causal,
   acknowledgedLoss,
   set,

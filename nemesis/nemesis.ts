@@ -3,6 +3,7 @@ import type { Driver, MachinePart } from '../core/contracts/driver.ts';
 import type { Ability } from '../core/contracts/found.ts';
 import type { FaultAction, FaultPlane } from '../core/contracts/links.ts';
 import type { FaultRecord, RunEvidence } from '../core/evidence/index.ts';
+import type { LinkLoad, Seconds } from '../core/evidence/link-load.ts';
 import type { NodeFaultSwitch } from './node-fault-switch.ts';
 import type { BackgroundWork } from './takeover/work.ts';
 
@@ -57,6 +58,8 @@ export interface TargetProbe {
   readonly calibration?: Calibration;
   /** What the baseline has shown. Present only if a nemesis of the run needs it. */
   readonly backgroundWork?: BackgroundWork;
+  /** What the links have carried so far, and when that was as usual. Present under load. */
+  readonly traffic?: { load(): LinkLoad; usual(): Seconds | undefined; roleOf(node: string): string };
 }
 
 /** The functions reject if the system doesn't allow the change in time. */
@@ -134,6 +137,8 @@ export interface NemesisNeeds {
   readonly timeMs?: number;
   /** It aims at background work, which the run must learn before the load. */
   readonly backgroundWork?: true;
+  /** It compares the load of a few seconds with the usual one, so customers come evenly, and CPU time is watched. */
+  readonly steadyLoad?: true;
   /** How long a fault may wait for the target, beyond its typical duration. The load goes on meanwhile. */
   readonly patienceMs?: number;
   /** How operations arrive, unless the workload has a default of its own. */
@@ -156,8 +161,15 @@ export interface ObservedVariant {
   readonly unless: string;
   /** The options that have no effect in this variant. */
   readonly ignores: readonly string[];
+  /** Those that have an effect only here. */
+  readonly adds?: readonly string[];
+  /** The default length of the load, for a system with so many possible callees. */
+  timeMs?(callees: number, options: PlannedFault['options']): number;
   /** The members that replace those of the nemesis. */
-  create(horizonMs: number): Partial<Omit<Nemesis, 'name' | 'options' | 'observed'>>;
+  create(times: {
+    readonly horizonMs: number;
+    readonly recoverWithinMs: number;
+  }): Partial<Omit<Nemesis, 'name' | 'options' | 'observed'>>;
 }
 
 export interface Nemesis {
@@ -226,6 +238,10 @@ export interface Nemesis {
    * after the beginning of the fault window; ids begin with the name of this nemesis.
    */
   plan?(window: PlanWindow, options: PlannedFault['options']): readonly PlannedFault[];
+  /** Makes several faults of a planned one, by what the load has shown until the window of faults. */
+  expand?(fault: PlannedFault, context: NemesisContext, faultsMs: number): readonly PlannedFault[];
+  /** Would further faults of this nemesis show nothing after this one? */
+  isLast?(record: FaultRecord): boolean;
   /**
    * Roughly how long one fault takes until it is healed, in milliseconds. The schedule leaves that much time for it.
    */

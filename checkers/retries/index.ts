@@ -10,8 +10,9 @@
  */
 
 import type { RunEvidence } from '../../core/evidence/index.ts';
-import { nodesOfRole, requestKinds } from '../../core/evidence/index.ts';
+import { isFault, nodesOfRole, requestKinds } from '../../core/evidence/index.ts';
 import { retryStorm } from '../../core/evidence/retries.ts';
+import { storm as observedStorm } from '../../core/evidence/storm.ts';
 import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { maxOf } from '../../core/util/extremes.ts';
@@ -42,7 +43,9 @@ export const boundedRetries: Checker = {
 };
 
 /** A storm that was drawn at random among other faults is too small, and has too little time after it, to show both. */
-function asksForStorm({ nemeses }: RunEvidence): boolean {
+function asksForStorm({ nemeses, faults }: RunEvidence): boolean {
+  // The checker `storms` judges those of a target without a promise.
+  if (faults.some((fault) => isFault(fault, observedStorm))) return false;
   return nemeses.some((name) => name.split(':', 1)[0] === nemesis);
 }
 

@@ -9,6 +9,7 @@ import type { EffectsEvidence } from './effects.ts';
 import type { Exploration } from './exploration.ts';
 import type { FaultRecord } from './faults.ts';
 import type { JourneysEvidence } from './journeys.ts';
+import type { LinkLoad } from './link-load.ts';
 import type { LogRecord, NodeOutput } from './logs.ts';
 import type { RecoveryEvidence } from './recovery.ts';
 import type { SignalSample } from './signals.ts';
@@ -70,6 +71,8 @@ export interface RunEvidence {
   readonly journeys?: JourneysEvidence;
   /** Absent unless customers were judged by what they left behind. */
   readonly effects?: EffectsEvidence;
+  /** Absent without a load, and in runs of earlier versions. */
+  readonly linkLoad?: LinkLoad;
   /** From the calibration or the overtime on. Absent when the run had neither. */
   readonly cpu?: readonly CpuSample[];
   /** Only of `harness explore`, which has no other evidence here: each copy of its system has a folder of its own. */

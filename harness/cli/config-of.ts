@@ -23,7 +23,14 @@ import {
   type TargetEntry,
   targetFileIn,
 } from '../config/index.ts';
-import { defaultWorkloadOf, type Registry, readSchedule, scheduleSettings, withDefinitions } from '../run/index.ts';
+import {
+  defaultTimeMsFor,
+  defaultWorkloadOf,
+  type Registry,
+  readSchedule,
+  scheduleSettings,
+  withDefinitions,
+} from '../run/index.ts';
 import { findTarget, type Target } from '../targets/index.ts';
 import { describeTarget, loadCatalogue } from './catalogue.ts';
 import { withChosenDriver } from './choose-driver.ts';
@@ -53,7 +60,7 @@ export async function configOf(
   const sources = await sourcesOf(args, context);
   const { registry, use } = await knownTo(sources, context);
   const own = await targetFileOf(sources, { ...context, registry });
-  const config = resolveConfig({
+  const resolved = resolveConfig({
     ...sources,
     targetFile: own?.entry,
     use,
@@ -63,7 +70,9 @@ export async function configOf(
     readText: (file) => decodeText(readFileSync(path.resolve(context.workingDirectory, file))),
     readSchedule: (file) => scheduleSettings(readSchedule(file, registry)),
   });
-  const { driver, network, basePort } = readSettings(sources).values;
+  const { driver, network, basePort, time, schedule } = readSettings(sources).values;
+  const hasDefaultTime = own !== undefined && (time ?? schedule) === undefined;
+  const config = hasDefaultTime ? { ...resolved, timeMs: defaultTimeMsFor(own.target, resolved, registry) } : resolved;
   const isOpen = driver === undefined && basePort === undefined && network !== 'own';
   return own !== undefined && isOpen ? withChosenDriver(config, own.target, context) : config;
 }

@@ -22,6 +22,7 @@ export { countOperations, type Identity, identify, summarize } from './judge/sum
 export { withDefinitions } from './own-definitions.ts';
 export { controlBugOf, controlsOf } from './prepare/control-bug.ts';
 export { defaultWorkloadOf, type PreparedRun, prepare, scriptedWorkloadOf } from './prepare/index.ts';
+export { defaultTimeMsFor } from './prepare/observed.ts';
 export { partsWithoutEffect } from './prepare/without-effect.ts';
 export type { Registry } from './registry.ts';
 export { entryNamed } from './registry.ts';

@@ -19,6 +19,7 @@ import {
   type ProjectDriver,
   type RunDriver,
 } from '../../drivers/index.ts';
+import type { TargetProbe } from '../../nemesis/index.ts';
 import type { BackgroundWork } from '../../nemesis/takeover/index.ts';
 import { createProxyPlane, type ProxyPlane } from '../../proxy/index.ts';
 import type { ClientStats } from '../load/index.ts';
@@ -102,6 +103,7 @@ export interface Seen {
   recovery: RunEvidence['recovery'];
   journeys?: RunEvidence['journeys'];
   effects?: RunEvidence['effects'];
+  traffic?: TargetProbe['traffic'];
   cpu?: RunEvidence['cpu'];
   cpuUnderLoad?: RunEvidence['cpu'];
   /** What the driver could not clean up, one text for each process, container or change. */

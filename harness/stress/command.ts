@@ -30,8 +30,7 @@ async function exerciseCommand(run: Run, deployment: Deployment, source: Journey
   const isWhole = await loadOfCustomers(run, deployment, learner.source.stage, {
     journeys,
     beforeFaults,
-    visit: async (name) =>
-      (await crowd.arrive(name)).failure === undefined || journeys.some(({ failedExit }) => failedExit),
+    visit: async (name) => (await crowd.arrive(name)).isServed,
     close: () => crowd.close(),
   });
   await conclude(isWhole);

@@ -1,13 +1,14 @@
 /** A load of whole customers. The generator schedules those, but only their steps are operations of the history. */
 
+import type { EdgeName } from '../../core/contracts/links.ts';
 import { longestDurationMs } from '../config/index.ts';
 import { mixOf } from '../load/index.ts';
 import type { Deployment, Run, Stage } from '../run/index.ts';
 import { load, type OwnClients } from './drive/index.ts';
 
 interface Customers extends Pick<OwnClients, 'beforeFaults'> {
-  readonly journeys: readonly { readonly name: string }[];
-  /** Resolves with whether it got its answers. */
+  readonly journeys: readonly { readonly name: string; readonly seams?: readonly EdgeName[] }[];
+  /** Resolves with whether it was served. */
   visit(journey: string): Promise<boolean>;
   close(): Promise<void>;
 }
@@ -40,6 +41,7 @@ async function remarkOnSpared({ links, seen, remarks }: Run, work: () => Promise
 function clientsOf({ clock, workload }: Run, { journeys, visit, close, beforeFaults }: Customers): OwnClients {
   return {
     beforeFaults,
+    seams: journeys.map(({ seams = [] }) => seams),
     workload: mixOf(workload.name, workload.description, journeys),
     recorder: { append: (entry) => Object.assign({ index: 0, time: clock.now() }, entry) },
     opDeadlineMs: longestDurationMs,

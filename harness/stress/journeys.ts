@@ -59,13 +59,13 @@ export async function exerciseJourneys(
         run.remarks.add({ text: `${name} has no \`check\`, so its effects are not judged`, preventsValid: false });
 
     const isWhole = await loadOfCustomers(run, deployment, stage, {
-      journeys: outlines,
+      journeys: judged?.journeys ?? outlines,
       beforeFaults: judged?.beforeFaults,
       async visit(name) {
-        const outline = outlines.find((one) => one.name === name) as JourneyOutline;
-        const steps = judged
-          ? (await judged.crowd.arrive(name)).stepsIn([])
-          : (await host.perform(outline, { isUnderLoad: true })).steps;
+        if (judged) return (await judged.crowd.arrive(name)).isServed;
+        const { steps } = await host.perform(outlines.find((one) => one.name === name) as JourneyOutline, {
+          isUnderLoad: true,
+        });
         return steps.every(({ outcome }) => outcome !== 'no answer');
       },
       close: () => judged?.crowd.close() ?? host.interrupt('the load has ended'),

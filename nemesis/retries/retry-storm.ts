@@ -22,6 +22,7 @@ import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault, PlannedRun } from '../nemesis.ts';
 import { millisecondsOf, readOptions } from '../options.ts';
 import { linkNameOf } from '../select-links.ts';
+import { stormOfCallees, stormOptions } from '../storm/index.ts';
 
 const label = 'stalled';
 /**
@@ -32,11 +33,7 @@ const label = 'stalled';
 const fallenShare = 0.5;
 
 const options = {
-  durationMs: { default: 8000, description: 'how long the role is stalled, milliseconds' },
-  how: {
-    default: 'stall',
-    description: 'stall (requests hang until they are cut) or fail (the proxy responds with 503)',
-  },
+  ...stormOptions,
   cutMs: {
     default: 900,
     description:
@@ -47,12 +44,13 @@ const options = {
 export const retryStorm: Nemesis = {
   name: 'retry-storm',
   description:
-    'Stalls a role under load, so that its callers retry. The load is chosen so that the role can carry bounded retries, but not unbounded ones.',
+    'Makes each callee fail and stall under load, so that its callers retry. For a target with `retries`, it stalls that role, at a load at which only bounded retries fit.',
   provenBy: 'the drop in the share of requests to the role that succeeded',
   options,
   actsOnCalls: () => true,
   requires: () => ['retries', 'classify'],
   colour: '#f43f5e',
+  observed: stormOfCallees,
   needs: {
     // Recovery may take half a minute, and the checker needs as long again to tell it from chance.
     timeMs: 75_000,
@@ -89,7 +87,8 @@ function lacks({ target, roles, workload }: PlannedRun): readonly string[] {
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { durationMs, how, cutMs } = readOptions(fault, options);
-  if (how !== 'stall' && how !== 'fail') throw new Error(`${fault.nemesis}: how=${how}; expected stall or fail`);
+  if (how !== 'usual' && how !== 'stall' && how !== 'fail')
+    throw new Error(`${fault.nemesis}: how=${how}; expected stall or fail`);
   const retries = retriesOf(context.target.definition);
   if (retries === undefined)
     throw new Error(

@@ -19,7 +19,7 @@ const catchMsMin = 10_000;
 export const pauseWorker: ObservedVariant = {
   unless: 'leader',
   ignores: ['heldKeys', 'restartReplicas'],
-  create(horizonMs) {
+  create({ horizonMs }) {
     const giveUpMs = horizonsUntilGivingUp * horizonMs;
     const catchMs = Math.max(catchMsMin, 2 * horizonMs);
     return {

@@ -22,6 +22,11 @@ export const generalRules: Rules = {
     lost: { lasting: true, atMember: 'atMs' },
     'wrong-state': { lasting: true, atMember: 'atMs' },
   },
+  storms: {
+    amplified: { lasting: true, atMember: 'atMs' },
+    metastable: { lasting: true, atMember: 'atMs' },
+    'no-recovery': { lasting: true, atMember: 'atMs' },
+  },
   endings: {
     doubled: { lasting: true },
     lost: { lasting: true },

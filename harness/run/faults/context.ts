@@ -33,7 +33,7 @@ export function contextFor(
       leaseMs: config.leaseMs,
       healthyMs: limits.healthyMs,
       faultKey: deploymentOptions.faultKey,
-      ...defined({ calibration, backgroundWork: run.seen.backgroundWork }),
+      ...defined({ calibration, backgroundWork: run.seen.backgroundWork, traffic: run.seen.traffic }),
     }),
     now: clock.now,
     sleep: clock.sleep,

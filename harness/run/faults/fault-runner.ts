@@ -72,13 +72,15 @@ async function runInTurn(
     }
     // The first is made even if it is late, and the load waits for it. Without it, the run would prove nothing.
     if (records.length > 0 && !options.hasTimeFor(fault)) break;
-    records.push(await runOne(fault, entryNamed(options.nemeses, 'nemesis', fault.nemesis), options));
+    const nemesis = entryNamed(options.nemeses, 'nemesis', fault.nemesis);
+    const record = await runOne(fault, nemesis, options);
+    records.push(record);
     try {
       await options.healthy(signal);
     } catch (error) {
       if (!signal.aborted) options.onUnhealthy(fault.id, error instanceof Error ? error.message : String(error));
     }
-    if (signal.aborted) break;
+    if (signal.aborted || nemesis.isLast?.(record)) break;
   }
   return records;
 }

@@ -6,7 +6,7 @@ import type { TargetProbe } from '../../../nemesis/index.ts';
 import { expectsHttp, isStoreRole, portsByName, type Target } from '../../targets/index.ts';
 import type { Deployment } from '../deploy/deployment.ts';
 
-export interface ProbeOptions extends Pick<TargetProbe, 'calibration' | 'backgroundWork'> {
+export interface ProbeOptions extends Pick<TargetProbe, 'calibration' | 'backgroundWork' | 'traffic'> {
   readonly target: Target;
   readonly deployment: Deployment;
   readonly leaseMs: number;

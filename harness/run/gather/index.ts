@@ -23,6 +23,15 @@ export async function gather(run: Run): Promise<RunEvidence> {
     ...(config.attach === undefined ? {} : { attached: true }),
     workload: config.workload,
     nemeses: config.nemeses.map(({ name }) => name),
-    ...defined({ ledger, control, recovery, journeys, effects, cpu: seen.cpu, initial: run.workload.initial }),
+    ...defined({
+      ledger,
+      control,
+      recovery,
+      journeys,
+      effects,
+      linkLoad: seen.traffic?.load(),
+      cpu: seen.cpu,
+      initial: run.workload.initial,
+    }),
   };
 }

@@ -21,23 +21,39 @@ const isObserving = ({ observed }: Nemesis, { target, workload }: Setting): bool
 /** The rest of the run then sees one nemesis under each name. */
 export function withObservedVariants(registry: Registry, setting: Setting): Registry {
   const horizonMs = setting.config.horizonMs ?? parseDurationMs(setting.target.horizon ?? '') ?? defaults.horizonMs;
+  const { recoverWithinMs = defaults.recoverWithinMs } = setting.config;
   const nemeses = registry.nemeses.map((nemesis) =>
     isObserving(nemesis, setting)
-      ? { ...nemesis, requires: () => [], ...nemesis.observed?.create(horizonMs) }
+      ? { ...nemesis, requires: () => [], ...nemesis.observed?.create({ horizonMs, recoverWithinMs }) }
       : nemesis,
   );
   return { ...registry, nemeses };
+}
+
+/** The length of the load if the user has given none. Any role but the first may turn out to be a callee. */
+export function defaultTimeMsFor(target: Target, config: ResolvedConfig, { nemeses }: Registry): number {
+  const needed = config.nemeses.flatMap(({ name, options }) => {
+    const { observed } = entryNamed(nemeses, 'nemesis', name);
+    if (observed?.timeMs === undefined || Reflect.get(target, observed.unless) !== undefined) return [];
+    const roles = new Set(target.nodes(config).map(({ role }) => role));
+    return observed.timeMs(roles.size - 1 + Object.keys(target.standIns ?? {}).length, options);
+  });
+  return Math.max(config.timeMs, ...needed);
 }
 
 /** One sentence for each option that the user has set, and that only the other variant reads. */
 export function ignoredOptions({ nemeses }: Registry, setting: Setting): readonly string[] {
   return setting.config.nemeses.flatMap(({ name, options }) => {
     const nemesis = nemeses.find((one) => one.name === name);
-    if (nemesis?.observed === undefined || !isObserving(nemesis, setting)) return [];
-    const { ignores, unless } = nemesis.observed;
-    return ignores
+    if (nemesis?.observed === undefined) return [];
+    const observes = isObserving(nemesis, setting);
+    const { ignores, adds = [], unless } = nemesis.observed;
+    return (observes ? ignores : adds)
       .filter((option) => option in options && options[option] !== nemesis.options[option]?.default)
-      .map((option) => `${name}:${option} has no effect: it is for a target with \`${unless}\``);
+      .map(
+        (option) =>
+          `${name}:${option} has no effect: it is for a target ${observes ? 'with' : 'without'} \`${unless}\``,
+      );
   });
 }
 

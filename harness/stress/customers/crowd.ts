@@ -55,15 +55,18 @@ export class Crowd {
   }
 
   /** Resolves when this customer has ended. */
-  arrive(journey: string): Promise<Arrival> {
+  arrive(journey: string): Promise<Arrival & { readonly isServed: boolean }> {
     const { clock } = this.#run;
     const { all } = this.#requests;
     const [from, first] = [clock.now(), all.length];
     const arrive = this.#learner.source.arrive as NonNullable<OpenSource['arrive']>;
     const visiting = arrive(journey, this.#ending.signal)
       .then((arrival) => {
-        this.#visits.push({ ...arrival, journey, from, to: clock.now(), requests: all.slice(first) });
-        return arrival;
+        const visit = { ...arrival, journey, from, to: clock.now(), requests: all.slice(first) };
+        this.#visits.push(visit);
+        // Those that are still open are other customers'.
+        const ended = visit.requests.filter(({ record }) => record !== undefined);
+        return { ...arrival, isServed: this.#customerOf({ ...visit, requests: ended }).outcome === 'served' };
       })
       .finally(() => this.#running.delete(visiting));
     this.#running.add(visiting);
@@ -91,14 +94,10 @@ export class Crowd {
 
   /** Those that have ended. */
   get customers(): readonly LoadCustomer[] {
-    const usual = [...this.#baselines.usualSteps.values()].flat();
-    return this.#visits.map((visit) => this.#customerOf(visit, usual));
+    return this.#visits.map((visit) => this.#customerOf(visit));
   }
 
-  #customerOf(
-    { key, journey, from, to, ids, requests, failure, stepsIn }: Visited,
-    usual: readonly ToldStep[],
-  ): LoadCustomer {
+  #customerOf({ key, journey, from, to, ids, requests, failure, stepsIn }: Visited): LoadCustomer {
     const { steps, failedExit } = this.#baselines.journeys.find(({ name }) => name === journey) as Learned;
     const told = (some: readonly CustomerRequest[]): readonly ToldStep[] =>
       stepsIn(some.map(({ record, view }) => record ?? view)).map((step) =>
@@ -127,7 +126,7 @@ export class Crowd {
       to,
       ids,
       sent: valuesSentIn(writes),
-      ...answersOf(heard, steps, usual),
+      ...answersOf(heard, steps, this.#baselines.usualSteps),
       ...defined({ lastWriteAt: this.#requests.writes.get(key)?.at(-1)?.endedAt }),
     };
   }

@@ -22,6 +22,7 @@ export { type Baselines, type Learner, openLearner, rulingsOf } from './learn.ts
 
 export interface JudgedLoad {
   readonly crowd: Crowd;
+  readonly journeys: Baselines['journeys'];
   /** Call it under load, just before the first fault. */
   beforeFaults(): Promise<void>;
   /** Call it once the nodes are healed. Writes `run.seen.effects`. */
@@ -42,6 +43,7 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
   let before: BeforeFaults | undefined;
   return {
     crowd,
+    journeys: baselines.journeys,
     async beforeFaults() {
       before = { doneBy: run.clock.now() - nsOf(2 * workMs), snapshot: await context.instance.snapshot() };
     },

@@ -38,8 +38,8 @@ export interface Learner {
 export interface Baselines {
   readonly journeys: readonly Learned[];
   readonly references: readonly Reference[];
-  /** By journey: all that its customers were told, with each answer to a poll. */
-  readonly usualSteps: ReadonlyMap<string, readonly ToldStep[]>;
+  /** All that their customers were told, with each answer to a poll. */
+  readonly usualSteps: readonly ToldStep[];
   /** What keeps the effects from being `valid`. */
   readonly doubts: readonly string[];
 }
@@ -118,7 +118,7 @@ async function learn(run: Run, context: LearningContext, source: JourneySource):
   return {
     journeys,
     references,
-    usualSteps: new Map(journeys.map(({ name }) => [name, runsOf(name).flatMap(({ visit }) => visit.steps)])),
+    usualSteps: journeys.flatMap(({ name }) => runsOf(name).flatMap(({ visit }) => visit.steps)),
     doubts: [
       ...new Set([
         ...doubts,

@@ -6,6 +6,9 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
+import type { EdgeName } from '../../../core/contracts/links.ts';
+import { usualSecondsOf } from '../../../core/evidence/link-load.ts';
+import { maxOf } from '../../../core/util/extremes.ts';
 import { waitFor } from '../../../nemesis/wait.ts';
 import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
 import {
@@ -15,19 +18,30 @@ import {
   type Workload,
   type WorkloadClient,
 } from '../../load/index.ts';
-import { type Deployment, openClient, type Run, runFiles, runOnce } from '../../run/index.ts';
+import {
+  type Deployment,
+  entryNamed,
+  openClient,
+  type Run,
+  runFiles,
+  runOnce,
+  withTwinsAsReplicas,
+} from '../../run/index.ts';
 import { inject } from '../inject/index.ts';
 import { prepareToLearn } from '../inject/picks/index.ts';
 import { calibrateLoad } from './calibration.ts';
-import { watchCpuUnderLoad } from './cpu-watch.ts';
+import { watchCpu, watchCpuUnderLoad } from './cpu-watch.ts';
 import { watchForViolation } from './fail-fast.ts';
 import { prepareToFit } from './fit.ts';
+import { LinkMeter } from './link-meter.ts';
 import { overtime } from './overtime.ts';
 
 /** For operations that keep their own deadlines and records. */
 export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'> & {
   /** In place of the run's. */
   readonly workload: Workload;
+  /** Of each journey, if they were learned. */
+  readonly seams: readonly (readonly EdgeName[])[];
   /** Is awaited under load, just before the first fault. */
   readonly beforeFaults?: (() => Promise<void>) | undefined;
 };
@@ -44,6 +58,13 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
   watchCpuUnderLoad(run);
+  const isSteady = config.nemeses.some(
+    ({ name }) => entryNamed(run.registry.nemeses, 'nemesis', name).needs?.steadyLoad,
+  );
+  if (isSteady) watchCpu(run);
+  const meter = new LinkMeter(withTwinsAsReplicas(run, deployment.nodes), own?.seams);
+  run.atEnd(run.links.onTraffic((record) => meter.add(record)));
+  seen.traffic = { load: () => meter.load, usual: () => usualSecondsOf(run.windows.all), roleOf: meter.roleOf };
   const loading = new AbortController();
   const endLoad = (): void => loading.abort(new Error('the load has ended'));
   signal.addEventListener('abort', endLoad, { once: true });
@@ -54,7 +75,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   loading.signal.addEventListener('abort', () => injecting.abort(loading.signal.reason), { once: true });
   const { resume, ...scheduled } = workload.load({
     rate: calibrated?.ratePerSecond ?? config.rate,
-    arrivals: config.arrivals,
+    arrivals: config.arrivals ?? (isSteady ? 'paced' : undefined),
     concurrency: config.concurrency,
     opDeadlineMs: config.opDeadlineMs,
     seed: config.seed,
@@ -73,8 +94,8 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
       return resume && overtime(run, deployment, resume(recorder.operations), loading.signal);
     },
     client,
-    recorder,
     ...own,
+    recorder: meter.counting(own?.recorder ?? recorder),
     now: clock.now,
     signal: loading.signal,
   });
@@ -128,9 +149,12 @@ const extensionStepMs = 100;
  * On a slow machine, a fault that waits for an election or a restart takes longer than planned. Cut off, it would prove
  * nothing and make the whole run unknown. Waiting without load would not do, because most proofs need requests.
  */
-function extendForFaults({ activeFaults, limits, seen }: Run): number {
+function extendForFaults({ activeFaults, limits, seen, plan, registry }: Run): number {
+  const patienceMs = maxOf(
+    plan.faults.map(({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needs?.patienceMs ?? 0),
+  );
   const { extendedMs = 0 } = seen;
-  if (activeFaults.size === 0 || extendedMs >= limits.extensionMs) return 0;
+  if (activeFaults.size === 0 || extendedMs >= Math.max(limits.extensionMs, patienceMs)) return 0;
   seen.extendedMs = extendedMs + extensionStepMs;
   return extensionStepMs;
 }

@@ -46,8 +46,16 @@ export async function inject(
   if (plan.faults.length === 0) return [];
   await beforeFaults?.();
   run.enter('faults');
+  const planned = pick().flatMap(
+    (fault) =>
+      entryNamed(run.registry.nemeses, 'nemesis', fault.nemesis).expand?.(
+        fault,
+        contextFor(run, fault, deployment),
+        plan.faultsMs,
+      ) ?? fault,
+  );
   const faults = await runFaults({
-    faults: pick(),
+    faults: planned,
     nemeses: run.registry.nemeses,
     contextFor: (fault) => contextFor(run, fault, deployment, calibration),
     recorder,
@@ -73,8 +81,9 @@ export async function inject(
     active: run.activeFaults,
     signal,
   });
-  if (faults.length < plan.faults.length) {
-    const text = `${faults.length} of ${plan.faults.length} planned faults were injected; there was no time for the others`;
+  if (faults.length < planned.length) {
+    const isCutShort = faults.some((one) => entryNamed(run.registry.nemeses, 'nemesis', one.nemesis).isLast?.(one));
+    const text = `${faults.length} of ${planned.length} planned faults were injected; ${isCutShort ? 'the system had not recovered' : 'there was no time'} for the others`;
     remarks.add({ text, preventsValid: false });
   } else observer.note(`${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} injected`);
   for (const fault of faults) {

@@ -1,0 +1,178 @@
+/**
+ * Retry storms of a target that promises nothing about its retries, judged by the load on its links. A failure is
+ * *metastable* if retries keep a system down after their cause has gone (Bronson and others, HotOS 2021). A busy machine
+ * may excuse a slow recovery, but never amplification.
+ */
+
+import { type FaultOf, isFault, nodesOfRole, type RunEvidence } from '../../core/evidence/index.ts';
+import { type LinkLoad, sumIn } from '../../core/evidence/link-load.ts';
+import {
+  areServedIn,
+  recoveredAt,
+  type StormFacts,
+  sampleFrom,
+  sampleLeast,
+  storm,
+  stormInWords,
+} from '../../core/evidence/storm.ts';
+import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
+import { defined } from '../../core/util/defined.ts';
+import type { Checker } from '../checker.ts';
+import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
+import { starvationIn } from '../starvation.ts';
+import { type Amplified, amplifiedInWords, factorInWords, worstLinkOf } from './measure.ts';
+
+const question =
+  'While a callee fails, does the load on each link stay bounded, and are customers served again afterwards?';
+const clauses = ['amplified', 'metastable', 'no-recovery'] as const;
+const usualFix = 'The usual fix is to retry in one layer only, with exponential back-off, jitter and a retry budget.';
+/** The end of the time to recover, in which a link that fails this many times its usual requests is still amplified. */
+const stillAmplified = { seconds: 5, factor: 2 };
+
+export const storms: Checker = {
+  name: 'storms',
+  question,
+  clauses,
+  applies: ({ faults, nemeses }) => nemeses.includes(storm.nemesis) && faults.some((fault) => isFault(fault, storm)),
+  check: checkStorms,
+};
+
+interface JudgedStorm {
+  readonly fault: FaultOf<typeof storm>;
+  readonly worst: Amplified | undefined;
+  /** Seconds after the failure. */
+  readonly recovery?: number;
+  readonly violations: readonly { readonly clause: (typeof clauses)[number]; readonly summary: string }[];
+  readonly doubts: readonly string[];
+}
+
+function checkStorms(evidence: RunEvidence): CheckResult {
+  const { faults, linkLoad: load } = evidence;
+  const made = faults.filter((fault) => isFault(fault, storm));
+  const [first] = made;
+  const examined = { storms: made.length, links: load?.links.length ?? 0 };
+  if (load === undefined || first === undefined)
+    return resultMaker(question, examined)('unknown', 'No callee was made to fail.');
+  const { usual, max } = first.facts;
+  const customers = sumIn(load.customers.arrived, usual);
+  if (customers < sampleLeast.customers)
+    return resultMaker(question, examined)(
+      'unknown',
+      counted`Only ${customers} customer[s] came before the first storm, so the usual load is not known; raise --rate.`,
+    );
+
+  const rate = `${Number((customers / (usual.to - usual.from)).toPrecision(2))} customers a second`;
+  const judged = made
+    .map((fault) => judge(fault, load, evidence))
+    .sort((a, b) => (b.worst?.factor ?? 0) - (a.worst?.factor ?? 0));
+  const findings = collectFindings<(typeof clauses)[number]>();
+  for (const one of judged)
+    for (const { clause, summary } of one.violations)
+      findings.violation(clause, {
+        summary: `${summary} The load was ${rate}.${clause === 'no-recovery' ? '' : ` ${usualFix}`}`,
+        data: dataOf(one),
+      });
+  const told = judged.map(
+    (one): Evidence => ({ kind: 'context', summary: `${one.fault.id}: ${inWords(one)}.`, data: dataOf(one) }),
+  );
+  if (findings.total > 0) return invalidResult(question, findings, examined, told);
+
+  const result = resultMaker(question, examined, told);
+  const doubts = [...new Set(judged.flatMap((one) => one.doubts))];
+  const worst = judged[0]?.worst;
+  if (doubts.length > 0 || worst === undefined) return result('unknown', `${doubts.slice(0, 3).join('. ')}.`);
+  const leftOut = [...new Set(made.flatMap(({ facts }) => facts.planned))].filter(
+    (one) => !made.some(({ facts }) => stormInWords(facts) === one),
+  );
+  const { link, factor } = worst;
+  const slowest = Math.max(1, ...judged.map(({ recovery = 0 }) => recovery));
+  return result(
+    'valid',
+    `At ${rate}, no link got more than ${factorInWords(factor)} times its usual requests (${link.from} → ${link.to}; ${max} are allowed), and customers were served again within ${slowest} s${leftOut.length === 0 ? '' : `; but --time left out ${leftOut.join(', ')}`}.`,
+  );
+}
+
+function judge(fault: JudgedStorm['fault'], load: LinkLoad, evidence: RunEvidence): JudgedStorm {
+  const { facts, proofs } = fault;
+  const worst = worstLinkOf(facts, load);
+  if (worst === undefined || !proofs.every(({ holds }) => holds))
+    return {
+      fault,
+      worst: undefined,
+      violations: [],
+      doubts: [`No request that can be read met ${stormInWords(facts)}`],
+    };
+  const at = recoveredAt(facts, facts.watchedUntil, load);
+  const found = [
+    judgeBound(facts, worst, load, evidence),
+    at === undefined ? judgeOutage(fault, load, evidence) : undefined,
+  ];
+  return {
+    fault,
+    worst,
+    ...(at !== undefined && { recovery: at - facts.failing.to }),
+    violations: found.filter((one) => typeof one === 'object'),
+    doubts: found.filter((one) => typeof one === 'string'),
+  };
+}
+
+/** A text is a doubt. */
+type Found = JudgedStorm['violations'][number] | string | undefined;
+
+function judgeBound(facts: StormFacts, worst: Amplified, load: LinkLoad, evidence: RunEvidence): Found {
+  const { link, factor, span } = worst;
+  if (factor <= facts.max) return undefined;
+  const words = amplifiedInWords(worst, facts.usual, load);
+  // A worker that tries again twice a second would look like a storm beside one customer in ten seconds.
+  const perSecond = (sumIn(link.failed, span) + sumIn(link.failedConnects, span)) / (span.to - span.from);
+  if (perSecond <= facts.max * Math.max(1, nodesOfRole(evidence, link.from).size))
+    return `${words}, but that is only ${factorInWords(perSecond)} a second, and may not grow with the load; raise --rate`;
+  return {
+    clause: 'amplified',
+    summary: `${words}. That was on ${link.from} → ${link.to}, under ${stormInWords(facts)}; at most ${facts.max} times are allowed (retry-storm:max).`,
+  };
+}
+
+function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faults, cpu }: RunEvidence): Found {
+  const { usual, failing, deadline, watchedUntil, callee } = facts;
+  const after = `${deadline - failing.to} s after ${stormInWords(facts)}`;
+  const last = {
+    from: Math.max(failing.to, deadline - stillAmplified.seconds),
+    to: sampleFrom(deadline, watchedUntil, load)?.to ?? 0,
+  };
+  if (!areServedIn(usual, load))
+    return 'Customers went unserved before the first storm too, so no recovery can be seen; lower --rate';
+  if (last.to === 0)
+    return `Too few customers came after ${stormInWords(facts)} to see a recovery; raise --time, --rate or --concurrency`;
+  if (areServedIn(last, load))
+    return `${after}, customers were served, but the calls to ${callee} were not as before; raise --recover-within`;
+
+  const outage = `${after}, only ${sumIn(load.customers.served, last)} of ${sumIn(load.customers.arrived, last)} customers were served (--recover-within)`;
+  const other = faults.find(
+    (one) =>
+      one.id !== id && one.startedAt / 1e9 < last.to && (one.healedAt ?? Number.POSITIVE_INFINITY) / 1e9 > failing.to,
+  );
+  if (other !== undefined) return `${outage}, but ${other.id} came in between`;
+  const worst = worstLinkOf({ ...facts, failing: last, watchedUntil: last.to }, load);
+  if (worst !== undefined && worst.factor >= stillAmplified.factor)
+    return {
+      clause: 'metastable',
+      summary: `The failure is metastable: when its cause had long gone, ${amplifiedInWords(worst, usual, load)}. ${outage}.`,
+    };
+  const starved = starvationIn(cpu, 1000 * failing.to, 1000 * last.to);
+  if (starved !== undefined && starved.forMs > (1000 * (last.to - failing.to)) / 4)
+    return `${outage}, but ${starved.reason}`;
+  return { clause: 'no-recovery', summary: `The system did not recover: ${outage}.` };
+}
+
+function inWords({ fault, worst, recovery }: JudgedStorm): string {
+  const most =
+    worst && `${worst.link.from} → ${worst.link.to} had ${factorInWords(worst.factor)} times its usual requests`;
+  return `under ${stormInWords(fault.facts)}, ${most ?? 'nothing was measured'}; ${recovery === undefined ? 'no recovery was seen' : `recovered after ${recovery} s`}`;
+}
+
+function dataOf({ fault, worst, recovery }: JudgedStorm): NonNullable<Evidence['data']> {
+  const link = worst && { from: worst.link.from, to: worst.link.to, factor: Number(worst.factor.toFixed(2)) };
+  return { fault: fault.id, atMs: fault.startedAt / 1e6 + 1, ...link, ...defined({ recoverySeconds: recovery }) };
+}

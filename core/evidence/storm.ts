@@ -1,0 +1,72 @@
+/** What `retry-storm` records of a target that doesn't describe its retries, and when such a storm is over. */
+
+import { z } from 'zod';
+import { type FactsOf, faultKind } from './faults.ts';
+import { expectedOn, isInner, type LinkLoad, type RoleLink, type Seconds, sumIn } from './link-load.ts';
+
+/** In the `faults` of each request that it hits. */
+export const stormLabel = 'storm';
+
+const seconds = z.object({ from: z.int(), to: z.int() });
+
+export const storm = faultKind(
+  'retry-storm',
+  z.object({
+    /** A role or a stand-in. */
+    callee: z.string(),
+    how: z.enum(['fail', 'stall']),
+    /** The highest amplification that is allowed. */
+    max: z.number(),
+    usual: seconds,
+    failing: seconds,
+    /** The second by which customers must be served again, and that until which the fault has watched. */
+    deadline: z.int(),
+    watchedUntil: z.int(),
+    hasRecovered: z.boolean(),
+    /** All storms that the run was to make, by `stormInWords`. */
+    planned: z.array(z.string()),
+  }),
+);
+
+export type StormFacts = FactsOf<typeof storm>;
+
+export const stormInWords = ({ callee, how }: Pick<StormFacts, 'callee' | 'how'>): string =>
+  `${how === 'fail' ? 'errors' : 'a stall'} of ${callee}`;
+
+/** With fewer, luck could decide. */
+export const sampleLeast = { seconds: 2, customers: 4 };
+const servedShareLeast = 0.9;
+
+/** The shortest span from this second on that has enough customers. `undefined`: it would end after `until`. */
+export function sampleFrom(from: number, until: number, { customers }: LinkLoad): Seconds | undefined {
+  for (let to = from + sampleLeast.seconds; to <= until; to += 1)
+    if (sumIn(customers.arrived, { from, to }) >= sampleLeast.customers) return { from, to };
+  return undefined;
+}
+
+export const areServedIn = (span: Seconds, { customers: { arrived, served } }: LinkLoad): boolean =>
+  sumIn(served, span) >= servedShareLeast * sumIn(arrived, span);
+
+/**
+ * The first second after the failure from which customers are served as before, links fail no more than before, and the
+ * callee answers again. Behind a queue or an open circuit breaker, customers alone would not show the last two.
+ */
+export function recoveredAt(
+  { callee, usual, failing, deadline }: Pick<StormFacts, 'callee' | 'usual' | 'failing' | 'deadline'>,
+  until: number,
+  load: LinkLoad,
+): number | undefined {
+  const inner = load.links.filter(isInner);
+  const failuresOn = (link: RoleLink, span: Seconds): number =>
+    (sumIn(link.failed, span) + sumIn(link.failedConnects, span)) / expectedOn(link, load, usual, span);
+  for (let from = failing.to; from <= deadline; from += 1) {
+    const span = sampleFrom(from, until, load);
+    if (span === undefined) return undefined;
+    const isCalm = inner.every((link) => failuresOn(link, span) <= failuresOn(link, usual) + 0.25);
+    const answers = inner.some(
+      ({ to, requests, failed }) => to === callee && sumIn(requests, span) > sumIn(failed, span),
+    );
+    if (isCalm && answers && areServedIn(span, load)) return from;
+  }
+  return undefined;
+}

@@ -1,0 +1,134 @@
+/**
+ * `retry-storm` for a target that doesn't describe its retries. Each callee in turn fails fast, and later stalls, while
+ * customers keep coming. A loop without back-off shows only under fast errors, and a queue of abandoned requests only
+ * under a stall. The checker `storms` judges what the links have carried.
+ */
+
+import type { EdgeName } from '../../core/contracts/links.ts';
+import { type FaultRecord, factsOf } from '../../core/evidence/index.ts';
+import { isInner, sumIn } from '../../core/evidence/link-load.ts';
+import { recoveredAt, type StormFacts, storm, stormInWords } from '../../core/evidence/storm.ts';
+import { startRecording } from '../fault-recorder.ts';
+import type { NemesisContext, ObservedVariant, PlannedFault, TargetProbe } from '../nemesis.ts';
+import { readOptions } from '../options.ts';
+import { NoLeader } from '../targets.ts';
+import { failCallee } from './fail-callee.ts';
+
+export const stormOptions = {
+  durationMs: { default: 8000, description: 'how long the callee fails or stalls, milliseconds' },
+  how: {
+    default: 'usual',
+    values: ['usual', 'stall', 'fail'],
+    description:
+      'stall (requests hang) or fail (503, or a reset); usual is both in turn, or a stall for a target with `retries`',
+  },
+  to: { default: '', description: 'the role or stand-in that fails; each callee in turn if empty' },
+  max: { default: 5, description: 'how many times its usual requests a link may get' },
+} as const;
+
+/** For a system that recovers at once to show it, and for one that needs a little longer. */
+const recoveryMs = { quick: 4000, planned: 8000 };
+/** The warm-up and the two clean windows of a long run. */
+const outsideFaultsMs = 22_000;
+/** Customers who came just before the deadline may still be served. */
+const lastCustomersSeconds = 8;
+
+const optionsOf = (options: PlannedFault['options']) => readOptions({ nemesis: storm.nemesis, options }, stormOptions);
+const waysOf = (how: string): readonly StormFacts['how'][] =>
+  how === 'fail' || how === 'stall' ? [how] : ['fail', 'stall'];
+
+export const stormOfCallees: ObservedVariant = {
+  unless: 'retries',
+  ignores: ['cutMs'],
+  adds: ['to', 'max'],
+  timeMs(callees, given) {
+    const { durationMs, how, to } = optionsOf(given);
+    return outsideFaultsMs + (to === '' ? callees : 1) * waysOf(how).length * (durationMs + recoveryMs.planned);
+  },
+  create: ({ recoverWithinMs }) => ({
+    needs: { steadyLoad: true, patienceMs: recoverWithinMs + 1000 * lastCustomersSeconds },
+    typicalDurationMs: (_target, given) => optionsOf(given).durationMs + recoveryMs.quick,
+    plan: (_window, options) => [{ id: `${storm.nemesis}-1`, nemesis: storm.nemesis, atMs: 0, options }],
+    expand,
+    isLast: (record) => factsOf(record, storm)?.hasRecovered === false,
+    inject: (fault, context, signal) => inject(fault, recoverWithinMs, context, signal),
+  }),
+};
+
+/** One fault for each callee and each way. The storm of a random pair takes only one of them. */
+function expand(fault: PlannedFault, { target }: NemesisContext, faultsMs: number): readonly PlannedFault[] {
+  const { durationMs, how: asked, to } = optionsOf(fault.options);
+  const callees = to === '' ? calleesOf(target) : [target.traffic?.roleOf(to) ?? to];
+  const all = waysOf(asked).flatMap((how) => callees.map((callee) => ({ callee, how })));
+  if (all.length === 0) return [fault];
+  const turn = (Number(/\d+/.exec(fault.id)?.[0] ?? 1) - 1) % all.length;
+  const isOfPair = !fault.id.startsWith(storm.nemesis);
+  const storms = isOfPair ? all.slice(turn, turn + 1) : all;
+  const rounds = isOfPair ? 1 : Math.max(1, Math.floor(faultsMs / (all.length * (durationMs + recoveryMs.planned))));
+  const planned = storms.map(stormInWords).join(', ');
+  return Array.from({ length: rounds }, () => storms)
+    .flat()
+    .map(({ callee, how }, at) => ({
+      ...fault,
+      id: isOfPair ? fault.id : `${fault.id}.${at + 1}`,
+      options: { ...fault.options, to: callee, how, planned },
+    }));
+}
+
+/** Stand-ins and services come before stores, and the end of a chain first, since all its layers multiply there. */
+function calleesOf({ traffic, services = [], standIns = [] }: TargetProbe): readonly string[] {
+  const usual = traffic?.usual();
+  if (traffic === undefined || usual === undefined) return [];
+  const links = traffic
+    .load()
+    .links.filter(
+      (link) =>
+        isInner(link) && link.from !== link.to && (link.perCustomer !== undefined || sumIn(link.requests, usual) > 1),
+    );
+  const isService = (role: string): boolean => services.includes(role) || standIns.includes(role);
+  const rankOf = (role: string): number =>
+    isService(role) ? Number(links.some(({ from, to }) => from === role && isService(to))) : 2;
+  return [...new Set(links.map(({ to }) => to))].sort().sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+async function inject(
+  fault: PlannedFault,
+  recoverWithinMs: number,
+  context: NemesisContext,
+  signal: AbortSignal,
+): Promise<FaultRecord> {
+  const { durationMs, how: way, to: callee, max } = optionsOf(fault.options);
+  const { traffic } = context.target;
+  const usual = traffic?.usual();
+  if (traffic === undefined || usual === undefined || callee === '')
+    throw new NoLeader('no service has called another, a store or a stand-in before the faults');
+  const [how = 'fail'] = waysOf(way);
+  const second = (): number => Math.floor(context.now() / 1e9);
+  const untilSecond = (at: number): Promise<void> =>
+    context.sleep(1000 * at - context.now() / 1e6, signal).catch(() => undefined);
+
+  // Links are counted by whole seconds.
+  const failing = { from: second() + 1, to: second() + 1 + Math.ceil(durationMs / 1000) };
+  await untilSecond(failing.from);
+  const recorder = startRecording(fault, context);
+  context.note(stormInWords({ callee, how }));
+  const covers = ({ from, to }: EdgeName): boolean =>
+    traffic.roleOf(to) === callee && traffic.roleOf(from) !== callee && context.target.nodes.includes(from);
+  const hits = await failCallee({ id: fault.id, how, covers, until: untilSecond(failing.to) }, context.plane, recorder);
+  const healedAt = context.now();
+  recorder.prove(
+    `requests to ${callee} ${how === 'fail' ? 'failed' : 'were stalled'}`,
+    hits > 0,
+    hits > 0 ? `${hits} requests` : 'none came that the proxies can read',
+  );
+
+  const watched = { callee, usual, failing, deadline: failing.to + Math.ceil(recoverWithinMs / 1000) };
+  const hasRecovered = (): boolean => hits === 0 || recoveredAt(watched, second(), traffic.load()) !== undefined;
+  while (!signal.aborted && !hasRecovered() && second() < watched.deadline + lastCustomersSeconds)
+    await untilSecond(second() + 1);
+  const planned = String(fault.options['planned']).split(', ');
+  return {
+    ...recorder.close(storm, { ...watched, how, max, planned, watchedUntil: second(), hasRecovered: hasRecovered() }),
+    healedAt,
+  };
+}
