@@ -1,12 +1,14 @@
 /** Reads the stores and stand-ins, and has the customers judged, until what is wrong has stayed so for a horizon. */
 
 import type { EffectFinding } from '../../../core/evidence/effects.ts';
+import { factsOf } from '../../../core/evidence/index.ts';
+import { takeover } from '../../../core/evidence/takeover.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { changesBetween, type LearningContext } from '../../baseline/index.ts';
 import type { Busy } from '../../load/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { Snapshot } from '../../targets/index.ts';
-import { EffectsJudge, type Judged } from '../effects/index.ts';
+import { EffectsJudge, type Judged, tokensIn } from '../effects/index.ts';
 import type { Crowd } from './crowd.ts';
 import type { Baselines } from './learn.ts';
 
@@ -22,15 +24,17 @@ export class Audit {
   readonly #crowd: Crowd;
   readonly #judge: EffectsJudge;
   readonly #before: Snapshot;
+  readonly #journeys: Baselines['journeys'];
   /** See `causeOf`: what has happened without faults. */
   readonly #ofControl = new Set<string>();
   #busy: Busy | undefined;
 
   /** All that changes from now on is the crowd's. */
-  constructor(run: Run, context: LearningContext, { references }: Baselines, crowd: Crowd) {
+  constructor(run: Run, context: LearningContext, { references, journeys }: Baselines, crowd: Crowd) {
     this.#run = run;
     this.#context = context;
     this.#crowd = crowd;
+    this.#journeys = journeys;
     this.#before = context.changeLog.latest;
     const { standIns } = context.instance.system;
     this.#judge = new EffectsJudge({ ...context, references, idPrefix: run.idPrefix, calls: () => standIns.calls });
@@ -51,6 +55,36 @@ export class Audit {
 
   happensWithoutFaults(finding: EffectFinding): boolean {
     return this.#ofControl.has(causeOf(finding));
+  }
+
+  /** From then on they are listed, and not compared. */
+  async learnTokens(): Promise<void> {
+    const { masks, rulings, changeLog } = this.#context;
+    const pauses = this.#run.seen.faults
+      .flatMap((fault) => factsOf(fault, takeover) ?? [])
+      .filter(
+        ({ successor, staleWrite: { fate } }) => successor && (fate === 'matched no row' || fate === 'never sent'),
+      );
+    if (pauses.length === 0) return;
+    const { customers } = this.#crowd;
+    const { owned } = this.judge(await this.snapshot(), customers);
+    const seams = this.#journeys.flatMap((journey) => journey.seams);
+    const usual = this.#journeys.map(({ states }) => states.at(-1) ?? []);
+    for (const {
+      role,
+      pausedAt,
+      staleWrite: { request },
+    } of pauses) {
+      const statements = seams.flatMap(({ from, name, record }) =>
+        from === role && name === (request?.name ?? name) ? (record?.path ?? []) : [],
+      );
+      const changes = customers.flatMap(({ key, from }) => (from < pausedAt ? (owned.get(key) ?? []) : []));
+      const tokens = usual
+        .flatMap((effects) => tokensIn({ statements, changes }, effects))
+        .filter((name) => !rulings.isNamed(name));
+      masks.leaveOut(tokens);
+      for (const name of tokens) changeLog.idle.reasons.set(name, 'a fencing token, which has stopped a stale write');
+    }
   }
 
   async snapshot(): Promise<Snapshot> {

@@ -29,6 +29,7 @@ export async function conclude(
   const { settler, state } = context.instance.system;
   const { faults } = run.seen;
   await settler.outlastTimers(maxOf([0, ...faults.map(({ healedAt = 0 }) => healedAt)]), run.signal);
+  await audit.learnTokens();
   let judged = await audit.settle();
 
   // A recovery job may wait for rows to be minutes old. Ageing may do harm of its own, so it only ever clears.

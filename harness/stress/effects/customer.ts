@@ -95,7 +95,7 @@ export class CustomerJudge {
   }
 
   #judged<One extends Form>(forms: readonly One[]): readonly One[] {
-    return leavingOut(forms, (name) => this.unjudged.includes(name));
+    return leavingOut(forms, (name) => this.unjudged.includes(name) || this.#options.masks.isIgnored(name));
   }
 }
 

@@ -7,4 +7,5 @@
  * 4. `excuses.ts` takes back what a wrong owner could explain.
  */
 export { EffectsJudge, type Judged } from './judge.ts';
+export { tokensIn } from './tokens.ts';
 export type { LoadCustomer, Reference, SingleRun } from './types.ts';
