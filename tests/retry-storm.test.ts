@@ -6,6 +6,13 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import {
+  amplificationOf,
+  type LinkLoad,
+  type RoleLink,
+  type Seconds,
+  usualSecondsOf,
+} from '../core/evidence/link-load.ts';
 import type { Evidence } from '../core/history/index.ts';
 import { deep } from './test-support/cases.ts';
 import { type FinishedRun, nodesLeft, runExpecting, temporaryDirectory } from './test-support/whole-run.ts';
@@ -34,6 +41,16 @@ describe('retry-storm against the reference pipeline', () => {
       summary: expect.stringMatching(/^Every property/),
     });
     expect(judged).toMatchObject({ bounded: 'valid', recovered: 'valid' });
+  });
+
+  it('has the same amplification by the load on its link as by the attempts that its callers number', () => {
+    const read = (name: string) => JSON.parse(readFileSync(path.join(run.report().runDirectory, name), 'utf8'));
+    const load: LinkLoad = read('links.json');
+    const link = load.links.find(({ from, to }) => from === 'order' && to === 'payment') as RoleLink;
+    const { stallStartedAt, stallEndedAt, graceMs } = read('faults.json')[0].facts;
+    const span = { from: Math.round(stallStartedAt / 1e9), to: Math.round(stallEndedAt / 1e9 + graceMs / 1000) };
+    const measured = amplificationOf(link, load, usualSecondsOf(read('run.json').evidence.windows) as Seconds, span);
+    expect(measured).toBeCloseTo(Number(judged?.['amplification']), 0);
   });
 
   it('cut calls at one instant, so that a missing jitter would have shown', () => {

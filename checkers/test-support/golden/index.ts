@@ -18,6 +18,7 @@ import { logPatternGolden } from './log-pattern.ts';
 import { bankGolden, counterGolden, queueGolden, setGolden, uniqueIdsGolden } from './objects.ts';
 import { recoveryGolden } from './recovery.ts';
 import { sagaGolden } from './saga.ts';
+import { stormsGolden } from './storms.ts';
 
 export const goldenByChecker: Readonly<Record<string, Golden>> = {
   fencing: fencingGolden,
@@ -37,6 +38,7 @@ export const goldenByChecker: Readonly<Record<string, Golden>> = {
   lock: lockGolden,
   recovery: recoveryGolden,
   journeys: journeysGolden,
+  storms: stormsGolden,
   effects: effectsGolden,
   endings: endingsGolden,
   assertions: assertionsGolden,

@@ -10,6 +10,7 @@
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { Halt, notComparedIn, tablesOf } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
+import { needsSteadyLoad } from '../drive/index.ts';
 import type { Judged } from '../effects/index.ts';
 import { Audit } from './audit.ts';
 import { type BeforeFaults, conclude } from './conclude.ts';
@@ -19,6 +20,9 @@ import { rehearse } from './rehearsal.ts';
 
 export { needsBaseline, noteBackgroundWork } from './background-work.ts';
 export { type Baselines, type Learner, openLearner, rulingsOf } from './learn.ts';
+
+/** A loop without back-off is only as quick as the machine, so on a slow one it would not stand out from a high load. */
+const stormRateMax = 2.5;
 
 export interface JudgedLoad {
   readonly crowd: Crowd;
@@ -34,9 +38,10 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
   const { context } = learner;
   const crowd = new Crowd(run, learner, baselines);
   const audit = new Audit(run, context, baselines, crowd);
-  const { ratePerSecond, workMs, problem } = await rehearse(run, crowd, audit, baselines.journeys);
+  const { ratePerSecond: comfortable, workMs, problem } = await rehearse(run, crowd, audit, baselines.journeys);
   if (problem !== undefined) throw new Halt(problem);
   if (run.config.rate === undefined) {
+    const ratePerSecond = needsSteadyLoad(run) ? Math.min(comfortable, stormRateMax) : comfortable;
     run.seen.fitted = { ratePerSecond, addedMs: 0, isServed: true };
     run.observer.note(`${ratePerSecond} customers a second; --rate sets another load`);
   }

@@ -58,9 +58,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
   watchCpuUnderLoad(run);
-  const isSteady = config.nemeses.some(
-    ({ name }) => entryNamed(run.registry.nemeses, 'nemesis', name).needs?.steadyLoad,
-  );
+  const isSteady = needsSteadyLoad(run);
   if (isSteady) watchCpu(run);
   const meter = new LinkMeter(withTwinsAsReplicas(run, deployment.nodes), own?.seams);
   run.atEnd(run.links.onTraffic((record) => meter.add(record)));
@@ -127,6 +125,9 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   if (failure !== undefined) throw failure.error;
   run.evidence.throwIfLost();
 }
+
+export const needsSteadyLoad = ({ config, registry }: Run): boolean =>
+  config.nemeses.some(({ name }) => entryNamed(registry.nemeses, 'nemesis', name).needs?.steadyLoad);
 
 /** On a busy machine, the first leader may lose its lease while others still start. No rate is served without one. */
 async function awaitLeader({ target, clock, limits, signal }: Run, { addresses }: Deployment): Promise<void> {
