@@ -6,6 +6,7 @@
 
 import { randomPair } from '../core/evidence/facts.ts';
 import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/index.ts';
+import { isDrawn } from '../core/evidence/pairs.ts';
 import { takeoversInWords } from '../core/evidence/takeover.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import type { Checker } from './checker.ts';
@@ -67,7 +68,9 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
     return result('unknown', `${spoiling.length} of ${faults.length} faults prove nothing; ${named.join('; ')}.`);
   }
   const without =
-    failing.length === 0 ? '' : ` ${failing.length} of them had no proven effect; others of their kind did.`;
+    failing.length === 0
+      ? ''
+      : ` ${failing.length} of them had no proven effect; others ${failing.some(({ fault }) => isDrawn(fault)) ? '' : 'of their kind '}did.`;
   return result(
     'valid',
     faults.length === 1

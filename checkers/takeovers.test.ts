@@ -35,3 +35,13 @@ it('is unknown without a takeover, or with one only of work that the node had no
 it('does not ask for tokens', () => {
   expect(fencing.applies?.(runOf(pauseAt('write', true)))).toBe(false);
 });
+
+it('demands only the pause of a leader that a random pair has drawn, and says that none took over', () => {
+  const drawn = { ...pauseAt('write', false), id: 'random-pair-1-pause-leader-1' };
+  const judged = (holds: boolean) => {
+    const faults = [{ ...drawn, proofs: [{ claim: 'it was paused', holds }, ...drawn.proofs] }];
+    return checkEfficacy(evidenceOf({ faults, nemeses: ['random-pair'] }));
+  };
+  expect(judged(true)).toMatchObject({ verdict: 'valid', summary: expect.stringContaining('No takeover') });
+  expect(judged(false).verdict).toBe('unknown');
+});

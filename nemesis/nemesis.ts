@@ -238,6 +238,8 @@ export interface Nemesis {
    * after the beginning of the fault window; ids begin with the name of this nemesis.
    */
   plan?(window: PlanWindow, options: PlannedFault['options']): readonly PlannedFault[];
+  /** Only for a nemesis that draws others: the same, if it may also draw these observed variants. */
+  drawing?(observed: readonly Nemesis[]): Nemesis;
   /** Makes several faults of a planned one, by what the load has shown until the window of faults. */
   expand?(fault: PlannedFault, context: NemesisContext, faultsMs: number): readonly PlannedFault[];
   /** Would further faults of this nemesis show nothing after this one? */

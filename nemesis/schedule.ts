@@ -80,17 +80,19 @@ function planRepeatedly(
 
 /**
  * Times at which faults of this length begin, one after the other, with random pauses. The first begins soon, and the
- * last is healed before the window ends. There is always at least one, even if the window is too short for it.
+ * last is healed before the window ends. There is always at least one, even if the window is too short for it. A
+ * function gives the length of each fault by its index.
  */
 export function startTimesMs(
-  durationMs: number,
+  durationMs: number | ((index: number) => number),
   { faultsMs, intervalMs, random }: Pick<PlanWindow, 'faultsMs' | 'intervalMs' | 'random'>,
 ): readonly number[] {
+  const msOf = typeof durationMs === 'number' ? (): number => durationMs : durationMs;
   const startsMs: number[] = [];
   for (
     let atMs = random() * Math.min(1000, faultsMs / 10);
-    startsMs.length === 0 || atMs + durationMs <= faultsMs;
-    atMs += durationMs + intervalMs * (0.5 + random())
+    startsMs.length === 0 || atMs + msOf(startsMs.length) <= faultsMs;
+    atMs += msOf(startsMs.length - 1) + intervalMs * (0.5 + random())
   ) {
     startsMs.push(atMs);
   }

@@ -1,11 +1,12 @@
 /**
  * Retry storms of a target that promises nothing about its retries, judged by the load on its links. A failure is
- * *metastable* if retries keep a system down after their cause has gone (Bronson and others, HotOS 2021). A busy machine
- * may excuse a slow recovery, but never amplification.
+ * *metastable* if retries keep a system down after their cause has gone (Bronson and others, HotOS 2021). A busy
+ * machine may excuse a slow recovery, but never amplification.
  */
 
 import { type FaultOf, isFault, nodesOfRole, type RunEvidence } from '../../core/evidence/index.ts';
 import { type LinkLoad, sumIn } from '../../core/evidence/link-load.ts';
+import { isDrawn } from '../../core/evidence/pairs.ts';
 import {
   areServedIn,
   recoveredAt,
@@ -34,7 +35,8 @@ export const storms: Checker = {
   name: 'storms',
   question,
   clauses,
-  applies: ({ faults, nemeses }) => nemeses.includes(storm.nemesis) && faults.some((fault) => isFault(fault, storm)),
+  applies: ({ faults, nemeses }) =>
+    faults.some((fault) => isFault(fault, storm) && (nemeses.includes(storm.nemesis) || isDrawn(fault))),
   check: checkStorms,
 };
 

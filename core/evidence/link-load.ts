@@ -48,8 +48,8 @@ export function usualSecondsOf(windows: readonly RunWindow[]): Seconds | undefin
 }
 
 /**
- * How many requests the link would have had in this span without a fault. Polls come with time and work with
- * customers, so the larger of both counts. A command that polls or retries adds requests that aren't the system's fault.
+ * How many requests the link would have had in this span without a fault. Polls come with time and work with customers,
+ * so the larger of both counts. A command that polls or retries adds requests that aren't the system's fault.
  */
 export function expectedOn(link: RoleLink, { customers, links }: LinkLoad, usual: Seconds, span: Seconds): number {
   const requests = sumIn(link.requests, usual);
@@ -60,8 +60,8 @@ export function expectedOn(link: RoleLink, { customers, links }: LinkLoad, usual
 }
 
 /**
- * The link's requests as a multiple of the expected ones. Requests that succeed beyond those are a backlog or polls, and
- * no retries. Each broken connection is expected to try again once a second, as a pool does whatever the load is.
+ * The link's requests as a multiple of the expected ones. Requests that succeed beyond those are a backlog or polls,
+ * and no retries. Each broken connection is expected to try again once a second, as a pool does whatever the load is.
  */
 export function amplificationOf(link: RoleLink, load: LinkLoad, usual: Seconds, span: Seconds): number {
   const expected = expectedOn(link, load, usual, span);

@@ -10,7 +10,7 @@ export { withTwinsAsReplicas } from './deploy/twins.ts';
 export { exercise, type Use } from './exercise.ts';
 export { type AimedFaults, type ArmedFault, openAimedFaults } from './faults/aimed-faults.ts';
 export { contextFor, limitsOf } from './faults/context.ts';
-export { runFaults, runOne } from './faults/fault-runner.ts';
+export { type FaultTurns, runFaults, runOne } from './faults/fault-runner.ts';
 export { flush } from './gather/flush.ts';
 export { gather } from './gather/index.ts';
 export { trafficFilter } from './gather/traffic.ts';

@@ -61,7 +61,7 @@ function expand(fault: PlannedFault, { target }: NemesisContext, faultsMs: numbe
   const callees = to === '' ? calleesOf(target) : [target.traffic?.roleOf(to) ?? to];
   const all = waysOf(asked).flatMap((how) => callees.map((callee) => ({ callee, how })));
   if (all.length === 0) return [fault];
-  const turn = (Number(/\d+/.exec(fault.id)?.[0] ?? 1) - 1) % all.length;
+  const turn = (Number(/\d+$/.exec(fault.id)?.[0] ?? 1) - 1) % all.length;
   const isOfPair = !fault.id.startsWith(storm.nemesis);
   const storms = isOfPair ? all.slice(turn, turn + 1) : all;
   const rounds = isOfPair ? 1 : Math.max(1, Math.floor(faultsMs / (all.length * (durationMs + recoveryMs.planned))));

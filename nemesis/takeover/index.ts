@@ -28,7 +28,7 @@ export const pauseWorker: ObservedVariant = {
       async inject(fault, context, signal) {
         const work = context.target.backgroundWork;
         // The id decides and not the seed, so that every run begins with the most telling point.
-        const turn = Math.max(1, Number(/\d+/.exec(fault.id)?.[0] ?? 1)) - 1;
+        const turn = Math.max(1, Number(/\d+$/.exec(fault.id)?.[0] ?? 1)) - 1;
         const point = work?.points[turn % work.points.length];
         if (work === undefined || point === undefined) throw new NoLeader('no background work is known');
         const holdMs = millisecondsOf(fault.options, 'holdMs', { default: 0 });

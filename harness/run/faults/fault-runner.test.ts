@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { createRecorder } from '../../../core/history/index.ts';
+import { deferred } from '../../../core/util/deferred.ts';
 import { type Nemesis, type NemesisContext, NoLeader, type PlannedFault } from '../../../nemesis/index.ts';
 import { type FaultRunnerOptions, runFaults } from './fault-runner.ts';
 
@@ -204,4 +205,20 @@ describe('runFaults', () => {
     expect(rules.size).toBe(0);
     expect(active.size).toBe(0);
   });
+});
+
+it('waits until a fault is due, and tells also of the end of one that is left out', async () => {
+  const due = deferred<number>();
+  const waits: number[] = [];
+  const nemeses = ['a', 'b'].map((name) => nemesisOf(name, async (fault) => recordOf(fault)));
+  const { records } = run([planned('a'), planned('a', 2), planned('b')], nemeses, {
+    hasTimeFor: () => false,
+    waitUntil: async (atMs) => void waits.push(atMs),
+    turns: {
+      dueMs: async ({ id }) => (id === 'b-1' ? due.promise : 0),
+      end: ({ id }) => (id === 'a-2' ? due.resolve(7) : undefined),
+    },
+  });
+  expect((await records).map(({ id }) => id)).toEqual(['a-1', 'b-1']);
+  expect(waits).toEqual([0, 0, 7]);
 });

@@ -6,7 +6,16 @@ import { type Nemesis, type NemesisContext, NoLeader, type PlannedFault } from '
 import { entryNamed } from '../registry.ts';
 import { type FaultLimits, injectWithin } from './fault-deadline.ts';
 
+/** Lets faults wait for those of other nemeses. */
+export interface FaultTurns {
+  /** In place of its `atMs`. It may wait only for the end of faults that come earlier in the list. */
+  dueMs(fault: PlannedFault): Promise<number>;
+  /** The fault is over, or is left out. Only the first call counts. */
+  end(fault: PlannedFault): void;
+}
+
 export interface FaultRunnerOptions {
+  readonly turns?: FaultTurns | undefined;
   readonly faults: readonly PlannedFault[];
   readonly nemeses: readonly Nemesis[];
   readonly contextFor: (fault: PlannedFault) => NemesisContext;
@@ -42,10 +51,14 @@ export async function runFaults(options: FaultRunnerOptions): Promise<readonly F
       runInTurn(
         options.faults.filter((fault) => fault.nemesis === name),
         { ...options, signal: stop.signal },
-      ).catch((error: unknown) => {
-        stop.abort(error);
-        throw error;
-      }),
+      )
+        .catch((error: unknown) => {
+          stop.abort(error);
+          throw error;
+        })
+        .finally(() => {
+          for (const fault of options.faults) if (fault.nemesis === name) options.turns?.end(fault);
+        }),
     ),
   );
   options.signal.removeEventListener('abort', follow);
@@ -64,7 +77,7 @@ async function runInTurn(
   const records: FaultRecord[] = [];
   for (const fault of faults) {
     try {
-      await options.waitUntil(fault.atMs, signal);
+      await options.waitUntil((await options.turns?.dueMs(fault)) ?? fault.atMs, signal);
       await options.awaitMoment(fault, signal);
     } catch (error) {
       if (!signal.aborted) throw error;
@@ -80,6 +93,7 @@ async function runInTurn(
     } catch (error) {
       if (!signal.aborted) options.onUnhealthy(fault.id, error instanceof Error ? error.message : String(error));
     }
+    options.turns?.end(fault);
     if (signal.aborted || nemesis.isLast?.(record)) break;
   }
   return records;

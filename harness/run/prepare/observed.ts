@@ -1,6 +1,7 @@
 /**
  * Chooses between the two variants of a nemesis: one reads the target's description, the other observes its traffic.
  */
+import { isDrawn } from '../../../core/evidence/pairs.ts';
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
 import { defaults, parseDurationMs, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import type { Workload } from '../../load/index.ts';
@@ -27,7 +28,11 @@ export function withObservedVariants(registry: Registry, setting: Setting): Regi
       ? { ...nemesis, requires: () => [], ...nemesis.observed?.create({ horizonMs, recoverWithinMs }) }
       : nemesis,
   );
-  return { ...registry, nemeses };
+  const { config, workload } = setting;
+  // Journeys that all have checks run without a baseline.
+  const learns = config.command !== undefined || workload.journeys?.some((one) => !one.hasCheck && !one.hasCheckAll);
+  const variants = learns ? nemeses.filter((nemesis) => isObserving(nemesis, setting)) : [];
+  return { ...registry, nemeses: nemeses.map((nemesis) => nemesis.drawing?.(variants) ?? nemesis) };
 }
 
 /** The length of the load if the user has given none. Any role but the first may turn out to be a callee. */
@@ -60,7 +65,9 @@ export function ignoredOptions({ nemeses }: Registry, setting: Setting): readonl
 /** Which role does background work shows only later. But if none has two nodes, no node can have a successor. */
 export function refuseWithoutSuccessor({ faults }: SchedulePlan, { nemeses }: Registry, setting: Setting): void {
   const { config, target } = setting;
-  const fault = faults.find(({ nemesis }) => entryNamed(nemeses, 'nemesis', nemesis).needs?.backgroundWork);
+  const fault = faults.find(
+    (one) => !isDrawn(one) && entryNamed(nemeses, 'nemesis', one.nemesis).needs?.backgroundWork,
+  );
   // The nodes of a system that runs already are counted when the run attaches to it.
   if (fault === undefined || config.attach !== undefined) return;
   const roles = withTwinsAsReplicas(setting, target.nodes(config)).flatMap(({ role }) =>

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { resolveConfig } from '../../config/index.ts';
 import { problemOf, testCatalogue } from '../../config/test-support/index.ts';
+import type { Workload } from '../../load/index.ts';
 import { registry } from '../../registry.ts';
 import { completeTarget } from '../../targets/complete-target.ts';
 import type { Target } from '../../targets/index.ts';
+import { refuseWithoutSuccessor, withObservedVariants } from './observed.ts';
 import { scheduled } from './schedule.ts';
 
 const { nemeses } = registry;
@@ -155,6 +157,37 @@ describe('the schedule for a target that defines only its nodes', () => {
     expect(faults).toHaveLength(2 * ofNodes.length);
     for (const [at, { atMs }] of ofNodes.entries())
       expect(atMs - (faults[2 * at]?.atMs ?? 0)).toBeLessThanOrEqual(2000);
+  });
+
+  const pairs = { nemesis: 'random-pair', time: '120' };
+  const pairsFor = (journeys: readonly { hasCheck: boolean }[] | undefined, flags = {}, target = shop) => {
+    const setting = { config: configOf({ ...pairs, ...flags }), target, workload: { journeys } as Workload };
+    const observing = withObservedVariants(registry, setting);
+    const plan = scheduled(setting.config, target, observing);
+    refuseWithoutSuccessor(plan, observing, setting);
+    return plan;
+  };
+
+  it('draws takeovers and storms for a journey without a check, and counts each kind', () => {
+    const ids = pairsFor([{ hasCheck: false }]).faults.map(({ id }) => id.replace('random-pair-', ''));
+    expect(ids.filter((id) => /leader|storm/.test(id))).toEqual([
+      '1-pause-leader-1',
+      '2-retry-storm-1',
+      '5-pause-leader-2',
+      '6-retry-storm-2',
+    ]);
+  });
+
+  it('does not refuse random pairs in a short run, or if each role has one node', () => {
+    const single: Target = { ...shop, nodes: (config) => shop.nodes(config).slice(1) };
+    expect(pairsFor([{ hasCheck: false }], { time: '10' }, single).faults).toHaveLength(2);
+  });
+
+  it('draws neither for a workload, for journeys with checks, or for named nodes', () => {
+    const named = { 'nemesis-targets': 'db' };
+    expect(pairsFor(undefined)).toEqual(planOf(pairs, shop));
+    expect(pairsFor([{ hasCheck: true }])).toEqual(planOf(pairs, shop));
+    expect(pairsFor([{ hasCheck: false }], named)).toEqual(planOf({ ...pairs, ...named }, shop));
   });
 
   it('can have faults of commands, unless every port is declared to speak a protocol without them', () => {

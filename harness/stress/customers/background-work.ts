@@ -1,15 +1,23 @@
 /** Tells the nemeses that aim at background work what the baseline has shown of it. */
+import { isDrawn } from '../../../core/evidence/pairs.ts';
+import type { PlannedFault } from '../../../nemesis/index.ts';
 import { type Instance, type Learned, pausePointsIn } from '../../baseline/index.ts';
 import { entryNamed, type Run } from '../../run/index.ts';
 
-/** Does a fault of this run need to know what customers cause without faults? */
-export function needsBaseline({ plan, registry }: Run): boolean {
-  return plan.faults.some(({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needs?.backgroundWork);
-}
+const aimedAtWork = ({ plan, registry }: Run): readonly PlannedFault[] =>
+  plan.faults.filter(({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needs?.backgroundWork);
+
+/** Does a fault of this run need to know what customers cause without faults? A random pair can do without. */
+export const needsBaseline = (run: Run): boolean => !aimedAtWork(run).every(isDrawn);
 
 /** Writes `run.seen.backgroundWork`. Returns why a load would prove nothing. */
 export function noteBackgroundWork(run: Run, instance: Instance, journeys: readonly Learned[]): string | undefined {
-  if (!needsBaseline(run)) return undefined;
+  if (aimedAtWork(run).length === 0) return undefined;
+  const obstacle = notePoints(run, instance, journeys);
+  return needsBaseline(run) ? obstacle : undefined;
+}
+
+function notePoints(run: Run, instance: Instance, journeys: readonly Learned[]): string | undefined {
   const { nodes, state } = instance.system;
   const isService = (role: string): boolean => instance.nodesOf(role) > 0 && !state.stores.includes(role);
   const found = journeys.flatMap(({ seams }) => pausePointsIn(seams, isService)).sort((a, b) => a.rank - b.rank);

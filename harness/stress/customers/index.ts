@@ -21,7 +21,9 @@ import { rehearse } from './rehearsal.ts';
 export { needsBaseline, noteBackgroundWork } from './background-work.ts';
 export { type Baselines, type Learner, openLearner, rulingsOf } from './learn.ts';
 
-/** A loop without back-off is only as quick as the machine, so on a slow one it would not stand out from a high load. */
+/**
+ * A loop without back-off is only as quick as the machine, so on a slow one it would not stand out from a high load.
+ */
 const stormRateMax = 2.5;
 
 export interface JudgedLoad {

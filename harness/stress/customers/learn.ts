@@ -31,7 +31,9 @@ export interface Learner {
   readonly source: OpenSource;
   /** Throws a `Halt` if no journey is left. */
   learn(): Promise<Baselines>;
-  /** Ends what keeps single customers repeatable, such as the turns of pollers. A load must meet the system as it is. */
+  /**
+   * Ends what keeps single customers repeatable, such as the turns of pollers. A load must meet the system as it is.
+   */
   stepAside(): void;
 }
 

@@ -126,8 +126,8 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   run.evidence.throwIfLost();
 }
 
-export const needsSteadyLoad = ({ config, registry }: Run): boolean =>
-  config.nemeses.some(({ name }) => entryNamed(registry.nemeses, 'nemesis', name).needs?.steadyLoad);
+export const needsSteadyLoad = ({ plan, registry }: Run): boolean =>
+  plan.faults.some(({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needs?.steadyLoad);
 
 /** On a busy machine, the first leader may lose its lease while others still start. No rate is served without one. */
 async function awaitLeader({ target, clock, limits, signal }: Run, { addresses }: Deployment): Promise<void> {

@@ -1,5 +1,6 @@
 /**
- * Judges what many customers have left behind, with the oracle that the explorer has for one. It touches no system, and `judge.ts` puts it together:
+ * Judges what many customers have left behind, with the oracle that the explorer has for one. It touches no system, and
+ * `judge.ts` puts it together:
  *
  * 1. `references.ts` learns from single customers by which columns their rows refer to each other.
  * 2. `owners.ts` follows those to give each new row and call to a customer.

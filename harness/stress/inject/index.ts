@@ -2,10 +2,12 @@
 
 import { randomPair } from '../../../core/evidence/facts.ts';
 import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
+import { isDrawn } from '../../../core/evidence/pairs.ts';
 import { abilitiesOf, type Calibration, type PlannedFault } from '../../../nemesis/index.ts';
 import { createRandom } from '../../load/index.ts';
 import { contextFor, type Deployment, entryNamed, limitsOf, type Run, runFaults } from '../../run/index.ts';
 import type { Fit } from '../drive/fit.ts';
+import { pairTurns } from './pair-turns.ts';
 import type { Learn } from './picks/index.ts';
 import { awaitRareChange } from './rare-change.ts';
 
@@ -54,7 +56,11 @@ export async function inject(
         plan.faultsMs,
       ) ?? fault,
   );
+  const patienceMsOf = ({ nemesis }: PlannedFault): number =>
+    entryNamed(run.registry.nemeses, 'nemesis', nemesis).needs?.patienceMs ?? 0;
+  const mayOverrun = planned.some((fault) => isDrawn(fault) && patienceMsOf(fault) > 0);
   const faults = await runFaults({
+    turns: mayOverrun ? pairTurns(planned, () => plannedNowMs() - faultsAtMs) : undefined,
     faults: planned,
     nemeses: run.registry.nemeses,
     contextFor: (fault) => contextFor(run, fault, deployment, calibration),
@@ -69,13 +75,7 @@ export async function inject(
       );
     },
     hasTimeFor: (fault) => plannedNowMs() + usualMs(run, fault) <= faultsAtMs + plan.faultsMs + plan.cleanAfterMs,
-    limitsOf: (fault) =>
-      limitsOf(
-        run,
-        usualMs(run, fault) * unusualFactor +
-          unusualMs +
-          (entryNamed(run.registry.nemeses, 'nemesis', fault.nemesis).needs?.patienceMs ?? 0),
-      ),
+    limitsOf: (fault) => limitsOf(run, usualMs(run, fault) * unusualFactor + unusualMs + patienceMsOf(fault)),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
     onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
     active: run.activeFaults,

@@ -1,17 +1,19 @@
 /** Completes a schedule whose faults pick their requests, and stores it, so that a replay repeats the picks. */
 import path from 'node:path';
 import { corrected } from '../../../../nemesis/faults/random-pair.ts';
-import type { PlannedFault } from '../../../../nemesis/index.ts';
+import type { Nemesis, PlannedFault } from '../../../../nemesis/index.ts';
 import { Activity, type Background } from '../../../load/index.ts';
-import { type Deployment, entryNamed, type Run, runFiles, writeSchedule } from '../../../run/index.ts';
+import { contextFor, type Deployment, entryNamed, type Run, runFiles, writeSchedule } from '../../../run/index.ts';
 import { isStoreProtocol } from '../../../targets/index.ts';
+import { goesWith, type Shown, withPossiblePartners } from './partners.ts';
 import { awaitsPick, watchWork, withPicks } from './work.ts';
 
 /** Begins to watch the load. The function that it returns ends that, and gives the faults to inject. */
 export type Learn = () => () => readonly PlannedFault[];
 
 /** The system must be idle, unless its background is `known`. */
-export async function prepareToLearn(run: Run, { nodes }: Deployment, known?: Background): Promise<Learn> {
+export async function prepareToLearn(run: Run, deployment: Deployment, known?: Background): Promise<Learn> {
+  const { nodes } = deployment;
   const { plan, links, config, directory } = run;
   if (!plan.faults.some(awaitsPick)) return () => () => plan.faults;
   const roles = new Map(nodes.map(({ name, role }) => [name, role]));
@@ -30,11 +32,24 @@ export async function prepareToLearn(run: Run, { nodes }: Deployment, known?: Ba
       ];
       const found = { stores, running: [...roles.values()], fallback: run.target.clientRole };
       const nodesOf = (role: string): number => nodes.filter((node) => node.role === role).length;
+      const nemesisOf = ({ nemesis }: PlannedFault): Nemesis => entryNamed(run.registry.nemeses, 'nemesis', nemesis);
+      const shown: Shown = {
+        backgroundWork: run.seen.backgroundWork,
+        traffic: run.seen.traffic,
+        work,
+        services: [...new Set([found.fallback, ...found.running.filter((role) => !stores.includes(role))])],
+        needsOf: (fault) => nemesisOf(fault).needs,
+        expand: (fault) => nemesisOf(fault).expand?.(fault, contextFor(run, fault, deployment), plan.faultsMs)[0],
+      };
+      const possible = withPossiblePartners(plan.faults, shown, (text) =>
+        run.remarks.add({ text, preventsValid: false }),
+      );
       const faults = withPicks(
-        plan.faults.map((fault) => corrected(fault, found)),
+        possible.map((fault) => corrected(fault, found)),
         work,
         nodesOf,
-        ({ nemesis, options }) => entryNamed(run.registry.nemeses, 'nemesis', nemesis).actsOnCalls?.(options) === true,
+        (fault) => nemesisOf(fault).actsOnCalls?.(fault.options) === true,
+        (seam, partner) => goesWith(seam, partner, shown),
       );
       writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...plan, faults } });
       return faults;

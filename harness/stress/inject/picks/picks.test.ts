@@ -21,6 +21,7 @@ async function pickAmong(names: readonly string[], faults: readonly PlannedFault
     end(),
     () => 1,
     ({ nemesis }) => nemesis === 'pause-leader',
+    ({ request }, { nemesis }) => nemesis !== 'retry-storm' || request === 'B',
   );
 }
 
@@ -29,6 +30,14 @@ it('picks from the sorted work, and repeats no request until all had their turn'
   expect(picked.map(({ pick }) => pick?.request)).toEqual(['B', 'C', 'A', 'C', 'A']);
   expect(await pickAmong(['D'], picked)).toEqual(picked);
   expect(await pickAmong(['RENEW'], [pair(1)])).toEqual([pair(1)]);
+});
+
+it("picks only a request that goes with the pair's other fault, even if it has had its turn", async () => {
+  const picked = await pickAmong(
+    ['A', 'B'],
+    [pair(0), pair(0), { id: 'x', nemesis: 'retry-storm', atMs: 0, options: {} }],
+  );
+  expect(picked.map(({ pick }) => pick?.request)).toEqual(['B', 'B', undefined]);
 });
 
 it('picks no lasting failure beside a fault that needs requests itself', async () => {

@@ -3,6 +3,7 @@
  * `explore`. But many customers overlap here, so a name stands for all of its occurrences.
  */
 import type { EdgeName, FaultPlane, RequestView } from '../../../../core/contracts/links.ts';
+import { pairOf } from '../../../../core/evidence/pairs.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
 import { type NodeCount, type SeenSeam, seamName, trialsAt, turnName } from '../../../baseline/index.ts';
@@ -45,27 +46,30 @@ export function watchWork(
 
 export const awaitsPick = ({ number, pick }: PlannedFault): boolean => number !== undefined && pick === undefined;
 
-const pairOf = ({ id }: PlannedFault): string => /^\D+\d+/.exec(id)?.[0] ?? id;
-
 /** No request is picked again until all had their turn. A statement in a transaction is left to its COMMIT. */
 export function withPicks(
   faults: readonly PlannedFault[],
   work: readonly SeenSeam[],
   nodesOf: NodeCount,
   actsOnCalls: (fault: PlannedFault) => boolean,
+  goesWith: (seam: SeenSeam, partner: PlannedFault) => boolean,
 ): readonly PlannedFault[] {
   const possible = trialsAt('', work, nodesOf)
     .flatMap(({ isReduced, planned }) => (isReduced ? planned : []))
     .filter(({ kind }) => pickableFailures.some((one) => one === kind));
   const seams = [...new Set(possible.map(({ seam }) => seam))];
-  const left: SeenSeam[] = [];
+  let left: SeenSeam[] = [];
   return faults.map((fault) => {
     if (!awaitsPick(fault)) return fault;
     if (left.length === 0) left.push(...seams);
-    const [number, count] = [fault.number ?? 0, left.length];
-    const [seam] = left.splice(number % count, 1);
+    const partners = faults.filter((other) => other !== fault && pairOf(other) === pairOf(fault));
+    const fits = (one: SeenSeam): boolean => partners.every((partner) => goesWith(one, partner));
+    const choice = (left.some(fits) ? left : seams).filter(fits);
+    const [number, count] = [fault.number ?? 0, choice.length];
+    const seam = choice[number % count];
+    left = left.filter((one) => one !== seam);
     // A lasting failure would take away all the requests that the pair's other fault needs for its proof.
-    const isShared = faults.some((other) => other !== fault && pairOf(other) === pairOf(fault) && actsOnCalls(other));
+    const isShared = partners.some(actsOnCalls);
     const failures = possible.filter((one) => one.seam === seam && !(isShared && one.kind.lasts !== undefined));
     const failure = failures[Math.floor(number / count) % failures.length]?.kind.name;
     if (seam === undefined || failure === undefined) return fault;
