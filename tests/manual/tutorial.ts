@@ -9,19 +9,22 @@ type Harness = (line: string, code: number) => Promise<Omit<FinishedRun, 'report
 
 const squeezed = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 
-/** Begins with `harness` alone, and opens the page that it names. Resolves with the exit codes of its commands. */
+/**
+ * Unless a page is `given`, it opens the one that `harness` alone names. Resolves with the exit codes of its commands.
+ */
 export async function followTutorial(
   directory: string,
   harness: Harness,
-  npm: (line: string) => Promise<unknown>,
+  setUp: (line: string) => Promise<unknown>,
+  given?: string,
 ): Promise<readonly number[]> {
   const read = (file: string): string => readFileSync(path.resolve(directory, file), 'utf8');
   const write = (file: string, text: string): void => writeFileSync(path.join(directory, file), text);
-  const [, page = 'no tutorial is named'] = /": (.*tutorial\.md)/.exec((await harness('', 64)).stderr) ?? [];
+  const page = given ?? /": (.*tutorial\.md)/.exec((await harness('', 64)).stderr)?.[1] ?? 'no tutorial is named';
   const codes: number[] = [];
   let printed = '';
   for (const { language, text, file = '' } of blocksIn(read(page))) {
-    if (language === 'sh' && text.startsWith('npm ')) await npm(text);
+    if (language === 'sh' && !text.startsWith('npx ')) await setUp(text);
     else if (language === 'sh') {
       const [, line = text, code = '0'] = /^npx harness (.*?)(?: +# exits with (\d+))?\n$/.exec(text) ?? [];
       const run = await harness(line, Number(code));
@@ -34,8 +37,11 @@ export async function followTutorial(
     } else if (language === 'diff') {
       const [, before = '', after = ''] = text.split('\n').map((line) => line.slice(1));
       expect(read(file)).toContain(before);
-      write(file, read(file).replace(before, after));
-    } else write(file, text);
+      write(
+        file,
+        read(file).replace(before, () => after),
+      );
+    } else if (file !== '') write(file, text);
   }
   return codes;
 }

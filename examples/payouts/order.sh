@@ -1,0 +1,2 @@
+#!/bin/sh
+curl -fsS --max-time 10 "$SEAMPROOF_URL/orders" -H 'content-type: application/json' -d "{\"cart\":\"$SEAMPROOF_ID\"}"

@@ -1,0 +1,30 @@
+/** The smallest real runs in which faults find the bugs of a system that declares nothing. */
+import { describe, expect, it } from 'vitest';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { copyOfPayouts } from './test-support/payouts.ts';
+import { type JsonReport, runHarness } from './test-support/whole-run.ts';
+
+async function checkersOf(flags: string): Promise<JsonReport['checkers']> {
+  const run = await runHarness(copyOfPayouts(), `test ${flags} --seed 1 --json -- sh order.sh`);
+  expect(run.code).toBe(1);
+  return run.report().checkers;
+}
+
+describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a pipeline without a target', () => {
+  it('pays twice when its paused worker wakes', async () => {
+    const { effects, efficacy } = await checkersOf('--nemesis pause-leader --rate 3 --time 5 --horizon 2s');
+    expect(effects).toMatchObject({ verdict: 'invalid', summary: expect.stringMatching(/payouts .*twice/) });
+    expect(efficacy?.summary).toMatch(/Takeover proven: .* was applied/);
+  });
+
+  it('multiplies the retries of two layers', async () => {
+    // The usual load needs four customers in whole seconds of the clean window, which is 15 % of the time.
+    const { storms } = await checkersOf(
+      '--nemesis retry-storm:to=rates:how=fail:duration=5s --rate 3 --time 21 --horizon 1s',
+    );
+    expect(storms).toMatchObject({
+      verdict: 'invalid',
+      summary: expect.stringMatching(/rates got .* api tries \d times, and pricing \d times for each/),
+    });
+  });
+});
