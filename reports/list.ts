@@ -213,7 +213,12 @@ function heldLines({ verdict }: ReportInput, { held, explanation }: RunStory, pa
   ];
 }
 
-function doubtLines({ run }: ReportInput, { doubts }: RunStory, limits: Limits, paint: Paint): readonly string[] {
+function doubtLines(
+  { run, verdict }: ReportInput,
+  { doubts }: RunStory,
+  limits: Limits,
+  paint: Paint,
+): readonly string[] {
   const crossed = run.thresholds
     .filter((threshold) => threshold.crossed)
     .map((threshold) => `threshold ${describeThreshold(threshold)}`);
@@ -221,12 +226,14 @@ function doubtLines({ run }: ReportInput, { doubts }: RunStory, limits: Limits, 
     wrapText(escapeLine(text), width - 4, lines).map((line, position) =>
       position === 0 ? `${mark} ${line}` : `  ${line}`,
     );
+  // The reason for an unknown verdict ends with what to do.
+  const linesAt = (at: number): number => (at === 0 && verdict.verdict === 'unknown' ? 2 : 1) * limits.linesEach;
   const more = doubts.length - limits.doubts;
   return [
     ...crossed.flatMap((text) => marked(paint('bad', verdictMark.invalid), text, limits.linesEach)),
     ...doubts
       .slice(0, limits.doubts)
-      .flatMap((text) => marked(paint('doubt', verdictMark.unknown), text, limits.linesEach)),
+      .flatMap((text, at) => marked(paint('doubt', verdictMark.unknown), text, linesAt(at))),
     ...(more > 0 ? [paint('quiet', `  and ${plural(more, 'more remark')} in the report`)] : []),
   ];
 }

@@ -57,7 +57,9 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     case 'invalid':
       return { ...common, headline: firstSentence(shortenIds(verdict.summary)) };
     case 'unknown': {
-      const open = results.find(([, result]) => result.verdict === 'unknown')?.[1];
+      const open = endedBeforeLoad(input)
+        ? verdict.checkers['course']
+        : results.find(([, result]) => result.verdict === 'unknown')?.[1];
       const headline = firstSentence(shortenIds(open?.summary ?? verdict.summary));
       // The machine is only the likely cause, so what the checker lacked stands right below.
       if (input.run.busyMachine === undefined) return { ...common, headline };
@@ -80,8 +82,13 @@ function validHeadline(faults: readonly FaultRecord[]): string {
   return `Every property that was tested held through ${kinds.size === 1 ? `${faults.length} × ${only}` : plural(faults.length, 'fault')}`;
 }
 
-function doubtsOf({ verdict, evidence, run }: ReportInput): readonly string[] {
-  const undecided = Object.entries(verdict.checkers)
+/** A remark then has the reason, and the checkers could only add that there was no fault. */
+const endedBeforeLoad = ({ verdict, evidence }: ReportInput): boolean =>
+  evidence.workload === 'command' && evidence.history.length === 0 && verdict.checkers['course']?.verdict === 'unknown';
+
+function doubtsOf(input: ReportInput): readonly string[] {
+  const { verdict, evidence, run } = input;
+  const undecided = Object.entries(endedBeforeLoad(input) ? {} : verdict.checkers)
     .filter(([name, result]) => result.verdict === 'unknown' && name !== 'course')
     .map(([name, result]) => `${name}: ${sentence(result)}`);
   // The run's own remark on its baseline says the same, and also why checkers compared nothing.
