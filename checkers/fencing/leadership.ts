@@ -5,6 +5,7 @@
  */
 
 import type { FaultRecord, RunEvidence, SignalSample } from '../../core/evidence/index.ts';
+import { lastScrapeIn } from '../../core/evidence/signals.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
@@ -36,10 +37,7 @@ function isClaim({ name, value = 0 }: SignalSample): boolean {
 
 export function checkLeadership({ signals, faults }: Pick<RunEvidence, 'signals' | 'faults'>): CheckResult {
   const claims = signals.filter(isClaim);
-  const quietNs = quietTimeUntil(
-    signals.reduce((latest, { time }) => Math.max(latest, time), 0),
-    faults,
-  );
+  const quietNs = quietTimeUntil(lastScrapeIn(signals), faults);
   const scopes = [...groupBy(claims, ({ labels }) => labels?.['scope'] ?? '')].map(([scope, ofScope]) => {
     const changes = changesOf(ofScope);
     const withoutFault = changes.filter(

@@ -4,6 +4,7 @@
  */
 
 import type { SignalSample } from '../../core/evidence/index.ts';
+import { lastScrapeIn } from '../../core/evidence/signals.ts';
 
 export interface Span {
   readonly fromMs: number;
@@ -22,7 +23,7 @@ export function leaderlessSpans(signals: readonly SignalSample[], nodes: Readonl
     .map(({ time }) => time / 1e6)
     .sort((a, b) => a - b);
   // After the last sample, it is unknown who led.
-  const askedUntilMs = signals.reduce((latest, { time }) => Math.max(latest, time), 0) / 1e6;
+  const askedUntilMs = lastScrapeIn(signals) / 1e6;
   return claimedMs
     .map((fromMs, at) => ({ fromMs, toMs: claimedMs[at + 1] ?? askedUntilMs }))
     .filter(({ fromMs, toMs }) => toMs - fromMs > leaderlessMinMs);

@@ -63,9 +63,9 @@ function baselineOf(readings: readonly Reading[]): Baseline | undefined {
 }
 
 /** Readings beyond this value raise an alarm. */
-export function thresholdOf({ kind }: Signal, { mean, deviation }: Baseline): number {
+export function thresholdOf({ kind, leastRise = 0 }: Signal, { mean, deviation }: Baseline): number {
   if (kind === 'gap') return 0;
-  return kind === 'low' ? mean - deviations * deviation : mean + deviations * deviation;
+  return kind === 'low' ? mean - deviations * deviation : mean + Math.max(leastRise, deviations * deviation);
 }
 
 /** Alarms among the readings. Each counts once, however long it lasts. */

@@ -1,12 +1,13 @@
 /**
- * Signals: which of the target's own metrics would have detected each fault, how fast, and how long before a customer
- * noticed.
+ * Signals: which of the target's own metrics, or else of the proxies', would have detected each fault, how fast, and
+ * how long before a customer noticed.
  *
  * This judges the metrics, not the target, so it is never `invalid`. A signal that also raised an alarm without a fault
  * is not trusted: an operator would have silenced it.
  */
 
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import { isFromProxies } from '../../core/evidence/signals.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import { minOf } from '../../core/util/extremes.ts';
@@ -22,9 +23,12 @@ export const signals: Checker = { name: 'signals', question, subject: 'run', app
 
 function canTell(evidence: RunEvidence): boolean {
   const { faults, signals: samples, windows } = evidence;
-  if (doubtOfBaseline(evidence) !== undefined) return false;
+  if (faults.length === 0 || doubtOfBaseline(evidence) !== undefined) return false;
+  // Nobody has asked for the proxies' signals, so too few of them must not make a run unknown.
+  if (samples.every(isFromProxies))
+    return readSignals(samples).signals.some((signal) => normalOf(signal, windows) !== undefined);
   const clean = cleanWindows(windows);
-  return faults.length > 0 && samples.some(({ time }) => clean.some(({ from, to }) => time >= from && time < to));
+  return samples.some((one) => !isFromProxies(one) && clean.some(({ from, to }) => one.time >= from && one.time < to));
 }
 
 /** A signal with its baseline and its alarms. */
@@ -37,7 +41,7 @@ interface JudgedSignal {
 
 export function checkSignals(evidence: RunEvidence): CheckResult {
   const { faults, windows, history } = evidence;
-  const { signals: read, interval } = readSignals(evidence.signals);
+  const { signals: read, interval, tie } = readSignals(evidence.signals);
   const judged = read.flatMap((signal): readonly JudgedSignal[] => {
     const baseline = normalOf(signal, windows);
     if (baseline === undefined) return [];
@@ -51,9 +55,7 @@ export function checkSignals(evidence: RunEvidence): CheckResult {
     ];
   });
   const noticed = noticedAt(history, windows);
-  const stories = faults.map((fault) =>
-    storyOf(fault, horizonOf(fault, evidence, interval), judged, noticed, interval),
-  );
+  const stories = faults.map((fault) => storyOf(fault, horizonOf(fault, evidence, interval), judged, noticed, tie));
   const caught = stories.filter(({ first }) => first.length > 0).length;
   const examined = {
     samples: evidence.signals.length,
@@ -126,7 +128,7 @@ function storyOf(
   { from, to, followsFault }: Horizon,
   judged: readonly JudgedSignal[],
   noticed: readonly number[],
-  interval: number,
+  tie: number,
 ): Story {
   const detectedMs = new Map<string, number>();
   const trusted = new Map<string, number>();
@@ -141,7 +143,7 @@ function storyOf(
     if (falseAlarms === 0) trusted.set(signal.name, (alarm.raisedAt - from) / 1e6);
   }
   const soonestMs = minOf(trusted.values());
-  const first = [...trusted].filter(([, ms]) => ms - soonestMs < interval / 1e6).map(([name]) => name);
+  const first = [...trusted].filter(([, ms]) => ms - soonestMs < tie / 1e6).map(([name]) => name);
   const customer = noticed.find((at) => at >= from && at < to);
   const customerMs = customer === undefined ? undefined : (customer - from) / 1e6;
   return {

@@ -1,9 +1,11 @@
 /**
  * Turns samples into readings, as on a dashboard: one line for each signal, one reading for each round of scrapes. A
  * gauge gives its worst value of all nodes, a counter its increase over all nodes, and a histogram the 99th percentile
- * since the last round.
+ * since the last round. The proxies' signals have a line for each link, and are read only if no node was scraped.
  */
 import type { SignalSample } from '../../core/evidence/index.ts';
+import { isFromProxies, proxySignals } from '../../core/evidence/signals.ts';
+import { defined } from '../../core/util/defined.ts';
 import { groupBy } from '../evidence/index.ts';
 
 export interface Reading {
@@ -22,6 +24,8 @@ export interface Signal {
    */
   readonly kind: 'gap' | 'counter' | 'high' | 'low';
   readonly readings: readonly Reading[];
+  /** A smaller rise above the mean raises no alarm. */
+  readonly leastRise?: number;
 }
 
 /** The sample that shows whether a scrape succeeded. It has no value if the scrape failed. */
@@ -29,15 +33,23 @@ const scrapeSucceeded = 'up';
 /** Gauges that only rise. They are read like counters, by their increase. */
 const risingGauges: ReadonlySet<string> = new Set(['leader_token']);
 /** Metrics that are neither good nor bad, such as who leads. They raise no alarms. */
-const facts: ReadonlySet<string> = new Set(['leading_token']);
+const facts: ReadonlySet<string> = new Set(['leading_token', proxySignals.work]);
 /** Gauges for which a low value is bad. */
 const scarceGauges: ReadonlySet<string> = new Set(['retry_budget_available']);
+/** These readings come from a few requests each, so a steady signal would raise alarms over a millisecond. */
+const leastRises: ReadonlyMap<string, number> = new Map([
+  [proxySignals.amplification, 0.25],
+  [proxySignals.latency, 0.1],
+  [proxySignals.lag, 0.5],
+]);
 const bucketSuffix = '_bucket';
 
 export interface Scrapes {
   readonly signals: readonly Signal[];
   /** Nanoseconds between two rounds. */
   readonly interval: number;
+  /** Alarms that are less than this apart are a tie. */
+  readonly tie: number;
 }
 
 /** The checker and several parts of a report ask for the same samples, of which an hour has a million. */
@@ -50,10 +62,13 @@ export function readSignals(samples: readonly SignalSample[]): Scrapes {
 }
 
 function scrapesOf(samples: readonly SignalSample[]): Scrapes {
-  const sorted = samples.filter(({ name }) => !facts.has(name)).sort((a, b) => a.time - b.time);
+  const isScraped = !samples.every(isFromProxies);
+  const sorted = samples
+    .filter((one) => !facts.has(one.name) && !(isScraped && isFromProxies(one)))
+    .sort((a, b) => a.time - b.time);
   const interval = intervalOf(sorted);
   const rounds = roundsOf(sorted, interval);
-  const signals = [...groupBy(sorted, ({ name }) => name)].map(([name, ofName]): Signal => {
+  const signals = [...groupBy(sorted, lineOf)].map(([name, ofName]): Signal => {
     const placed = placedIn(rounds, ofName);
     if (name === scrapeSucceeded) return { name, kind: 'gap', readings: gaps(placed) };
     if (name.endsWith(bucketSuffix))
@@ -64,10 +79,18 @@ function scrapesOf(samples: readonly SignalSample[]): Scrapes {
     return {
       name,
       kind: scarce ? 'low' : 'high',
+      ...defined({ leastRise: leastRises.get(ofName[0]?.name ?? '') }),
       readings: merge(placed, ({ value }) => value, scarce ? Math.min : Math.max),
     };
   });
-  return { signals, interval };
+  // The proxies' samples of one round have the same time, so the next round is later even if its timer was early.
+  return { signals, interval, tie: isScraped ? interval : interval / 2 };
+}
+
+/** As a threshold names it: `link_error_ratio{link:api->db}`. */
+function lineOf(sample: SignalSample): string {
+  const link = sample.labels?.['link'];
+  return link !== undefined && isFromProxies(sample) ? `${sample.name}{link:${link}}` : sample.name;
 }
 
 interface Placed {

@@ -297,3 +297,22 @@ describe('signals, among other checkers', () => {
     expect((await composeVerdict(evidence({ samples: [up] }), [signals], noLimits)).verdict).toBe('unknown');
   });
 });
+
+describe('the signals of the proxies', () => {
+  const p99 = (link: string, from: number, seconds: number) =>
+    line('link_p99_seconds', (at) => (at >= from && at < 25 ? seconds : 0.002), { labels: { link } });
+
+  it('tell which link showed a fault first, and ignore a rise of milliseconds', () => {
+    const samples = [p99('api->db', 21, 2), p99('client->api', 21.5, 2), p99('api->cache', 20, 0.01)];
+    expect(storyOf({ samples })).toMatchObject({ first: ['link_p99_seconds{link:api->db}'], firstMs: 1750 });
+    expect(signals.applies?.(evidence({ samples }))).toBe(true);
+  });
+
+  it('leave the dashboard of a target with its own signals as it is', () => {
+    expect(judge({ samples: [up, p99('api->db', 21, 2)] }).evidence).toEqual(judge({ samples: [up] }).evidence);
+  });
+
+  it('do not count for the verdict if they are too few for a baseline', () => {
+    expect(signals.applies?.(evidence({ samples: [p99('api->db', 21, 2).slice(0, 3)] }))).toBe(false);
+  });
+});

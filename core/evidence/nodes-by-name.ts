@@ -3,6 +3,7 @@
  * runs did, or because a program made it up.
  */
 import type { EvidenceNode, RunEvidence } from './run.ts';
+import { isFromProxies } from './signals.ts';
 
 /** `order-1` is one of `order`, and `order-api-1` is not. */
 export function hasRole(node: string, role: string): boolean {
@@ -20,7 +21,7 @@ export function nodesByName({
   traffic,
 }: Pick<RunEvidence, 'replicas' | 'signals' | 'traffic'>): readonly EvidenceNode[] {
   const names = new Set(replicas);
-  for (const { node } of signals) names.add(node);
+  for (const sample of signals) if (!isFromProxies(sample)) names.add(sample.node);
   for (const { from, to } of traffic) names.add(from).add(to);
   return [...names].map((name) => ({ name, role: roleByName(name) }));
 }

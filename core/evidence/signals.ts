@@ -9,3 +9,27 @@ export interface SignalSample {
   readonly labels?: Readonly<Record<string, string>>;
   readonly value?: number;
 }
+
+/** The signals that the harness takes from its proxies, so that a target needn't export any. */
+export const proxySignals = {
+  /** Gauges with the label `link`, such as `api->db`. */
+  amplification: 'link_amplification',
+  latency: 'link_p99_seconds',
+  errors: 'link_error_ratio',
+  /** A gauge: the time from a customer's last response to a later write for them. */
+  lag: 'effect_lag_seconds',
+  /** A counter with the label `role`: how often its background work has moved to another node. */
+  takeovers: 'takeovers_total',
+  /** How many writes a node has made in the background since the last sample. */
+  work: 'background_writes',
+} as const;
+
+const proxyNames: ReadonlySet<string> = new Set(Object.values(proxySignals));
+export const isFromProxies = ({ name }: Pick<SignalSample, 'name'>): boolean => proxyNames.has(name);
+
+/** When the nodes were last asked for their metrics. */
+export const lastScrapeIn = (samples: readonly SignalSample[]): number =>
+  samples.reduce((latest, one) => (isFromProxies(one) ? latest : Math.max(latest, one.time)), 0);
+
+/** The `node` of a sample that is about no single node. */
+export const proxiesNode = 'proxies';

@@ -95,6 +95,8 @@ export interface Seen {
   ratePerSecond: number | undefined;
   fitted?: FittedLoad;
   backgroundWork?: BackgroundWork;
+  /** When each served customer of a load ended, by its key. */
+  servedAt?: ReadonlyMap<string, number>;
   /** How much longer than planned the load lasted, because of faults. */
   extendedMs?: number;
   /** The final state of the target, read once it was quiet. */

@@ -3,6 +3,7 @@ import type { RunEvidence, SignalSample } from '../../../core/evidence/index.ts'
 import type { Operation } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { judgeThresholds } from './index.ts';
+import { parseThreshold } from './threshold.ts';
 
 const judge = (text: string, evidence: Partial<Pick<RunEvidence, 'signals' | 'history' | 'windows'>>) =>
   judgeThresholds([text], { signals: [], history: [], windows: [], ...evidence } as unknown as RunEvidence)[0];
@@ -91,5 +92,37 @@ describe('a threshold', () => {
     });
     const withTimeout = [...history, ...(operation(3, 'info', 10) as unknown as readonly Operation[])];
     expect(judge('operation_seconds:p(99)<5', { history: withTimeout })).toMatchObject({ value: 10, crossed: true });
+  });
+});
+
+describe('a threshold on a signal of the proxies', () => {
+  const errors = (link: string, value: number) => ({
+    ...sample('proxies', 'link_error_ratio', value),
+    labels: { link },
+  });
+  const signals = [sample('a', 'up', 1), errors('api->db', 0), errors('api->pay.example', 1)];
+
+  it('limits all links, or the one that it names', () => {
+    expect(judge('link_error_ratio:max<0.1', { signals })).toMatchObject({ value: 1, crossed: true });
+    expect(judge('link_error_ratio{link:api->db}:max<0.1', { signals })).toMatchObject({ value: 0, crossed: false });
+  });
+
+  it.each(['link_error_ratio{link:api->bd}:max<1', 'takeovers_total:count<1', 'effect_lag_seconds:max<1'])(
+    'is crossed if nothing was measured: %s',
+    (text) => expect(judge(text, { signals })).toEqual({ text, crossed: true }),
+  );
+
+  it('counts the lag of a backlog that drains after the load', () => {
+    const late = { ...sample('proxies', 'effect_lag_seconds', 9), time: 20 };
+    const windows = [{ name: 'faults', from: 0, to: 10 }] as const;
+    expect(judge('effect_lag_seconds:max<5', { signals: [late], windows })?.value).toBe(9);
+  });
+
+  it.each([
+    ['link_error_ratio{db}:max<1', 'names no link'],
+    ['link_error_ratio{}:max<1', 'names no link'],
+    ['operation_seconds{link:a->b}:p(99)<1', 'not measured for each link'],
+  ])('refuses %s', (text, problem) => {
+    expect(parseThreshold(text)).toMatchObject({ problem: expect.stringContaining(problem) });
   });
 });

@@ -5,6 +5,7 @@
 
 import { scrapeSucceeded } from '../../../core/contracts/seam-signals.ts';
 import type { RunEvidence, RunWindow, SignalSample } from '../../../core/evidence/index.ts';
+import { isFromProxies, proxySignals } from '../../../core/evidence/signals.ts';
 import { NEMESIS } from '../../../core/history/index.ts';
 import { type Figure, operators, parseThreshold } from './threshold.ts';
 
@@ -27,10 +28,16 @@ export function judgeThresholds(written: readonly string[], evidence: RunEvidenc
   return written.map((text) => {
     const threshold = parseThreshold(text);
     if ('problem' in threshold) throw new Error(`${threshold.problem}; the configuration should have been refused`);
-    const { metric, figure, operator, bound } = threshold;
+    const { metric, link, figure, operator, bound } = threshold;
+    // The last effects of the load's customers come after the load.
+    const inTime = metric === proxySignals.lag ? evidence.signals : signals;
+    // Without `up`: that the nodes respond doesn't show that the proxies have measured anything.
+    const samples = isFromProxies({ name: metric })
+      ? inTime.filter(({ name, labels }) => name === metric && (link === undefined || labels?.['link'] === link))
+      : inTime;
     const value = metric.startsWith('operation_')
       ? operationFigure(metric, figure, evidence)
-      : signalFigure(metric, figure, signals);
+      : signalFigure(metric, figure, samples);
     return value === undefined ? { text, crossed: true } : { text, value, crossed: !operators[operator](value, bound) };
   });
 }

@@ -33,6 +33,7 @@ export class Crowd {
   readonly #baselines: Baselines;
   readonly #requests: CustomerRequests;
   readonly #visits: Visited[] = [];
+  readonly #servedAt = new Map<string, number>();
   readonly #running = new Set<Promise<unknown>>();
   readonly #ending = new AbortController();
 
@@ -41,6 +42,7 @@ export class Crowd {
     this.#learner = learner;
     this.#baselines = baselines;
     this.#requests = new CustomerRequests(run);
+    run.seen.servedAt = this.#servedAt;
     setMaxListeners(0, this.#ending.signal);
     run.signal.addEventListener('abort', () => this.#ending.abort());
     run.atEnd(() => this.close());
@@ -66,7 +68,9 @@ export class Crowd {
         this.#visits.push(visit);
         // Those that are still open are other customers'.
         const ended = visit.requests.filter(({ record }) => record !== undefined);
-        return { ...arrival, isServed: this.#customerOf({ ...visit, requests: ended }).outcome === 'served' };
+        const isServed = this.#customerOf({ ...visit, requests: ended }).outcome === 'served';
+        if (isServed) this.#servedAt.set(visit.key, visit.to);
+        return { ...arrival, isServed };
       })
       .finally(() => this.#running.delete(visiting));
     this.#running.add(visiting);

@@ -35,6 +35,7 @@ import { watchForViolation } from './fail-fast.ts';
 import { prepareToFit } from './fit.ts';
 import { LinkMeter } from './link-meter.ts';
 import { overtime } from './overtime.ts';
+import { sampleProxies } from './sampler/index.ts';
 
 /** For operations that keep their own deadlines and records. */
 export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'> & {
@@ -63,6 +64,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   const meter = new LinkMeter(withTwinsAsReplicas(run, deployment.nodes), own?.seams);
   run.atEnd(run.links.onTraffic((record) => meter.add(record)));
   seen.traffic = { load: () => meter.load, usual: () => usualSecondsOf(run.windows.all), roleOf: meter.roleOf };
+  sampleProxies(run, meter);
   const loading = new AbortController();
   const endLoad = (): void => loading.abort(new Error('the load has ended'));
   signal.addEventListener('abort', endLoad, { once: true });

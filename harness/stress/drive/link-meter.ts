@@ -22,6 +22,9 @@ function count(counts: number[], at: number): void {
   counts[second] = (counts[second] ?? 0) + 1;
 }
 
+export const hasFailed = ({ outcome, status = 0, faults }: TrafficRecord): boolean =>
+  outcome !== 'completed' || status >= 500 || status === 429 || faults.includes(stormLabel);
+
 export class LinkMeter {
   readonly #links = new Map<string, Counted>();
   /** The same by the names of nodes, which each record has. */
@@ -46,13 +49,12 @@ export class LinkMeter {
   }
 
   add(record: TrafficRecord): void {
-    const { outcome, status = 0, faults, purpose, connection, receivedAt } = record;
+    const { outcome, faults, purpose, connection, receivedAt } = record;
     if (faults.includes(copyLabel)) return;
     const link = this.#byEdge.get(record.edge) ?? this.#linkOf(record);
-    const hasFailed = outcome !== 'completed' || status >= 500 || status === 429 || faults.includes(stormLabel);
     if (purpose !== 'setup') {
       count(link.requests, receivedAt);
-      if (hasFailed) count(link.failed, receivedAt);
+      if (hasFailed(record)) count(link.failed, receivedAt);
     }
     if (outcome === 'completed' || this.#failedConnections.has(connection)) return;
     this.#failedConnections.add(connection);
