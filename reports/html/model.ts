@@ -3,8 +3,9 @@
  * the faults.
  */
 import { second, type TimeAxis, timeAxis } from '../aggregate/axis.ts';
+import { type LinkFigures, rankedLinks } from '../aggregate/links.ts';
 import { type ClientOperations, clientOperations } from '../aggregate/operations.ts';
-import { faultName, type Rules, type RunStory, tellRun } from '../story/index.ts';
+import { faultName, type Rules, type RunStory, stormName, tellRun } from '../story/index.ts';
 import type { ReportInput } from '../types.ts';
 import type { Frame } from './lanes/frame.ts';
 
@@ -12,6 +13,8 @@ export interface ReportModel {
   readonly input: ReportInput;
   readonly story: RunStory;
   readonly operations: ClientOperations;
+  /** The worst first. Older runs have none. */
+  readonly links: readonly LinkFigures[];
   /** `undefined` for a run without any events. It has no graphs over time. */
   readonly time: { readonly axis: TimeAxis; readonly frame: Frame } | undefined;
 }
@@ -27,6 +30,7 @@ export function reportModel(input: ReportInput, rules: Rules): ReportModel {
     input,
     story: tellRun(input, rules),
     operations: clientOperations(evidence.history),
+    links: axis === undefined ? [] : rankedLinks(input, axis),
     time:
       axis === undefined
         ? undefined
@@ -46,6 +50,7 @@ export function frameOf({ evidence }: Pick<ReportInput, 'evidence'>, from: numbe
     faults: faults.map((fault) => ({
       name: faultName(fault),
       nemesis: fault.nemesis,
+      label: stormName(fault),
       targets: fault.targets,
       from: fault.startedAt / second,
       to: Math.max(fault.startedAt, fault.healedAt ?? to * second) / second,

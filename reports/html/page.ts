@@ -18,6 +18,7 @@ import { documentOf } from './document.ts';
 import { evidenceDetails } from './evidence.ts';
 import { evidencePicture } from './evidence-picture.ts';
 import { mark } from './lanes/signs.ts';
+import { stormPicture, worstLinkFigure } from './link-figure.ts';
 import { html, type Markup } from './markup.ts';
 import { type ReportModel, reportModel } from './model.ts';
 import type { Proof } from './proofs/proof.ts';
@@ -67,7 +68,8 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
   const model = reportModel(input, rules);
   const figure = await timeFigure(model);
   const featured = await featuredIn(input, rules);
-  const timeFirst = model.story.groups.length === 0 && featured === undefined;
+  const stormFigure = isAboutStorm(model) ? await stormPicture(model) : undefined;
+  const timeFirst = stormFigure === undefined && model.story.groups.length === 0 && featured === undefined;
   const sections = await Promise.all(
     sectionsWith(proofs, timeFirst ? undefined : figure).map(async (section) => ({
       id: section.id,
@@ -77,17 +79,20 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
       body: await section.build(model),
     })),
   );
-  const top = firstScreen(model, proofs, timeFirst ? figure : undefined, featured);
+  const picture = stormFigure ?? (timeFirst ? figure : pictureOf(model, proofs, featured));
+  // The figure over time has a lane for the worst link.
+  const worstLink = timeFirst || stormFigure !== undefined ? undefined : await worstLinkFigure(model, 60);
+  const top = html`${firstScreen(model, html`${picture}${featured && featuredFigure(featured)}`)}${worstLink}`;
   return { headline: model.story.headline, top, sections, data: timeData(model) ?? {} };
 }
 
-function firstScreen(
-  model: ReportModel,
-  proofs: readonly Proof[],
-  figure: Markup | undefined,
-  featured: Featured | undefined,
-): Markup {
-  const { input, story } = model;
+/** Not if a storm has harmed data, which has a picture of its own. */
+function isAboutStorm({ input, story }: ReportModel): boolean {
+  const checker = story.groups[0]?.checker ?? 'storms';
+  return input.verdict.checkers['storms'] !== undefined && (checker === 'storms' || checker === 'recovery');
+}
+
+function firstScreen({ input, story }: ReportModel, pictures: Markup): Markup {
   const { verdict } = input.verdict;
   const { headline, when, explanation, doubts, figures, violationCount } = story;
   const reason =
@@ -95,7 +100,7 @@ function firstScreen(
   return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}</b> <span>${prose(reason)}</span></p>
 <h1>${prose(headline)}</h1>
 ${explanation === undefined ? undefined : html`<p class="lead">${prose(explanation)}</p>`}
-${pictureOf(model, proofs, featured)}${featured && featuredFigure(featured)}${figure}
+${pictures}
 ${verdict === 'valid' ? undefined : html`<h2 class="next">See it again</h2>${command(input.run.replayCommand)}`}
 <p class="small quiet under">${violationCount === 0 ? undefined : `${plural(violationCount, 'violation')}. `}${figures}</p>
 ${crossed(input)}${doubts.length === 0 ? undefined : html`<ul class="doubts small">${doubts.slice(0, 3).map(doubt)}</ul>`}

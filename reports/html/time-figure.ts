@@ -7,6 +7,7 @@ import { formatDuration } from '../text/format.ts';
 import { faultRows, violationRow } from './lanes/events.ts';
 import { type Frame, timeRow } from './lanes/frame.ts';
 import { drawLane } from './lanes/lane.ts';
+import { linkLane } from './lanes/links.ts';
 import { latencyLane, loadLane, loadOverTime } from './lanes/load.ts';
 import { requestsLane } from './lanes/requests.ts';
 import { judgedSignals, signalLane } from './lanes/signals.ts';
@@ -20,7 +21,7 @@ const shownSignals = 2;
 const faultButtons = 6;
 
 export async function timeFigure(model: ReportModel): Promise<Markup | undefined> {
-  const { input, story, operations, time } = model;
+  const { input, story, operations, time, links } = model;
   if (time === undefined) return undefined;
   const { axis, frame } = time;
   const load = loadOverTime(operations, axis);
@@ -31,6 +32,7 @@ export async function timeFigure(model: ReportModel): Promise<Markup | undefined
     ...(operations.count === 0
       ? []
       : [drawLane(loadLane(load, axis), frame), drawLane(latencyLane(operations, axis), frame)]),
+    ...links.slice(0, 1).map((worst) => drawLane(linkLane(worst, axis, 76), frame)),
     ...(requests === undefined ? [] : [drawLane(requests, frame)]),
     ...signals.map((signal) =>
       drawLane(signalLane(signal, judged?.detections ?? [], frame, { heightPx: 50, readings: 1_500 }), frame),
@@ -46,6 +48,7 @@ ${key([
         ['served', 'served'],
         ['unserved', 'not served'],
       ] as const)),
+  ...(links[0]?.usualPerSecond === undefined ? [] : [['usual', 'usual level'] as const]),
   ...(frame.faults.length === 0 ? [] : [['fault', 'fault'] as const]),
   ...(violations === undefined ? [] : [['violation', 'violation'] as const]),
   ...(signals.length === 0 ? [] : [['signal', 'signal crossed its threshold'] as const]),
@@ -60,10 +63,10 @@ function zoomButtons({ story }: ReportModel, frame: Frame): Markup {
     worst?.at === undefined
       ? undefined
       : html`<button type="button" data-zoom="${aroundViolation(worst.at)}">Worst violation</button>`
-  }${few ? frame.faults.map((fault) => html`<button type="button" data-zoom="${aroundFault(fault)}">${fault.name}</button>`) : undefined}${
+  }${few ? frame.faults.map((fault) => html`<button type="button" data-zoom="${aroundFault(fault)}">${fault.label ?? fault.name}</button>`) : undefined}${
     few
       ? undefined
-      : html`<label>Fault <select id="fault"><option value="">choose</option>${frame.faults.map((fault) => html`<option value="${aroundFault(fault)}">${formatDuration(fault.from * 1000)}: ${fault.name}</option>`)}</select></label>`
+      : html`<label>Fault <select id="fault"><option value="">choose</option>${frame.faults.map((fault) => html`<option value="${aroundFault(fault)}">${formatDuration(fault.from * 1000)}: ${fault.label ?? fault.name}</option>`)}</select></label>`
   }<span class="steps-in-time"><button type="button" data-move="-0.5" aria-label="Earlier">←</button><button type="button" data-move="0.5" aria-label="Later">→</button><button type="button" data-scale="0.5" aria-label="Zoom in">+</button><button type="button" data-scale="2" aria-label="Zoom out">−</button></span><output id="now"></output></div>`;
 }
 

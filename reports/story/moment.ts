@@ -1,6 +1,8 @@
 /** When something happened, and which fault was active then. */
 
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
+import { factsOf } from '../../core/evidence/index.ts';
+import { storm } from '../../core/evidence/storm.ts';
 import type { Evidence, Operation, RuleViolations } from '../../core/history/index.ts';
 import { maxOf } from '../../core/util/extremes.ts';
 import { resolveOperations, resolveTraffic } from '../evidence.ts';
@@ -123,4 +125,10 @@ function nextIfNearest(at: number, faults: readonly FaultRecord[]): FaultRecord 
   const isCloser = ({ startedAt, healedAt = at }: FaultRecord): boolean =>
     startedAt <= at && at - healedAt <= next.startedAt - at;
   return faults.some(isCloser) ? undefined : next;
+}
+
+/** `db stalls`. The storms of one run differ only in this. `undefined` for other faults. */
+export function stormName(fault: FaultRecord): string | undefined {
+  const facts = factsOf(fault, storm);
+  return facts && `${facts.callee} ${facts.how}s`;
 }

@@ -51,7 +51,8 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     const { headline, explanation, when } = worst;
     return { ...common, headline, when, ...(explanation === undefined ? {} : { explanation }) };
   }
-  const [first] = held;
+  // The first screen of a storm shows its load graph, which this checker explains.
+  const first = held.includes('storms') ? 'storms' : held[0];
   const main = first === undefined ? undefined : verdict.checkers[first];
   switch (verdict.verdict) {
     case 'invalid':

@@ -28,22 +28,35 @@ export function faultRows(frame: Frame): readonly Markup[] {
     : kinds.length <= maxRows
       ? kinds.map((kind) => ({ title: kind, own: faults.filter(({ nemesis }) => nemesis === kind), name: targetsOf }))
       : [{ title: 'Faults', own: faults, name: kindOf }];
-  return rows.map(({ title, own, name }) =>
-    laneRow(
-      {
-        title,
-        heightPx,
-        description: `${plural(own.length, 'fault')}: ${own
-          .slice(0, 20)
-          .map((fault) => fault.name)
-          .join(', ')}`,
-      },
-      html`${own.map((fault) => html`<rect class="hatch" ${place(frame, fault.from, fault.to)} y="0" height="${heightPx}"/>`)}${labels(frame, own, name)}`,
-    ),
+  return rows.map(({ title, own, name }) => rowOf(frame, title, own, name));
+}
+
+/** All faults in one row. Storms follow each other too closely for their names, so they get numbers and a legend. */
+export function faultRow(frame: Frame): Markup | undefined {
+  const { faults } = frame;
+  if (faults.length === 0) return undefined;
+  if (faults.every(({ label }) => label === undefined)) return rowOf(frame, 'Faults', faults, kindOf);
+  const kinds = [...new Set(faults.map(kindOf))];
+  const numberOf = (fault: FaultSpan): string => String(kinds.indexOf(kindOf(fault)) + 1);
+  const legend = kinds.map((kind, at) => html`<span class="key"><b>${at + 1}</b> ${kind}</span> `);
+  return html`<p class="small keys">${legend}</p>${rowOf(frame, 'Faults', faults, numberOf)}`;
+}
+
+function rowOf(frame: Frame, title: string, own: readonly FaultSpan[], name: (fault: FaultSpan) => string): Markup {
+  return laneRow(
+    {
+      title,
+      heightPx,
+      description: `${plural(own.length, 'fault')}: ${own
+        .slice(0, 20)
+        .map((fault) => fault.name)
+        .join(', ')}`,
+    },
+    html`${own.map((fault) => html`<rect class="hatch" ${place(frame, fault.from, fault.to)} y="0" height="${heightPx}"/>`)}${labels(frame, own, name)}`,
   );
 }
 
-const kindOf = ({ nemesis }: FaultSpan): string => nemesis;
+const kindOf = ({ nemesis, label }: FaultSpan): string => label ?? nemesis;
 const targetsOf = ({ targets }: FaultSpan): string => targets.slice(0, 2).join(', ');
 
 /**
@@ -51,11 +64,11 @@ const targetsOf = ({ targets }: FaultSpan): string => targets.slice(0, 2).join('
  * faults has it too.
  */
 const shareOfCharacter = { wide: 0.0085, phone: 0.024 };
-/** With more faults in a row, labels would cover them. */
+/** With more faults in a row, labels would cover them, unless they are numbers. */
 const labelledFaults = 8;
 
 function labels(frame: Frame, faults: readonly FaultSpan[], name: (fault: FaultSpan) => string): readonly Markup[] {
-  if (faults.length > labelledFaults) return [];
+  if (faults.length > labelledFaults && faults.some((fault) => name(fault).length > 2)) return [];
   const middleOf = (fault: FaultSpan): number => (Math.max(fault.from, frame.from) + Math.min(fault.to, frame.to)) / 2;
   const withRoom = (among: readonly FaultSpan[], share: number): readonly FaultSpan[] => {
     let occupied = frame.from;

@@ -12,6 +12,8 @@ export interface FaultSpan {
   /** `kill on etcd-1`. */
   readonly name: string;
   readonly nemesis: string;
+  /** In place of the nemesis, where that says too little: `db stalls`. */
+  readonly label?: string | undefined;
   readonly targets: readonly string[];
   readonly from: number;
   readonly to: number;

@@ -1,7 +1,7 @@
 /** One lane of a figure: its name, the faults as shaded areas, and its graph. */
 import { breakable, html, type Markup } from '../markup.ts';
 import { type Frame, shades } from './frame.ts';
-import { drawMarks, drawnWidth, headroomPx, type MarkLayer, type Scales } from './marks.ts';
+import { drawMarks, drawnWidth, type MarkLayer, type Scales, yOf } from './marks.ts';
 
 export interface Lane {
   /** For links, and for tests. */
@@ -16,7 +16,13 @@ export interface Lane {
   readonly kind?: Scales['kind'];
   readonly layers: readonly MarkLayer[];
   /** Lines across the lane with a text each. */
-  readonly levels?: readonly { readonly value: number; readonly text?: string; readonly isLimit?: boolean }[];
+  readonly levels?: readonly {
+    readonly value: number;
+    readonly text?: string;
+    readonly isLimit?: boolean;
+    /** It is drawn over the graph, which would hide it. */
+    readonly isUsual?: boolean;
+  }[];
   /** More marks, each placed with `place`. */
   readonly points?: Markup;
   /**
@@ -34,11 +40,18 @@ export async function drawLane(lane: Lane, frame: Frame): Promise<Markup> {
 /** The graph alone, for a cell of a table. */
 export async function graph(lane: Lane, frame: Frame): Promise<Markup> {
   const { heightPx, domain, kind = 'linear', layers, levels = [], points, isRedrawn } = lane;
-  const outlines = await drawMarks(layers, { span: [frame.from, frame.to], domain, kind, heightPx });
-  const y = (value: number): string => (heightOf(value, domain, kind) * (headroomPx - heightPx) + heightPx).toFixed(1);
-  return html`${levels.map(({ value, isLimit }) => html`<line class="${isLimit === true ? 'limit' : 'grid'}" x1="0" x2="100%" y1="${y(value)}" y2="${y(value)}"/>`)}<svg class="time"${isRedrawn === true ? html` data-low="${domain[0]}" data-high="${domain[1]}"` : undefined} viewBox="0 0 ${drawnWidth} ${heightPx}" preserveAspectRatio="none" width="100%" height="${heightPx}">${[
+  const scales: Scales = { span: [frame.from, frame.to], domain, kind, heightPx };
+  const outlines = await drawMarks(layers, scales);
+  const y = (value: number): string => yOf(value, scales);
+  const line = (name: string, value: number): Markup =>
+    html`<line class="${name}" x1="0" x2="100%" y1="${y(value)}" y2="${y(value)}"/>`;
+  const below = levels
+    .filter(({ isUsual }) => !isUsual)
+    .map(({ value, isLimit }) => line(isLimit ? 'limit' : 'grid', value));
+  const above = levels.filter(({ isUsual }) => isUsual).map(({ value }) => line('usual', value));
+  return html`${below}<svg class="time"${isRedrawn === true ? html` data-low="${domain[0]}" data-high="${domain[1]}"` : undefined} viewBox="0 0 ${drawnWidth} ${heightPx}" preserveAspectRatio="none" width="100%" height="${heightPx}">${[
     ...outlines,
-  ].map(([name, outline]) => html`<path class="${name}" d="${outline}"/>`)}</svg>${points}${levels.map(
+  ].map(([name, outline]) => html`<path class="${name}" d="${outline}"/>`)}</svg>${above}${points}${levels.map(
     ({ value, text }) =>
       text === undefined
         ? html``
@@ -63,10 +76,4 @@ export function laneRow(
   );
   return html`<div class="lane"${id === undefined ? undefined : html` id="${id}"`}><div class="lane-name">${title}${note === undefined ? undefined : html` <small>${breakable(note)}</small>`}${names}</div><svg class="plot" height="${heightPx}" role="img" aria-label="${description}">${body}</svg></div>
 `;
-}
-
-/** 0 at the bottom, 1 at the top. */
-function heightOf(value: number, [low, high]: Scales['domain'], kind: Scales['kind']): number {
-  const share = kind === 'log' ? Math.log(value / low) / Math.log(high / low) : (value - low) / (high - low);
-  return Math.min(1, Math.max(0, share));
 }

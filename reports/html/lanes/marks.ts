@@ -34,10 +34,12 @@ export interface Scales {
 }
 
 /** Space above the highest value. */
-export const headroomPx = 10;
+const headroomPx = 10;
 
 /** The outline of each layer, as the `d` of an SVG path. */
 export async function drawMarks(layers: readonly MarkLayer[], scales: Scales): Promise<ReadonlyMap<string, string>> {
+  if (layers.every(({ shape }) => shape === 'steps'))
+    return new Map(layers.map(({ name, rows }) => [name, stepsOf(rows, scales)]));
   // Loading both takes a second, which only a report needs.
   const [{ compile }, { parse, View }] = await Promise.all([import('vega-lite'), import('vega')]);
   const filled = layers.filter(({ rows }) => rows.length > 0);
@@ -54,6 +56,24 @@ export async function drawMarks(layers: readonly MarkLayer[], scales: Scales): P
       ],
     ),
   );
+}
+
+/** Vega-Lite takes tens of milliseconds for each graph, and a report has one of these for each link and signal. */
+function stepsOf(rows: readonly Mark[], scales: Scales): string {
+  const [from, to] = scales.span;
+  const parts = rows.map(({ at, value }, position) => {
+    const before = rows[position - 1]?.value;
+    if (typeof value !== 'number' || (value === before && typeof rows[position + 1]?.value === 'number')) return '';
+    const [x, y] = [(((at - from) / (to - from)) * drawnWidth).toFixed(1), yOf(value, scales)];
+    return typeof before === 'number' ? `H${x}V${y}` : `M${x},${y}`;
+  });
+  return rounded(parts.join(''));
+}
+
+/** Pixels from the top of the lane. */
+export function yOf(value: number, { domain: [low, high], kind, heightPx }: Scales): string {
+  const share = kind === 'log' ? Math.log(value / low) / Math.log(high / low) : (value - low) / (high - low);
+  return (Math.min(1, Math.max(0, share)) * (headroomPx - heightPx) + heightPx).toFixed(1);
 }
 
 /** A tenth of a pixel is not visible. */

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { readSignals, type Signal } from '../../../checkers/signals/readings.ts';
+import { proxySignals } from '../../../core/evidence/signals.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { second } from '../../aggregate/axis.ts';
@@ -130,9 +131,17 @@ function thinned(readings: Signal['readings'], most: number): Signal['readings']
   );
 }
 
+const linkWords: Readonly<Record<string, string>> = {
+  [proxySignals.amplification]: 'Amplification',
+  [proxySignals.latency]: 'p99',
+  [proxySignals.errors]: 'Errors',
+};
+
 /** `consumer_lag_seconds` is `Consumer lag, in seconds`. */
 export function signalWords(name: string): { readonly title: string; readonly note: string } {
   if (name === 'up') return { title: 'A node did not answer', note: 'up' };
+  const [, ofLink = '', link] = /^(\w+)\{link:(.*)\}$/s.exec(name) ?? [];
+  if (link !== undefined) return { title: `${linkWords[ofLink]} on ${link.replace('->', ' → ')}`, note: ofLink };
   const [metric = '', quantile] = name.split(' ');
   const words = metric
     .replace(/_total$/, '')

@@ -6,6 +6,7 @@ import { againSection } from './again.ts';
 import { checkersSection } from './checkers.ts';
 import { costSection } from './cost.ts';
 import { effortSection } from './effort.ts';
+import { linksSection } from './links.ts';
 import { proofsSection } from './proofs.ts';
 import { signalsSection } from './signals.ts';
 import { violationsSection } from './violations.ts';
@@ -14,6 +15,7 @@ import { violationsSection } from './violations.ts';
 export const sectionsWith = (proofs: readonly Proof[], figure: Markup | undefined): readonly Section[] => [
   violationsSection,
   { id: 'time', link: 'Time', title: () => 'What happened when', build: () => figure },
+  linksSection,
   signalsSection,
   effortSection,
   costSection,

@@ -1,9 +1,9 @@
 /**
- * Which metric of the target would have shown each fault first? A table of faults and signals, with a graph of each
- * signal.
+ * Which metric of the target or the proxies would have shown each fault first? A table of faults and signals, with a
+ * graph of each signal.
  */
 
-import { unservedBeforeFaults } from '../../story/index.ts';
+import { stormName, unservedBeforeFaults } from '../../story/index.ts';
 import { formatDuration, formatLatency } from '../../text/format.ts';
 import { shades } from '../lanes/frame.ts';
 import { graph } from '../lanes/lane.ts';
@@ -60,16 +60,22 @@ function columnsOf(detections: readonly Detection[], { input }: ReportModel): re
   if (detections.length <= faultColumns) {
     return detections.map((one) => {
       const fault = faults.get(one.fault);
-      const title = fault === undefined ? one.fault : [fault.nemesis, fault.targets[0]].join(' ').trim();
+      const title =
+        fault === undefined ? one.fault : (stormName(fault) ?? [fault.nemesis, fault.targets[0]].join(' ').trim());
       return { title, note: `at ${formatDuration(one.injectedAt / 1e6)}`, detections: [one] };
     });
   }
   const kinds = new Map<string, Detection[]>();
   for (const one of detections) {
-    const kind = faults.get(one.fault)?.nemesis ?? one.fault;
+    const fault = faults.get(one.fault);
+    const kind = fault === undefined ? one.fault : (stormName(fault) ?? fault.nemesis);
     kinds.set(kind, [...(kinds.get(kind) ?? []), one]);
   }
-  return [...kinds].map(([kind, own]) => ({ title: kind, note: `${own.length} ×, median`, detections: own }));
+  return [...kinds].map(([kind, own]) => ({
+    title: kind,
+    note: own.length === 1 ? 'once' : `${own.length} ×, median`,
+    detections: own,
+  }));
 }
 
 function signalRow(signal: JudgedSignal, drawn: Markup, columns: readonly Column[]): Markup {

@@ -1,0 +1,44 @@
+/** Load graphs: the faults, the customers and some links, on one time axis. */
+import type { LinkFigures } from '../aggregate/links.ts';
+import { faultRow } from './lanes/events.ts';
+import { timeRow } from './lanes/frame.ts';
+import { drawLane, type Lane } from './lanes/lane.ts';
+import { customersLane, linkLane } from './lanes/links.ts';
+import { key } from './lanes/signs.ts';
+import { html, type Markup } from './markup.ts';
+import type { ReportModel } from './model.ts';
+
+export async function linkFigure({ input, time }: ReportModel, lanes: readonly Lane[]): Promise<Markup | undefined> {
+  const { linkLoad } = input.evidence;
+  if (linkLoad === undefined || time === undefined || lanes.length === 0) return undefined;
+  const { axis, frame } = time;
+  const drawn = await Promise.all(
+    [customersLane(linkLoad.customers, axis), ...lanes].map((lane) => drawLane(lane, frame)),
+  );
+  return html`<div class="lanes links">${faultRow(frame)}${drawn}${timeRow(frame)}</div>
+${key([
+  ['served', 'served'],
+  ['failing', 'failed'],
+  ...(lanes.some(({ levels }) => levels?.some(({ isUsual }) => isUsual)) ? [['usual', 'usual level'] as const] : []),
+  ...(frame.faults.length === 0 ? [] : [['fault', 'fault'] as const]),
+])}`;
+}
+
+/** The worst link, and the layer of retries that it multiplies, if there is one. */
+export function worstLinkFigure(model: ReportModel, heightPx: number): Promise<Markup | undefined> | undefined {
+  const { links, time } = model;
+  const [worst, ...others] = links;
+  if (worst === undefined || time === undefined) return undefined;
+  const isAbove = ({ link, factor }: LinkFigures): boolean => link.to === worst.link.from && factor > 1;
+  const above = others.find(isAbove);
+  return linkFigure(model, [linkLane(worst, time.axis, heightPx), ...(above ? [linkLane(above, time.axis, 60)] : [])]);
+}
+
+/** Without its caption, a high peak would seem to contradict a low factor in the verdict. */
+export async function stormPicture(model: ReportModel): Promise<Markup | undefined> {
+  const figure = await worstLinkFigure(model, 130);
+  return (
+    figure &&
+    html`${figure}<p class="small quiet">The factor is a mean since the fault began. Requests served above the usual level, such as a backlog, don’t add to it.</p>`
+  );
+}
