@@ -2,7 +2,6 @@
 
 import { pauseLeader } from '../../core/evidence/fencing.ts';
 import { type FaultRecord, factsOf, type RunEvidence } from '../../core/evidence/index.ts';
-import { takeover } from '../../core/evidence/takeover.ts';
 import { defined } from '../../core/util/defined.ts';
 
 export interface LeaderChange {
@@ -29,11 +28,11 @@ export function leaderChangeOf(fault: FaultRecord): LeaderChange | undefined {
 }
 
 /** Was the run meant to replace a leader? Any nemesis counts that recorded the facts of a leader change. */
-export function deposesLeaders({ nemeses, faults, journeys }: RunEvidence): boolean {
+export function deposesLeaders({ nemeses, faults, journeys, workload }: RunEvidence): boolean {
   const { nemesis } = pauseLeader;
   if (faults.some((fault) => leaderChangeOf(fault) !== undefined)) return true;
   // A leader that the target doesn't describe has no tokens. Its stale write is judged by the customers' effects.
-  if (journeys !== undefined || faults.some((fault) => factsOf(fault, takeover) !== undefined)) return false;
+  if (journeys !== undefined || workload === 'command') return false;
   if (nemeses.some((name) => name === nemesis || name.startsWith(`${nemesis}:`))) return true;
   return faults.some((fault) => fault.nemesis === nemesis);
 }

@@ -61,7 +61,7 @@ function checkStorms(evidence: RunEvidence): CheckResult {
   if (customers < sampleLeast.customers)
     return resultMaker(question, examined)(
       'unknown',
-      counted`Only ${customers} customer[s] came before the first storm, so the usual load is not known; raise --rate.`,
+      counted`Only ${customers} customer[s] came before the first storm, so the usual load is not known; raise --rate or --time.`,
     );
 
   const rate = `${Number((customers / (usual.to - usual.from)).toPrecision(2))} customers a second`;
@@ -91,7 +91,7 @@ function checkStorms(evidence: RunEvidence): CheckResult {
   const slowest = Math.max(1, ...judged.map(({ recovery = 0 }) => recovery));
   return result(
     'valid',
-    `At ${rate}, no link got more than ${factorInWords(factor)} times its usual requests (${link.from} → ${link.to}; ${max} are allowed), and customers were served again within ${slowest} s${leftOut.length === 0 ? '' : `; but --time left out ${leftOut.join(', ')}`}.`,
+    `With ${[...new Set(made.map(({ facts }) => facts.callee))].join(', ')} failing at ${rate}, no link got more than ${factorInWords(factor)} times its usual requests (${link.from} → ${link.to}; ${max} are allowed), and customers were served again within ${slowest} s${leftOut.length === 0 ? '' : `; but --time left out ${leftOut.join(', ')}`}.`,
   );
 }
 
@@ -143,7 +143,8 @@ function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faul
     from: Math.max(failing.to, deadline - stillAmplified.seconds),
     to: sampleFrom(deadline, watchedUntil, load)?.to ?? 0,
   };
-  if (!areServedIn(usual, load))
+  // The last customers before the first storm may have run into it.
+  if (!areServedIn({ ...usual, to: Math.ceil((usual.from + usual.to) / 2) }, load))
     return 'Customers went unserved before the first storm too, so no recovery can be seen; lower --rate';
   if (last.to === 0)
     return `Too few customers came after ${stormInWords(facts)} to see a recovery; raise --time, --rate or --concurrency`;

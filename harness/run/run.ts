@@ -76,6 +76,8 @@ export interface FittedLoad {
   readonly ratePerSecond: number;
   /** How long the repeated warm-ups took. The plan and the end of the load come that much later. */
   readonly addedMs: number;
+  /** So much of that time goes to the first clean window instead. */
+  readonly addedCleanMs?: number;
   /** `false`: the lowest rate was still too high. */
   readonly isServed: boolean;
 }

@@ -7,6 +7,7 @@
  * 4. `conclude.ts`: `audit.ts` reads the stores, and `../effects/` judges them.
  */
 
+import { sampleLeast } from '../../../core/evidence/storm.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { Halt, notComparedIn, tablesOf } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
@@ -44,7 +45,10 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
   if (problem !== undefined) throw new Halt(problem);
   if (run.config.rate === undefined) {
     const ratePerSecond = needsSteadyLoad(run) ? Math.min(comfortable, stormRateMax) : comfortable;
-    run.seen.fitted = { ratePerSecond, addedMs: 0, isServed: true };
+    // The usual load of a storm is measured before it, which takes longer at a low rate.
+    const cleanMs = needsSteadyLoad(run) ? 1000 * (2 + (sampleLeast.customers + 1) / ratePerSecond) : 0;
+    const addedCleanMs = Math.max(0, cleanMs - run.plan.cleanBeforeMs);
+    run.seen.fitted = { ratePerSecond, addedMs: addedCleanMs, addedCleanMs, isServed: true };
     run.observer.note(`${ratePerSecond} customers a second; --rate sets another load`);
   }
   let before: BeforeFaults | undefined;

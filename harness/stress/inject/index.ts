@@ -41,7 +41,7 @@ export async function inject(
   const pick = learn();
   run.enter('warm-up');
   await fitLoad?.(signal);
-  await until(plan.warmUpMs, signal);
+  await until(plan.warmUpMs - (run.seen.fitted?.addedCleanMs ?? 0), signal);
   run.enter('clean-before');
   const faultsAtMs = plan.warmUpMs + plan.cleanBeforeMs;
   await until(faultsAtMs, signal);
