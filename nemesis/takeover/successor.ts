@@ -132,7 +132,8 @@ function withSameMessage(others: readonly Sent[], { sent, held }: Scene): Sent |
  * repeat a value there: of `(17, 500)`, `(18, 500)` and `(19, 500)`, the first does.
  */
 function withSameValue(others: readonly Sent[], { sent, held, point }: Scene): Sent | undefined {
-  for (const own of withItsTransaction(held, sent).filter((one) => does(one, 'write'))) {
+  // Behind a BEGIN, a node that checks first finds its job done and writes nothing. Then only that read has the id.
+  for (const own of withItsTransaction(held, sent).filter((one) => does(one, 'write') || does(one, 'read'))) {
     const alike = sent.filter(({ from, like }) => from !== held.from && like[0] === own.like[0]);
     const timesInJob = own.like.filter((known) => point.job.requests.includes(known)).length;
     for (const [position, value] of own.values) {
@@ -141,7 +142,10 @@ function withSameValue(others: readonly Sent[], { sent, held, point }: Scene): S
       if (groups.length < distinctValuesMin || groups.some(({ length }) => length > timesInJob)) continue;
       const same = alike.find((one) => one.values.get(position) === value);
       // A time of day is the same in two jobs of one moment.
-      if (same && others.includes(same) && same.head.receivedAt - held.head.receivedAt >= blockedNs) return same;
+      if (same === undefined || same.head.receivedAt - held.head.receivedAt < blockedNs) continue;
+      const shown = does(own, 'write') ? [same] : withItsTransaction(same, sent).filter((one) => does(one, 'write'));
+      const by = shown.find((one) => others.includes(one));
+      if (by !== undefined) return by;
     }
   }
   return undefined;

@@ -27,7 +27,9 @@ async function play(
   const world = createWorld();
   const request: JobRequest = { to: 'replica', name: 'INSERT payouts', does: 'write', namesCustomer, isShared: false };
   const start: JobRequest = { ...request, name: 'UPDATE jobs', does: 'start' };
-  const point = { job: { role: 'order', requests: [start, request], durationMs: 10 }, request, kind, place: 'here' };
+  const check: JobRequest = { ...request, name: 'SELECT payouts', does: 'read' };
+  const job = { role: 'order', requests: [start, check, request], durationMs: 10 };
+  const point = { job, request: kind === 'begin' ? check : request, kind, place: 'here' };
   const nodes = world.context.target.nodes.map((name) => ({ name, role: name.slice(0, -2) }));
   for (const [atMs, node, call] of steps)
     world.at(atMs, () => void world.call({ from: `order-${node}`, to: 'replica-1', ...call }));
@@ -100,6 +102,24 @@ describe('a pause at background work', () => {
     });
     expect(allHold(record)).toBe(isTakeover);
     expect(resumedMs).toBeGreaterThan(horizonMs);
+  });
+
+  it.each([
+    [[8, 9, 7], true],
+    [[8, 9], false],
+  ])('knows job 7 behind a bare BEGIN by its check: payouts for %j are a takeover: %s', async (paid, isTakeover) => {
+    const check = (job: number): Partial<FakeCall> => ({ name: 'SELECT payouts', path: `/${job}`, effect: 'none' });
+    const { record } = await play(
+      [
+        [10, 1, { name: 'UPDATE jobs' }],
+        [90, 1, { name: 'BEGIN', purpose: 'setup', effect: 'none', transaction: 'stale' }],
+        ...[7, 8, 9].map((job): Step => [1000 * job, 2, { ...check(job), transaction: `${job}` }]),
+        ...paid.map((job): Step => [1000 * job + 10, 2, { name: 'INSERT payouts', transaction: `${job}` }]),
+        [giveUpMs + 1000, 1, { ...check(7), transaction: 'stale' }],
+      ],
+      { kind: 'begin', namesCustomer: false },
+    );
+    expect(allHold(record)).toBe(isTakeover);
   });
 
   it.each<[TakeoverFacts['staleWrite']['fate'], Partial<FakeCall>]>([

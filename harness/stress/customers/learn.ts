@@ -116,6 +116,7 @@ async function learn(run: Run, context: LearningContext, source: JourneySource):
     };
     return { ...learned, runs: own, facts: { ...defined(facts), unmasked: masks.unmaskedIn(learned.states.flat()) } };
   });
+  const acceptFile = run.config.acceptFile ?? usualAcceptFile;
   const asked = [...questions, ...blind.questions].filter(({ name }) => !rulings.isIgnored(name));
   return {
     journeys,
@@ -124,7 +125,8 @@ async function learn(run: Run, context: LearningContext, source: JourneySource):
     doubts: [
       ...new Set([
         ...doubts,
-        ...[...asked, ...blind.remarks.filter(({ preventsValid }) => preventsValid)].map(({ text }) => text),
+        ...asked.map(({ name, text }) => `${text}; if it doesn't matter, name ${name} under \`ignore\` in ${acceptFile}`),
+        ...blind.remarks.flatMap(({ text, preventsValid }) => (preventsValid ? text : [])),
       ]),
     ],
   };

@@ -59,7 +59,8 @@ export class EffectsJudge {
     const journeys = references.map(({ runs }) => runs.map((run) => this.#worded(withRealIds(run))));
     this.#links = learnReferences(journeys);
     const sightings = groupBy(journeys.flat(2), ({ change }) => rowOf(change));
-    for (const rows of journeys.flat()) {
+    // All runs together, as under load. In one alone, a word that all have, such as `content-type`, leads to an owner.
+    for (const rows of journeys.map((runs) => runs.flat())) {
       const { owners } = findOwners(rows, this.#links);
       for (const { change } of rows) {
         const isShared = change.is === 'changed' && sightings.get(rowOf(change))?.length !== 1;

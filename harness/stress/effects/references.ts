@@ -37,7 +37,7 @@ interface FreshColumn extends Column {
 
 /** `journeys`: the rows of each run of each. */
 export function learnReferences(journeys: readonly (readonly (readonly WordedRow[])[])[]): References {
-  const columns = journeys.map(freshColumnsIn);
+  const columns = journeys.map(freshColumnsIn).map(withOneKey);
   const links = columns.flatMap(linksAmong);
   const explained = new Set(links.flatMap(({ from, isNamed }) => (isNamed && !isOwnKey(from) ? nameOf(from) : [])));
   const possible = links.filter(
@@ -70,16 +70,28 @@ function freshColumnsIn(runs: readonly (readonly WordedRow[])[]): readonly Fresh
 const isId = ({ column }: Column): boolean => /^_?id$/i.test(column);
 const isOwnKey = (one: Column): boolean => isId(one) || one.column === keyColumn;
 
+/** While sequences run in step, `orders.customer_id` equals the key of its row too. Then the name must decide. */
+function withOneKey(columns: readonly FreshColumn[]): readonly FreshColumn[] {
+  const keys = columns.filter((one) => isOwnKey(one) || names(one, one));
+  return columns.map((one) =>
+    !keys.includes(one) && keys.some(({ table }) => table === one.table) ? { ...one, isKey: false } : one,
+  );
+}
+
+const areEqual = (from: FreshColumn, to: FreshColumn): boolean =>
+  from.words.every((words, run) => words.some((word) => !isDistinctive(word) && to.words[run]?.includes(word)));
+
 function linksAmong(columns: readonly FreshColumn[]): readonly Link[] {
+  // The shortest name fits best: `user_id` means `users`, and not `team_users`.
+  const means = (from: FreshColumn, to: FreshColumn): boolean =>
+    names(from, to) &&
+    !columns.some((other) => other.table.length < to.table.length && names(from, other) && areEqual(from, other));
   return columns.flatMap((from) =>
     columns.flatMap((to): Link | [] => {
-      const areEqual = from.words.every((words, run) =>
-        words.some((word) => !isDistinctive(word) && to.words[run]?.includes(word)),
-      );
-      if (!areEqual || from.table === to.table || (isId(from) && isId(to))) return [];
-      const isNamed = names(from, to) || names(to, from) || (from.column === to.column && namesId(from.column));
+      if (!areEqual(from, to) || from.table === to.table || (isId(from) && isId(to))) return [];
+      const isNamed = means(from, to) || means(to, from) || (from.column === to.column && namesId(from.column));
       // Without a name, a row's own serial key would seem to be referred to by every column that runs in step.
-return isNamed || (to.isKey && !isId(from)) ? { from, to, isNamed } : [];
+      return isNamed || (to.isKey && !isId(from)) ? { from, to, isNamed } : [];
     }),
   );
 }

@@ -59,10 +59,10 @@ export class Shop {
     const from = 10 * ++this.#visits;
     const key = idPrefix + this.#visits.toString(36).padStart(5, '0');
     const token = randomUUID();
-    const order = this.insert('orders', { email: `${key}000@shop.example`, token }, orders);
+    const order = this.insert('orders', { email: `${key}000@shop.example`, token, label: `standard-parcel ${token}` }, orders);
     this.insert('payments', { [this.#reference]: order, cents: 500 }, payments);
     this.insert('receipts', { about: token }, receipts);
-    this.insert('parcels', { size: 'small' }, parcels);
+    this.insert('parcels', { size: 'standard-parcel' }, parcels);
     this.#left -= 20 * stock;
     const answers = [[outcome === 'served' ? step : ({ ...step, outcome: 'no answer', status: 500 } as const)]];
     const ids = new Map([['id', `${key}000`]]);
