@@ -41,7 +41,7 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
   for (const finding of seen.findings.filter(isViolation)) {
     const customer = customers.get(finding.customer ?? '');
     const fault = customer && faultOf(customer, faults);
-    const fix = fault?.nemesis === 'pause-leader' && finding.kind === 'doubled' ? 'fencing' : finding.fix;
+    const fix = fault && hadSuccessor(fault) && finding.kind === 'doubled' ? 'fencing' : finding.fix;
     const sentences = [
       `${customer === undefined ? 'In sum' : 'For one customer'}, ${finding.summary}.`,
       finding.kind === 'lost' && `That was still so after ${seen.horizonMs / 1000} s without work (--horizon).`,
@@ -82,6 +82,12 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
     'valid',
     `${counted`${served} served customer[s]`} got each effect exactly once${others}. Compared: ${tables.join(', ')}.`,
   );
+}
+
+/** Without one, the paused node has repeated its own call after a time-out, and no fence would stop that. */
+function hadSuccessor(fault: FaultRecord): boolean {
+  const pause = factsOf(fault, takeover);
+  return pause === undefined ? fault.nemesis === 'pause-leader' : pause.successor !== undefined;
 }
 
 /** One for each cause, however many customers have it. */

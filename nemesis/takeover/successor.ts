@@ -85,7 +85,7 @@ export function successionIn(scene: Scene): Succession | undefined {
   const atGoal = goal && completing(done.filter(({ like }) => like.includes(goal)));
   if (atGoal !== undefined && isFinished(atGoal, scene)) return { by: atGoal, how: 'took over', isCertain: true };
 
-  const waiting = others.filter((one) => waitsForLock(one, scene));
+  const waiting = others.filter((one) => waitsForLock(one, scene) && !pollsBehindClaim(one, scene));
   const namedBy = (one: Sent): readonly string[] => customersOf(withItsTransaction(one, sent));
   const rival = waiting.find((one) =>
     isAlone ? does(one, 'write') : namedBy(one).some((customer) => customers.includes(customer)),
@@ -118,6 +118,13 @@ function waitsForLock(one: Sent, { sent, held, until }: Scene): boolean {
   const isOpen = ([transaction, statements]: [string | undefined, readonly Sent[]]): boolean =>
     transaction !== undefined && !statements.some(endsTransaction) && statements.some(({ head }) => !isBegin(head));
   return /advisory_lock|get_lock/i.test(path) || [...groupBy(own, transactionOf)].some(isOpen);
+}
+
+/** Without SKIP LOCKED, every poll waits for an open claim. That says nothing about the lease which follows it. */
+function pollsBehindClaim(one: Sent, { sent, held, point }: Scene): boolean {
+  const actions = point.job.requests.map((known) => known.does);
+  const worksAfterCommit = actions.includes('commit') && actions.indexOf('commit') < actions.lastIndexOf('write');
+  return worksAfterCommit && does(one, 'start') && withItsTransaction(held, sent).some(bringsWork);
 }
 
 /** The broker has delivered the paused node's last message again. */

@@ -125,7 +125,9 @@ async function learn(run: Run, context: LearningContext, source: JourneySource):
     doubts: [
       ...new Set([
         ...doubts,
-        ...asked.map(({ name, text }) => `${text}; if it doesn't matter, name ${name} under \`ignore\` in ${acceptFile}`),
+        ...asked.map(
+          ({ name, text }) => `${text}; if it doesn't matter, name ${name} under \`ignore\` in ${acceptFile}`,
+        ),
         ...blind.remarks.flatMap(({ text, preventsValid }) => (preventsValid ? text : [])),
       ]),
     ],

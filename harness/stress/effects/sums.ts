@@ -110,6 +110,7 @@ export class Sums {
         column === undefined
           ? `has ${actual} ${effect.is === 'added' ? 'new' : effect.is} entries`
           : `has moved by ${actual}`;
+      const cause = isCertain ? `, so one was applied ${isTooMuch ? 'twice' : 'not at all'}` : '';
       deviations.push({
         journey,
         usual: effect,
@@ -118,7 +119,7 @@ export class Sums {
           : column === undefined
             ? []
             : leavingOut([effect], (one) => one === name),
-        summary: `${name} ${what} instead of ${least === most ? least : `${least} to ${most}`} for ${all.length} customers, so one was applied ${isTooMuch ? 'twice' : 'not at all'}`,
+        summary: `${name} ${what} instead of ${least === most ? least : `${least} to ${most}`} for ${all.length} customers${cause}`,
         isCertain,
       });
     }

@@ -59,7 +59,11 @@ export class Shop {
     const from = 10 * ++this.#visits;
     const key = idPrefix + this.#visits.toString(36).padStart(5, '0');
     const token = randomUUID();
-    const order = this.insert('orders', { email: `${key}000@shop.example`, token, label: `standard-parcel ${token}` }, orders);
+    const order = this.insert(
+      'orders',
+      { email: `${key}000@shop.example`, token, label: `standard-parcel ${token}` },
+      orders,
+    );
     this.insert('payments', { [this.#reference]: order, cents: 500 }, payments);
     this.insert('receipts', { about: token }, receipts);
     this.insert('parcels', { size: 'standard-parcel' }, parcels);
