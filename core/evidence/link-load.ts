@@ -1,5 +1,4 @@
 /** The load on each link of a run, as the proxies have counted it, and what follows from that for retries. */
-import type { RunWindow } from './run.ts';
 
 /** One count for each second since the run began. It ends with its last count above 0. */
 export type PerSecond = readonly number[];
@@ -41,7 +40,9 @@ export const sumIn = (counts: PerSecond, { from, to }: Seconds): number =>
 export const isInner = ({ from, isWebhook }: RoleLink): boolean => from !== 'client' && isWebhook !== true;
 
 /** The time under load before the first fault. */
-export function usualSecondsOf(windows: readonly RunWindow[]): Seconds | undefined {
+export function usualSecondsOf(
+  windows: readonly { readonly name: string; readonly from: number; readonly to: number }[],
+): Seconds | undefined {
   const clean = windows.find(({ name }) => name === 'clean-before');
   const seconds = clean && { from: Math.ceil(clean.from / 1e9), to: Math.floor(clean.to / 1e9) };
   return seconds && seconds.to > seconds.from ? seconds : undefined;
