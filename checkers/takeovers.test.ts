@@ -5,18 +5,19 @@ import { checkEfficacy } from './efficacy.ts';
 import { fencing } from './fencing/index.ts';
 import { evidenceOf } from './test-support/evidence.ts';
 
-function pauseAt(point: PointKind, holds: boolean): FaultRecord {
+function pauseAt(point: PointKind, holds: boolean, at = 3e9): FaultRecord {
   const request = { name: 'INSERT payouts', to: 'db', at: 0 };
   const facts: TakeoverFacts = {
     ...{ node: 'worker-1', role: 'worker', held: request, point, place: point, places: ['write', 'begin', 'commit'] },
     ...{ customers: [], pausedAt: 0, resumedAt: 4e9, staleWrite: { fate: 'refused', request }, work: [] },
-    ...(holds && { successor: { node: 'worker-2', at: 3e9, how: 'took over', request } }),
+    ...(holds && { successor: { node: 'worker-2', at, how: 'took over', request } }),
   };
   const proofs = [{ claim: 'another node took over', holds }];
   return { id: point, nemesis: 'pause-leader', targets: ['worker-1'], startedAt: 0, healedAt: 5e9, proofs, facts };
 }
 
-const runOf = (...faults: FaultRecord[]): RunEvidence => evidenceOf({ faults, nemeses: ['pause-leader'] });
+const runOf = (...faults: FaultRecord[]): RunEvidence =>
+  evidenceOf({ faults, nemeses: ['pause-leader'], workload: 'command' });
 
 it('needs one takeover, and names the fate of its stale write and the points that were not tried', () => {
   const { verdict, summary } = checkEfficacy(runOf(pauseAt('write', true), pauseAt('commit', false)));
@@ -30,6 +31,7 @@ it('is unknown without a takeover, or with one only of work that the node had no
     summary: expect.stringMatching(/4 s.*--horizon/),
   });
   expect(checkEfficacy(runOf(pauseAt('write', false), pauseAt('claim', true))).verdict).toBe('unknown');
+  expect(checkEfficacy(runOf(pauseAt('call', false), pauseAt('write', true, 3e8))).verdict).toBe('unknown');
 });
 
 it('does not ask for tokens', () => {

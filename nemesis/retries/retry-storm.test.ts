@@ -112,6 +112,6 @@ describe('retry-storm', () => {
 
   test('rejects a target without `retries`, and an unknown value of `how`', async () => {
     await expect(createWorld().inject(retryStorm)).rejects.toThrow('does not say which role retries');
-    await expect(stormyWorld().inject(retryStorm, { how: 'explode' })).rejects.toThrow('expected stall or fail');
+    await expect(stormyWorld().inject(retryStorm, { how: 'explode' })).rejects.toThrow(/how=explode.*stall.*fail/);
   });
 });

@@ -87,8 +87,6 @@ function lacks({ target, roles, workload }: PlannedRun): readonly string[] {
 
 async function inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
   const { durationMs, how, cutMs } = readOptions(fault, options);
-  if (how !== 'usual' && how !== 'stall' && how !== 'fail')
-    throw new Error(`${fault.nemesis}: how=${how}; expected stall or fail`);
   const retries = retriesOf(context.target.definition);
   if (retries === undefined)
     throw new Error(
