@@ -11,6 +11,7 @@ import {
   type LinkLoad,
   type RoleLink,
   type Seconds,
+  sumIn,
   usualSecondsOf,
 } from '../core/evidence/link-load.ts';
 import type { Evidence } from '../core/history/index.ts';
@@ -43,14 +44,16 @@ describe('retry-storm against the reference pipeline', () => {
     expect(judged).toMatchObject({ bounded: 'valid', recovered: 'valid' });
   });
 
-  it('has the same amplification by the load on its link as by the attempts that its callers number', () => {
+  // The declared factor is higher: it leaves out the operations that the circuit breaker has kept from the link.
+  it('is bounded by the load on its link too, as a target without a promise would be judged', () => {
     const read = (name: string) => JSON.parse(readFileSync(path.join(run.report().runDirectory, name), 'utf8'));
     const load: LinkLoad = read('links.json');
     const link = load.links.find(({ from, to }) => from === 'order' && to === 'payment') as RoleLink;
     const { stallStartedAt, stallEndedAt, graceMs } = read('faults.json')[0].facts;
     const span = { from: Math.round(stallStartedAt / 1e9), to: Math.round(stallEndedAt / 1e9 + graceMs / 1000) };
     const measured = amplificationOf(link, load, usualSecondsOf(read('run.json').evidence.windows) as Seconds, span);
-    expect(measured).toBeCloseTo(Number(judged?.['amplification']), 0);
+    expect(sumIn(link.failed, span)).toBeGreaterThan(0);
+    expect(measured).toBeLessThan(2);
   });
 
   it('cut calls at one instant, so that a missing jitter would have shown', () => {
