@@ -62,3 +62,9 @@ it('draws steps to scale, with their interruptions', async () => {
   const drawn = await drawMarks([{ name: 'a', shape: 'steps', rows }], scales);
   expect(drawn.get('a')).toBe('M0,50H2000V10H3000V10M5000,30H6000V30');
 });
+
+it('draws the worst link above the details of a violation', async () => {
+  const set = smallResult({ verdict: 'invalid', evidence: [{ kind: 'violation', summary: 'A value is lost.' }] });
+  const page = await pageOf(links, { set });
+  expect(calleesIn(page.slice(0, page.indexOf('See it again')))).toEqual(['retried']);
+});

@@ -24,21 +24,21 @@ ${key([
 ])}`;
 }
 
+/** The worst link in one low lane, which leaves room for the picture of a violation on the first screen. */
+export async function worstLinkStrip({ links: [worst], time }: ReportModel): Promise<Markup | undefined> {
+  if (worst === undefined || time === undefined) return undefined;
+  const lane = await drawLane(linkLane(worst, time.axis, 44), time.frame);
+  return html`<div class="lanes links">${lane}${timeRow(time.frame)}</div>`;
+}
+
 /** The worst link, and the layer of retries that it multiplies, if there is one. */
-export function worstLinkFigure(model: ReportModel, heightPx: number): Promise<Markup | undefined> | undefined {
+export async function stormPicture(model: ReportModel): Promise<Markup | undefined> {
   const { links, time } = model;
   const [worst, ...others] = links;
   if (worst === undefined || time === undefined) return undefined;
   const isAbove = ({ link, factor }: LinkFigures): boolean => link.to === worst.link.from && factor > 1;
   const above = others.find(isAbove);
-  return linkFigure(model, [linkLane(worst, time.axis, heightPx), ...(above ? [linkLane(above, time.axis, 60)] : [])]);
-}
-
-/** Without its caption, a high peak would seem to contradict a low factor in the verdict. */
-export async function stormPicture(model: ReportModel): Promise<Markup | undefined> {
-  const figure = await worstLinkFigure(model, 130);
-  return (
-    figure &&
-    html`${figure}<p class="small quiet">The factor is a mean since the fault began. Requests served above the usual level, such as a backlog, don’t add to it.</p>`
-  );
+  const lanes = [linkLane(worst, time.axis, 130), ...(above ? [linkLane(above, time.axis, 60)] : [])];
+  // Without the caption, a high peak would seem to contradict a low factor in the verdict.
+  return html`${await linkFigure(model, lanes)}<p class="small quiet">The factor is a mean since the fault began. Requests served above the usual level, such as a backlog, don’t add to it.</p>`;
 }

@@ -18,7 +18,7 @@ import { documentOf } from './document.ts';
 import { evidenceDetails } from './evidence.ts';
 import { evidencePicture } from './evidence-picture.ts';
 import { mark } from './lanes/signs.ts';
-import { stormPicture, worstLinkFigure } from './link-figure.ts';
+import { stormPicture, worstLinkStrip } from './link-figure.ts';
 import { html, type Markup } from './markup.ts';
 import { type ReportModel, reportModel } from './model.ts';
 import type { Proof } from './proofs/proof.ts';
@@ -81,8 +81,8 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
   );
   const picture = stormFigure ?? (timeFirst ? figure : pictureOf(model, proofs, featured));
   // The figure over time has a lane for the worst link.
-  const worstLink = timeFirst || stormFigure !== undefined ? undefined : await worstLinkFigure(model, 60);
-  const top = html`${firstScreen(model, html`${picture}${featured && featuredFigure(featured)}`)}${worstLink}`;
+  const worstLink = timeFirst || stormFigure !== undefined ? undefined : await worstLinkStrip(model);
+  const top = firstScreen(model, html`${worstLink}${picture}${featured && featuredFigure(featured)}`);
   return { headline: model.story.headline, top, sections, data: timeData(model) ?? {} };
 }
 
