@@ -8,10 +8,10 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   amplificationOf,
+  expectedOn,
   type LinkLoad,
   type RoleLink,
   type Seconds,
-  sumIn,
   usualSecondsOf,
 } from '../core/evidence/link-load.ts';
 import type { Evidence } from '../core/history/index.ts';
@@ -20,6 +20,25 @@ import { type FinishedRun, nodesLeft, runExpecting, temporaryDirectory } from '.
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
+
+/** Both factors for each expected request. The declared one leaves out what the circuit breaker kept from the link. */
+function factorsOf(run: FinishedRun) {
+  const { runDirectory, checkers } = run.report();
+  const read = (name: string) => JSON.parse(readFileSync(path.join(runDirectory, name), 'utf8'));
+  const load: LinkLoad = read('links.json');
+  const link = load.links.find(({ from, to }) => from === 'order' && to === 'payment') as RoleLink;
+  const { stallStartedAt, stallEndedAt, graceMs } = read('faults.json')[0].facts;
+  const span = { from: Math.round(stallStartedAt / 1e9), to: Math.round(stallEndedAt / 1e9 + graceMs / 1000) };
+  const usual = usualSecondsOf(read('run.json').evidence.windows) as Seconds;
+  const expected = expectedOn(link, load, usual, span);
+  const figures = checkers['bounded-retries']?.evidence.find(({ data }) => data?.['stormOperations'])?.data;
+  return {
+    measured: amplificationOf(link, load, usual, span),
+    declared: (Number(figures?.['amplification']) * Number(figures?.['stormOperations'])) / expected,
+    // A link is counted in whole seconds, so each end of the span may be off by part of one.
+    margin: (2 * Math.max(...link.requests)) / expected,
+  };
+}
 
 describe('retry-storm against the reference pipeline', () => {
   let run: FinishedRun;
@@ -44,17 +63,19 @@ describe('retry-storm against the reference pipeline', () => {
     expect(judged).toMatchObject({ bounded: 'valid', recovered: 'valid' });
   });
 
-  // The declared factor is higher: it leaves out the operations that the circuit breaker has kept from the link.
-  it('is bounded by the load on its link too, as a target without a promise would be judged', () => {
-    const read = (name: string) => JSON.parse(readFileSync(path.join(run.report().runDirectory, name), 'utf8'));
-    const load: LinkLoad = read('links.json');
-    const link = load.links.find(({ from, to }) => from === 'order' && to === 'payment') as RoleLink;
-    const { stallStartedAt, stallEndedAt, graceMs } = read('faults.json')[0].facts;
-    const span = { from: Math.round(stallStartedAt / 1e9), to: Math.round(stallEndedAt / 1e9 + graceMs / 1000) };
-    const measured = amplificationOf(link, load, usualSecondsOf(read('run.json').evidence.windows) as Seconds, span);
-    expect(sumIn(link.failed, span)).toBeGreaterThan(0);
+  it('measures on the link what the declared proof counts', () => {
+    const { measured, declared, margin } = factorsOf(run);
+    expect(Math.abs(measured - declared)).toBeLessThan(margin);
     expect(measured).toBeLessThan(2);
   });
+
+  if (deep)
+    it('does so with unbounded retries too', async () => {
+      const flags = 'test --nemesis retry-storm --bug unbounded-retries --seed 31 --json';
+      const { measured, declared, margin } = factorsOf(await runExpecting('invalid', directory.path, flags));
+      expect(Math.abs(measured - declared)).toBeLessThan(margin);
+      expect(measured).toBeGreaterThan(2);
+    }, 600_000);
 
   it('cut calls at one instant, so that a missing jitter would have shown', () => {
     expect(judged?.['waves']).toBeGreaterThan(0);

@@ -24,6 +24,8 @@ export interface BoundedFigures {
   readonly retries: number;
   /** Requests for each operation, from the stall to the end of the grace. */
   readonly amplification: number;
+  /** The operations that reached the link in that time. */
+  readonly stormOperations: number;
   readonly mostAttempts: number;
   /** How many windows D4 checked. */
   readonly capacityWindows: number;
@@ -51,7 +53,7 @@ export function checkBounded(
   return {
     firstAttempts: attempts.length - retries,
     retries,
-    amplification: checkEndToEnd(storm, attempts, findings),
+    ...checkEndToEnd(storm, attempts, findings),
     mostAttempts,
     ...(horizon === undefined ? { capacityWindows: 0 } : checkCapacity(storm, attempts, evidence, horizon, findings)),
   };
@@ -187,7 +189,11 @@ function askersIn(attempts: readonly Attempt[], afterMs: number, upToMs: number)
 }
 
 /** D3. Any time T touches at most T/τ + 1 budget windows, each with its floor. */
-function checkEndToEnd({ faultId, facts }: Storm, attempts: readonly Attempt[], findings: Findings<Clause>): number {
+function checkEndToEnd(
+  { faultId, facts }: Storm,
+  attempts: readonly Attempt[],
+  findings: Findings<Clause>,
+): Pick<BoundedFigures, 'amplification' | 'stormOperations'> {
   const { budgetShare, budgetFloorPerSecond, budgetWindowMs, clientProcesses, graceMs } = facts;
   const fromMs = facts.stallStartedAt / 1e6;
   const toMs = facts.stallEndedAt / 1e6 + graceMs;
@@ -209,7 +215,7 @@ function checkEndToEnd({ faultId, facts }: Storm, attempts: readonly Attempt[], 
       data: { storm: faultId, bounded: false, operations, calls: within.length, repeated, allowed, amplification },
     });
   }
-  return amplification;
+  return { amplification, stormOperations: operations };
 }
 
 /** D4. Allows for the random variation of a load below the capacity. */

@@ -30,6 +30,8 @@ const clauses = ['amplified', 'metastable', 'no-recovery'] as const;
 const usualFix = 'The usual fix is to retry in one layer only, with exponential back-off, jitter and a retry budget.';
 /** The end of the time to recover, in which a link that fails this many times its usual requests is still amplified. */
 const stillAmplified = { seconds: 5, factor: 2 };
+/** The end of the load may cut off the customers of this many last seconds. */
+const cutOffSeconds = 8;
 
 export const storms: Checker = {
   name: 'storms',
@@ -105,10 +107,11 @@ function judge(fault: JudgedStorm['fault'], load: LinkLoad, evidence: RunEvidenc
       violations: [],
       doubts: [`No request that can be read met ${stormInWords(facts)}`],
     };
-  const at = recoveredAt(facts, facts.watchedUntil, load);
+  // Customers count by their arrival, so only the fault itself knows whether they were served in time.
+  const at = facts.hasRecovered ? recoveredAt(facts, facts.watchedUntil, load) : undefined;
   const found = [
     judgeBound(facts, worst, load, evidence),
-    at === undefined ? judgeOutage(fault, load, evidence) : undefined,
+    at === undefined ? judgeOutage(fault, load, evidence) : judgeRelapse(facts, load, evidence),
   ];
   return {
     fault,
@@ -136,6 +139,16 @@ function judgeBound(facts: StormFacts, worst: Amplified, load: LinkLoad, evidenc
   };
 }
 
+/** Retries with a long delay can bring a system down again after the last storm. */
+function judgeRelapse(facts: StormFacts, load: LinkLoad, { faults }: RunEvidence): Found {
+  const to = load.customers.arrived.length - cutOffSeconds;
+  const tail = { from: Math.max(facts.watchedUntil, to - stillAmplified.seconds), to };
+  const isLast = faults.every(({ healedAt = Number.POSITIVE_INFINITY }) => healedAt / 1e9 <= facts.watchedUntil);
+  if (!isLast || sumIn(load.customers.arrived, tail) < sampleLeast.customers || areServedIn(tail, load))
+    return undefined;
+  return `Customers were served after ${stormInWords(facts)}, but no longer at the end of the run`;
+}
+
 function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faults, cpu }: RunEvidence): Found {
   const { usual, failing, deadline, watchedUntil, callee } = facts;
   const after = `${deadline - failing.to} s after ${stormInWords(facts)}`;
@@ -149,7 +162,7 @@ function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faul
   if (last.to === 0)
     return `Too few customers came after ${stormInWords(facts)} to see a recovery; raise --time, --rate or --concurrency`;
   if (areServedIn(last, load))
-    return `${after}, customers were served, but the calls to ${callee} were not as before; raise --recover-within`;
+    return `${after}, customers were served, but too late, or the calls to ${callee} were not as before; raise --recover-within`;
 
   const outage = `${after}, only ${sumIn(load.customers.served, last)} of ${sumIn(load.customers.arrived, last)} customers were served (--recover-within)`;
   const other = faults.find(

@@ -25,3 +25,23 @@ it('names the storms that the time left out', async () => {
   const { summary } = await check([linkOf('api', 'rates', 1)], { planned: ['errors of rates', 'a stall of db'] });
   expect(summary).toContain('left out a stall of db.');
 });
+
+it('sees no recovery while one of two callers stays silent', async () => {
+  const worker = { ...linkOf('worker', 'rates', 1), requests: phases(4, 4, 0) };
+  expect((await check([linkOf('api', 'rates', 1), worker])).verdict).toBe('unknown');
+});
+
+it('does not blame a service with three calls in a step for the retries of the command', async () => {
+  const fanOut = { ...linkOf('api', 'rates', 36), requests: phases(12, 144, 12) };
+  expect((await check([linkOf('client', 'api', 4), fanOut])).summary).toContain('no link got more than 3 times');
+});
+
+it('sees no recovery in customers who were served only after the fault had given up', async () => {
+  expect((await check([linkOf('api', 'rates', 1)], { hasRecovered: false })).verdict).toBe('unknown');
+});
+
+it('doubts a recovery that did not last', async () => {
+  const served = phases(4, 0, 4).slice(0, 30);
+  const { verdict, summary } = await check([linkOf('api', 'rates', 1)], { served, watchedUntil: 21 });
+  expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('but no longer')]);
+});

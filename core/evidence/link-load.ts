@@ -56,8 +56,12 @@ export function expectedOn(link: RoleLink, { customers, links }: LinkLoad, usual
   const requests = sumIn(link.requests, usual);
   const perCustomer = Math.max(requests / Math.max(1, sumIn(customers.arrived, usual)), link.perCustomer ?? 0);
   const byTime = (requests * (span.to - span.from)) / (usual.to - usual.from);
-  const failedSteps = links.reduce((sum, one) => sum + (isInner(one) ? 0 : sumIn(one.failed, span)), 0);
-  return Math.max(1, byTime, perCustomer * sumIn(customers.arrived, span), isInner(link) ? failedSteps : 0);
+  const outer = links.filter((one) => !isInner(one));
+  const usualSteps = outer.reduce((sum, one) => sum + sumIn(one.requests, usual), 0);
+  const failedSteps = outer.reduce((sum, one) => sum + sumIn(one.failed, span), 0);
+  const perStep = Math.max(1, Math.min(link.perCustomer ?? perCustomer, requests / Math.max(1, usualSteps)));
+  const bySteps = failedSteps * perStep + perCustomer * sumIn(customers.served, span);
+  return Math.max(1, byTime, perCustomer * sumIn(customers.arrived, span), isInner(link) ? bySteps : 0);
 }
 
 /**

@@ -47,6 +47,9 @@ export function sampleFrom(from: number, until: number, { customers }: LinkLoad)
 export const areServedIn = (span: Seconds, { customers: { arrived, served } }: LinkLoad): boolean =>
   sumIn(served, span) >= servedShareLeast * sumIn(arrived, span);
 
+const answeredOn = ({ requests, failed }: RoleLink, span: Seconds): number =>
+  sumIn(requests, span) - sumIn(failed, span);
+
 /**
  * The first second after the failure from which customers are served as before, links fail no more than before, and the
  * callee answers again. Behind a queue or an open circuit breaker, customers alone would not show the last two.
@@ -59,14 +62,17 @@ export function recoveredAt(
   const inner = load.links.filter(isInner);
   const failuresOn = (link: RoleLink, span: Seconds): number =>
     (sumIn(link.failed, span) + sumIn(link.failedConnects, span)) / expectedOn(link, load, usual, span);
+  const regulars = inner.filter(
+    (link) => answeredOn(link, usual) >= Math.max(sampleLeast.customers, sumIn(load.customers.arrived, usual) / 2),
+  );
   for (let from = failing.to; from <= deadline; from += 1) {
     const span = sampleFrom(from, until, load);
     if (span === undefined) return undefined;
     const isCalm = inner.every((link) => failuresOn(link, span) <= failuresOn(link, usual) + 0.25);
-    const answers = inner.some(
-      ({ to, requests, failed }) => to === callee && sumIn(requests, span) > sumIn(failed, span),
-    );
-    if (isCalm && answers && areServedIn(span, load)) return from;
+    const answers = inner.some((link) => link.to === callee && answeredOn(link, span) > 0);
+    // A worker whose loop has died makes no request, so its link would count as calm.
+    const areAllBack = regulars.every((link) => answeredOn(link, { from: failing.to, to: span.to }) > 0);
+    if (isCalm && answers && areAllBack && areServedIn(span, load)) return from;
   }
   return undefined;
 }
