@@ -103,6 +103,7 @@ async function learn(run: Run, context: LearningContext, source: JourneySource):
   const writing = journeys.filter(({ states }) => states.flat().length > 0);
   const unread = changeLog.unread.filter(({ name }) => !rulings.isIgnored(name));
   const blind = await describeBlindSpots(writing.length > 0 ? writing : journeys, context, unread);
+  for (const { text, preventsValid } of blind.remarks) if (!preventsValid) notice(text);
   const runsOf = (journey: string): typeof runs => runs.filter(({ name }) => name === journey);
   const references = journeys.map((learned): Reference => {
     const own = runsOf(learned.name).map((one) => ({ ...one, ids: one.visit.ids }));
