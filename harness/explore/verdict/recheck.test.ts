@@ -52,7 +52,7 @@ it.each([
   ]);
 });
 
-it('tries the whole step of a finding once its requests have changed, and no other', () => {
+it('tries the whole step of a finding whether or not its requests have changed, and no other', () => {
   const chosenWith = (seams: string[]) => {
     const { trials, journeys } = teamExplored(
       seams.map((seam) => [seam]),
@@ -60,7 +60,22 @@ it('tries the whole step of a finding once its requests have changed, and no oth
     );
     return trials.filter(widening(recheck, journeys)).length;
   };
-  expect(chosenWith(teamSeams)).toBe(0);
+  expect(chosenWith(teamSeams)).toBe(4);
   expect(chosenWith(inTransaction)).toBe(5);
   expect(chosenWith(teamSeams.with(0, 'client>api POST /groups'))).toBe(teamSeams.length);
+});
+
+it.each([
+  ['the same finding', lockedOut, 'still there'],
+  ['another one', doubled, 'could not tell'],
+] as const)('is not fixed if a trial that --fail-fast had left out shows %s', (_, ending, result) => {
+  const stopped = teamExplored(
+    [
+      [gap, lockedOut],
+      [commit, undefined, { status: 'skipped' }],
+    ],
+    inTransaction,
+  );
+  const now = teamExplored([[gap], [commit, ending]], inTransaction);
+  expect(recheckedIn(now, { ...recheck, earlier: stopped })[0]?.result).toBe(result);
 });

@@ -1,5 +1,5 @@
 /** `--recheck`: which trials show whether a finding of an earlier exploration is fixed, and what they have shown. */
-import { isDeepStrictEqual } from 'node:util';
+
 import {
   type Exploration,
   questionsOf,
@@ -10,7 +10,7 @@ import {
 import { type Finding, findingsOf, harmedBy, stepAt } from '../../../core/evidence/findings/index.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
-import { parseLine, seamName } from '../../baseline/index.ts';
+import { parseLine } from '../../baseline/index.ts';
 import { entriesOf, type Log } from './log.ts';
 
 export interface Recheck {
@@ -27,21 +27,16 @@ const seamsIn = (journeys: Journeys, { journey }: Aimed): readonly Seam[] =>
 const stepOf = (trial: Aimed, journeys: Journeys): string | undefined =>
   trial.failures[0] && stepAt(trial.failures[0].seam, seamsIn(journeys, trial))?.request;
 
-/** With their texts, since a statement may keep its name. */
-const requestsOf = (step: string | undefined, seams: readonly Seam[]): readonly string[] =>
-  seams.filter((seam) => stepAt(seam, seams)?.request === step).map((seam) => `${seamName(seam)} ${seam.shape}`);
-
 /**
- * A fix often changes the requests of a step, as when two writes become one transaction. The old trials are then gone,
- * or miss the new gap, so all of that step is tried. If the step is gone too, all of its journey is.
+ * A fix may mend only the trial that showed the finding, or move the gap to another request. So all of its step is
+ * tried. If the step is gone, all of its journey is.
  */
-function isInChangedStep(trial: Aimed, { trials }: Finding, before: Journeys, now: Journeys): boolean {
+function isInStep(trial: Aimed, { trials }: Finding, before: Journeys, now: Journeys): boolean {
   const seams = seamsIn(now, trial);
   return trials.some((own) => {
     if (own.journey !== trial.journey) return false;
     const step = stepOf(own, before);
-    const [was, is] = [requestsOf(step, seamsIn(before, own)), requestsOf(step, seams)];
-    return !isDeepStrictEqual(was, is) && (is.length === 0 || stepOf(trial, now) === step);
+    return stepOf(trial, now) === step || !seams.some((seam) => stepAt(seam, seams)?.request === step);
   });
 }
 
@@ -51,7 +46,7 @@ const chosenIn = ({ earlier, ids }: Recheck): readonly Finding[] =>
 /** Whether a trial is made besides those of the findings themselves. `now`: what this run has learned. */
 export function widening(recheck: Recheck, now: Journeys): (trial: Aimed) => boolean {
   const findings = chosenIn(recheck);
-  return (trial) => findings.some((finding) => isInChangedStep(trial, finding, recheck.earlier.journeys, now));
+  return (trial) => findings.some((finding) => isInStep(trial, finding, recheck.earlier.journeys, now));
 }
 
 /** Those that a lane has had before its trials, and not in them. */
@@ -71,7 +66,7 @@ export function recheckedIn(now: Exploration, recheck: Recheck, lane: Log = []):
   return chosenIn(recheck).map((finding) => {
     const isOwn = (trial: Trial): boolean => finding.trials.some(({ name }) => name === trial.name);
     const trials = now.trials.filter(
-      (trial) => isOwn(trial) || isInChangedStep(trial, finding, recheck.earlier.journeys, now.journeys),
+      (trial) => isOwn(trial) || isInStep(trial, finding, recheck.earlier.journeys, now.journeys),
     );
     // Another finding that these trials had before says nothing about this one.
     const wasThere = (other: Finding, trial: Trial): boolean =>
@@ -85,12 +80,13 @@ export function recheckedIn(now: Exploration, recheck: Recheck, lane: Log = []):
     );
     const made = trials.filter(({ status }) => status === 'made');
     const doubt = doubtOn(finding, recheck.earlier, now, harmless) ?? whyUntried(made, unmade);
-    const wider = made.every(isOwn) ? '' : ', which cover its whole step, since that has other requests now';
     const fixed = {
       result: 'fixed',
-      why: counted`it did not come in ${made.length} trial[s]${wider}${beside}`,
+      why: counted`it did not come in ${made.length} trial[s] of its step${beside}`,
     } as const;
-    const result = resultOf(same, others) ?? (doubt === undefined ? fixed : { result: 'could not tell', why: doubt });
+    const result =
+      resultOf(same, others, recheck.earlier) ??
+      (doubt === undefined ? fixed : { result: 'could not tell', why: doubt });
     return { id: finding.id, headline: finding.headline, ...result };
   });
 }
@@ -100,14 +96,24 @@ const isAccepted = ({ verdict, endings }: Finding): boolean => verdict === 'vali
 function resultOf(
   same: Finding | undefined,
   others: readonly Finding[],
+  earlier: Exploration,
 ): Pick<Rechecked, 'result' | 'why'> | undefined {
   if (same !== undefined) {
     const accepted = isAccepted(same) ? ', and the accept file now accepts it' : '';
     return { result: 'still there', why: counted`it came in ${same.trials.length} trial[s]${accepted}` };
   }
-  const broken = others.find(({ verdict }) => verdict === 'invalid');
+  const wasUnmade = ({ name }: Trial): boolean =>
+    earlier.trials.some((one) => one.name === name && one.status !== 'made');
+  const invalid = others.filter(({ verdict }) => verdict === 'invalid');
+  const broken = invalid.find(({ trials }) => !trials.every(wasUnmade));
   if (broken !== undefined)
     return { result: 'still there', why: `its trials now end in ${broken.id}. ${broken.headline}` };
+  const [unseen] = invalid;
+  if (unseen !== undefined)
+    return {
+      result: 'could not tell',
+      why: `its step has ${unseen.id}, which may come from the fix or be older, since its trials were not made before. ${unseen.headline}`,
+    };
   const open = others.find((other) => !isAccepted(other));
   return (
     open && {
