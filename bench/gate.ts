@@ -36,7 +36,9 @@ async function measure(change: Change | undefined, options: ExploreOptions, copi
 
 const cases: readonly (readonly [string, () => Promise<object>])[] = [
   ['the whole plan', () => measure(undefined, {})],
-  ...(Object.keys(changes) as Change[]).map((name) => [name, () => measure(name, { changed: 'main' })] as const),
+  ...(Object.keys(changes) as Change[]).map(
+    (name) => [name, () => measure(name, { changed: 'main', failFast: true })] as const,
+  ),
   ['200 tests', () => measure(undefined, {}, 10)],
 ];
 const rows: Record<string, object> = {};

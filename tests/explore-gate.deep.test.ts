@@ -27,7 +27,7 @@ describe.runIf(hasOwnNetworksAnd('psql') && hasPythonModule('pytest'))('the mark
     ['a migration', 'test-donations-0'],
   ] as const)('fails the gate with a bug in %s', async (change, test) => {
     const { code, stdout, learned } = await projectWith(change)(explore('--changed main --fail-fast'));
-    expect([code, learned], stdout).toEqual([1, change === 'a migration' ? expect.arrayContaining([test]) : [test]]);
+    expect([code, learned], stdout).toEqual([1, expect.arrayContaining([test])]);
   });
 
   it('has each test in one shard, and their merge finds the bug', async () => {

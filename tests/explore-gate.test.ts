@@ -15,11 +15,13 @@ function explore(flags: string, folder = makeProject('harmless')) {
 }
 
 describe.runIf(hasOwnNetworksAnd('psql') && hasPythonModule('pytest'))('a pull request', () => {
-  it('passes once the step that it touches has held', async () => {
-    const { code, stdout } = await explore('--changed main --only lost-re');
+  it('passes once the step that it touches has passed, and tries the others too', async () => {
+    const { code, stdout } = await explore('--changed main --only lost-response*COMMIT');
     const text = stdout.replace(/\s+/g, ' ');
-    expect([code, text]).toEqual([0, expect.stringMatching(/VALID for the change.*in routes\/tips.mjs; the rest/)]);
-    expect(text).toContain("left out, since the change doesn't touch them: test-bids-0");
+    expect([code, text]).toEqual([
+      0,
+      expect.stringMatching(/VALID for the change.*in routes\/tips.mjs; \d+ were chosen/),
+    ]);
   });
 
   it('is ended by its budget before the first trial, and --allow-unknown warns of that', async () => {

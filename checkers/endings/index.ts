@@ -54,6 +54,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   const doubts = [
     ...exploration.doubts,
     ...(exploration.needs ?? []),
+    ...(made > 0 ? doubtsOnChange(exploration) : []),
     ...questionsOf(exploration).map(({ text }) => text),
     ...(open.length > 0 ? [counted`${open.length} ending[s] [is|are] to review`] : []),
     ...[...undone].map(([why, some]) => `${counted`${some.length} trial[s] [was|were]`} ${why}`),
@@ -94,8 +95,28 @@ const listed = (files: readonly string[]): string =>
   files.slice(0, filesShownMax).join(', ') +
   (files.length > filesShownMax ? ` and ${files.length - filesShownMax} more` : '');
 
+/** What a gate had no time for. */
+function untriedIn({ trials, testsLeftOut = [] }: Exploration): readonly string[] {
+  const untried = trials.filter(({ leftOutBy }) => leftOutBy === 'change').length;
+  const unlearned = testsLeftOut.filter(({ like }) => like === undefined).length;
+  return [
+    ...(untried > 0 ? [counted`${untried} trial[s]`] : []),
+    ...(unlearned > 0 ? [counted`${unlearned} journey[s]`] : []),
+  ];
+}
+
+function doubtsOnChange(exploration: Exploration): readonly string[] {
+  const { unassigned = [] } = exploration.change ?? {};
+  const rest = untriedIn(exploration);
+  if (unassigned.length === 0 || rest.length === 0) return [];
+  return [
+    `the change of ${listed(unassigned)} may affect any step, and there was no time for ${rest.join(' and ')}; to finish, allow more time with --budget, or run without --changed`,
+  ];
+}
+
 /** Of a gate. Its verdict must not be taken for that of the system. */
-function coverageOf({ change, trials, testsLeftOut = [] }: Exploration): readonly string[] {
+function coverageOf(exploration: Exploration): readonly string[] {
+  const { change, trials } = exploration;
   if (change === undefined) return [];
   const { since, named, unnamed } = change;
   const made = trials.filter(({ status }) => status === 'made');
@@ -103,20 +124,15 @@ function coverageOf({ change, trials, testsLeftOut = [] }: Exploration): readonl
   const gap = unnamed.length > 0 ? `no stack names ${listed(unnamed)}` : `no step has changed since ${since}`;
   const spare = `${made.length - touched} were chosen by their harm`;
   // A shard doesn't know that the tests of another one pass the changed file.
-  const chosen = touched > 0 && unnamed.length === 0 ? spare : `${gap}, so ${spare}`;
-  const untried = trials.filter(({ leftOutBy }) => leftOutBy === 'change').length;
-  const unlearned = testsLeftOut.filter(({ like }) => like === undefined).length;
-  const rest = [
-    ...(untried > 0 ? [counted`${untried} trial[s]`] : []),
-    ...(unlearned > 0 ? [counted`${unlearned} journey[s]`] : []),
-  ];
+  const chosen = touched > 0 && (change.unassigned ?? unnamed).length === 0 ? spare : `${gap}, so ${spare}`;
+  const rest = untriedIn(exploration);
   return [
     ...(touched > 0
       ? [
           `${touched} of them cover the steps that the change since ${since} touches${named.length > 0 ? `, in ${listed(named)}` : ''}`,
         ]
       : []),
-    ...(made.length > touched || unnamed.length > 0 ? [chosen] : []),
+    ...(made.length > touched ? [chosen] : []),
     ...(rest.length > 0 ? [`the rest of the system was not tried (${rest.join(' and ')})`] : []),
   ];
 }

@@ -319,7 +319,13 @@ export interface Exploration {
   readonly shards?: { readonly made: readonly number[]; readonly of: number; readonly byTests?: true };
   readonly testsLeftOut?: readonly LeftOutTest[];
   /** With `--changed`: the revision, and the changed files that some stack of the journeys names, or that none does. */
-  readonly change?: { readonly since: string; readonly named: readonly string[]; readonly unnamed: readonly string[] };
+  readonly change?: {
+    readonly since: string;
+    readonly named: readonly string[];
+    readonly unnamed: readonly string[];
+    /** Those of `unnamed` that any step may depend on, so `valid` needs the whole plan. Older runs don't say. */
+    readonly unassigned?: readonly string[];
+  };
   /** The time of the trials, without the start and the confirmations. */
   readonly trialsMs: number;
   /** By phase, from `deploy` on. Of the first lane, if there were several. */

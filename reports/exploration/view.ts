@@ -132,7 +132,9 @@ function crashesOf({ crashes = [], trials }: Exploration): ExplorationView['cras
 
 function testsLeftOutOf({ testsLeftOut = [] }: Exploration): readonly string[] {
   return [...groupBy(testsLeftOut, ({ like }) => like !== undefined)].map(([isAlike, some]) => {
-    const why = isAlike ? 'other tests have all their steps, with the same lines' : "the change doesn't touch them";
+    const why = isAlike
+      ? 'other tests have all their steps, with the same lines'
+      : 'time ran out, and the change is not known to touch them';
     return `left out, since ${why}: ${some.map(({ name }) => name).join(', ')}`;
   });
 }

@@ -40,7 +40,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'changed',
     kind: 'value',
     placeholder: 'git ref',
-    description: 'For a pull request: try what has changed since this commit, and judge only that',
+    description: 'For a pull request: try what has changed since this commit, and then what time allows',
   },
   {
     name: 'since',

@@ -18,7 +18,6 @@ const withLines =
   (fileOf: (seam: SeenSeam, journey: string) => string | undefined) =>
   (system: RunningSystem): RunningSystem => {
     const lines = {
-      files: new Set(['carts.js', 'orders.js']),
       forget: () => undefined,
       end: async () => undefined,
       watch: (_instance: unknown, _journey: string, run: () => Promise<unknown>) => run(),
@@ -123,17 +122,26 @@ describe('a gate', () => {
     expect((await exploreSimulated(broken, { only, ...gate('orders.js') })).verdict).toBe('invalid');
   });
 
-  it('passes if it does not, and says what it has left out', async () => {
-    const explored = await exploreSimulated(broken, gate('carts.js'));
-    expect([explored.verdict, madeIn(explored).filter((name) => name.includes('charges'))]).toEqual(['valid', []]);
-    expect(explored.summary).toMatch(
-      /since main touches, in carts.js; the rest of the system was not tried \(\d+ trials/,
-    );
+  it('spends the remaining time on the other steps', async () => {
+    expect((await exploreSimulated(broken, { only, ...gate('carts.js') })).verdict).toBe('invalid');
+  });
+
+  const requiresCharges = async (given: Simulation, blueprint: Parameters<typeof exploreSimulated>[0] = shop) => {
+    const { trials } = await exploreSimulated(blueprint, { only, ...given });
+    return trials.some(({ name, isRequired }) => isRequired && name.includes('charges'));
+  };
+
+  it.each(['keys.js', 'carts.js'])('requires the steps whose files import %s', async (file) => {
+    const change = { files: [file], text: '', importers: new Map([[file, ['orders.js']]]) };
+    expect([await requiresCharges(gate(file)), await requiresCharges({ ...gate(file), change })]).toEqual([
+      false,
+      true,
+    ]);
   });
 
   it('takes a request without a stack for one that may pass the file', async () => {
     const given = gate('carts.js', '', (seam) => (seam.to === 'pay.example' ? undefined : usualFile(seam)));
-    expect((await exploreSimulated(broken, { only, ...given })).verdict).toBe('invalid');
+    expect(await requiresCharges(given)).toBe(true);
   });
 
   it('keeps the stacks of the first runs if the traced ones have none', async () => {
@@ -150,8 +158,8 @@ describe('a gate', () => {
   it('tries a request that an earlier exploration lacks', async () => {
     const earlier = await exploreSimulated(shop, { only });
     const now = { ...broken, lookups: ['prices'] };
-    expect((await exploreSimulated(now, { only, ...gate('carts.js') })).verdict).toBe('valid');
-    expect((await exploreSimulated(now, { only, earlier, ...gate('carts.js') })).verdict).toBe('invalid');
+    expect(await requiresCharges(gate('carts.js'), now)).toBe(false);
+    expect(await requiresCharges({ earlier, ...gate('carts.js') }, now)).toBe(true);
   });
 
   it('tries the most harmful for a file that no stack names, and first the tables that it speaks of', async () => {
@@ -180,13 +188,19 @@ describe('a gate', () => {
   });
 
   it('forgives those that its budget has no time for, but none of the change', async () => {
-    const [unnamed, named] = [gate('2.sql'), gate('orders.js')];
+    const [unnamed, named] = [gate('README.md'), gate('orders.js')];
     const spare = await exploreSimulated(shop, { ...unnamed, budgetMs: 30_000 });
     expect([spare.verdict, spare.summary]).toEqual([
       'valid',
-      expect.stringMatching(/no stack names 2.sql.*was not tried/),
+      expect.stringMatching(/no stack names README.md.*was not tried/),
     ]);
     expect((await exploreSimulated(shop, { ...named, budgetMs: 30_000 })).verdict).toBe('unknown');
+  });
+
+  it('passes source that it can assign to no step only after the whole plan', async () => {
+    const { verdict, summary } = await exploreSimulated(shop, { ...gate('2.sql'), budgetMs: 30_000 });
+    expect([verdict, summary]).toEqual(['unknown', expect.stringMatching(/2.sql may affect any step.*--budget/)]);
+    expect((await exploreSimulated(shop, { ...gate('2.sql'), budgetMs: 3_600_000 })).verdict).toBe('valid');
   });
 
   it('does not pass without a trial', async () => {

@@ -130,9 +130,17 @@ function joinedScope(learned: readonly Entry<'learned'>[]): Pick<Exploration, 't
   const changes = learned.flatMap(({ change }) => change ?? []);
   const named = [...new Set(changes.flatMap((one) => one.named))];
   const [first] = changes;
+  const unassigned = first?.unassigned?.filter((file) => changes.every((one) => one.unassigned?.includes(file)));
   return {
     ...(leftOut.length > 0 && { testsLeftOut: firstOfEach(leftOut, ({ name }) => name) }),
-    ...(first && { change: { ...first, named, unnamed: first.unnamed.filter((file) => !named.includes(file)) } }),
+    ...(first && {
+      change: {
+        ...first,
+        ...defined({ unassigned }),
+        named,
+        unnamed: first.unnamed.filter((file) => !named.includes(file)),
+      },
+    }),
   };
 }
 

@@ -7,6 +7,8 @@ import { defined } from '../../../../core/util/defined.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { isRead } from '../../../load/index.ts';
 import {
+  assign,
+  type CodeChange,
   changeMarker,
   kindOfStep,
   requestOf,
@@ -30,6 +32,7 @@ type Candidate = Surveyed & { readonly steps: readonly Step[] };
 export class Choice {
   readonly leftOut: LeftOutTest[] = [];
   readonly #context: LearningContext;
+  readonly #surveyed: readonly Surveyed[];
   readonly #all: readonly Candidate[];
   /** By kind of step: the test that gets its trials. */
   readonly #owners = new Map<string, string>();
@@ -39,6 +42,7 @@ export class Choice {
     const { isAskedFor, preferred = [] } = context.scope ?? {};
     const orderOf = ({ name }: Surveyed): number => (isAskedFor?.(name) ? 0 : preferred.includes(name) ? 1 : 2);
     this.#context = context;
+    this.#surveyed = surveyed;
     this.#all = this.#marked(surveyed)
       .map((one) => ({ ...one, steps: stepsOf(one.seams) }))
       .toSorted((a, b) => orderOf(a) - orderOf(b));
@@ -60,9 +64,7 @@ export class Choice {
       else yield one;
     }
     if (unlearned.length > 0) doubts.push(doubtOnUnlearned(unlearned));
-    const stacks = this.#context.instance.system.lines?.files;
-    const hasGap = this.#learned.size === 0 || change?.files.some((file) => !stacks?.has(file)) === true;
-    if (hasGap) yield* this.#spare(rest);
+    if (change !== undefined || this.#learned.size === 0) yield* this.#spare(rest);
     for (const one of rest.filter(({ name }) => !this.#learned.has(name))) {
       const like = [...new Set(one.steps.flatMap(({ kind }) => this.#owners.get(kind) ?? []))];
       this.leftOut.push({ name: one.name, ...(this.#newSteps(one).length === 0 && { like }) });
@@ -115,9 +117,19 @@ export class Choice {
   }
 
   filesOf(journeys: readonly Pick<Surveyed, 'seams'>[]): Omit<NonNullable<Exploration['change']>, 'since'> | undefined {
-    const files = this.#context.scope?.change?.files;
+    const change = this.#context.scope?.change;
+    if (change === undefined) return undefined;
     const stacks = new Set(journeys.flatMap(({ seams }) => seams.flatMap((seam) => seam.files ?? [])));
-    return files && { named: files.filter((one) => stacks.has(one)), unnamed: files.filter((one) => !stacks.has(one)) };
+    return {
+      named: change.files.filter((one) => stacks.has(one)),
+      unnamed: change.files.filter((one) => !stacks.has(one)),
+      unassigned: this.#assign(change, journeys).unassigned,
+    };
+  }
+
+  #assign(change: CodeChange, journeys: readonly Pick<Surveyed, 'seams'>[]): ReturnType<typeof assign> {
+    const seams = [...this.#surveyed, ...journeys].map((one) => one.seams);
+    return assign(change, seams, this.#context.instance.system.lines?.modules);
   }
 
   #newSteps({ steps }: Candidate): readonly Step[] {
@@ -129,6 +141,7 @@ export class Choice {
     if (change === undefined) return journeys;
     const mark = changeMarker(
       change,
+      this.#assign(change, journeys),
       journeys.flatMap(({ seams }) => seams),
       earlier,
     );

@@ -59,6 +59,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const { instance, masks } = context;
   const doubts: string[] = [];
   const leaveOutFlushes = watchFlushes(context);
+  if (context.scope?.change && instance.system.lines) instance.system.lines.modules = new Set();
   const warm = await survey(context, names, doubts);
   if (warm.length === 0) throw new Unrepeatable(doubts.join('; '));
   context.scope?.onSurveyed?.(warm);

@@ -11,8 +11,8 @@ import { type Frame, frameFinder } from './frames.ts';
 import { hooksOf } from './hooks.ts';
 import { join, type Sent } from './join.ts';
 import { framesInLog } from './logged.ts';
-import { socketsIn, type Write } from './notes.ts';
-import { ProjectFiles } from './project-files.ts';
+import { modulesIn, socketsIn, type Write } from './notes.ts';
+import { isOfLibrary, ProjectFiles } from './project-files.ts';
 import { siteOf } from './sites.ts';
 import { commonStartOf, ownFrames, type Stack } from './stacks.ts';
 
@@ -56,6 +56,8 @@ const quietly = <Result>(work: () => Promise<Result>): Promise<Result | undefine
   within(workMs, Promise.resolve().then(work)).catch(() => undefined);
 
 export class LineFinder {
+  /** If this is set, the watched runs add the services' own modules to it. Listing them takes time. */
+  modules: Set<string> | undefined;
   readonly #project = new ProjectFiles(process.cwd());
   readonly #options: FinderOptions;
   readonly #seen: Seen[] = [];
@@ -75,11 +77,6 @@ export class LineFinder {
   /** Some node has loaded its hook, which may have slowed it down. */
   get hasNoted(): boolean {
     return this.#hasNoted;
-  }
-
-  /** The project's files that the seams of the watched runs have passed. */
-  get files(): ReadonlySet<string> {
-    return new Set(filesOf(this.#seen.filter(({ seam }) => seam !== undefined)));
   }
 
   /** Drops what the runs so far have shown. */
@@ -104,6 +101,7 @@ export class LineFinder {
     if (folders === undefined) return run();
     const { plane, clock } = instance.system;
     this.#rounds += 1;
+    if (this.modules !== undefined) await quietly(() => folders.write('modules', ''));
     await quietly(() => folders.write('round', String(this.#rounds)));
     await clock.sleep(switchMs);
     const sent: Sent[] = [];
@@ -121,6 +119,7 @@ export class LineFinder {
         await folders.write('round', '');
         for (const [node, texts] of await folders.takeNotes()) {
           this.#hasNoted ||= texts.length > 0;
+          for (const file of modulesIn(texts)) if (!isOfLibrary(file)) this.modules?.add(file);
           const requests = sent.filter(({ view }) => view.edge.from === node);
           const frames = await this.#framesOf(node, requests, texts, folders);
           for (const [request, own] of frames)

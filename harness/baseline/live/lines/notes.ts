@@ -41,6 +41,17 @@ interface Note extends Script, Pick<Write, 'sql' | 'isRepeated'> {
   readonly stack?: readonly (NotedFrame | { readonly gate: number; readonly isOpening: boolean })[];
 }
 
+/** The last line may not be complete. */
+const linesOf = (text: string): readonly string[] => text.split('\n').slice(0, -1);
+const listsModules = (line: string): boolean => line.startsWith('{"modules":');
+
+/** The paths or URLs of what the processes have loaded. A hook lists them if a file `modules` lies beside it. */
+export const modulesIn = (texts: readonly string[]): readonly string[] =>
+  texts
+    .flatMap(linesOf)
+    .filter(listsModules)
+    .flatMap((line) => (JSON.parse(line) as { modules: string[] }).modules);
+
 /** The writes of each socket, in their order. `texts`: the files of one node. */
 export function socketsIn(texts: readonly string[]): readonly (readonly Write[])[] {
   return texts.flatMap((text, process) => {
@@ -51,8 +62,7 @@ export function socketsIn(texts: readonly string[]): readonly (readonly Write[])
       return scripts.get(key) as Script;
     };
     let stack: Write['stack'] = [];
-    // The last line may not be complete.
-    for (const line of text.split('\n').slice(0, -1)) {
+    for (const line of linesOf(text).filter((one) => !listsModules(one))) {
       const { script, socket = 0, bytes, stack: noted, ...rest } = JSON.parse(line) as Note;
       if (script !== undefined) {
         scripts.set(script, rest);

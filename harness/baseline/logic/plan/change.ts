@@ -1,12 +1,11 @@
 /** `--changed`: which seams a change of the code touches. */
 import { clients } from '../../../../nemesis/index.ts';
+import type { Assignment, ChangedFiles } from './assignment.ts';
 import { isDurable, objectsOf, type SeenSeam } from './seams.ts';
 import type { Earlier } from './since.ts';
 import { requestOf, stepsWith } from './steps.ts';
 
-export interface CodeChange {
-  /** As stacks name them. */
-  readonly files: readonly string[];
+export interface CodeChange extends ChangedFiles {
   /** The changed lines and some around them, in lower case. */
   readonly text: string;
 }
@@ -16,13 +15,12 @@ export interface CodeChange {
  * lacks is new, or has another text.
  */
 export function changeMarker(
-  { files, text }: CodeChange,
+  { text }: CodeChange,
+  { reaches }: Assignment,
   all: readonly SeenSeam[],
   earlier?: Earlier,
 ): (seams: readonly SeenSeam[]) => readonly SeenSeam[] {
-  const changed = new Set(files);
-  const passes = (seam: SeenSeam): boolean => seam.files?.some((file) => changed.has(file)) === true;
-  const roles = new Set(all.filter(passes).map(({ from }) => from));
+  const roles = new Set(all.filter(reaches).map(({ from }) => from));
   // A gate knows only some of the requests.
   const known = earlier?.change === undefined ? earlier?.journeys.flatMap(({ seams }) => seams) : undefined;
   const usual = new Set(
@@ -34,7 +32,7 @@ export function changeMarker(
     known !== undefined && seam.from !== clients && !usual.has(requestOf(seam));
   // Without a stack, it may pass there too.
   const isTouched = (seam: SeenSeam): boolean =>
-    passes(seam) || (seam.files === undefined && roles.has(seam.from)) || isNew(seam);
+    reaches(seam) || (seam.files === undefined && roles.has(seam.from)) || isNew(seam);
   const words = new Set(text.match(/\w+/g));
   // As a migration does. The name of an index or a constraint begins with that of its table.
   const isNamed = (table: string): boolean => words.has(table) || text.includes(`${table}_`);

@@ -1,6 +1,7 @@
 /** Finds the seams of a journey, and says which failures and races are tried there, in which order. */
 
 export { occurrencesAt } from './aim.ts';
+export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
 export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 export { pausePointsIn } from './jobs.ts';

@@ -54,22 +54,19 @@ export function sharing(trials: readonly PlannedTrial[], find: SeamFinder, shari
 }
 
 /**
- * What the change touches comes first. `hasGap`: it may reach further than the stacks show, so the other trials follow
- * as far as there is time.
+ * What the change touches comes first. The other trials follow as far as there is time, because error handling is on
+ * no stack of a run without faults.
  */
-export function gating(trials: readonly PlannedTrial[], find: SeamFinder, hasGap: boolean): readonly PlannedTrial[] {
+export function gating(trials: readonly PlannedTrial[], find: SeamFinder): readonly PlannedTrial[] {
   const marked = trials.map((trial) => {
     const changes = seamsOf(trial, find).map((seam) => (seam === undefined ? 'touched' : seam.change));
     const isOfOwnRace = trial.schedule !== undefined && trial.schedule.race.repeated === undefined;
     return {
       trial,
-      isOfOwnRace,
       order: isOfOwnRace || changes.includes('touched') ? 0 : changes.includes('likely') ? 1 : 2,
     };
   });
-  const isFilled =
-    hasGap || !marked.some(({ trial, order, isOfOwnRace }) => order === 0 && trial.isReduced && !isOfOwnRace);
   return marked
     .toSorted((a, b) => a.order - b.order)
-    .map(({ trial, order }) => ({ ...trial, gate: order === 0 ? 'touched' : isFilled ? 'spare' : 'outside' }));
+    .map(({ trial, order }) => ({ ...trial, gate: order === 0 ? 'touched' : 'spare' }));
 }

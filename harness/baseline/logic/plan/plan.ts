@@ -27,7 +27,7 @@ export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' |
   /** The test whose trial at the same place stands for it. */
   readonly like?: string;
   /** With `--changed`. A `spare` one is made if there is time. */
-  readonly gate?: 'touched' | 'spare' | 'outside';
+  readonly gate?: 'touched' | 'spare';
   /** Lower ones come first. */
   readonly rank: number;
 }

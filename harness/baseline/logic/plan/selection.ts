@@ -85,11 +85,11 @@ export function whyNotNeeded(trial: PlannedTrial, options: ExploreOptions): Left
 
 /** A trial that `--only` names in full is made even if it is not reduced. */
 export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {
-  const { isOptional, planned, gate } = trial;
+  const { isOptional, planned } = trial;
   const isAskedFor = options.only.some((pattern) => leadsTo(trial, pattern));
   const spare = isAskedFor ? undefined : whyNotNeeded(trial, options);
   const isDue = spare === undefined;
-  const mayBeMade = spare?.leftOutBy === 'change' ? gate === 'spare' : fillsBudget(options);
+  const mayBeMade = spare?.leftOutBy === 'change' || fillsBudget(options);
   if (!isDue && !mayBeMade) return { isRequired: false, ...spare };
   const precaution = precautions.find(({ covers, isHarmless }) => !(isHarmless && isAskedFor) && planned.some(covers));
   const leftOut = precaution === undefined ? leftOutByName(trial, options) : byFlag(`without ${precaution.flag}`);

@@ -29,7 +29,7 @@ beforeAll(() => {
   commit('shop/of-main.js');
   git('switch', 'feature');
   commit('lib/größe [1].js');
-  write('shop/edited.js', 'DROP INDEX Orders_Key');
+  write('shop/edited.js', "import './gone.js'; // DROP INDEX Orders_Key");
   write('shop/new.sql', 'alter table refunds');
   write('shop/runs/explore/report.html');
   rmSync(path.join(shop, 'gone.js'));
@@ -37,8 +37,9 @@ beforeAll(() => {
 afterAll(() => rmSync(root, { recursive: true }));
 
 it('lists what the branch has changed, committed or not, as seen from the working directory', async () => {
-  const { files, text } = await changeSince('main', 'runs', shop);
+  const { files, text, deleted, importers } = await changeSince('main', 'runs', shop);
   expect(files).toEqual(['../lib/größe [1].js', 'edited.js', 'gone.js', 'new.sql']);
+  expect([deleted, importers?.get('gone.js')]).toEqual([['gone.js'], ['edited.js']]);
   expect(text).toMatch(/orders_key.*refunds/s);
 });
 

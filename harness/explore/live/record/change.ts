@@ -1,16 +1,19 @@
 /** What `--changed` asks git. */
 import { execFile } from 'node:child_process';
-import { fstatSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, fstatSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { isWithin, real } from '../../../../core/util/paths.ts';
 import type { CodeChange } from '../../../baseline/index.ts';
 import { UsageError } from '../../../config/index.ts';
+import { importersAmong } from './importers.ts';
 
 const gitMs = 30_000;
 /** The text only decides the order of trials, so a lock file needn't be read. */
 const textBytesMax = 100_000;
 const textFilesMax = 200;
+/** A larger script is a bundle. */
+const sourceBytesMax = 2e6;
 
 const gitIn =
   (cwd: string) =>
@@ -44,8 +47,13 @@ export async function changeSince(ref: string, runsDirectory: string, directory 
     ...small(untracked).map((file) => readFileSync(file, 'utf8')),
   ];
   const here = realpathSync(directory);
+  const named = (file: string): string => path.relative(here, file);
+  const all = new Set([...(await list('ls-files', '-z')), ...tracked, ...untracked]);
+  const importers = [...importersAmong([...all], sourceOf)];
   return {
-    files: [...tracked, ...untracked].map((file) => path.relative(here, file)).sort(),
+    files: [...tracked, ...untracked].map(named).sort(),
+    deleted: tracked.filter((file) => !existsSync(file)).map(named),
+    importers: new Map(importers.map(([file, some]) => [named(file), some.map(named)])),
     text: texts.join('\n').toLowerCase(),
   };
 }
@@ -68,6 +76,11 @@ async function baseOf(ref: string, git: ReturnType<typeof gitIn>): Promise<strin
     refuse(`git finds no commit that ${ref} and HEAD share`, fetch),
   );
   return base.trim();
+}
+
+function sourceOf(file: string): string {
+  const stats = lstatSync(file, { throwIfNoEntry: false });
+  return stats?.isFile() && stats.size <= sourceBytesMax ? readFileSync(file, 'utf8') : '';
 }
 
 function isSmall(file: string): boolean {

@@ -81,12 +81,24 @@ function openScripts(note) {
   };
 }
 
+/** Only the inspector lists ES modules, but it forgets a CommonJS script that has left no function behind. */
+function loadedModules() {
+  const urls = Object.keys(require.cache);
+  const session = new (builtIn('inspector').Session)();
+  session.connect();
+  session.on('Debugger.scriptParsed', ({ params }) => urls.push(quietly(() => decodeURI(params.url)) || params.url));
+  session.post('Debugger.enable');
+  session.disconnect();
+  return urls.filter((url) => !/^node:|\/node_modules\//.test(url)).map((url) => url.replace(/\?.*/, ''));
+}
+
 /** Returns the function that undoes it. */
 function begin(round) {
   const { createHook, executionAsyncResource } = builtIn('async_hooks');
   const { prototype } = builtIn('net').Socket;
   const file = path.join(__dirname, 'notes', `${round}-${builtIn('crypto').randomBytes(8).toString('hex')}`);
   const note = (value) => appendFileSync(file, `${JSON.stringify(value)}\n`);
+  if (fs.existsSync(path.join(__dirname, 'modules'))) quietly(() => note({ modules: loadedModules() }));
   const scripts = openScripts(note);
   /** By promise, timer, socket and so on: the stack that has made it, and the cause of that. */
   const causes = new WeakMap();

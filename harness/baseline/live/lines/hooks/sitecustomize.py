@@ -9,6 +9,7 @@ BYTES_MAX = 65536
 FRAMES_MAX = 200
 RUNTIME = os.path.dirname(os.__file__) + os.sep
 is_over = False
+last_listed = None
 
 
 def current_round():
@@ -57,6 +58,19 @@ def name_of(connection):
             pass
 
 
+def loaded_modules(number):
+    """Nothing unless they are wanted, and this round has not listed them all yet."""
+    global last_listed
+    state = (number, len(sys.modules))
+    if state == last_listed or not os.path.exists(os.path.join(FOLDER, "modules")):
+        return []
+    last_listed = state
+    modules = [one for one in list(sys.modules.values()) if issubclass(type(one), type(sys))]
+    # `getattr` would load a lazy module.
+    files = [object.__getattribute__(one, "__dict__").get("__file__") for one in modules]
+    return [file for file in files if isinstance(file, str) and not file.startswith(RUNTIME)]
+
+
 def note(connection, describe):
     try:
         number = current_round()
@@ -66,6 +80,9 @@ def note(connection, describe):
         import json
 
         line = json.dumps(dict(fields, socket=name_of(connection), stack=stack_here())) + "\n"
+        modules = loaded_modules(number)
+        if modules:
+            line += json.dumps({"modules": modules}) + "\n"
         file = os.path.join(FOLDER, "notes", "%s-%d-%s" % (number, os.getpid(), PROCESS))
         descriptor = os.open(file, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o644)
         try:
