@@ -12,13 +12,13 @@ import { temporaryDirectory } from './test-support/whole-run.ts';
 const root = path.resolve(import.meta.dirname, '..');
 
 /** As npm would, but without a download: the package finds only the dependencies that it declares. */
-async function install(project: string, ...others: readonly string[]): Promise<void> {
+async function install(project: string): Promise<void> {
   const modules = path.join(project, 'node_modules');
   const link = (name: string, file: string): void => {
     mkdirSync(path.dirname(path.join(modules, name)), { recursive: true });
     symlinkSync(file, path.join(modules, name));
   };
-  for (const name of [...Object.keys(manifest.dependencies), ...others])
+  for (const name of Object.keys(manifest.dependencies))
     link(name, path.join(root, 'node_modules', name));
   link('.bin/harness', path.join('../seamproof', manifest.bin.harness));
   const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', project], { cwd: root });
@@ -32,7 +32,7 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))("the README's command finds an item 
   const project = temporaryDirectory();
   onTestFinished(project.remove);
   const at = (file: string) => path.join(project.path, file);
-  await install(project.path, 'pg');
+  await install(project.path);
   const source = path.join(import.meta.dirname, 'everyday');
   for (const file of ['service.mjs', 'schema.sql']) cpSync(path.join(source, file), at(file));
   const { db, api } = parse(readFileSync(path.join(source, 'compose.yaml'), 'utf8'), { merge: true }).services;

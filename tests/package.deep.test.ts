@@ -22,6 +22,7 @@ async function succeeds(line: string): Promise<void> {
 
 beforeAll(async () => {
   writeFileSync(path.join(project.path, 'package.json'), '{}');
+  await succeeds('npm install --no-audit pg@8.20.0');
   const { stdout: commit } = await execa('git', ['rev-parse', 'HEAD'], { cwd: root });
   await succeeds(`npm install --no-audit "git+${pathToFileURL(root)}#${commit}"`);
   // Not in the project, where Playwright would take the examples for its tests.
@@ -32,6 +33,10 @@ afterAll(() => {
   project.remove();
   aside.remove();
 });
+
+// Unless ours is bundled, npm raises theirs to the same version, so that one copy serves both.
+it("leaves the project's own driver in its version, and among those for production", () =>
+  succeeds('npm ls --omit=dev --depth=0 pg@8.20.0'));
 
 it('holds no tests, source maps or compiled files that nothing loads', () => {
   const files = readdirSync(unpacked, { recursive: true, encoding: 'utf8' });

@@ -1,6 +1,6 @@
 /** A run whose customers are runs of a command. */
 
-import { Halt, type JourneySource, refuseWithoutReaders, sourceOfCommand, usualAcceptFile } from '../baseline/index.ts';
+import { Halt, type JourneySource, sourceOfCommand, usualAcceptFile } from '../baseline/index.ts';
 import type { Deployment, PreparedRun, Run, Use } from '../run/index.ts';
 import { loadOfCustomers } from './customer-load.ts';
 import { noteBackgroundWork, openLearner, prepareJudgedLoad, rulingsOf } from './customers/index.ts';
@@ -8,7 +8,8 @@ import { noteBackgroundWork, openLearner, prepareJudgedLoad, rulingsOf } from '.
 /** Throws a `UsageError` before anything starts. */
 export async function useOfCommand(prepared: PreparedRun, argv: readonly string[]): Promise<Use> {
   const { config, target } = prepared;
-  await refuseWithoutReaders(target, rulingsOf(prepared).isIgnored);
+  // An unusable accept file is refused before anything starts.
+  rulingsOf(prepared);
   const options = { only: [], acceptFile: config.acceptFile ?? usualAcceptFile, test: [...(config.test ?? [])] };
   const source = await sourceOfCommand(argv, options, target, config);
   return (run, deployment) =>

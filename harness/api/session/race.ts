@@ -4,14 +4,7 @@ import { composeVerdict } from '../../../checkers/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { endingText, explorationIn } from '../../../reports/index.ts';
-import {
-  codeSource,
-  connect,
-  Instance,
-  readRulings,
-  refuseWithoutReaders,
-  usualAcceptFile,
-} from '../../baseline/index.ts';
+import { codeSource, connect, Instance, readRulings, usualAcceptFile } from '../../baseline/index.ts';
 import { explorationOf, wireExploration } from '../../explore/index.ts';
 import type { JourneyOutline } from '../../load/index.ts';
 import { checkLimits, type Deployment, type Run, type Stage } from '../../run/index.ts';
@@ -35,7 +28,6 @@ export async function exploreRaces(
   const { name } = outline;
   const { only, budgetMs, acceptFile = usualAcceptFile } = order;
   const rulings = readRulings(acceptFile, secrets);
-  await refuseWithoutReaders(run.target, rulings.isIgnored);
   const startedAt = clock.now();
   const source = codeSource(run.workload, [outline], () => Promise.resolve(stage));
   // The nodes belong to the tests, which go on using them.

@@ -33,13 +33,13 @@ const kinds: Readonly<Record<string, Kind>> = {
   postgresql: {
     template: 'templates/postgresql.ts',
     description: 'a PostgreSQL server',
-    edit: 'It needs the library: npm install pg',
+    edit: 'Edit it to give the server your own settings.',
     workload: 'bank',
   },
   redis: {
     template: 'templates/redis.ts',
     description: 'a Redis server',
-    edit: 'It needs the library: npm install ioredis',
+    edit: 'Edit it to give the server your own settings.',
     workload: 'set',
   },
   other: {

@@ -3,11 +3,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { seemsToHaveEngine } from '../../../drivers/docker/engine-address.ts';
-import { missingReaders } from '../../baseline/index.ts';
 import { UsageError } from '../../config/index.ts';
 import {
-  application,
-  compose,
   type Obstacle,
   obstaclesIn,
   type ProjectSurvey,
@@ -60,7 +57,6 @@ export async function draftForCompose(
   if (obstacles.some(({ command }) => command?.includes('…')))
     mending.push('  For …, write what starts the service in its build folder, such as bin/api.');
   const without = [...replaced, ...viewers];
-  const missing = await missingReaders({ ports: compose(file, { without }).ports, file: destination }, () => false);
   return {
     text: targetText({ name, url, clientRole, without, outside, obstacles }),
     found: [
@@ -85,7 +81,7 @@ export async function draftForCompose(
               '\n',
             ),
           ]),
-      ...lastSteps(missing, outside),
+      ...lastSteps(outside),
     ],
     command: 'explore',
     flags: inContainers ? ['--driver', 'docker'] : [],
@@ -101,10 +97,6 @@ export async function draftForApplication(
   const found = findApplication(directory, startOptionsIn(args));
   if (found === undefined) return undefined;
   const { options, plan, outside } = found;
-  const missing = await missingReaders(
-    { ports: application(directory, options).ports, file: destination },
-    () => false,
-  );
   return {
     text: targetText({
       name: nameOf(directory),
@@ -113,7 +105,7 @@ export async function draftForApplication(
       outside,
     }),
     found: [...plan.map((line) => `  ${line}`), ...standInsFor(outside)],
-    steps: lastSteps(missing, outside),
+    steps: lastSteps(outside),
     command: 'explore',
     flags: [],
   };
@@ -134,11 +126,9 @@ const standInsFor = (outside: ProjectSurvey['outside']): readonly string[] =>
     ({ host, isMail, source }) => `A stand-in ${isMail ? 'takes the mails' : 'answers'} for ${host} (${source}).`,
   );
 
-/** `missing`: the packages that read the databases. */
-function lastSteps(missing: readonly string[], outside: ProjectSurvey['outside']): readonly string[] {
+function lastSteps(outside: ProjectSurvey['outside']): readonly string[] {
   const providers = outside.filter(({ isMail, provider }) => !isMail && !provider).map(({ host }) => host);
   return [
-    ...(missing.length === 0 ? [] : [`Let explore read your databases: npm install --save-dev ${missing.join(' ')}`]),
     ...(providers.length === 0
       ? []
       : [

@@ -15,7 +15,6 @@ import {
   readKnown,
   readRulings,
   refuseImpossible,
-  refuseWithoutReaders,
   Withdrawal,
   withoutKnown,
 } from '../../baseline/index.ts';
@@ -77,7 +76,6 @@ export async function runExploration(
   refuseImpossible(options.only, source.journeys);
   const earlier = options.since === undefined ? undefined : await readEarlier(options.since);
   const rechecking = options.recheck && { earlier: await readEarlier(options.recheck.run), ids: options.recheck.ids };
-  await refuseWithoutReaders(prepared.target, rulings.isIgnored);
   const { ages, renew, notices: ofAttaching } = handlingOf(settings, source);
   const commit = await currentCommit();
   const clock = startRunClock();

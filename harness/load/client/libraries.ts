@@ -1,8 +1,8 @@
-/** Finds packages that people install themselves, beside the file of their target or beside this package. */
+/** Finds the library of a client: the project's own, or else the one that this package ships. */
 import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 
-/** As in the `peerDependencies`. An application may bring an older one along, as Mongoose 5 does. */
+/** What the built-in clients need. An application may bring an older one along, as Mongoose 5 does. */
 const majorsMin: Readonly<Record<string, number>> = { ioredis: 5, mongodb: 6, mysql2: 3, pg: 8 };
 
 function isOld(name: string, url: string): boolean {

@@ -6,7 +6,7 @@ export interface StoreKind {
   /** Of its protocol. */
   readonly name: string;
   readonly usualPort: number;
-  /** The npm package that the user installs for it. */
+  /** The npm package of its client. */
   readonly library: string;
   /** The function with which checks read it: `t.sql`, for example. */
   readonly queriedBy: StoreQuery['kind'];

@@ -9,4 +9,3 @@ export { type Crash, Instance } from './instance.ts';
 export { isPossibleAt, killedBy, noticesOnForeignStores, precautionsFor } from './precautions.ts';
 export type { NodeEnd, RunningSystem } from './running-system.ts';
 export { fieldsIn, valuesSentIn } from './sent-values.ts';
-export { missingReaders, refuseWithoutReaders } from './state.ts';

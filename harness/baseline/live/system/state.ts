@@ -2,11 +2,8 @@
  * Finds the stores of a target by the protocol or the number of their main ports. Brokers and S3 show in the traffic,
  * and services may keep files, among them databases of SQLite.
  */
-import path from 'node:path';
 import { within } from '../../../../core/util/deadline.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { UsageError } from '../../../config/index.ts';
-import { missingLibraries } from '../../../load/index.ts';
 import type { Deployment, Run, Stage } from '../../../run/index.ts';
 import {
   kindAtPort,
@@ -52,22 +49,6 @@ function storesOf({ ports = {} }: Pick<Target, 'ports'>, isIgnored: IsIgnored): 
     const kind = kindAtPort(mainPortOf(ports[store]) ?? {});
     return kind === undefined || isIgnored(store) ? [] : { store, kind };
   });
-}
-
-/** The npm packages that reading its stores needs, and that are not installed. */
-export function missingReaders(
-  target: Pick<Target, 'ports' | 'file'>,
-  isIgnored: IsIgnored,
-): Promise<readonly string[]> {
-  const libraries = new Set(storesOf(target, isIgnored).map(({ kind }) => kind.library));
-  return missingLibraries([...libraries], target.file ?? path.resolve('package.json'));
-}
-
-export async function refuseWithoutReaders(target: Target, isIgnored: IsIgnored): Promise<void> {
-  const missing = (await missingReaders(target, isIgnored)).join(' ');
-  if (missing === '') return;
-  const happened = `to read the databases of ${target.name}, explore needs the npm package ${missing.replaceAll(' ', ' and ')}`;
-  throw new UsageError({ code: 'library-missing', happened, advice: `npm install --save-dev ${missing}` });
 }
 
 export async function openState(

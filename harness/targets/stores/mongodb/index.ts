@@ -19,8 +19,6 @@ export const mongodb: StoreKind = {
   }),
   connect(library: typeof driver, { host, port, user, password = '', database, authSource = 'admin' }) {
     const { MongoClient, BSON } = library;
-    if (!Object.hasOwn(library, 'AbstractCursor'))
-      throw new Error('the npm package mongodb is too old; npm install --save-dev mongodb@6');
     const client = new MongoClient(`mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`, {
       ...(user === undefined ? {} : { auth: { username: user, password }, authSource }),
       directConnection: true,
