@@ -60,11 +60,6 @@ describe('the plan of an application', () => {
     expect(processesOf(directory, { start })?.web.port).toBe(port);
   });
 
-  it('passes on no variable that would hide that of another dotenv file', () => {
-    const directory = projectWith({ '.env': 'SHOP_A=1\nSHOP_B=1', '.env.local': 'SHOP_B=2' });
-    expect(processesOf(directory, { start: 'serve', port: 81 })?.web.variables).toEqual({ SHOP_A: '1', PORT: '81' });
-  });
-
   it('makes one server with all the databases of a port', () => {
     const sets = [{ A: 'postgresql+psycopg://ann@localhost/dev' }, { A: 'postgres://ann@127.0.0.1:5432/test' }];
     expect(freshStores(sets, { ports: [], names: [] })).toMatchObject([

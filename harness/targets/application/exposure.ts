@@ -85,12 +85,12 @@ export function exposureOf(target: Target, values: OptionValues = {}, shell = pr
   const hosts = project?.hostsOf?.(values);
   const isOurs = (host: string): boolean => hosts?.has(host) === true || Object.hasOwn(standIns, host);
   const inFiles = sets.flatMap((set) => Object.entries(set));
-  const isDeclared = (name: string): boolean => inFiles.some(([other]) => other === name);
+  const declared = new Set(inFiles.map(([name]) => name));
   // Only the framework knows which file it reads, so all count. The shell wins over them.
   const all = [...inFiles, ...Object.entries(shell)].filter(
     ([name, value]) => (shell[name] ?? value) === value || commands.includes(value),
   );
-  const ofApplication = all.filter(([name, value]) => isDeclared(name) || ofStore.test(name) || storeUrl.test(value));
+  const ofApplication = all.filter(([name, value]) => declared.has(name) || ofStore.test(name) || storeUrl.test(value));
   // No proxy sees a call to localhost, so there the other addresses of the shell count too.
   const ofServices = all.filter(([name]) => ofService.test(name) && mayBeCalled(name));
   const logins = [...settings].flatMap(([role, { environment }]) =>

@@ -5,7 +5,7 @@ import { serverOf } from '../compose/images/index.ts';
 import { catchesMail } from '../compose/outside-hosts.ts';
 import { openProject, type Project } from '../compose/project.ts';
 import { type Service, servicesIn } from '../compose/services.ts';
-import { dotenvsIn, dotenvsNamedBy } from './dotenv.ts';
+import { dotenvsOf } from './dotenv.ts';
 import { foldersOf, type Process, type Variables, withScripts } from './process.ts';
 import { type ApplicationOptions, type Processes, processesOf } from './processes.ts';
 import { databasesFile, hostOfRails } from './rails.ts';
@@ -41,8 +41,7 @@ function assignedIn({ command, directory }: Process): Variables {
 }
 
 const setsIn = (directory: string, one: Process): readonly Variables[] => [
-  ...[...new Set([directory, ...foldersOf(one)])].flatMap(dotenvsIn),
-  ...dotenvsNamedBy(one),
+  ...dotenvsOf(directory, one),
   one.variables,
   assignedIn(one),
 ];

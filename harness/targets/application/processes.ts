@@ -1,10 +1,9 @@
 /** Puts the commands of an application together, from `start`, Playwright's `webServer` and a Procfile. */
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { dotenvsIn, passedOn } from './dotenv.ts';
+import { connectionsFor, dotenvsOf, passedOn } from './dotenv.ts';
 import { readPlaywrightConfig } from './playwright.ts';
 import { asPort, type Process, portIn, usualPortOf, type Variables, withScripts } from './process.ts';
-import { type Line, linesIn, linesOfStart, runsProcfile, whyNoService } from './procfile.ts';
+import { type Line, linesIn, linesOfStart, runsProcfile, whyNoService, withOwnPorts } from './procfile.ts';
 import { variablesOfRails } from './rails.ts';
 
 /** Where an application and its stores come from. Paths start at its directory. */
@@ -46,17 +45,18 @@ export function processesOf(directory: string, options: ApplicationOptions): Pro
   const { playwright, procfile = '', without = [] } = options;
   const config =
     playwright === undefined ? undefined : readPlaywrightConfig(path.resolve(directory, playwright), directory);
-  const dotenvs = dotenvsIn(directory);
-  const ofShell = { ...passedOn(dotenvs), ...config?.variables };
+  const ofShell = (command: string): Variables => ({ ...connectionsFor({ command, directory }), ...config?.variables });
   const processOf = (line: Line, source: string, variables: Variables): Process => {
     const port = portIn(withScripts(line.command, directory));
     return { ...line, source, directory, variables, port };
   };
-  const started = linesOfStart([options.start ?? []].flat()).map((line) => processOf(line, '--start', ofShell));
+  const started = linesOfStart([options.start ?? []].flat()).map((line) =>
+    processOf(line, '--start', ofShell(line.command)),
+  );
   const first = started.length > 0 ? started : (config?.servers ?? []);
-  const ofRunner = { ...passedOn(dotenvs.slice(0, 1)), ...first[0]?.variables };
+  const ofRunner = { ...passedOn(directory), ...first[0]?.variables };
   const isRun = first.some((one) => runsProcfile(withScripts(one.command, one.directory)));
-  const lines = procfile === '' || isRun ? [] : linesIn(readFileSync(path.resolve(directory, procfile), 'utf8'));
+  const lines = procfile === '' || isRun ? [] : linesIn(path.resolve(directory, procfile));
   const isInFirst = ({ name, command, port }: Process): boolean =>
     first.some((one) => ['web', one.name].includes(name) || one.command === command || (port && one.port === port));
   const further = lines.map((line) => processOf(line, procfile, ofRunner)).filter((one) => !isInFirst(one));
@@ -77,6 +77,7 @@ export function processesOf(directory: string, options: ApplicationOptions): Pro
     kept[0];
   if (called === undefined) return undefined;
 
+  const dotenvs = dotenvsOf(directory, called);
   const ofVariable = asPort([...dotenvs, process.env, called.variables].findLast((set) => set['PORT'])?.['PORT']);
   const port = called.port ?? wanted ?? ofVariable ?? usualPortOf(withScripts(called.command, called.directory));
   const isOfPlaywright = config?.servers.includes(called) === true;
@@ -88,8 +89,19 @@ export function processesOf(directory: string, options: ApplicationOptions): Pro
   const command = options.prepare ?? release?.command;
   return {
     web,
-    processes: kept.map((one) => (one === called ? web : one)),
-    prepare: command === undefined ? undefined : { command, directory, variables: { ...ofShell, ...web.variables } },
+    processes: withOwnPorts(
+      kept.map((one) => (one === called ? web : one)),
+      further,
+      port,
+    ),
+    prepare:
+      command === undefined
+        ? undefined
+        : {
+            command,
+            directory,
+            variables: { ...(options.prepare === undefined ? ofRunner : ofShell(command)), ...web.variables },
+          },
     leftOut,
   };
 }

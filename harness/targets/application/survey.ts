@@ -1,5 +1,6 @@
 /** Finds out whether a directory has an application outside its compose file, and which files describe it. */
 import path from 'node:path';
+import { readStartupFile } from '../../../core/history/small-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { serverOf, usualPortOf } from '../compose/images/index.ts';
 import { type OutsideHost, outsideHostsOf } from '../compose/outside-hosts.ts';
@@ -61,7 +62,7 @@ export function surveyApplication(
     ...given,
     ...defined({
       playwright: config === undefined || isNeedless ? undefined : path.relative(directory, config),
-      procfile: ['Procfile.dev', 'Procfile'].find((name) => textOf(path.join(directory, name)) !== ''),
+      procfile: ['Procfile.dev', 'Procfile'].find((name) => readStartupFile(path.join(directory, name)) !== ''),
       port,
       without: without.length === 0 ? undefined : without,
     }),

@@ -2,7 +2,7 @@
  * Reads `.env` and `env_file` in the dialect of compose. Libraries for dotenv files differ from it: they expand nothing
  * or also in single quotes, and take the `#` in `pass#word` for a comment.
  */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { readStartupFile } from '../../../core/history/small-file.ts';
 import { interpolate, type Values } from './variables.ts';
 
 const entry =
@@ -21,18 +21,17 @@ export interface EnvFileOptions {
 /** A file that is not there has none. */
 export function readVariables(file: string, { outer, earlier = {}, isRaw = false }: EnvFileOptions): Values {
   const read = { ...earlier };
-  // `.env` is also a usual name for the folder of a Python environment.
-  if (!existsSync(file) || statSync(file).isDirectory()) return read;
-  const text = readFileSync(file, 'utf8')
-    .replace(/^\uFEFF/, '')
-    .replaceAll('\r\n', '\n');
+  const known = { ...earlier, ...outer };
+  const text = readStartupFile(file);
   for (const [, name = '', single, double, plain] of text.matchAll(isRaw ? /^([^#=\s]+)=(.*)$/gm : entry)) {
     const expandable =
       double?.replace(/\\([\s\S])/g, (whole, character: string) => escapes[character] ?? whole) ??
       plain?.split(' #')[0]?.trimEnd();
     const literal = isRaw ? single : single?.replaceAll("\\'", "'");
-    const value = expandable === undefined ? (literal ?? outer[name]) : interpolate(expandable, { ...read, ...outer });
-    if (value !== undefined) read[name] = value;
+    const value = expandable === undefined ? (literal ?? outer[name]) : interpolate(expandable, known);
+    if (value === undefined) continue;
+    read[name] = value;
+    known[name] = outer[name] ?? value;
   }
   return read;
 }

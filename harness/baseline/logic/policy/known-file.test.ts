@@ -7,6 +7,7 @@ import { noEvidence } from '../../../../core/evidence/run.ts';
 import { endingOf, explorationOf, trialOf } from '../../../../core/evidence/test-support/exploration.ts';
 import { temporaryDirectory } from '../../../../tests/test-support/whole-run.ts';
 import { checkLimits } from '../../../run/judge/index.ts';
+import { readAcceptFile } from './accept-file.ts';
 import { withoutKnown } from './known.ts';
 import { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 
@@ -136,4 +137,10 @@ describe('the file', () => {
       'explore.known.yaml',
       'ci/shop.known.yaml',
     ]));
+});
+
+it.each([readKnown, (file: string) => readAcceptFile(file, [])])('refuses a huge file of rulings: %#', (read) => {
+  const { file } = recorded();
+  writeFileSync(file, '#'.repeat(2 ** 19 + 1));
+  expect(() => read(file)).toThrow(/has 513 KiB, and the limit is 512 KiB/);
 });

@@ -1,8 +1,8 @@
 /** Opens a YAML file that people edit and the harness adds to. Its `Document` keeps their comments. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { type Document, parseDocument } from 'yaml';
 import { z } from 'zod';
-import { decodeText } from '../../../../core/history/text-file.ts';
+import { readSmallFile } from '../../../../core/history/small-file.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { UsageError } from '../../../config/index.ts';
 
@@ -11,10 +11,12 @@ export interface YamlFile<Content> {
   readonly content: Content;
 }
 
+const kibMax = 512;
+
 /** A file that doesn't exist is empty. Throws a `UsageError` that says what was `expected` if it can't be read. */
 export function openYaml<Content>(file: string, schema: z.ZodType<Content>, expected: string): YamlFile<Content> {
   try {
-    const document: Document = parseDocument(existsSync(file) ? decodeText(readFileSync(file)) : '');
+    const document: Document = parseDocument(existsSync(file) ? readSmallFile(file, kibMax) : '');
     if (document.errors[0] !== undefined) throw document.errors[0];
     if (document.toJS() === null) document.contents = document.createNode({});
     return { document, content: schema.parse(document.toJS()) };
