@@ -14,7 +14,7 @@ const aboutSetting = / (?:prefix|suffix|format|pattern|mode|field|param|db|datab
 const hostName = /^(?:[a-z\d-]+\.)+[a-z]+(?::\d+)?$/;
 
 /** A part of it has letters and digits in it, or too many capitals for camel case, or is too long for a word. */
-function looksRandom(text: string): boolean {
+export function looksRandom(text: string): boolean {
   return text.split(/[^A-Za-z\d]+/).some((part) => {
     if (part.length < 8 || /^\d+$/.test(part) || /^v\d+(?:alpha|beta)\d*$/.test(part)) return false;
     const capitals = part.replace(/[^A-Z]/g, '').length;

@@ -12,6 +12,8 @@ import { likelySecretsIn } from './in-variables.ts';
 import { kindOf, type NameRule, nameRule } from './names.ts';
 import { mapStrings } from './strings.ts';
 
+export { maskInSource } from './in-source.ts';
+
 const plainMask = '***';
 const labelledMask = /\*\*\*[\w.-]+\*\*\*/g;
 const maskOf = (label: string | number): string => plainMask + label + plainMask;
