@@ -45,7 +45,7 @@ async function projectWith(files: Readonly<Record<string, string>>, port = 3000,
     'playwright.config.ts': `export default {
       use: { baseURL: ${url} },
       projects: ${projects},
-      webServer: { command: 'node --env-file=.env api.mjs', url: ${url}, env: { PORT: ${port} } },
+      webServer: { command: 'node --env-file=.env api.mjs', port: ${port}, env: { PORT: ${port} } },
     };`,
     ...files,
   };

@@ -67,6 +67,17 @@ describe('the plan of an application', () => {
     ]);
   });
 
+  it('follows `wait` and `timeout` of a webServer, and refuses a named group', () => {
+    const waitingFor = (pattern: RegExp) => {
+      const servers = `{ command: 'a', port: 3000 }, { command: 'b', wait: { stdout: ${pattern} }, timeout: 300000 }`;
+      return application(projectWith({ 'e2e.js': `export default { webServer: [${servers}] }` }), {
+        playwright: 'e2e.js',
+      });
+    };
+    expect(waitingFor(/up/i)).toMatchObject({ ready: { 'app-2': /up/i }, readyWithinMs: 300_000 });
+    expect(() => waitingFor(/at (?<port>.+)/)).toThrow(/named group/);
+  }, 60_000);
+
   it('takes the configuration of Playwright that a script names', () => {
     const scripts = '{ "scripts": { "e2e": "playwright test -c e2e.js" } }';
     const directory = projectWith({ 'package.json': scripts, 'e2e.js': '1', 'playwright.config.js': '1' });

@@ -4,7 +4,6 @@
  */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { request } from 'undici';
 import { z } from 'zod';
 import type { Application } from '../../../core/contracts/project.ts';
 import type { ServiceHost } from '../../../core/contracts/service-host.ts';
@@ -21,11 +20,12 @@ import type { Service } from '../compose/services.ts';
 import { quoted } from '../compose/shell.ts';
 import type { GivenCommand } from '../definition.ts';
 import type { Services } from '../services.ts';
-import type { Target, TargetNode } from '../target.ts';
+import type { TargetNode } from '../target.ts';
 import { dotenvsAround, dotenvsIn, dotenvsNamedBy } from './dotenv.ts';
 import { type Plan, planOf } from './plan.ts';
 import { type Command, foldersOf, type Process, portIn, withScripts } from './process.ts';
 import type { ApplicationOptions } from './processes.ts';
+import { responds } from './responds.ts';
 
 export type { ApplicationOptions } from './processes.ts';
 
@@ -106,8 +106,13 @@ export function application(
       const one = own.get(node.role);
       return one === undefined ? parts.start(node, placement, given) : commandOf(atPort(one, placement.port));
     },
+    readyWithinMs: Math.max(
+      parts.readyWithinMs,
+      processes.reduce((sum, one) => sum + (one.readyWithinMs ?? 0), 0),
+    ),
     ready: {
       ...parts.ready,
+      ...Object.fromEntries(processes.flatMap(({ name, readyLine }) => (readyLine ? [[name, readyLine]] : []))),
       ...Object.fromEntries(processes.filter(({ readyPath }) => readyPath).map((one) => [one.name, responds(one)])),
     },
   };
@@ -214,18 +219,5 @@ function commandOf({
   return {
     argv: ['sh', '-c', `cd ${quoted(directory)} || exit; ${command}`],
     env: { npm_config_update_notifier: 'false', BROWSER: 'none', ...variables, PATH: folders.join(path.delimiter) },
-  };
-}
-
-/** Without a deadline of its own, because a development server compiles the page first. */
-function responds({ port, readyPath }: Process): Target['ready'] {
-  return async (_node, url, signal) => {
-    const { statusCode, body } = await request(`${url}${readyPath}`, {
-      signal,
-      headers: { host: `localhost:${port}` },
-    });
-    await body.dump();
-    if (statusCode >= 500) throw new Error(`GET ${readyPath} responds with ${statusCode}`);
-    return true;
   };
 }

@@ -31,8 +31,9 @@ const reader = `
   const before = { ...process.env };
   const end = (result) => { require('node:fs').writeFileSync(3, JSON.stringify(result)); process.exit(); };
   const added = (all) => Object.fromEntries(Object.entries(all ?? {}).filter(([name, value]) => value !== before[name]));
+  const patterns = (wait) => [wait?.stdout, wait?.stderr].filter(Boolean).map(({ source, flags }) => ({ source, flags }));
   require(jiti).createJiti(file, { fsCache: false, tsconfigPaths: true }).import(file, { default: true }).then((config) => end({
-    servers: [config.webServer ?? []].flat().filter((one) => one?.command).map((one) => ({ ...one, env: added({ ...process.env, ...one.env }) })),
+    servers: [config.webServer ?? []].flat().filter((one) => one?.command).map((one) => ({ ...one, wait: patterns(one.wait), env: added({ ...process.env, ...one.env }) })),
     baseURL: [config, ...(config.projects ?? [])].map((one) => one.use?.baseURL).find(Boolean),
     variables: added(process.env),
   })).catch((error) => end(String(error?.message ?? error)));`;
@@ -45,6 +46,8 @@ const configSchema = z.object({
       name: z.string().optional(),
       url: z.string().optional(),
       port: z.coerce.number().optional(),
+      timeout: z.coerce.number().optional(),
+      wait: z.array(z.object({ source: z.string(), flags: z.string() })),
       cwd: z.string().default('.'),
       env: variablesSchema,
     }),
@@ -91,10 +94,15 @@ export function readPlaywrightConfig(file: string, directory: string): Playwrigh
   return {
     port: port ?? ports[called],
     variables,
-    servers: servers.map(({ command, name, url: given = '', cwd, env }, at) => {
+    servers: servers.map(({ command, name, url: given = '', cwd, env, wait, timeout }, at) => {
       const url = URL.parse(given);
       if (url !== null && (url.protocol !== 'http:' || !isLoopback(url)))
         throw new Error(`\`webServer\` of ${source} waits for ${url.origin}, but only http://localhost is supported`);
+      const awaited = wait.map((one) => one.source).join('|');
+      if (/\(\?<\w/.test(awaited))
+        throw new Error(
+          `\`wait\` in ${source} has a named group, which Seamproof can't pass on as a variable; remove the name, and use a fixed value`,
+        );
       return {
         name: name === undefined ? (at === called ? 'web' : `app-${at + 1}`) : nodeNameOf(name),
         command,
@@ -103,6 +111,8 @@ export function readPlaywrightConfig(file: string, directory: string): Playwrigh
         variables: env,
         port: ports[at],
         readyPath: url === null ? undefined : url.pathname + url.search,
+        readyLine: awaited && !ports[at] ? new RegExp(awaited, wait[0]?.flags.replace(/[gy]/g, '')) : undefined,
+        readyWithinMs: timeout,
       };
     }),
   };

@@ -16,6 +16,9 @@ export interface Process {
   readonly port?: number | undefined;
   /** It is ready once this path responds. Absent: once its port is open. */
   readonly readyPath?: string | undefined;
+  /** Without a port, it is ready once a line of its log matches. */
+  readonly readyLine?: RegExp | undefined;
+  readonly readyWithinMs?: number | undefined;
 }
 
 export type Command = Pick<Process, 'command' | 'directory'>;

@@ -61,7 +61,7 @@ export interface Parts
     >
   > {
   /** By service, for those that an open port doesn't show to be ready. */
-  readonly ready: Readonly<Record<string, string | Target['ready']>>;
+  readonly ready: Readonly<Record<string, string | RegExp | Target['ready']>>;
 }
 
 const oneLocation = z.union([z.string().min(1), z.instanceof(URL)]);
