@@ -23,7 +23,7 @@ export interface Mail {
 }
 
 /** What the body of a mail's call has, as JSON. */
-export type MailBody = Omit<Mail, 'server' | 'headers'>;
+export type MailBody = Omit<Mail, 'server' | 'headers'> & Partial<Pick<Mail, 'headers'>>;
 
 /** The `method` of a mail's call and request. No route of HTTP has it. */
 export const mailMethod = 'DATA';
@@ -34,5 +34,5 @@ export const isMail = ({ method, isEffect }: StandInCall): boolean => isEffect &
 export function mailsOf(call: StandInCall): readonly Mail[] {
   const { standIn: server, body, headers, isEffect, mails = [] } = call;
   if (isMail(call)) return [{ server, ...(JSON.parse(body) as MailBody), headers }];
-  return isEffect ? mails.map((mail) => ({ server, ...mail, headers: {} })) : [];
+  return isEffect ? mails.map((mail) => ({ server, headers: {}, ...mail })) : [];
 }

@@ -5,12 +5,16 @@ import { openStandIn, served } from '../test-support/open.ts';
 /** Ann has a mail by SMTP, and then Bob one through an API. */
 async function open(isMailHog: boolean) {
   const { url, addMail, inbox, calls } = await openStandIn('api.example', providerStandIn('resend'));
-  const content = Buffer.from('Subject: Please confirm\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n?t=3D1');
+  const content = Buffer.from(
+    'To: Ann Lee <ann@mail.example>\r\nSubject: Please confirm\r\nContent-Transfer-Encoding: quoted-printable\r\n\r\n?t=3D1',
+  );
   await addMail(
-    { from: 'shop@shop.example', to: ['ann@mail.example'], content },
+    { from: 'shop@shop.example', to: ['ann@mail.example', 'audit@shop.example'], content },
     { standIn: 'smtp', status: 250, at: 0 },
   );
-  const body = JSON.stringify({ to: 'bob@mail.example', subject: 'Receipt', html: '<a href="/r?a&amp;b">Open</a>' });
+  const html =
+    '<style>p { color: #333333 }</style><!-- a > 1 --><p>&#50;46<span>810</span></p><a href="/r?a&amp;b">Open</a>';
+  const body = JSON.stringify({ to: 'bob@mail.example', cc: 'ann@mail.example', subject: 'Receipt', html });
   await fetch(`${url}/emails`, { method: 'POST', body });
   const api = `${await served(inbox(isMailHog))}/api`;
   return { api, calls, read: async (path: string) => JSON.parse(await (await fetch(api + path)).text()) };
@@ -20,6 +24,9 @@ it.each([
   ['', ['Receipt', 'Please confirm']],
   ['to:"Ann@mail.example"', ['Please confirm']],
   ['subject:"please confirm" to:bob', []],
+  ['to:"ann lee" bcc:audit', ['Please confirm']],
+  ['cc:ann', ['Receipt']],
+  ['333333', []],
   ['-confirm', ['Receipt']],
 ])("as Mailpit, it finds for '%s': %j", async (query, subjects) => {
   const { messages } = await (await open(false)).read(`/v1/search?query=${encodeURIComponent(query)}`);
@@ -37,8 +44,22 @@ it('as Mailpit, it shows a mail decoded, and a deleted one stays an effect', asy
 
 it('as MailHog, it shows a mail as it was sent', async () => {
   const { read } = await open(true);
-  expect((await read('/v2/search?kind=to&query=ann')).items).toMatchObject([
-    { To: [{ Mailbox: 'ann' }], Content: { Headers: { Subject: ['Please confirm'] }, Body: '?t=3D1' } },
+  expect((await read('/v2/search?kind=to&query=audit')).items).toMatchObject([
+    { To: [{ Mailbox: 'ann' }, { Mailbox: 'audit' }], Content: { Headers: { Subject: ['Please confirm'] }, Body: '?t=3D1' } },
   ]);
   expect(await read('/v1/messages')).toHaveLength(2);
 });
+
+it('as Mailpit, it shows the latest mail that a query finds, which is then read', async () => {
+  const { api, read } = await open(false);
+  const view = (path: string) => fetch(new URL(`/view/latest.${path}`, api));
+  expect(await (await view('txt')).text()).toBe('246810\nOpen ( /r?a&b )');
+  expect((await read('/v1/message/latest?query=is:unread')).Subject).toBe('Please confirm');
+  expect(await (await view('txt?query=to:ann')).text()).toContain('?t=1');
+  for (const path of ['txt?query=to:eve', 'html?query=to:ann']) expect((await view(path)).status).toBe(404);
+});
+
+it.each(['v1/search?query=larger:1M', 'v1/search?query=after:soon', 'v2/search?kind=cc&query=a'])(
+  'refuses %s',
+  async (path) => expect((await fetch(`${(await open(false)).api}/${path}`)).status).toBe(400),
+);

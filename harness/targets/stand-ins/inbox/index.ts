@@ -3,15 +3,17 @@
  */
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
+import type { addressParser } from 'postal-mime';
 import { type Mail, mailsOf } from '../../../../core/evidence/mails.ts';
 import type { StandInCall } from '../../../../core/evidence/stand-ins.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { routerOf } from '../routes.ts';
-import type { Letter } from './letter.ts';
+import { type Letter, partiesOf } from './letter.ts';
 import { mailhog } from './mailhog.ts';
 import { mailpit } from './mailpit.ts';
+import { search } from './search.ts';
 
 /** `isMailHog` decides the one route that both have. */
 export type Inbox = (isMailHog: boolean) => RequestListener;
@@ -24,10 +26,11 @@ interface InboxOptions {
   readonly remark: (text: string) => void;
 }
 
-const sourceOf = ({ from, to, subject, html, text }: Mail): string =>
+const sourceOf = ({ headers, subject, html, text }: Mail): string =>
   [
-    `From: ${from}`,
-    `To: ${to.join(', ')}`,
+    ...Object.entries(headers).map(
+      ([name, value]) => `${name.replace(/\b\w/g, (first) => first.toUpperCase())}: ${value}`,
+    ),
     `Subject: ${subject}`,
     `Content-Type: text/${html ? 'html' : 'plain'}; charset=utf-8`,
     '',
@@ -40,10 +43,14 @@ export function openInbox({ calls, sources, now, remark }: InboxOptions): Inbox 
     for (const { id } of letters) removed.add(id);
     return 'ok';
   };
-  const lettersOf = (call: StandInCall): readonly Letter[] =>
+  const read = new Set<string>();
+  const markRead = ({ id }: Letter): void => void read.add(id);
+  const lettersOf = (call: StandInCall, parse: typeof addressParser): readonly Letter[] =>
     mailsOf(call).map((mail, at) => ({
       ...mail,
       id: `${call.id}${at}`,
+      isRead: read.has(`${call.id}${at}`),
+      parties: () => partiesOf(mail, parse),
       date: new Date(Date.now() - msOf(now() - call.at)),
       source: sources.get(call)?.toString() ?? sourceOf(mail),
     }));
@@ -56,14 +63,15 @@ export function openInbox({ calls, sources, now, remark }: InboxOptions): Inbox 
       if (pathname === '/favicon.ico') return new Response();
       if (match === undefined) throw new Error('it has only the reading routes of the APIs of Mailpit and MailHog');
       const body = await text(request);
+      const { addressParser: parse } = await import('postal-mime');
       const letters = calls
-        .flatMap(lettersOf)
+        .flatMap((call) => lettersOf(call, parse))
         .filter(({ id }) => !removed.has(id))
         .reverse();
       const { id } = match.params;
-      const letter = letters.find((one) => id === 'latest' || id === one.id);
+      const letter = id === 'latest' ? search({ letters, query })[0] : letters.find((one) => id === one.id);
       if (id !== undefined && letter === undefined) return new Response('no such message', { status: 404 });
-      const result = match.handler({ letters, query, body, remove, letter: letter as Letter });
+      const result = match.handler({ letters, query, body, remove, markRead, letter: letter as Letter });
       if (result instanceof Response) return result;
       return typeof result === 'string' ? new Response(result) : Response.json(result);
     };

@@ -1,7 +1,17 @@
 /** A mail as an inbox shows it, whether it came by SMTP or through a provider's API. */
+import type { addressParser } from 'postal-mime';
 import type { Mail } from '../../../../core/evidence/mails.ts';
 
+export interface Party {
+  readonly Name: string;
+  readonly Address: string;
+}
+
+type Parties = Readonly<Record<'From' | 'To' | 'Cc' | 'Bcc' | 'ReplyTo', readonly Party[]>>;
+
 export interface Letter extends Mail {
+  readonly parties: () => Parties;
+  readonly isRead: boolean;
   readonly id: string;
   readonly date: Date;
   /** With its headers, and not decoded. */
@@ -17,6 +27,7 @@ export interface Reading {
   readonly letter: Letter;
   /** Only from the inbox: they stay effects. */
   readonly remove: (letters: readonly Letter[]) => string;
+  readonly markRead: (letter: Letter) => void;
 }
 
 /** Each gives text, a `Response`, or a value for JSON. */
@@ -36,4 +47,16 @@ export function partsOf(source: string): { Headers: Record<string, string[]>; Bo
   for (const [, name = '', value = ''] of head.replace(/\r?\n[ \t]+/g, ' ').matchAll(/^([\w-]+): *(.*)/gm))
     Headers[name] = [...(Headers[name] ?? []), value];
   return { Headers, Body };
+}
+
+export const messageIdOf = ({ id, headers }: Letter): string => headers['message-id']?.replace(/[<>]/g, '') ?? id;
+
+/** By the headers. A recipient that only the envelope has is a blind copy. */
+export function partiesOf({ from, to, headers }: Mail, parse: typeof addressParser): Parties {
+  const listed = (header = ''): Party[] =>
+    parse(header, { flatten: true }).map(({ name, address = '' }) => ({ Name: name, Address: address }));
+  const [To, Cc] = [listed(headers['to']), listed(headers['cc'])];
+  const named = new Set([...To, ...Cc].map(({ Address }) => Address.toLowerCase()));
+  const Bcc = listed(to.filter((one) => !named.has(one.toLowerCase())).join());
+  return { From: listed(headers['from'] ?? from), To, Cc, Bcc, ReplyTo: listed(headers['reply-to']) };
 }

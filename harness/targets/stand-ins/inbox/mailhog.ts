@@ -32,6 +32,8 @@ export const mailhog: InboxRoutes = {
   'GET /api/v2/messages': ({ letters, query }) => listOf(letters, query),
   'GET /api/v2/search'({ letters, query }) {
     const kind = query.get('kind');
+    if (!['from', 'to', 'containing'].includes(kind ?? '') || !query.get('query'))
+      throw new Error('a search needs a `query`, and the `kind` from, to or containing');
     const found = letters.filter(({ from, to, source }) =>
       contains(kind === 'to' ? to : [kind === 'from' ? from : source], query.get('query') ?? ''),
     );

@@ -1,7 +1,7 @@
 /** Anthropic's API, with fixed answers. */
 import { z } from 'zod';
 import type { Dialect } from '../definition.ts';
-import { answerFor, jsonSchema, streamOf } from './answers.ts';
+import { answerFor, cannotImitate, jsonSchema, streamOf } from './answers.ts';
 import { jsonRoutes, type Provider } from './provider.ts';
 
 const dialect: Dialect = {
@@ -25,10 +25,12 @@ const question = z.object({
 });
 
 const answer = route(question, ({ model, stream, tools, tool_choice: choice, ...body }, { id }) => {
-  const forced = tools?.find(({ name }) => choice?.type === 'any' || (choice?.type === 'tool' && name === choice.name));
-  const text = answerFor(
-    forced ? (forced.input_schema ?? {}) : (body.output_config?.format ?? body.output_format)?.schema,
+  const isForced = choice?.type === 'any' || choice?.type === 'tool';
+  const forced = tools?.find(
+    (one) => isForced && one.input_schema && (choice.type === 'any' || one.name === choice.name),
   );
+  if (isForced && !forced) cannotImitate('a forced call of a tool that has no `input_schema` in `tools`');
+  const text = answerFor(forced?.input_schema ?? (body.output_config?.format ?? body.output_format)?.schema);
   const empty = forced
     ? { type: 'tool_use', id: `toolu_${id}`, name: forced.name, input: {} }
     : { type: 'text', text: '' };

@@ -1,7 +1,7 @@
 /** OpenAI's API, with fixed answers. */
 import { z } from 'zod';
 import type { Dialect } from '../definition.ts';
-import { answerFor, jsonSchema, streamOf } from './answers.ts';
+import { answerFor, cannotImitate, jsonSchema, streamOf } from './answers.ts';
 import { jsonRoutes, type Provider } from './provider.ts';
 
 const dialect: Dialect = {
@@ -18,45 +18,74 @@ const format = z
 const textIn = (wanted: z.infer<typeof format>): string =>
   answerFor(wanted?.type.startsWith('json') ? ((wanted.json_schema ?? wanted).schema ?? {}) : undefined);
 
-const tool = z.object({ function: z.object({ name: z.string(), parameters: jsonSchema }).optional() });
+const signature = z.object({ name: z.string().optional(), parameters: jsonSchema });
+/** Chat completions nest what the Responses API has at the top. */
+const tool = signature.extend({ type: z.string().default('function'), function: signature.optional() });
+const allowed = z.object({ mode: z.string().optional(), tools: z.array(tool).optional() });
+const toolUse = z.object({
+  tools: z.array(tool).nullish(),
+  tool_choice: z.union([z.string(), tool.extend({ ...allowed.shape, allowed_tools: allowed.optional() })]).nullish(),
+});
+
+function forcedCall({
+  tools,
+  tool_choice: given,
+}: z.infer<typeof toolUse>): { name: string; arguments: string } | undefined {
+  const choice = given ?? 'auto';
+  const { mode = 'required', tools: wanted } =
+    typeof choice === 'string' ? { mode: choice, tools } : { tools: [choice], ...(choice.allowed_tools ?? choice) };
+  if (mode !== 'required') return undefined;
+  const names = wanted?.map((one) => (one.function ?? one).name);
+  const functions = tools?.filter(({ type }) => type === 'function').map((one) => one.function ?? one);
+  const { name, parameters } = functions?.find((one) => names?.includes(one.name)) ?? {};
+  if (name === undefined) cannotImitate('a forced call of a tool that is no function in `tools`');
+  return { name, arguments: answerFor(parameters ?? {}) };
+}
+
 const chat = question.extend({
+  ...toolUse.shape,
   messages: z.array(z.unknown()).min(1),
   response_format: format,
   stream_options: z.object({ include_usage: z.boolean().nullish() }).nullish(),
-  tools: z.array(tool).nullish(),
-  tool_choice: z.union([z.string(), tool]).nullish(),
+  n: z.int().min(1).max(128).nullish(),
+  logprobs: z.boolean().nullish(),
+  audio: z.unknown().optional(),
+  function_call: z.union([z.string(), signature]).nullish(),
 });
 
-const complete = route(
-  chat,
-  ({ model, stream, stream_options, response_format, tools, tool_choice: choice }, { id }) => {
-    const forced = tools?.find((one) =>
-      typeof choice === 'string' ? choice === 'required' : one.function?.name === choice?.function?.name,
-    )?.function;
-    const call = forced && { name: forced.name, arguments: answerFor(forced.parameters ?? {}) };
-    const message = {
-      role: 'assistant',
-      refusal: null,
-      content: call ? null : textIn(response_format),
-      ...(call && { tool_calls: [{ index: 0, id: `call_${id}`, type: 'function', function: call }] }),
-    };
-    const head = { id: `chatcmpl-${id}`, object: stream ? 'chat.completion.chunk' : 'chat.completion', created, model };
-    const end = { index: 0, logprobs: null, finish_reason: call ? 'tool_calls' : 'stop' };
-    const usage = { prompt_tokens: 10, completion_tokens: 10, total_tokens: 20 };
-    if (!stream) return { ...head, choices: [{ ...end, message }], usage };
-    const chunks = [
-      { ...head, choices: [{ ...end, finish_reason: null, delta: message }] },
-      { ...head, choices: [{ ...end, delta: {} }] },
-      ...(stream_options?.include_usage ? [{ ...head, choices: [], usage }] : []),
-    ];
-    return streamOf(chunks, 'data: [DONE]\n\n');
-  },
-);
+const complete = route(chat, ({ model, stream, stream_options, response_format, ...body }, { id }) => {
+  for (const name of ['logprobs', 'audio', 'function_call'] as const)
+    if (body[name] && typeof body[name] !== 'string') cannotImitate(`the parameter ${name}`);
+  const call = forcedCall(body);
+  const message = {
+    role: 'assistant',
+    refusal: null,
+    content: call ? null : textIn(response_format),
+    ...(call && { tool_calls: [{ index: 0, id: `call_${id}`, type: 'function', function: call }] }),
+  };
+  const head = { id: `chatcmpl-${id}`, object: stream ? 'chat.completion.chunk' : 'chat.completion', created, model };
+  const end = { logprobs: null, finish_reason: call ? 'tool_calls' : 'stop' };
+  const choicesOf = (fields: object): object[] =>
+    Array.from({ length: body.n ?? 1 }, (_, index) => ({ index, ...end, ...fields }));
+  const usage = { prompt_tokens: 10, completion_tokens: 10, total_tokens: 20 };
+  if (!stream) return { ...head, choices: choicesOf({ message }), usage };
+  const chunks = [
+    { ...head, choices: choicesOf({ finish_reason: null, delta: message }) },
+    { ...head, choices: choicesOf({ delta: {} }) },
+    ...(stream_options?.include_usage ? [{ ...head, choices: [], usage }] : []),
+  ];
+  return streamOf(chunks, 'data: [DONE]\n\n');
+});
 
-const respond = route(question.partial().extend({ text: z.object({ format }).nullish() }), (body, { id }) => {
-  const text = textIn(body.text?.format);
+const prompt = question.partial().extend({ ...toolUse.shape, text: z.object({ format }).nullish() });
+
+const respond = route(prompt, (body, { id }) => {
+  const call = forcedCall(body);
+  const text = call ? '' : textIn(body.text?.format);
   const part = { type: 'output_text', text, annotations: [] };
-  const item = { id: `msg_${id}`, type: 'message', role: 'assistant', status: 'completed', content: [part] };
+  const item = call
+    ? { id: `fc_${id}`, type: 'function_call', call_id: `call_${id}`, status: 'completed', ...call }
+    : { id: `msg_${id}`, type: 'message', role: 'assistant', status: 'completed', content: [part] };
   const response = {
     id: `resp_${id}`,
     object: 'response',
@@ -76,13 +105,22 @@ const respond = route(question.partial().extend({ text: z.object({ format }).nul
   };
   if (!body.stream) return response;
   const at = { item_id: item.id, output_index: 0, content_index: 0 };
+  const empty = call ? { arguments: '' } : { content: [] };
+  const content = call
+    ? [
+        { type: 'response.function_call_arguments.delta', ...at, delta: call.arguments },
+        { type: 'response.function_call_arguments.done', ...at, ...call },
+      ]
+    : [
+        { type: 'response.content_part.added', ...at, part: { ...part, text: '' } },
+        { type: 'response.output_text.delta', ...at, delta: text, logprobs: [] },
+        { type: 'response.output_text.done', ...at, text, logprobs: [] },
+        { type: 'response.content_part.done', ...at, part },
+      ];
   const events = [
     { type: 'response.created', response: { ...response, status: 'in_progress', output: [], usage: null } },
-    { type: 'response.output_item.added', output_index: 0, item: { ...item, status: 'in_progress', content: [] } },
-    { type: 'response.content_part.added', ...at, part: { ...part, text: '' } },
-    { type: 'response.output_text.delta', ...at, delta: text, logprobs: [] },
-    { type: 'response.output_text.done', ...at, text, logprobs: [] },
-    { type: 'response.content_part.done', ...at, part },
+    { type: 'response.output_item.added', output_index: 0, item: { ...item, status: 'in_progress', ...empty } },
+    ...content,
     { type: 'response.output_item.done', output_index: 0, item },
     { type: 'response.completed', response },
   ];

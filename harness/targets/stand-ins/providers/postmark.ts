@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import type { Dialect, ProviderContext } from '../definition.ts';
-import { addresses, ofTemplate, optionalList, optionalText, someAddresses } from './mail-fields.ts';
+import { addressedBy, addresses, ofTemplate, optionalList, optionalText, someAddresses } from './mail-fields.ts';
 import { jsonRoutes, type Provider } from './provider.ts';
 
 const invalidRequest = 300;
@@ -17,6 +17,7 @@ const mail = z.object({
   To: someAddresses,
   Cc: addresses,
   Bcc: addresses,
+  ReplyTo: addresses,
   Subject: optionalText,
   TextBody: optionalText,
   HtmlBody: optionalText,
@@ -29,15 +30,14 @@ const mail = z.object({
 function send(body: z.infer<typeof mail>, { sendMail }: ProviderContext): object {
   const template = body.TemplateId || body.TemplateAlias;
   sendMail({
-    from: body.From[0] ?? '',
-    to: [...body.To, ...body.Cc, ...body.Bcc],
+    ...addressedBy({ from: body.From, to: body.To, cc: body.Cc, bcc: body.Bcc, 'reply-to': body.ReplyTo }),
     subject: body.Subject,
     text: body.TextBody,
     html: body.HtmlBody,
     ...(template !== '' && ofTemplate(template, body.TemplateModel)),
     attachments: body.Attachments.map(({ Name }) => Name),
   });
-  return { To: body.To.join(), SubmittedAt: new Date(), MessageID: randomUUID(), ErrorCode: 0, Message: 'OK' };
+  return { To: body.To, SubmittedAt: new Date(), MessageID: randomUUID(), ErrorCode: 0, Message: 'OK' };
 }
 
 export const postmark: Provider = {

@@ -84,6 +84,32 @@ it('OpenAI answers, also in a stream and in a given shape, and that is no effect
   expect(effects()).toEqual([]);
 });
 
+it('OpenAI calls the function that a request forces, and reports what it cannot imitate', async () => {
+  const mistakes: unknown[] = [];
+  const { url } = await openStandIn('api.example', providerStandIn('openai'), {
+    onMistake: (one) => mistakes.push(one),
+  });
+  const { chat, responses } = new OpenAI({ apiKey: '1', baseURL: `${url}/v1`, maxRetries: 0 });
+  const tools = ['a', 'b'].map((name) => ({ type: 'function' as const, name, parameters: schema, strict: true }));
+  const second = { type: 'function' as const, name: 'b' };
+  const callOf = (name: string) => [{ type: 'function_call', name, arguments: '{"tags":["tea"]}' }];
+  expect((await responses.create({ tools })).output).toMatchObject([{ type: 'message' }]);
+  expect((await responses.create({ tools, tool_choice: 'required' })).output).toMatchObject(callOf('a'));
+  expect((await responses.stream({ tools, tool_choice: second }).finalResponse()).output).toMatchObject(callOf('b'));
+  const allowed = await responses.create({
+    tools,
+    tool_choice: { type: 'allowed_tools', mode: 'required', tools: [second] },
+  });
+  expect(allowed.output).toMatchObject(callOf('b'));
+  const nested = { type: 'function' as const, function: { name: 'b' } };
+  const { choices } = await chat.completions.create({ ...question, n: 2, tools: [nested], tool_choice: nested });
+  expect(choices).toMatchObject([0, 1].map((index) => ({ index, message: { tool_calls: [nested] } })));
+  await expect(responses.create({ tools: [{ type: 'web_search' }], tool_choice: 'required' })).rejects.toThrow(
+    /imitate/,
+  );
+  expect(mistakes).toHaveLength(1);
+});
+
 it('Anthropic answers, also in a stream and with a tool, and that is no effect', async () => {
   const { url, effects } = await open('anthropic');
   const { messages } = new Anthropic({ apiKey: '1', baseURL: url });

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import type { Dialect, ProviderContext } from '../definition.ts';
-import { addresses, ofTemplate, optionalList, optionalText, someAddresses } from './mail-fields.ts';
+import { addressedBy, addresses, ofTemplate, optionalList, optionalText, someAddresses } from './mail-fields.ts';
 import { jsonRoutes, type Provider } from './provider.ts';
 
 const errorNames: Readonly<Record<number, string>> = {
@@ -28,6 +28,7 @@ const mail = z.object({
   to: someAddresses,
   cc: addresses,
   bcc: addresses,
+  reply_to: addresses,
   subject: optionalText,
   text: optionalText,
   html: optionalText,
@@ -36,12 +37,11 @@ const mail = z.object({
 });
 
 function send(
-  { from, to, cc, bcc, template, attachments, ...content }: z.infer<typeof mail>,
+  { from, to, cc, bcc, reply_to, template, attachments, ...content }: z.infer<typeof mail>,
   { sendMail }: ProviderContext,
 ): object {
   sendMail({
-    from: from[0] ?? '',
-    to: [...to, ...cc, ...bcc],
+    ...addressedBy({ from, to, cc, bcc, 'reply-to': reply_to }),
     ...content,
     ...(template && ofTemplate(template.id, template.variables)),
     attachments: attachments.map(({ filename }) => filename),

@@ -1,7 +1,7 @@
 /** SendGrid's API for mails. It has no idempotency keys. */
 import { z } from 'zod';
 import type { Dialect } from '../definition.ts';
-import { ofTemplate, optionalList, optionalText } from './mail-fields.ts';
+import { addressedBy, ofTemplate, optionalList, optionalText } from './mail-fields.ts';
 import { jsonRoutes, type Provider } from './provider.ts';
 
 const dialect: Dialect = {
@@ -10,7 +10,9 @@ const dialect: Dialect = {
 };
 const route = jsonRoutes(dialect, 400);
 
-const address = z.object({ email: z.string().includes('@') }).transform(({ email }) => email);
+const address = z
+  .object({ email: z.string().includes('@'), name: optionalText })
+  .transform(({ email, name }) => (name ? `"${name.replaceAll('"', '')}" <${email}>` : email));
 const personalization = z.object({
   to: z.array(address).min(1),
   cc: optionalList(address),
@@ -20,6 +22,7 @@ const personalization = z.object({
 });
 const mail = z.object({
   from: address,
+  reply_to: address.nullish(),
   personalizations: z.array(personalization).min(1),
   subject: optionalText,
   content: optionalList(z.object({ type: z.string(), value: z.string() })),
@@ -32,8 +35,13 @@ const send = route(mail, (body, { id, sendMail }) => {
   const contentOf = (type: string): string => body.content.find((one) => one.type === type)?.value ?? '';
   for (const { to, cc, bcc, subject, dynamic_template_data: values } of body.personalizations)
     sendMail({
-      from: body.from,
-      to: [...to, ...cc, ...bcc],
+      ...addressedBy({
+        from: body.from,
+        to: to.join(),
+        cc: cc.join(),
+        bcc: bcc.join(),
+        'reply-to': body.reply_to ?? '',
+      }),
       subject: subject || body.subject,
       text: contentOf('text/plain'),
       html: contentOf('text/html'),
