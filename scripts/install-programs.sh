@@ -26,11 +26,12 @@ readonly programs=(
   'nft: iproute2 nftables hostname util-linux'
   'sshd: openssh-server'
   'csh: csh'
+  'pgbouncer: pgbouncer'
   'docker dockerd: docker.io iptables curl'
   'debootstrap: debootstrap'
   'go micromamba: golang-go'
 )
-readonly deep_programs=('curl: curl' 'java: default-jre-headless' 'mvn: maven' 'pgbouncer: pgbouncer')
+readonly deep_programs=('curl: curl' 'java: default-jre-headless' 'mvn: maven')
 readonly deep_libraries=(python3-venv python3-pika python3-psycopg python3-psycopg2 python3-pymysql)
 readonly deep_modules=(boto3 confluent-kafka nats-py pymongo pytest redis stripe)
 readonly deep_packages=(@aws-sdk/client-s3 @aws-sdk/lib-storage @aws-sdk/s3-request-presigner)

@@ -29,7 +29,7 @@ export interface ServiceFiles {
   readonly writable: readonly string[];
   /** The folders that stand for the mounts to which services may write. */
   readonly volumes?: readonly ServiceVolume[];
-  /** Services write to a view of those, and leave the originals alone. */
+  /** Services write to a view of those, and change no other file either. */
   readonly arePrivate: boolean;
   /** The user wants services to change these. */
   readonly asIs: readonly string[];

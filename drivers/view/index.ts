@@ -1,7 +1,8 @@
 /**
  * What nodes that are processes see of this machine's files. A network namespace doesn't keep them from its servers,
  * because a Unix socket is a file. So all nodes of a run share one mount namespace, the view, in which those sockets
- * are hidden, and in which the services of a compose file may have the project to themselves.
+ * are hidden, and which may be private: then all files are overlaid or read-only, except the run's own and those that
+ * the user has shared.
  */
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -15,6 +16,8 @@ import { coverSockets } from './covers.ts';
 import { openMountNamespace } from './mount-namespace.ts';
 import { nextFoldersIn } from './next-folders.ts';
 import { mountOverlays, type Place } from './overlays.ts';
+import { mountsOf } from './socket-table.ts';
+import { surroundingsOf } from './surroundings.ts';
 
 export interface ViewOptions extends Pick<Preparation, 'services' | 'remark'> {
   readonly runId: string;
@@ -60,16 +63,23 @@ export async function openView(options: ViewOptions): Promise<View> {
     .flatMap((folder) => nextFoldersIn(folder))
     .flatMap((folder) => [`${folder}/dev`, `${folder}/cache`])
     .filter((folder) => !asIs.some((one) => isWithin(folder, one)));
+  const around = isPrivate
+    ? surroundingsOf([process.cwd(), ...writable], await mountsOf(process.pid))
+    : [process.cwd()];
   const places = [
+    ...placed('read-only', isPrivate && !asIs.includes('/') ? ['/'] : []),
     ...placed('socketless', [real(runFolder)]),
     ...placed(
-      'original',
-      [process.cwd()].filter((folder) => !writable.some((one) => isWithin(folder, one))),
+      isPrivate ? 'scratch' : 'original',
+      around.filter((folder) => ![...writable, ...asIs].some((one) => isWithin(folder, one))),
     ),
     ...placed(isPrivate ? 'private' : 'original', writable),
     ...placed('empty', caches),
     ...placed('original', [runDirectory, ...asIs, ...mounted.flatMap(socketsAt)]),
   ];
+
+  for (const file of isPrivate ? services.files.asIs.filter((one) => !existsSync(one)) : [])
+    remark(`${file} doesn't exist, so it can't be mounted as it is; create it before the run`);
 
   // Nodes must see the disks that the harness mounts later, and must let go of those that it unmounts.
   await runTool(['mount', '--make-rshared', '/']);

@@ -18,14 +18,13 @@ export interface MountNamespace {
 /** `O_PATH`, which Node.js doesn't name. It opens also sockets, and files that may not be read. */
 const onlyAsPath = 0o10_000_000;
 
-/** `inside`: the words that enter another one, which it is to follow instead. */
-export async function openMountNamespace(runId: string, inside: readonly string[] = []): Promise<MountNamespace> {
+export async function openMountNamespace(runId: string): Promise<MountNamespace> {
   const descriptors: number[] = [];
   const hold = (file: string, flags = onlyAsPath): string => {
     descriptors.push(openSync(file, flags));
     return `/proc/${process.pid}/fd/${descriptors.at(-1)}`;
   };
-  const pid = await startHolder('the run', runId, [...inside, 'unshare', '--mount', '--propagation', 'slave']);
+  const pid = await startHolder('the run', runId, ['unshare', '--mount', '--propagation', 'slave']);
   const [namespace, root] = [hold(`/proc/${pid}/ns/mnt`, 0), hold(`/proc/${pid}/root`)];
   process.kill(pid, 'SIGKILL');
   const enter = ['nsenter', `--mount=${namespace}`, '--'];

@@ -19,21 +19,18 @@ export interface OwnFiles {
 interface Options {
   readonly runId: string;
   readonly runDirectory: string;
-  /** The words that enter the view of the nodes, if the command is to share these folders with them. */
-  readonly enterView: readonly string[];
-  readonly shared: readonly string[];
 }
 
-export async function openOwnFiles({ runId, enterView, shared, ...options }: Options): Promise<OwnFiles> {
+export async function openOwnFiles({ runId, ...options }: Options): Promise<OwnFiles> {
   const runDirectory = real(path.resolve(options.runDirectory));
   const layers = path.join(runDirectory, 'data', '.layers-of-command');
   const placed = (kind: Place['kind'], folders: readonly string[]): readonly Place[] =>
     folders.filter((one) => one !== '/' && existsSync(one)).map((one) => ({ path: real(one), kind }));
   const places = [
     ...placed('own', [process.cwd(), homedir(), tmpdir(), '/tmp', '/var/tmp', '/dev/shm']),
-    ...placed('original', [runDirectory, ...shared]),
+    ...placed('original', [runDirectory]),
   ];
-  const namespace = await openMountNamespace(runId, enterView);
+  const namespace = await openMountNamespace(runId);
   const close = async (): Promise<void> => {
     namespace.close();
     await rm(layers, { recursive: true, force: true }).catch(() => undefined);

@@ -45,7 +45,7 @@ export function sqliteOfProcesses(nodes: readonly ProcessNode[], options: Proces
     const volume = volumes.find(({ folder }) => holdsIt(folder));
     const users = uses.flatMap(({ name, files }) => (files.includes(file) ? name : []));
     const near = volume?.nodes ?? uses.flatMap(({ name, folders }) => (folders.some(holdsIt) ? name : []));
-    const isPrivate = services?.files.arePrivate && writable.some(holdsIt) && !services.files.asIs.some(holdsIt);
+    const isPrivate = services?.files.arePrivate && !services.files.asIs.some(holdsIt);
     return {
       id: file,
       nodes: near.length === 1 && users.length === 0 ? near : users,

@@ -2,14 +2,17 @@
 import { isInside } from '../../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
 import { secretsOf, withDefinitions } from '../../run/index.ts';
-import { findTarget, scaled, type Target } from '../../targets/index.ts';
+import { canBeFenced, findTarget, scaled, type Target } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 export async function printPlan(config: ResolvedConfig, { environment, registry, io }: RegistryContext): Promise<void> {
   // Inside, the command runs for the second time.
-  if (config.quiet || isInside(environment)) return;
+  if (isInside(environment)) return;
   const target = scaled(await findTarget(config.target, await withDefinitions(registry, config)), config);
   const plan = target.project?.application?.plan;
+  if (plan !== undefined && !canBeFenced(config.network))
+    io.stderr('note: without Linux namespaces there is no private view, so a run can change any of your files\n');
+  if (config.quiet) return;
   const standIns = plan === undefined ? [] : Object.keys(target.standIns ?? {});
   const lines = [
     ...(plan ?? []),

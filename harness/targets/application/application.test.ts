@@ -148,12 +148,12 @@ production: { adapter: mysql2, host: 127.0.0.1 }`;
     expect(web?.loopback).toContainEqual(expect.objectContaining({ port: 2525, to: 'local-mail' }));
   });
 
-  it('include no file of SQLite outside the private view', () => {
+  it('may be a file of SQLite outside the project, since the view is private there too', () => {
     const database = 'SQLite format 3\0'.padEnd(512);
     const directory = projectWith({ 'shop.db': database, 'api/.env': 'SHOP_DB=sqlite:///../shop.db' });
     const files = application(directory, { start }).project.filesOf?.({});
     expect(files).toMatchObject({ arePrivate: true, writable: [directory] });
-    expect(() => application(path.join(directory, 'api'), { start: 'serve' })).toThrow(/SHOP_DB names the database/);
+    expect(() => application(path.join(directory, 'api'), { start: 'serve' })).not.toThrow();
   });
 
   it.each(['web', 'api'])('lack the service %s at its port, its gateway and its tests, but not its worker', (name) => {

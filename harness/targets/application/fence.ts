@@ -2,13 +2,12 @@
  * An application calls `localhost` with the team's own keys. In network namespaces, that leads nowhere but to the run.
  * Without them, a run is refused if anything of the team's is known to be within its reach.
  */
-import path from 'node:path';
 import { isAnswered, portsOfStores } from '../../../core/util/ports.ts';
 import { isInside, obstacleToOwnNetworks } from '../../../drivers/networks/enter.ts';
-import { findSqlite } from '../../../drivers/volumes/find-sqlite.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
 import type { Target } from '../target.ts';
 import { type Exposure, exposureOf, portsNamedIn } from './exposure.ts';
+import { sqliteRisks } from './sqlite.ts';
 
 export const canBeFenced = (network?: string): boolean =>
   isInside(process.env) || (network !== 'shared' && obstacleToOwnNetworks() === undefined);
@@ -34,18 +33,11 @@ export async function refuseUnfenced(target: Target, config: ResolvedConfig): Pr
       `without Linux network namespaces, ${stores.join(', ')} can run only in containers`,
       'start Docker, and add --driver docker; `harness doctor` says what is missing',
     );
-  const { directory, folders, mayReach } = application;
   const exposure = exposureOf(target, targetOptions);
-  const files = folders.flatMap((folder) =>
-    findSqlite(folder, [path.relative(folder, runsDirectory)]).map((file) =>
-      path.relative(directory, path.join(folder, file)),
-    ),
+  const files = sqliteRisks(application, runsDirectory, target.project?.mountAsIs ?? []).filter(
+    (file) => !exposure.risks.some(({ name }) => name === file.name),
   );
-  refuseRisks(mayReach, [
-    ...exposure.risks,
-    ...[...new Set(files)].map((name) => ({ name, what: `${name} is a database of SQLite (move it away)` })),
-    ...(await portRisks(exposure)),
-  ]);
+  refuseRisks(application.mayReach, [...exposure.risks, ...files, ...(await portRisks(exposure))]);
   return exposure;
 }
 

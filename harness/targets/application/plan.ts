@@ -11,7 +11,6 @@ import { type ApplicationOptions, type Processes, processesOf } from './processe
 import { databasesFile, hostOfRails } from './rails.ts';
 import { networksFor, publishedBy, remaining, replacedAmong } from './replaced.ts';
 import { mailPortsIn, serversOf } from './servers.ts';
-import { refuseSqliteOutside } from './sqlite.ts';
 import { type FreshStore, freshStores, storesElsewhere } from './stores.ts';
 
 export interface Plan extends Processes {
@@ -81,7 +80,7 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
   const found = processesOf(directory, options);
   if (found === undefined) return undefined;
   const { processes, prepare, leftOut } = found;
-  const { compose, without = [], mountAsIs = [], mayReach = [] } = options;
+  const { compose, without = [] } = options;
   const base = compose === undefined ? noProject : openProject(path.resolve(directory, compose));
   const isKept = ({ name }: { readonly name: string }): boolean => !without.includes(name);
   const given = base.read({}).started;
@@ -94,9 +93,6 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
   const setsOf = (one: Process): readonly Variables[] => setsIn(directory, one);
   const sets = [process.env as Variables, ...processes.flatMap((one) => setsOf(one).toReversed())];
   const folders = [...new Set([directory, ...processes.flatMap(foldersOf)])];
-  const asIs = mountAsIs.map((one) => path.resolve(directory, one));
-  for (const one of processes)
-    refuseSqliteOutside(setsOf(one), { ...one.variables, ...assignedIn(one) }, folders, asIs, mayReach);
   const images = ofCompose.flatMap((one) => one.given.image ?? []);
   const servers = serversOf(sets, folders, images);
   const stores = freshStores(servers, { names: [...names, ...base.read({}).names], ports });

@@ -42,7 +42,7 @@ export interface ComposeOptions {
   /** Hosts outside the project that its containers may call, such as `api.pay.example`. They reach no others. */
   readonly outside?: readonly string[];
   /**
-   * Services that run as processes write to a private view of their folders and bind mounts, so your files stay as they
+   * Services that run as processes write to a private view of the machine's files, so your files stay as they
    * are. Containers always get copies. Default: false.
    */
   readonly privateFiles?: boolean;

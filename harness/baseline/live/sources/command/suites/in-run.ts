@@ -46,16 +46,11 @@ function fittingToNodes({ target, driver, config, directory, runId }: Run, argv:
 
 /** For a further lane. One that the user has asked for does without, where there can be no such view. */
 export async function withOwnFiles(run: Run, fitting: Fitting, lane: ExploreOptions['lane']): Promise<Fitting> {
-  if (lane === undefined || !isInside(process.env)) return fitting;
+  // The view of an application is private already, and each lane has its own.
+  if (lane === undefined || fitting.enter.length > 0 || !isInside(process.env)) return fitting;
   const { openOwnFiles } = await import('../../../../../../drivers/view/own-files.ts');
-  const shared = fitting.enter.length > 0 ? (run.target.project?.application?.folders ?? []) : [];
   try {
-    const files = await openOwnFiles({
-      runId: run.runId,
-      runDirectory: run.directory,
-      enterView: fitting.enter,
-      shared,
-    });
+    const files = await openOwnFiles({ runId: run.runId, runDirectory: run.directory });
     run.atEnd(files.close);
     return { ...fitting, enter: files.enter };
   } catch (error) {

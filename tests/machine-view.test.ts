@@ -9,12 +9,9 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../drivers/index.ts';
-import { impossible } from './test-support/needs.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { isRoot, main, nobody, usersIf } from './test-support/users.ts';
 
-const main = path.resolve(import.meta.dirname, '../dist/harness/cli/main.js');
-const nobody = 65_534;
-const isRoot = process.getuid?.() === 0;
 const patience = { timeout: 60_000 };
 
 /** Nodes may write to it, under any user. */
@@ -78,19 +75,8 @@ async function start(project: string, as: readonly string[]) {
   return { stop, api: ask, peer: (verb: string, file = '') => ask(verb, file, '&peer=1') };
 }
 
-const asNobody = ['setpriv', `--reuid=${nobody}`, `--regid=${nobody}`, '--clear-groups', '--'];
-
-async function canRunAsNobody(): Promise<boolean> {
-  const trial = [...asNobody.slice(1), 'unshare', '--user', '--net', process.execPath, main, '--version'];
-  const { failed } = await execa('setpriv', trial, { reject: false });
-  return !failed || impossible('tests as an ordinary user', 'nobody may not read this clone, or make namespaces');
-}
-
 const isPossible = hasOwnNetworksAnd();
-const users = [
-  { user: 'this user', as: [] },
-  ...(isPossible && isRoot && (await canRunAsNobody()) ? [{ user: 'an ordinary user', as: asNobody }] : []),
-];
+const users = await usersIf(isPossible);
 
 describe.runIf(isPossible).each(users)('services that $user starts', ({ as }) => {
   it("reach the sockets that are mounted or their own, and none of the machine's others", async () => {
