@@ -51,7 +51,7 @@ export default defineConfig({
       {
         name: 'unit',
         include: ['**/*.test.ts'],
-        exclude: [...never, 'tests/*.ts', 'tests/!(manual)/**', wholeRuns, ...browser],
+        exclude: [...never, 'tests/*.ts', 'tests/!(manual|scoreboard)/**', wholeRuns, ...browser],
         // All files share processes, because starting one for each of several hundred files would take longer than the
         // tests. So each test must undo its changes to global state.
         isolate: false,

@@ -1,0 +1,62 @@
+/** Turns the directory of a run into a recording. */
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Entry, Log } from '../../harness/explore/verdict/log.ts';
+import { entriesOf, lanesIn } from '../../harness/explore/verdict/log.ts';
+import type { Recording } from './recording.ts';
+
+/** They have the application's source, or say nothing to a judge. */
+const droppedEntries = ['logged', 'sighted', 'notice'];
+const droppedFields = ['sites', 'statement', 'passing', 'spentMs', 'phasesMs', 'expectedMs', 'commit'];
+const ofMachine = /(?<![\w.:/-])\/(?:var\/tmp|tmp|home|root|Users)\/[^\s"']*/g;
+
+export function recordingOf(run: string): Recording {
+  const lines = readFileSync(path.join(run, 'trials.jsonl'), 'utf8').trim().split('\n');
+  const { workingDirectory, options } = JSON.parse(lines[0] ?? '');
+  const acceptFile = path.resolve(run, workingDirectory, options.acceptFile);
+  const log: Log = lines.slice(1).map((line) =>
+    JSON.parse(line, (key, value) => {
+      if (droppedFields.includes(key)) return undefined;
+      return typeof value === 'string' ? value.replace(ofMachine, (file) => path.basename(file)) : value;
+    }),
+  );
+  return {
+    accepted: existsSync(acceptFile) ? readFileSync(acceptFile, 'utf8') : '',
+    log: lanesIn(log).flatMap(withoutJudgements),
+  };
+}
+
+function withoutJudgements(lane: Log): Log {
+  const observed = new Map(entriesOf(lane, 'observed').map((one) => [one.attempt, one]));
+  return lane.flatMap((entry): Entry | Log => {
+    if (entry.is === 'observed') {
+      const { ending: _, ...rest } = entry;
+      return { ...rest, suspects: [] };
+    }
+    if (entry.is === 'crashed') return { ...entry, crash: { ...entry.crash, stack: [] } };
+    if (entry.is !== 'attempted') return droppedEntries.includes(entry.is) ? [] : entry;
+    // The observation of an ending also has what later customers got.
+    return { ...entry, seen: (observed.get(entry.attempt)?.ending?.seen as typeof entry.seen) ?? entry.seen };
+  });
+}
+
+/** Three words or more, as a value has them. Masks and ids stay, since the oracle reads those. */
+const prose = /(?<![$A-Za-z])[A-Za-z']+(?:[_ ,:;!?<>"]+[A-Za-z']+){2,}/g;
+
+/** In letters, because the oracle reads numbers too. */
+function digestOf(text: string): string {
+  const bytes = createHash('sha256').update(text).digest().subarray(0, 6);
+  return `text${String.fromCharCode(...bytes.map((byte) => 97 + (byte % 26)))}`;
+}
+
+/** For another project: keeps its names, and replaces each of its texts by a digest. */
+export function withoutTexts(recording: Recording): Recording {
+  const masked = (value: string): string => value.replace(prose, digestOf);
+  return JSON.parse(JSON.stringify(recording), (key, value) => {
+    if (key === 'fields' && Array.isArray(value))
+      return value.map((field) => (typeof field === 'string' ? field.replace(/=.*/s, masked) : field));
+    if (typeof value !== 'string') return value;
+    return ['failedTest', 'seen', 'usual'].includes(key) ? masked(value) : value.replace(/=\S+/g, masked);
+  });
+}

@@ -1,0 +1,66 @@
+/** Judges a recording with today's oracle. Unlike `--rejudge`, it also judges the attempts that have passed. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { endings } from '../../checkers/endings/index.ts';
+import { evidenceOf } from '../../checkers/test-support/evidence.ts';
+import { type Question, questionsOf, wouldBeInvalid } from '../../core/evidence/exploration.ts';
+import { type Finding, findingsOf } from '../../core/evidence/findings/index.ts';
+import type { Verdict } from '../../core/history/index.ts';
+import {
+  judgementIn,
+  loadBaseline,
+  loadObservation,
+  Oracle,
+  type Rulings,
+  readRulings,
+} from '../../harness/baseline/logic/index.ts';
+import { explorationOf } from '../../harness/explore/verdict/exploration.ts';
+import { entriesOf, type Log, lanesIn } from '../../harness/explore/verdict/log.ts';
+import type { Recording } from './recording.ts';
+
+export interface Replayed {
+  readonly verdict: Verdict;
+  /** Without those that its accept file settles. */
+  readonly findings: readonly Finding[];
+  readonly questions: readonly Question[];
+}
+
+export async function replay({ accepted, log }: Recording): Promise<Replayed> {
+  const rulings = rulingsIn(accepted);
+  const judged = explorationOf(lanesIn(log).flatMap((lane) => judgeLane(lane, rulings)));
+  // A live run would repeat a broken promise that is new. Without this, no change could show as a wrong `invalid`.
+  const confirmed = judged.endings.map((ending) =>
+    wouldBeInvalid(ending) ? { isConfirmed: true, ...ending } : ending,
+  );
+  const exploration = { ...judged, endings: confirmed };
+  const { verdict } = await endings.check(evidenceOf({ exploration }), { timeMs: Infinity, memoryBytes: Infinity });
+  return {
+    verdict,
+    findings: findingsOf(exploration).filter(({ isSettled }) => !isSettled),
+    questions: questionsOf(exploration),
+  };
+}
+
+function judgeLane(lane: Log, rulings: Rulings): Log {
+  const journeys = entriesOf(lane, 'learned').flatMap((entry) => entry.journeys);
+  const oracle = new Oracle(new Map(journeys.map((journey) => [journey.name, loadBaseline(journey)])), rulings);
+  const attempts = new Map(entriesOf(lane, 'attempted').map((one) => [one.attempt, one]));
+  return lane.map((entry) => {
+    if (entry.is !== 'observed') return entry;
+    const { attempt, trial, retries, atMs } = entry;
+    const { finding, suspects } = oracle.assess(loadObservation(attempts.get(attempt) ?? {}));
+    const ending = finding && { ...judgementIn(finding), trial, retries, command: '', test: '', foundAfterMs: atMs };
+    return { ...entry, suspects, ...(ending && { ending }) };
+  });
+}
+
+function rulingsIn(text: string): Rulings {
+  const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-replay-'));
+  try {
+    writeFileSync(path.join(folder, 'accepted.yaml'), text);
+    return readRulings(path.join(folder, 'accepted.yaml'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
