@@ -35,10 +35,15 @@ function hasBuildTools() {
 
 /** They run inside users' applications, as they are written. @returns {string[]} the files that it wrote */
 function copyHooks() {
-  const folder = 'harness/baseline/live/lines/hooks';
-  return ['hook.cjs', 'sitecustomize.py'].map((name) => {
-    cpSync(path.join(root, folder, name), path.join(root, 'dist', folder, name));
-    return `dist/${folder}/${name}`;
+  const hooks = [
+    'lines/hooks/hook.cjs',
+    'lines/hooks/sitecustomize.py',
+    'sources/command/suites/playwright-preload.cjs',
+  ];
+  return hooks.map((hook) => {
+    const file = `harness/baseline/live/${hook}`;
+    cpSync(path.join(root, file), path.join(root, 'dist', file));
+    return `dist/${file}`;
   });
 }
 
