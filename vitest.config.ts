@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { deep } from './tests/test-support/cases.ts';
 import { fastModules } from './tests/test-support/fast-modules.ts';
@@ -26,6 +27,11 @@ const runs = {
   'reference-run': { maxWorkers: 1, include: ['tests/{docker.deep,retry-storm,seeded-bugs,ssh}.test.ts'] },
   /** Containers and pods. One at a time, because the tests look for containers that any run has left. */
   'driver-run': { maxWorkers: 1, include: ['tests/{docker-*,kubernetes*}.test.ts'] },
+  /** The explorer's cases mostly wait for their horizons. Those under load are `light-run`s. */
+  'case-run': {
+    maxWorkers: 3 * availableParallelism(),
+    include: ['tests/explore-cases/!(customers|storms|takeover|under-load).deep.test.ts'],
+  },
 };
 
 /**

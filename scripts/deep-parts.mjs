@@ -9,10 +9,8 @@ const vitest = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 
 /** A test file belongs to the first part whose pattern matches its path. The last pattern matches all. */
 const patterns = {
-  'explore/cases/queues': /explore-cases\/.*queues/,
-  'explore/cases/timing': /explore-cases\/(ordering|races)/,
-  'explore/cases/harm': /explore-cases\/(doubled|lost|stuck|transactions)/,
-  'explore/cases/others': /explore-cases\//,
+  'under-load': /explore-cases\/(customers|storms|takeover|under-load)/,
+  'explore/cases': /explore-cases\//,
   'explore/tickets': /explore-tickets/,
   'explore/races': /explore-(races|everyday)/,
   'explore/protocols': /explore-(mail|grpc|graphql)/,

@@ -10,7 +10,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { allParts, kinds, root } from './deep-parts.mjs';
 
-const budgetSeconds = 20 * 60;
+/** @param {string} part */
+const budgetSecondsOf = (part) => (part === 'explore/cases' ? 40 : 20) * 60;
 const { env } = process;
 env.TEST_DEEP = '1';
 env.TEST_SEED ??= String(randomInt(1, 900_000_000));
@@ -71,6 +72,7 @@ function summarize(results) {
   console.log();
   for (const line of new Set(results.flatMap(({ skipped }) => skipped))) console.log(line);
   for (const { name, outcome, seconds } of results) {
+    const budgetSeconds = budgetSecondsOf(name);
     const remark = seconds > budgetSeconds ? `, over its budget of ${budgetSeconds} s` : '';
     console.log(`${outcome.padEnd(7)} ${String(seconds).padStart(5)} s  ${name}${remark}`);
   }

@@ -1,6 +1,6 @@
 /** The packages that a service pins in its `pinned.json` or `requirements.txt`. Each list is installed only once. */
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
 
@@ -24,14 +24,11 @@ const managers = [
 /** Returns the folder in which `script` has installed `list`. */
 async function installed(list: string, script: string): Promise<string> {
   const folder = path.join(cache, createHash('sha256').update(readFileSync(list)).digest('hex').slice(0, 16));
-  // A virtual environment can't be renamed when it is complete, so a file tells it from an interrupted one.
-  const done = path.join(folder, 'done');
-  if (existsSync(done)) return folder;
-  rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  copyFileSync(list, path.join(folder, path.basename(list)));
-  await execa('sh', ['-c', script], { cwd: folder });
-  writeFileSync(done, '');
+  // A virtual environment can't be renamed when it is complete, so a file tells it from an interrupted one.
+  const once = `test -e done || { find . -mindepth 1 -delete && cp "$0" . && ${script} && touch done; }`;
+  // Test files run side by side.
+  await execa('flock', [folder, 'sh', '-c', once, list], { cwd: folder });
   return folder;
 }
 

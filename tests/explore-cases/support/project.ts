@@ -1,8 +1,11 @@
 /** Makes a user's project of a folder of `services/`, and explores it with the built command. */
+import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { recordingOf } from '../../scoreboard/record.ts';
+import { writeRecording } from '../../scoreboard/recording.ts';
 import { type FinishedRun, type JsonReport, startHarness, temporaryDirectory } from '../../test-support/whole-run.ts';
 import { linkPinnedPackages } from './packages.ts';
 
@@ -66,6 +69,24 @@ function runIn(folder: string, words: readonly string[], command = exploring): P
   return finished;
 }
 
+/** For the scoreboard. A verdict counts as right if its test passes. */
+function recordIfRight(service: string, folder: string, flags: Flags, report: Report): void {
+  if (!report.exploration?.trials.some(({ status }) => status === 'made')) return;
+  const { verdict, runDirectory } = report;
+  const recording = { ...recordingOf(path.resolve(folder, runDirectory)), right: [verdict] };
+  const variant = Object.entries(flags.options ?? {}).map(([name, value]) =>
+    name === 'FIX' && value === 'on' ? 'fix' : value,
+  );
+  onTestFinished(({ task }) => {
+    const digest = createHash('sha256')
+      .update(JSON.stringify([task.name, flags, verdict]))
+      .digest('hex')
+      .slice(0, 4);
+    const name = [service, ...variant, digest].join('--').replace(/[^\w.-]/g, '');
+    if (task.result?.state === 'pass') writeRecording('cases', name, recording);
+  });
+}
+
 /** Files that the service lacks come from `base/`. The project is deleted when the test ends. */
 export async function projectOf(service: string): Promise<Project> {
   const parent = temporaryDirectory();
@@ -93,6 +114,7 @@ export async function projectOf(service: string): Promise<Project> {
       const run = await runIn(folder, ['--json', ...wordsOf(flags)]);
       const report = run.report() as Report;
       expect(run.code, run.stderr).toBe(report.exitCode);
+      if (process.env['TEST_RECORD']) recordIfRight(service, folder, flags, report);
       return report;
     },
   };
