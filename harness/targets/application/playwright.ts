@@ -99,7 +99,7 @@ export function readPlaywrightConfig(file: string, directory: string): Playwrigh
       if (url !== null && (url.protocol !== 'http:' || !isLoopback(url)))
         throw new Error(`\`webServer\` of ${source} waits for ${url.origin}, but only http://localhost is supported`);
       const awaited = wait.map((one) => one.source).join('|');
-      if (/\(\?<\w/.test(awaited))
+      if (!ports[at] && /\(\?<\w/.test(awaited))
         throw new Error(
           `\`wait\` in ${source} has a named group, which Seamproof can't pass on as a variable; remove the name, and use a fixed value`,
         );
