@@ -27,7 +27,7 @@ import {
 } from '../../logic/index.ts';
 import type { LineFinder } from '../lines/index.ts';
 import { isUnrepeatable, Unrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runPaced, runPlain, runTraced } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { looksOf } from './sight.ts';
@@ -84,18 +84,18 @@ export async function runWithoutFaults(
   const outside = masks.compared(warmUp.changes).flatMap(({ table }) => (called.includes(table) ? table : []));
   const lateness = new Lateness(hasLateWork ? undefined : outside, masks);
   if (warmUp.wentOn) lateness.goesOnAfterQuiet = true;
-  const runPlain = async (first?: CleanRun): Promise<CleanRun> => {
-    const run = await runClean(context, name, 'plain', lateness);
+  const runAlike = async (first?: CleanRun): Promise<CleanRun> => {
+    const run = await runPlain(context, name, lateness);
     const problem = whyOdd(name, run, warmUp, first ?? run);
     if (problem !== undefined) throw new Unrepeatable(problem);
     return run;
   };
-  const first = await runPlain();
+  const first = await runAlike();
   if (onlyReads(first, masks)) return undefined;
   refuseTurnedAway(name, first, masks);
-  const plain = [first, await runPlain(first), await runPlain(first)] as const;
-  const runPaced = (): Promise<CleanRun> => runTraced(context, name, plain[0], lateness, instance.system.lines);
-  const paced = plain[0].changes.length > 0 ? [await runPaced(), await runPaced()] : [];
+  const plain = [first, await runAlike(first), await runAlike(first)] as const;
+  const trace = (): Promise<CleanRun> => traceIfPossible(context, name, plain[0], lateness, instance.system.lines);
+  const paced = plain[0].changes.length > 0 ? [await trace(), await trace()] : [];
   const withDoubt = await doubtTurns(
     instance,
     plain.map(({ seams }) => seams),
@@ -145,14 +145,14 @@ export function onlyReads({ visit, changes, seams }: CleanRun, masks: Masks): bo
  * Slow hooks and looks can make a caller give up. Such a run is repeated without the hooks, and then without the looks,
  * so that its passing states stay unknown.
  */
-async function runTraced(
+async function traceIfPossible(
   context: LearningContext,
   name: string,
   usual: CleanRun,
   lateness: Lateness,
   lines?: LineFinder,
 ): Promise<CleanRun> {
-  const trace = (): Promise<CleanRun> => runClean(context, name, 'traced', lateness);
+  const trace = (): Promise<CleanRun> => runTraced(context, name, lateness);
   try {
     const run = await (lines?.watch(context.instance, name, trace) ?? trace());
     const { length } = withoutPolls(run.visit.steps);
@@ -163,7 +163,7 @@ async function runTraced(
   } catch (error) {
     if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
   }
-  return lines?.hasNoted ? runTraced(context, name, usual, lateness) : runClean(context, name, 'paced', lateness);
+  return lines?.hasNoted ? traceIfPossible(context, name, usual, lateness) : runPaced(context, name, lateness);
 }
 
 /** The first of these states. Its run may have repeated a message. */

@@ -1,4 +1,4 @@
-/** One run of a journey without faults, until its work is done. */
+/** One run of a journey without faults, until its work is done: cold, plain, paced or traced. */
 
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { ToldStep } from '../../../load/index.ts';
@@ -15,7 +15,7 @@ import {
 import type { JourneySource, Reads, Visit } from '../sources/index.ts';
 import { type ChangeLog, type Instance, isUnrepeatable, Unrepeatable } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
-import { lookAfterEachWrite } from './path.ts';
+import { type LookAfterWrite, lookAfterEachWrite } from './path.ts';
 import type { Scope } from './scope.ts';
 
 export interface LearningContext {
@@ -33,10 +33,6 @@ export interface LearningContext {
   readonly isForLoad?: true;
 }
 
-/**
- * `paced`: with a pause before each step, which leaves no abandoned order behind, as a stop would. `traced`: paced, and
- * with a look after each write.
- */
 export type RunMode = 'cold' | 'plain' | 'paced' | 'traced';
 
 export interface CleanRun {
@@ -52,26 +48,22 @@ export interface CleanRun {
   readonly earlier: readonly (readonly Change[])[];
   readonly readsBefore: readonly (Reads | undefined)[];
   /** After each write, if it was traced. */
-  readonly path: readonly {
-    readonly changes: readonly Change[];
-    readonly isOfOneTransaction: boolean;
-    readonly step: number;
-  }[];
+  readonly path: readonly LookAfterWrite[];
 }
 
 /** Is awaited before the step with this position, once the system is quiet. `changes`: of the run so far. */
 export type Pause = (at: number, reads: Reads, changes: readonly Change[]) => Promise<void>;
 
-interface Extras {
-  readonly onPause?: Pause | undefined;
-  /** While this holds of the seams so far, the run goes on, for a horizon at most. */
-  readonly awaits?: (seams: readonly SeenSeam[]) => boolean;
-  /** Other warm-ups have shown that the system stays quiet. */
-  readonly isHurried?: boolean;
-  /** The next run sends nothing for so long, and its caller would notice work of this one in that time. */
-  readonly watchedAfterMs?: number;
+interface Run extends LearningContext {
+  readonly name: string;
+  readonly mode: RunMode;
+  readonly lateness: Lateness | undefined;
 }
 
+/** What a mode has seen. `record` adds the rest. */
+type Seen = Pick<CleanRun, 'visit' | 'wentOn'> & Partial<Pick<CleanRun, 'earlier' | 'readsBefore' | 'path'>>;
+
+const faultFree = { retries: true, isFaultFree: true } as const;
 const coldTriesMax = 4;
 
 export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
@@ -81,40 +73,81 @@ export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
 
 const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
 
-export async function runClean(
+/**
+ * The warm-up. `isHurried`: others have shown that the system stays quiet. `watchedAfterMs`: the next run sends nothing
+ * for so long, and the caller would notice work of this one in that time.
+ */
+export function runCold(
   context: LearningContext,
   name: string,
-  mode: RunMode,
   lateness?: Lateness,
-  extras?: Extras,
+  { isHurried = false, watchedAfterMs = 0 } = {},
 ): Promise<CleanRun> {
-  const { instance } = context;
-  const run = await runUntilCleanUp(context, name, mode, lateness, extras).catch(async (error: unknown) => {
-    await instance.cleanUp();
-    throw error;
+  return runAndCleanUp({ ...context, name, mode: 'cold', lateness }, async (run) => {
+    const visit = await visitUntilAnswered(run);
+    await awaitWork(run, visit);
+    const calmMs = isHurried ? learningCalmMs.warm : learningCalmMs.cold;
+    // A clean-up would remove what late work needs.
+    const wentOn = await awaitCalm(run.instance, visit.cleanUp === undefined ? calmMs - watchedAfterMs : calmMs);
+    run.instance.system.state.sqlite?.searchAgain();
+    return { visit, wentOn };
   });
-  run.visit.onDone?.();
-  const ended = await instance.cleanUp();
-  const visit = ended ?? run.visit;
-  if (visit.isSurvey) return runClean(context, name, mode, lateness, extras);
-  if (ended !== undefined) context.onVisit?.(ended, mode);
-  if (ended?.mistake !== undefined) throw new Unrepeatable(`${name} fails without faults: ${ended.mistake}`);
-  context.onRun?.(name, { ...run, visit }, mode);
-  return { ...run, visit };
 }
 
-async function runUntilCleanUp(
+/** At the customer's own pace. While `awaits` holds, the run goes on, for a horizon at most. */
+export function runPlain(
   context: LearningContext,
   name: string,
-  mode: RunMode,
   lateness?: Lateness,
-  { onPause, awaits = () => false, isHurried = false, watchedAfterMs = 0 }: Extras = {},
+  awaits?: () => boolean,
 ): Promise<CleanRun> {
-  const { instance, changeLog, masks } = context;
-  const { settler, signal, clock } = instance.system;
+  const { settler, signal, state } = context.instance.system;
+  return runAndCleanUp({ ...context, name, mode: 'plain', lateness }, async (run) => {
+    const visit = await run.instance.visit(name, faultFree);
+    await awaitWork(run, visit);
+    if (awaits !== undefined) await settler.waitWhile(awaits, settler.horizonMs, signal);
+    const wentOn = await awaitLateWork(run);
+    state.sqlite?.searchAgain();
+    return { visit, wentOn };
+  });
+}
+
+/** With a look before each step. A pause leaves no abandoned order behind, as a stop would. */
+export function runPaced(
+  context: LearningContext,
+  name: string,
+  lateness: Lateness,
+  onPause?: Pause,
+): Promise<CleanRun> {
+  return runAndCleanUp({ ...context, name, mode: 'paced', lateness }, (run) => visitWithPauses(run, [], onPause));
+}
+
+/** Paced, and with a look after each write. */
+export function runTraced(context: LearningContext, name: string, lateness: Lateness): Promise<CleanRun> {
+  return runAndCleanUp({ ...context, name, mode: 'traced', lateness }, async (run) => {
+    const earlier: Change[][] = [];
+    const { path, stop } = lookAfterEachWrite(run.instance, run.changeLog, () => earlier.length - 1);
+    return { ...(await visitWithPauses(run, earlier).finally(stop)), path };
+  });
+}
+
+/** A server may listen long before it has loaded the application. */
+async function visitUntilAnswered({ instance, name }: Run): Promise<Visit> {
+  const { clock } = instance.system;
   const beganAt = clock.now();
-  const earlier: (readonly Change[])[] = [];
-  const path: CleanRun['path'][number][] = [];
+  for (let tries = 1; ; tries += 1) {
+    const visit = await instance.visit(name, faultFree);
+    const mayBeCompiling = instance.system.mayCompile && msOf(clock.now() - beganAt) < compileMs.withRetries;
+    if (!visit.steps.some(isTimedOut) || (tries >= coldTriesMax && !mayBeCompiling)) return visit;
+    await instance.settle();
+    await instance.cleanUp();
+  }
+}
+
+/** Adds the state before each step to `earlier`. */
+async function visitWithPauses(run: Run, earlier: Change[][], onPause?: Pause): Promise<Seen> {
+  const { instance, changeLog } = run;
+  const { settler, signal } = instance.system;
   let lastStep = '';
   let pausing = Promise.resolve();
   const readsBefore: (Reads | undefined)[] = [];
@@ -132,48 +165,57 @@ async function runUntilCleanUp(
     lastStep = step;
     return pausing;
   };
-  const isPaced = mode === 'paced' || mode === 'traced';
-  const { sqlite } = instance.system.state;
-  let sqliteVersion = sqlite?.version();
-  const look = async (isAloneOnLinks: boolean): Promise<void> => {
-    const changes = await changeLog.read();
-    const step = earlier.length - 1;
-    path.push({ changes, step, isOfOneTransaction: isAloneOnLinks && sqlite?.version() === sqliteVersion });
-    sqliteVersion = sqlite?.version();
-  };
-  const stopLooking = mode === 'traced' ? lookAfterEachWrite(instance, changeLog, look) : undefined;
+  const visit = await instance.visit(run.name, { ...faultFree, beforeStep });
+  await awaitWork(run, visit);
+  return { visit, wentOn: await awaitLateWork(run), earlier, readsBefore };
+}
+
+/** Until the state resembles a final one. Throws `Unrepeatable` if the visit has failed. */
+async function awaitWork(run: Run, visit: Visit): Promise<void> {
+  if (visit.isSurvey) return;
+  const { instance, changeLog, masks, name, mode, lateness } = run;
+  if (visit.cleanUp === undefined) run.onVisit?.(visit, mode);
+  const problem = await problemOf(instance, visit, mode);
+  if (problem !== undefined)
+    throw new Unrepeatable(`${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
+  await lateness?.untilComplete(instance.system.settler, async () => masks.compared(await changeLog.read()));
+}
+
+/** Resolves with whether any came. The wait is short once a run has shown that none does. */
+async function awaitLateWork({ instance, lateness }: Run): Promise<boolean> {
+  const mayGoOn = lateness !== undefined && lateness.goesOnAfterQuiet !== false;
+  const wentOn = await awaitCalm(instance, mayGoOn ? learningCalmMs.cold : learningCalmMs.warm);
+  if (lateness !== undefined) lateness.goesOnAfterQuiet ||= wentOn;
+  return wentOn;
+}
+
+async function runAndCleanUp(run: Run, play: (run: Run) => Promise<Seen>): Promise<CleanRun> {
+  const { instance, name, mode } = run;
+  const made = await record(run, play).catch(async (error: unknown) => {
+    await instance.cleanUp();
+    throw error;
+  });
+  made.visit.onDone?.();
+  const ended = await instance.cleanUp();
+  const visit = ended ?? made.visit;
+  if (visit.isSurvey) return runAndCleanUp(run, play);
+  if (ended !== undefined) run.onVisit?.(ended, mode);
+  if (ended?.mistake !== undefined) throw new Unrepeatable(`${name} fails without faults: ${ended.mistake}`);
+  run.onRun?.(name, { ...made, visit }, mode);
+  return { ...made, visit };
+}
+
+/** Notes the requests and changes that `play` causes. */
+async function record(run: Run, play: (run: Run) => Promise<Seen>): Promise<CleanRun> {
+  const { instance, changeLog } = run;
+  const { clock } = instance.system;
+  const beganAt = clock.now();
   instance.seams.begin();
-  instance.names.run = mode === 'cold' ? 'warm-up' : 'without faults';
-  let visit: Visit;
-  let wentOn: boolean;
-  try {
-    visit = await instance.visit(name, { retries: true, isFaultFree: true, ...(isPaced && { beforeStep }) });
-    // A server may listen long before it has loaded the application.
-    const hasPatience = (left: number): boolean =>
-      left > 0 || (instance.system.mayCompile === true && msOf(clock.now() - beganAt) < compileMs.withRetries);
-    for (let left = coldTriesMax - 1; mode === 'cold' && hasPatience(left) && visit.steps.some(isTimedOut); left -= 1) {
-      await instance.settle();
-      await instance.cleanUp();
-      visit = await instance.visit(name, { retries: true, isFaultFree: true });
-    }
-    if (!visit.isSurvey && visit.cleanUp === undefined) context.onVisit?.(visit, mode);
-    const problem = visit.isSurvey ? undefined : await problemOf(instance, visit, mode);
-    if (problem !== undefined)
-      throw new Unrepeatable(`${name} fails without faults: ${problem}${adviceOnOverlap(visit)}`);
-    if (!visit.isSurvey) await lateness?.untilComplete(settler, async () => masks.compared(await changeLog.read()));
-    await settler.waitWhile(() => awaits(instance.seams.seen), settler.horizonMs, signal);
-    const { changedAt } = settler.activity;
-    const mayPause = mode === 'cold' || (lateness !== undefined && lateness.goesOnAfterQuiet !== false);
-    const calmMs = mayPause && !isHurried ? learningCalmMs.cold : learningCalmMs.warm;
-    // A clean-up would remove what late work needs.
-    await awaitCalm(instance, visit.cleanUp === undefined ? calmMs - watchedAfterMs : calmMs);
-    wentOn = settler.activity.changedAt !== changedAt;
-    if (lateness !== undefined && mode !== 'cold') lateness.goesOnAfterQuiet ||= wentOn;
-  } finally {
+  instance.names.run = run.mode === 'cold' ? 'warm-up' : 'without faults';
+  const played = await play(run).finally(() => {
     instance.names.run = undefined;
-    await stopLooking?.();
-  }
-  if (!isPaced) sqlite?.searchAgain();
+  });
+  const { visit, wentOn, earlier = [], readsBefore = [], path = [] } = played;
   const changes = await changeLog.take(visit.ids);
   const renumbered = changeLog.serials.renumbering(changes);
   const named = (state: readonly Change[]): readonly Change[] => withNames(state, visit.ids).map(renumbered);
@@ -229,14 +271,17 @@ export async function awaitCheck(instance: Instance, visit: Visit): Promise<stri
   }
 }
 
-export async function awaitCalm(instance: Instance, calmMs: number): Promise<void> {
+/** Resolves with whether anything has changed meanwhile. */
+export async function awaitCalm(instance: Instance, calmMs: number): Promise<boolean> {
   const { clock, settler } = instance.system;
+  const { changedAt } = settler.activity;
   let seen = -1;
   for (let left = learningCalmMs.rounds; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
     seen = settler.activity.changedAt;
     await clock.sleep(calmMs - msOf(clock.now() - seen));
-    if ((await instance.settle()) !== undefined) return;
+    if ((await instance.settle()) !== undefined) break;
   }
+  return settler.activity.changedAt !== changedAt;
 }
 
 /** What a failed run has left must not count as the next one's. Resolves with whether the system is fit to go on. */

@@ -18,7 +18,7 @@ import {
   withColumns,
 } from '../../logic/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runPlain } from './clean-run.ts';
 import { type FaultFreeRuns, toldIn } from './variation.ts';
 
 /** The names of the customer's requests during which a provider has taken money. */
@@ -46,7 +46,7 @@ export async function learnDeclined<Runs extends FaultFreeRuns>(
   declines.payments.set(name, payment);
   const lead = `${plainName} is not tried with a declined card`;
   try {
-    const warmUp = await runClean(context, name, 'plain');
+    const warmUp = await runPlain(context, name);
     if (warmUp.ofDecline === undefined) return undefined;
     // With the same idempotency key, a provider repeats its decline. A customer would begin anew.
     if (toldIn(warmUp) !== toldIn(usual)) return `${lead}, since the same request doesn't pay the second time`;

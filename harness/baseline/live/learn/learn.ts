@@ -8,7 +8,7 @@ import { type Masks, nameOfDeclined, type Race, type RequestNames, tablesOfCalls
 import { type IdleChanges, Unrepeatable } from '../system/index.ts';
 import { type Learned, learnedFrom, onlyReads, runWithoutFaults } from './baseline.ts';
 import { Choice } from './choice.ts';
-import { type LearningContext, runClean, withEach } from './clean-run.ts';
+import { type LearningContext, runCold, withEach } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
@@ -152,7 +152,7 @@ export function learningOf(lessons: Lessons, journeys: readonly Learned[]): Lear
       later.instance.names.adopt(lessons.names);
       later.instance.declines.payments = new Map(lessons.payments);
       for (const [at, { learned, lateness }] of lessons.journeys.entries()) {
-        const { visit } = await runClean(later, learned.name, 'cold', Lateness.of(lateness, later.masks));
+        const { visit } = await runCold(later, learned.name, Lateness.of(lateness, later.masks));
         if (visit.reads !== undefined) journeys[at]?.reads?.usual.renewTemplates(visit.reads);
       }
     },

@@ -4,16 +4,31 @@
  */
 import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
 import { clients } from '../../../../nemesis/index.ts';
+import type { Change } from '../../logic/index.ts';
 import type { ChangeLog, Instance } from '../system/index.ts';
 
-/** Returns a function that ends this, and resolves when the last look is over. */
+export interface LookAfterWrite {
+  readonly changes: readonly Change[];
+  readonly isOfOneTransaction: boolean;
+  readonly step: number;
+}
+
+/** `path` grows until `stop`, which resolves when the last look is over. */
 export function lookAfterEachWrite(
   instance: Instance,
-  changeLog: Pick<ChangeLog<unknown>, 'isAside'>,
-  look: (isOfOneTransaction: boolean) => Promise<void>,
-): () => Promise<void> {
+  changeLog: ChangeLog<unknown>,
+  stepNow: () => number,
+): { readonly path: readonly LookAfterWrite[]; stop(): Promise<void> } {
   const { plane, settler, state } = instance.system;
   const { background } = settler.activity;
+  const path: LookAfterWrite[] = [];
+  let sqliteVersion = state.sqlite?.version();
+  const look = async (isAloneOnLinks: boolean): Promise<void> => {
+    const changes = await changeLog.read();
+    const isOfOneTransaction = isAloneOnLinks && state.sqlite?.version() === sqliteVersion;
+    path.push({ changes, step: stepNow(), isOfOneTransaction });
+    sqliteVersion = state.sqlite?.version();
+  };
   let looking: Promise<void> | undefined;
   const keepsState = (node: string): boolean =>
     state.stores.includes(instance.roleOf(node)) || instance.nodesOf(instance.roleOf(node)) === 0;
@@ -43,8 +58,9 @@ export function lookAfterEachWrite(
       return { label: 'looked', does: 'lose-response', heldUntil: looking, choose: (seen) => choose(request, seen) };
     },
   });
-  return async () => {
+  const stop = async (): Promise<void> => {
     remove();
     await looking;
   };
+  return { path, stop };
 }

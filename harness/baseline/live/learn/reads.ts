@@ -9,7 +9,7 @@ import { isRead } from '../../../load/index.ts';
 import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, type Pause, runClean } from './clean-run.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, type Pause, runPaced, runPlain } from './clean-run.ts';
 import type { Lateness } from './lateness.ts';
 import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
 import { UsualReads } from './usual-reads.ts';
@@ -67,11 +67,9 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
   await changesBy(context, async () => {
     for (const reads of all) usual.learn(await usual.read(reads));
   });
-  const runWith = (onPause?: Pause): Promise<CleanRun | undefined> =>
-    runClean(context, name, onPause ? 'paced' : 'plain', lateness, { onPause }).catch(async (error: unknown) => {
-      if (isUnrepeatable(error) && (await forgetLastRun(context))) return undefined;
-      throw error;
-    });
+  const forgetFailed = async (error: unknown): Promise<undefined> => {
+    if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
+  };
   for (const write of writes.slice(-earlierStatesMax).reverse()) {
     // A step that only reads leaves the state as it is.
     const first = (writes.findLast((at) => at < write) ?? -1) + 1;
@@ -81,11 +79,11 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
     const onPause: Pause = async (at, reads, before) => {
       if (at === write) await readInPause(context, usual, reads, states, before);
     };
-    await runWith(onPause);
-    await runWith(onPause);
+    await runPaced(context, name, lateness, onPause).catch(forgetFailed);
+    await runPaced(context, name, lateness, onPause).catch(forgetFailed);
   }
   // The others were read at one moment, and so have all seen the same of what customers share.
-  const last = (await runWith())?.visit.reads;
+  const last = (await runPlain(context, name, lateness).catch(forgetFailed))?.visit.reads;
   if (last !== undefined) await changesBy(context, async () => usual.learn(await usual.read(last)));
   const late = runs.hasLateWork && last !== undefined ? await learnLateCounts(context) : [];
   return { usual, ...effects, late, questions: questionsOn(usual, all) };

@@ -6,7 +6,7 @@
 import { minus, type ReadBack, type SeenSeam, seamName } from '../../logic/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
 import type { Learned } from './baseline.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runClean } from './clean-run.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runCold, runPlain } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
 import { changesBy } from './read-effects.ts';
@@ -50,17 +50,17 @@ async function agreeing(
   lessons: Lessons,
   isSpare = false,
 ): Promise<readonly Learned[] | string> {
-  for (const name of lessons.racing.keys()) await runClean(context, name, 'cold');
+  for (const name of lessons.racing.keys()) await runCold(context, name);
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {
     const { name } = lesson.learned;
     const lateness = Lateness.of(lesson.lateness, context.masks);
-    const warmUp = await runClean(context, name, 'cold', lateness, { isHurried: lateness.goesOnAfterQuiet === false });
+    const warmUp = await runCold(context, name, lateness, { isHurried: lateness.goesOnAfterQuiet === false });
     // A count that is flushed on a timer is not compared, so nothing else waits for its write.
-    const awaits = (seams: readonly SeenSeam[]): boolean => goneFrom(seams, lesson) !== undefined;
+    const awaits = (): boolean => goneFrom(context.instance.seams.seen, lesson) !== undefined;
     let learned: Learned | string = '';
     for (let left = runsMax; left > 0 && typeof learned === 'string'; left -= 1) {
-      const plain = (): Promise<CleanRun> => runClean(context, name, 'plain', lateness, { awaits });
+      const plain = (): Promise<CleanRun> => runPlain(context, name, lateness, awaits);
       const lines = left === runsMax ? context.instance.system.lines : undefined;
       const run = await (lines?.watch(context.instance, name, plain) ?? plain());
       learned =

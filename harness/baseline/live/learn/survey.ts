@@ -8,7 +8,7 @@ import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { SeenSeam } from '../../logic/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runClean, withEach } from './clean-run.ts';
+import { type CleanRun, forgetLastRun, type LearningContext, runCold, withEach } from './clean-run.ts';
 
 export interface Surveyed {
   readonly name: string;
@@ -52,7 +52,7 @@ export async function survey(
     async function run(): Promise<CleanRun> {
       hasLateWork ||= hurried !== undefined && hurried.changedAt !== activity.changedAt;
       hurried = undefined;
-      const made = await runClean(context, name, 'cold', undefined, { isHurried, watchedAfterMs });
+      const made = await runCold(context, name, undefined, { isHurried, watchedAfterMs });
       hasLateWork ||= made.wentOn || (made.seams[0]?.from ?? clients) !== clients;
       if (isHurried) hurried = { name, changedAt: activity.changedAt };
       return made;
