@@ -9,7 +9,7 @@ import type { AttemptKind } from './kind.ts';
 export const overlap: AttemptKind = {
   isFor: ({ trial }) => trial?.overlap !== undefined,
   visit: ({ instance }, { learned, trial, silentMs }) =>
-    visitWithOverlap(instance, learned, trial?.overlap as Overlap, silentMs !== undefined),
+    visitWithOverlap({ ...(trial?.overlap as Overlap), instance, learned, isPatient: silentMs !== undefined }),
 };
 
 /** The harness sends a request of the journey beside another, as in a double click. */

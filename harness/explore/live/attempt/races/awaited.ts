@@ -7,7 +7,7 @@ import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import type { Instance, Learned, Visit } from '../../../../baseline/index.ts';
-import { isAlike, type Overlap, traceIn } from '../../../../baseline/index.ts';
+import { isAlike, type Overlap, type Side, traceIn } from '../../../../baseline/index.ts';
 import { delayMs, pollMs, raceMs, requestWaitMs } from '../../../../run/index.ts';
 import type { Injected } from '../inject.ts';
 import { type Act, Scheduler } from './scheduler.ts';
@@ -15,21 +15,76 @@ import { type Act, Scheduler } from './scheduler.ts';
 /** A poll may wait for a lock of the worker that is held. Or the store is only slow, and it would find the job done. */
 const pollAnswerMs = 750;
 
-export async function visitWithOverlap(
-  instance: Instance,
-  learned: Learned,
-  { held, nth, awaited, counts, via, actors, withinMs = delayMs }: Overlap,
-  isPatient: boolean,
+interface Setting extends Overlap {
+  readonly instance: Instance;
+  readonly learned: Learned;
+  /** An earlier try may have given up too soon. */
+  readonly isPatient: boolean;
+}
+
+/** The second actor. It has come once the awaited request has brought it work. */
+interface Rival {
+  /** Completes "no … came". */
+  readonly name: string;
+  /** It calls the service, as a customer does, and so may leave work for a poller. */
+  readonly isCaller?: true;
+  /** A worker has come as soon as it polls. The first one's poll may wait `gatherMs` for that of another. */
+  readonly polling?: { isPoll(request: RequestView): boolean; readonly withinMs: number; readonly gatherMs: number };
+  setOff?(heldAt: RequestView): void;
+  /** Whose is a request before or after the hold? Default: the first actor's, if the held role has sent it. */
+  sideOf?(request: { isAwaited: boolean; isOfHeldRole: boolean; isAfterHold: boolean }): Side | undefined;
+}
+
+export function visitWithOverlap(setting: Setting): Promise<Injected> {
+  const visits = { poll: withOtherWorker, work: withConsumer, 'work again': withRedelivery, meanwhile: withCaller };
+  return visits[setting.counts](setting);
+}
+
+/** Another worker polls while the first has the job. */
+async function withOtherWorker(setting: Setting): Promise<Injected> {
+  const { instance, held, awaited, isPatient } = setting;
+  const { background } = instance.system.settler.activity;
+  const signature = background.signatureOf(awaited);
+  const isPoll = (request: RequestView): boolean => background.signatureOf(request) === signature;
+  const withinMs = Math.min(delayMs, (setting.withinMs ?? delayMs) + raceMs.silence(0));
+  const hasReplica = instance.nodesOf(held.from) > 1;
+  // What was learned as the period of replicas may be only the gap between their timers.
+  const companyMs = isPatient && hasReplica ? delayMs : withinMs;
+  const gatherMs = isPatient || hasReplica ? companyMs : 0;
+  if (gatherMs > 0) instance.polls.gather(signature, gatherMs);
+  const raced = await holdFor(setting, { name: 'other poll', polling: { isPoll, withinMs, gatherMs } });
+  return raced.missed || raced.apart || raced.wasHeldTooLong ? { ...raced, silentMs: withinMs } : raced;
+}
+
+/** A consumer does the work that was handed over. It may begin just before the hold. */
+const withConsumer = (setting: Setting): Promise<Injected> =>
+  holdFor(setting, { name: 'delivery', sideOf: ({ isAwaited, isOfHeldRole }) => (isOfHeldRole && !isAwaited ? 0 : 1) });
+
+/** The broker delivers again what was not acknowledged on a connection that has ended. */
+function withRedelivery(setting: Setting): Promise<Injected> {
+  const { instance, awaited } = setting;
+  const broker = instance.roleOf(awaited.to);
+  return holdFor(setting, { name: 'delivery', setOff: ({ edge }) => instance.disconnect(edge.from, broker) });
+}
+
+/** The next webhook or step overtakes a webhook, whose own work begins only after the hold. */
+const withCaller = (setting: Setting): Promise<Injected> =>
+  holdFor(setting, {
+    name: setting.awaited.name ?? 'request',
+    isCaller: true,
+    sideOf: ({ isAfterHold }) => (isAfterHold ? 0 : undefined),
+  });
+
+/** Runs the journey, and holds its request until the rival has come and paused. */
+async function holdFor(
+  { instance, learned, held, nth, awaited, via, actors }: Setting,
+  rival: Rival,
 ): Promise<Injected> {
   const { plane, settler, clock, signal } = instance.system;
   const { background } = settler.activity;
   const signature = background.signatureOf(awaited);
-  const isPoll = (request: RequestView): boolean => counts === 'poll' && background.signatureOf(request) === signature;
-  const comesWithinMs = Math.min(delayMs, withinMs + raceMs.silence(0));
-  const hasReplica = instance.nodesOf(held.from) > 1;
-  // What was learned as the period of replicas may be only the gap between their timers.
-  const companyMs = isPatient && hasReplica ? delayMs : comesWithinMs;
-  const gatherMs = counts === 'poll' && (isPatient || hasReplica) ? companyMs : 0;
+  const { isCaller = false, sideOf = ({ isOfHeldRole }) => (isOfHeldRole ? 0 : undefined) } = rival;
+  const { isPoll = () => false, withinMs = delayMs, gatherMs = 0 } = rival.polling ?? {};
   const now = { alike: 0, hasCome: false, hasMet: false, hasGivenUp: false };
   let visiting: Promise<Visit> | undefined;
 
@@ -45,10 +100,9 @@ export async function visitWithOverlap(
   };
   const arrival: Act = async () => {
     if (first.heldAt === undefined) return [];
-    const { edge, receivedAt } = first.heldAt;
-    // The broker delivers again what was not acknowledged on a connection that has ended.
-    if (counts === 'work again') instance.disconnect(edge.from, instance.roleOf(awaited.to));
-    while (!scheduler.isOver && (now.hasCome || msOf(clock.now() - receivedAt) < comesWithinMs))
+    const { receivedAt } = first.heldAt;
+    rival.setOff?.(first.heldAt);
+    while (!scheduler.isOver && (now.hasCome || msOf(clock.now() - receivedAt) < withinMs))
       await clock.sleep(pollMs, signal);
     return [];
   };
@@ -60,16 +114,16 @@ export async function visitWithOverlap(
   const [first, second] = scheduler.actors;
 
   const note = (record: TrafficRecord): void => {
-    const isFruitful =
+    const isAwaited =
       background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
-    if (record.from === clients ? !(counts === 'meanwhile' && isFruitful) : background.includes(record) && !isFruitful)
-      return;
+    const isOfRace = record.from === clients ? isCaller && isAwaited : isAwaited || !background.includes(record);
+    if (!isOfRace) return;
     const isDuringHold = first.thaw !== undefined && record.receivedAt !== first.heldAt?.receivedAt;
-    now.hasCome ||= isFruitful && (counts === 'work' || isDuringHold);
+    const isOfHeldRole = instance.roleOf(record.from) === held.from;
+    const side = isDuringHold ? 1 : sideOf({ isAwaited, isOfHeldRole, isAfterHold: first.heldAt !== undefined });
+    now.hasCome ||= isAwaited && side === 1;
     second.markActive(clock.now());
-    const isOfHolder = counts === 'meanwhile' ? first.heldAt !== undefined : instance.roleOf(record.from) === held.from;
-    const isOfOther = isDuringHold || (counts === 'work' && (isFruitful || !isOfHolder));
-    if (isOfOther || isOfHolder) scheduler.story.did(isOfOther ? 1 : 0, record, record);
+    if (side !== undefined) scheduler.story.did(side, record, record);
   };
   const decide = (request: RequestView): FaultAction | undefined => {
     if (first.heldAt !== undefined && !now.hasCome && isPoll(request)) {
@@ -77,12 +131,9 @@ export async function visitWithOverlap(
       second.markActive(clock.now());
     }
     const seam = instance.seams.seamOf(request);
-    if (
-      seam !== undefined &&
-      isAlike({ ...seam, view: request }, held) &&
-      ++now.alike === nth &&
-      scheduler.mayStop(0)
-    ) {
+    const isLikeHeld = seam !== undefined && isAlike({ ...seam, view: request }, held);
+    if (isLikeHeld) now.alike += 1;
+    if (isLikeHeld && now.alike === nth && scheduler.mayStop(0)) {
       // The other worker's poll may be waiting for its turn already.
       now.hasCome ||= plane.inFlight().some(isPoll);
       instance.polls.suspend();
@@ -99,26 +150,21 @@ export async function visitWithOverlap(
     onTimeOut: () => (now.hasGivenUp = true),
     hasFedPollers() {
       now.hasMet = now.hasCome && first.heldAt !== undefined;
-      // Otherwise a worker is the second actor itself.
-      return now.hasMet && counts === 'meanwhile';
+      return now.hasMet && isCaller;
     },
   };
 
   instance.seams.begin();
-  if (gatherMs > 0) instance.polls.gather(signature, gatherMs);
   await scheduler.play(
     () => scheduler.preempt(0, overtaking).finally(() => instance.polls.resume()),
     [plane.onTraffic(note), plane.addRule({ id: 'overlap', decide })],
   );
   signal.throwIfAborted();
-  const { hasMet, hasGivenUp } = now;
-  const absent = counts === 'poll' ? 'other poll' : counts === 'meanwhile' ? awaited.name : 'delivery';
   return {
     visit: { ...(await (visiting as Promise<Visit>)), mayRetry: false },
     story: scheduler.story,
-    ...(hasGivenUp && { wasHeldTooLong: true }),
-    ...(counts === 'poll' && (!hasMet || hasGivenUp) && { silentMs: comesWithinMs }),
+    ...(now.hasGivenUp && { wasHeldTooLong: true }),
     ...(first.heldAt === undefined && { missed: `${held.request} did not come` }),
-    ...(first.heldAt && !hasMet && { apart: `they never overlapped, since no ${absent} came meanwhile` }),
+    ...(first.heldAt && !now.hasMet && { apart: `they never overlapped, since no ${rival.name} came meanwhile` }),
   };
 }
