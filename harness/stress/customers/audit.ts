@@ -83,7 +83,7 @@ export class Audit {
         .flatMap((effects) => tokensIn({ statements, changes }, effects))
         .filter((name) => !rulings.isNamed(name));
       masks.leaveOut(tokens);
-      for (const name of tokens) changeLog.idle.reasons.set(name, 'a fencing token, which has stopped a stale write');
+      for (const name of tokens) changeLog.noise.reasons.set(name, 'a fencing token, which has stopped a stale write');
     }
   }
 
@@ -97,7 +97,7 @@ export class Audit {
     const { state, ends } = instance.system;
     const startedMs = Date.now() - msOf(this.#run.clock.now());
     const changesOf: Parameters<EffectsJudge['judge']>[0] = (ownerOf) =>
-      changeLog.idle.without(
+      changeLog.noise.without(
         changesBetween(this.#before, snapshot, (row) => {
           const owner = ownerOf?.(row);
           return owner && { fromMs: startedMs + msOf(owner.from), toMs: startedMs + msOf(owner.to) };

@@ -72,7 +72,7 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
       );
       const notCompared = [
         ...notComparedIn(
-          { ...context, idle: context.changeLog.idle },
+          { ...context, noise: context.changeLog.noise },
           baselines.journeys,
           context.instance.system.state.notCompared?.() ?? [],
         ),

@@ -8,13 +8,13 @@ import {
   type CleanRun,
   connect,
   describeBlindSpots,
-  IdleChanges,
   Instance,
   type JourneySource,
   type Learned,
   type LearningContext,
   learnSource,
   Masks,
+  Noise,
   type OpenSource,
   type Rulings,
   readRulings,
@@ -74,7 +74,7 @@ export async function openLearner(run: Run, deployment: Deployment, given: Journ
     startedAt: run.openedAt,
     close: async () => ({ remarks: [], leftovers: [] }),
   });
-  const changeLog = new ChangeLog<unknown>(instance, new IdleChanges());
+  const changeLog = new ChangeLog<unknown>(instance, new Noise());
   const context = { instance, changeLog, rulings, masks: new Masks(rulings.isIgnored, false, rulings.isNamed) };
   await changeLog.open();
   return {

@@ -44,7 +44,7 @@ export function watchFlushes(context: LearningContext): (runs: readonly CleanRun
     const shared = new Set(runs.flatMap(({ changes }) => changes.filter(movesNumbers).map(rowOf)));
     // Keys of a cache come and go by themselves.
     const lasting = (changes: readonly Change[]): readonly Change[] =>
-      masks.compared(changeLog.idle.without(changes)).filter(({ kind }) => kind !== 'cache');
+      masks.compared(changeLog.noise.without(changes)).filter(({ kind }) => kind !== 'cache');
     const compared = looks.map((look) => ({ ...look, changes: look.changes && lasting(look.changes) }));
     const names = flushesIn(compared, joined(requests), shared)
       .flatMap(({ table, cells }) => [...cells.keys()].map((column) => `${table}.${column}`))

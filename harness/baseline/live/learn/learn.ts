@@ -5,7 +5,7 @@
 import type { LeftOutTest, Question } from '../../../../core/evidence/exploration.ts';
 import type { BackgroundLessons } from '../../../load/index.ts';
 import { type Masks, nameOfDeclined, type Race, type RequestNames, tablesOfCalls } from '../../logic/index.ts';
-import { type IdleChanges, Unrepeatable } from '../system/index.ts';
+import { type Noise, Unrepeatable } from '../system/index.ts';
 import { type Learned, learnedFrom, onlyReads, runWithoutFaults } from './baseline.ts';
 import { Choice } from './choice.ts';
 import { type LearningContext, runCold, withEach } from './clean-run.ts';
@@ -35,7 +35,7 @@ export interface Learning {
 export interface Lessons extends Pick<Learning, 'racing' | 'doubts' | 'questions'> {
   readonly journeys: readonly Lesson[];
   readonly masks: Masks['lessons'];
-  readonly idle: IdleChanges['lessons'];
+  readonly idle: Noise['lessons'];
   readonly background: BackgroundLessons;
   readonly names: RequestNames['lessons'];
   /** The tests of a suite that were left out, since they write nothing. */
@@ -128,7 +128,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   });
   const shared = {
     masks: masks.lessons,
-    idle: context.changeLog.idle.lessons,
+    idle: context.changeLog.noise.lessons,
     background: instance.system.settler.activity.background.lessons,
     names: new Map(instance.names.lessons),
     payments: new Map(instance.declines.payments),

@@ -1,7 +1,7 @@
 /** What is left out of every comparison, beyond the masks and what the user has ignored. */
 
 import type { Masks, Rulings } from '../../logic/index.ts';
-import type { IdleChanges } from '../system/index.ts';
+import type { Noise } from '../system/index.ts';
 import type { Learned } from './baseline.ts';
 
 interface LeftOut {
@@ -11,11 +11,11 @@ interface LeftOut {
 
 /** `unread`: what the readers of the stores have left out. */
 export function notComparedIn(
-  { masks, rulings, idle }: { readonly masks: Masks; readonly rulings: Rulings; readonly idle: IdleChanges },
+  { masks, rulings, noise }: { readonly masks: Masks; readonly rulings: Rulings; readonly noise: Noise },
   journeys: readonly Learned[],
   unread: readonly LeftOut[],
 ): readonly LeftOut[] {
-  const reasons = new Map([...unread.map(({ name, why }) => [name, why] as const), ...idle.reasons]);
+  const reasons = new Map([...unread.map(({ name, why }) => [name, why] as const), ...noise.reasons]);
   return [
     ...[...masks.libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
     ...[...reasons].flatMap(([name, why]) => (rulings.isIgnored(name) || masks.isOfLibrary(name) ? [] : { name, why })),
@@ -24,5 +24,6 @@ export function notComparedIn(
       ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
       ...(reads?.usual.notCompared ?? []),
     ]),
+    ...[...noise.durations].map((name) => ({ name, why: 'a mere delay makes it grow, as a duration does' })),
   ];
 }

@@ -31,7 +31,7 @@ export async function recall(context: LearningContext, { lessons, isSpare }: Rec
   instance.declines.payments = new Map(lessons.payments);
   const undo = [
     masks.adopt(lessons.masks),
-    changeLog.idle.adopt(lessons.idle),
+    changeLog.noise.adopt(lessons.idle),
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
   const journeys = await agreeing(context, lessons, isSpare).catch(async (error: unknown) => {

@@ -47,9 +47,9 @@ export async function learnSideEffects(
     await changeLog.read();
     // A second turn may give a lock back to its first owner, so both turns together look different from each.
     const changes = earlier.flatMap((before) => changesBetween(before, changeLog.latest));
-    for (const change of changeLog.idle.without(changes)) {
+    for (const change of changeLog.noise.without(changes)) {
       if (!tables.has(change.table) || !mayBeSideEffect(context, change)) continue;
-      changeLog.idle.learn(change, why, 'at a start');
+      changeLog.noise.learn(change, why, 'at a start');
       hasLearned = true;
     }
   }

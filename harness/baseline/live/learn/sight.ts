@@ -37,7 +37,7 @@ export function sightOf(
     stores: {
       roles: state.stores.filter((role) => !unread.some(({ name }) => name === role)),
       tables: [...tables, ...unread].map(({ name }) => name),
-      idle: [...changeLog.idle.reasons.keys(), ...leftOut.flatMap(({ name, isCache }) => (isCache ? [] : name))],
+      idle: [...changeLog.noise.reasons.keys(), ...leftOut.flatMap(({ name, isCache }) => (isCache ? [] : name))],
     },
   };
   return testSight(trace, masks, rulings);

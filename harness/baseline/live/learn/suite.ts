@@ -34,7 +34,7 @@ async function learnUnlessFailing(
   modes: readonly RunMode[],
 ): Promise<Learning | string> {
   const { masks, changeLog } = context;
-  const undo = [masks.adopt(masks.lessons), changeLog.idle.adopt(changeLog.idle.lessons)];
+  const undo = [masks.adopt(masks.lessons), changeLog.noise.adopt(changeLog.noise.lessons)];
   const onVisit: LearningContext['onVisit'] = (visit, mode) => {
     const { failedExit, firstError, mistake, subject } = visit;
     // A test that lacks an earlier one's variable fails before its first request.

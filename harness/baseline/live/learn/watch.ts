@@ -78,7 +78,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   background.addRare([...sort().background, ...blocking]);
   const idle = leftMs() > 0 ? [] : looks.filter((look) => look.from > workAt);
   const questions = learnIdleChanges(context, idle, new Set(warmUps.flatMap(({ changes }) => changes.map(rowOf))));
-  const late = changeLog.idle.without(looks.flatMap(({ changes }) => changes));
+  const late = changeLog.noise.without(looks.flatMap(({ changes }) => changes));
   // A slow poller may have come early by chance. Not every protocol tells whether a read has found something.
   const mayHaveFound = (record: TrafficRecord): boolean =>
     background.mayInclude(record) && (isChange(record) ? !background.isUsual(record) : record.isEmpty !== true);
@@ -118,7 +118,7 @@ function learnIdleChanges(
     const isSteady = first.is === 'changed' && same.length >= idleChangesLeast;
     if (!isSteady && same.some((piece) => touched.has(rowOf(piece)) && piece.is !== 'added')) return [];
     if (first.is !== 'changed' && masks.isNamed(first.table) && !masks.isOfLibrary(first.table)) return [];
-    const names = same.flatMap((piece) => changeLog.idle.learn(piece, 'it changes with no customer'));
+    const names = same.flatMap((piece) => changeLog.noise.learn(piece, 'it changes with no customer'));
     return isSteady || !masks.effectsOf([first]).some(isRecord) ? [] : names;
   });
   return [...new Set(asked)].map((name) => ({

@@ -7,8 +7,8 @@ import type { Snapshot } from '../../../targets/index.ts';
 import { type Change, changesBetween, isOutside, withNames } from '../../logic/index.ts';
 import type { EndOfAside, Visit } from '../sources/index.ts';
 import { Halt } from './halt.ts';
-import { type IdleChanges, rowOf } from './idle-changes.ts';
 import type { Instance } from './instance.ts';
+import { type Noise, rowOf } from './noise.ts';
 import { Serials } from './serials.ts';
 
 export interface LateChange<Owner> {
@@ -30,7 +30,7 @@ const rereads = 20;
 const rereadMs = 250;
 
 export class ChangeLog<Owner> {
-  readonly idle: IdleChanges;
+  readonly noise: Noise;
   readonly serials = new Serials();
   /** Is called after each read. */
   onInterval: ((interval: Interval) => void) | undefined;
@@ -45,8 +45,8 @@ export class ChangeLog<Owner> {
   #carried: readonly Change[] = [];
   #isAside = false;
 
-  constructor(instance: Instance, idle: IdleChanges) {
-    this.idle = idle;
+  constructor(instance: Instance, noise: Noise) {
+    this.noise = noise;
     this.#instance = instance;
     instance.setAside = (ids) => this.#setAside(ids);
   }
@@ -62,7 +62,7 @@ export class ChangeLog<Owner> {
     this.#isAside = true;
     return async (hadOnlyStores) => {
       await this.read();
-      const changes = withNames(this.idle.without(changesBetween(this.#before, this.#latest)), ids);
+      const changes = withNames(this.noise.without(changesBetween(this.#before, this.#latest)), ids);
       const late = changes.filter(
         (change) =>
           (change.is === 'added' && this.ownerOf(change) !== undefined) || (hadOnlyStores && isOutside(change)),
@@ -82,7 +82,7 @@ export class ChangeLog<Owner> {
     if (stores.length === 0 && !sqlite?.names().length) return this.#before.unread;
     await this.#instance.system.clock.sleep(idleMs);
     for (const change of await this.take())
-      if (change.is === 'changed') this.idle.learn(change, 'it changes with no customer');
+      if (change.is === 'changed') this.noise.learn(change, 'it changes with no customer');
     return this.#before.unread;
   }
 
@@ -111,7 +111,7 @@ export class ChangeLog<Owner> {
       if (left === 0) throw new Halt(`${lost.name} can no longer be read: ${lost.reason}`);
       await this.#instance.system.clock.sleep(rereadMs, this.#instance.system.signal);
     }
-    const recent = this.#isAside ? [] : this.idle.without(changesBetween(this.#before, this.#latest));
+    const recent = this.#isAside ? [] : this.noise.without(changesBetween(this.#before, this.#latest));
     const by = this.#instance.sent.author();
     return withNames([...this.#carried, ...recent], ids).map((change) => ({ ...change, by }));
   }

@@ -4,7 +4,7 @@
  * sequence had gone on.
  */
 import { type Change, namesId } from '../../logic/index.ts';
-import { rowOf } from './idle-changes.ts';
+import { rowOf } from './noise.ts';
 
 const idsPerRun = 1000;
 

@@ -4,13 +4,13 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import {
   ChangeLog,
   Halt,
-  IdleChanges,
   type Instance,
   type Learned,
   type Learning,
   type LearningContext,
   learnSource,
   Masks,
+  Noise,
   notComparedIn,
   Oracle,
   type Race,
@@ -23,7 +23,6 @@ import {
 import type { Snapshot } from '../../../targets/index.ts';
 import type { LessonStore } from '../record/index.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
-import { noNoise } from './noise.ts';
 import { RaceLearner } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
@@ -46,9 +45,8 @@ export class Instances {
   readonly leftovers: string[] = [];
   /** Of all instances. A table that is too large is added only once it has changed. */
   readonly unread: Snapshot['unread'][number][] = [];
-  readonly idle = new IdleChanges();
+  readonly noise = new Noise();
   readonly orders = new Map<Race, Orders>();
-  readonly noise = noNoise();
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
@@ -84,17 +82,9 @@ export class Instances {
 
   /** Beyond the masks, and what the user has ignored. */
   get notCompared(): NonNullable<Exploration['notCompared']> {
-    const {
-      masks,
-      idle,
-      journeys,
-      options: { rulings },
-    } = this;
+    const { masks, noise, journeys, options } = this;
     const unread = [...this.#leftUnread].map(([name, why]) => ({ name, why }));
-    return [
-      ...notComparedIn({ masks, idle, rulings }, journeys, unread),
-      ...[...this.noise.durations].map((name) => ({ name, why: 'a mere delay makes it grow, as a duration does' })),
-    ];
+    return notComparedIn({ masks, noise, rulings: options.rulings }, journeys, unread);
   }
 
   /** Starts an instance if there is none. */
@@ -108,7 +98,7 @@ export class Instances {
     if (this.#starts > 0 && !canReset) throw new Halt(withoutReset);
     this.#starts += 1;
     const instance = await start(this.#starts);
-    const changeLog = new ChangeLog<Attempt>(instance, this.idle);
+    const changeLog = new ChangeLog<Attempt>(instance, this.noise);
     const oracle = oracleOf(this.journeys, rulings);
     const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
     const { masks, orders } = this;
@@ -122,7 +112,6 @@ export class Instances {
       orders,
       lasting: this.#lasting,
       watched: this.watched,
-      noise: this.noise,
       heldChecks: new Map(),
     };
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));

@@ -73,7 +73,7 @@ export function seenIn(
   const rolesThat = (ended: Crash['how']): readonly string[] => [
     ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
   ];
-  const { drift, durations } = context.noise;
+  const { drift, durations } = context.changeLog.noise;
   const effects = minus((orders ?? context).masks.effectsOf(changes), drift.get(learned.name) ?? []);
   const webhooks = learned.seams.filter(({ from }) => from !== clients && instance.nodesOf(from) === 0).length;
   const staying = race ? [] : keysThatStay(learned, { steps: visit.steps, changes, effects }, context.changeLog.latest);

@@ -26,7 +26,6 @@ import type {
 import type { Entry } from '../../verdict/index.ts';
 import type { Recorder } from '../record/index.ts';
 import type { Injected } from './inject.ts';
-import type { Noise } from './noise.ts';
 import type { SameStart } from './races/same-start.ts';
 
 export interface Attempt {
@@ -133,7 +132,6 @@ export interface AttemptContext {
   readonly watched: ReadonlySet<string>;
   /** The journey's checks that have held on this instance. */
   readonly heldChecks: Map<Attempt, NonNullable<Visit['recheck']>>;
-  readonly noise: Noise;
   readonly recorder: Recorder;
 }
 

@@ -3,31 +3,19 @@
  * for further attempts only when that reason applies.
  */
 
-import type { Learned } from '../../../baseline/index.ts';
 import { isOpen } from '../../../baseline/index.ts';
-import { type Attempt, kindOf, type Outcome, outcomeOf, recordLateEnds, type Task } from '../attempt/index.ts';
+import { type Attempt, kindOf, type Outcome, outcomeOf, type Task } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
-import { withNoiseControls } from './noise-controls.ts';
+import { withoutFaults, withoutNoise } from './noise-controls.ts';
 
 /** A pool may have a broken connection for each of the next few customers. */
 export const customersToMendPools = 4;
 
-/**
- * In this order: routes, connections, lead-in, attempt, restart and noise controls (which may repeat
- * those), read control.
- */
-export function controlled(lane: Lane, attempt: Attempt): Task<Outcome> {
-  const prepared = (): Task<Outcome> =>
-    withCompiledRoutes(lane, attempt, withOpenConnections(lane, attempt, withLeadIn(lane, attempt)));
-  return withReadControl(
-    lane,
-    attempt,
-    withNoiseControls(lane, attempt, () => withRestartControl(lane, prepared)),
+/** In this order: routes, connections, lead-in, attempt, and the control for noise, which may repeat those. */
+export const controlled = (lane: Lane, attempt: Attempt): Task<Outcome> =>
+  withoutNoise(lane, attempt, () =>
+    withCompiledRoutes(lane, attempt, withOpenConnections(lane, attempt, withLeadIn(lane, attempt))),
   );
-}
-
-export const withoutFaults = (lane: Lane, learned: Learned, purpose: Attempt['purpose']): Task<Outcome> =>
-  withRestartControl(lane, () => outcomeOf({ purpose, learned, retries: false }));
 
 async function* withLeadIn({ instances }: Lane, attempt: Attempt): Task<Outcome> {
   const context = await instances.open();
@@ -67,27 +55,4 @@ async function* withOpenConnections(lane: Lane, { learned, trial }: Attempt, tas
     if (compared.told === 'success') return yield* task;
   }
   return { ...(yield* task), missed: 'no customer before it was served, so its turns may be others' };
-}
-
-/** If the mere start of a service explains a part of the ending, the attempt is made again without comparing that. */
-async function* withRestartControl({ instances, controls }: Lane, begin: () => Task<Outcome>): Task<Outcome> {
-  for (;;) {
-    const outcome = yield* begin();
-    const finding = outcome.findingInStores;
-    if (!isOpen(finding) || instances.needsResetAfter({ finding })) return outcome;
-    if (!(await controls.restarts.learnsFrom(await instances.open(), outcome))) return outcome;
-  }
-}
-
-/** What a customer without faults reads too is no ending of this attempt. */
-async function* withReadControl(lane: Lane, { learned }: Attempt, task: Task<Outcome>): Task<Outcome> {
-  const outcome = yield* task;
-  if (outcome.oddReadings === undefined || lane.instances.needsResetAfter(outcome)) return outcome;
-  const served = yield* withoutFaults(lane, learned, 'control');
-  const context = await lane.instances.open();
-  const compared = await lane.recorder.timesheet.during('control', () =>
-    lane.controls.reads.compare(context, learned, outcome, served),
-  );
-  await recordLateEnds(context);
-  return compared;
 }

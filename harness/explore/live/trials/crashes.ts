@@ -8,8 +8,8 @@ import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { Learned } from '../../../baseline/index.ts';
 import { type Entry, entriesOf } from '../../verdict/index.ts';
 import { recordEnds, type Task } from '../attempt/index.ts';
-import { withoutFaults } from './controls.ts';
 import type { Lane } from './lane.ts';
+import { withoutFaults } from './noise-controls.ts';
 
 /** A node that ends after a fixed time still takes a varying time to start. */
 const margin = 1.2;

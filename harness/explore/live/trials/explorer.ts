@@ -7,15 +7,7 @@ import assert from 'node:assert';
 import { describeUnread } from '../../../baseline/index.ts';
 import { lastLookAfterMs } from '../../../run/index.ts';
 import { next } from '../../verdict/index.ts';
-import {
-  type Action,
-  type Instances,
-  makeAttempt,
-  type Outcome,
-  ReadControl,
-  RestartControl,
-  type Task,
-} from '../attempt/index.ts';
+import { type Action, type Instances, makeAttempt, type Outcome, type Task } from '../attempt/index.ts';
 import { learnAndPlan } from './begin.ts';
 import { makeCheck } from './checks.ts';
 import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
@@ -29,8 +21,7 @@ export async function exploreLane(instances: Instances, options: ExplorerOptions
   const { recorder } = instances.options;
   const { isOfShard } = instances.options.source;
   const planner = new Planner(recorder, isOfShard ? { ...options, shard: undefined } : options);
-  const controls = { restarts: new RestartControl(), reads: new ReadControl() };
-  const lane: Lane = { options, instances, recorder, planner, controls, repeat, suspects: [] };
+  const lane: Lane = { options, instances, recorder, planner, experiments: new Set(), repeat, suspects: [] };
   try {
     await learnAndPlan(lane);
     await doWhatIsDue(lane);

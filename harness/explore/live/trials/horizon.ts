@@ -1,7 +1,8 @@
 /** A trial ends once its state looks right. After the last one, this waits for what changes later. */
 import { type AttemptContext, readLateChanges, recordLateEnds, type Task } from '../attempt/index.ts';
-import { controlled, withoutFaults } from './controls.ts';
+import { controlled } from './controls.ts';
 import type { Lane } from './lane.ts';
+import { withoutFaults } from './noise-controls.ts';
 import { findCulprit, makeAndProbe, probe } from './suspects.ts';
 
 /** Each journey runs once more without faults, to show that its fault-free state is final too. */

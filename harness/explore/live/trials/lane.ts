@@ -5,7 +5,7 @@ import type { Secrets } from '../../../../core/secrets/index.ts';
 import type { CodeChange, Earlier, ExploreOptions, PlannedTrial } from '../../../baseline/index.ts';
 import type { Clock } from '../../../run/index.ts';
 import { type AttemptOfTrial, entriesOf, type Recheck } from '../../verdict/index.ts';
-import type { Instances, Outcome, ReadControl, RestartControl, TrialAttempt } from '../attempt/index.ts';
+import type { Instances, Outcome, TrialAttempt } from '../attempt/index.ts';
 import type { OtherLanes, Recorder } from '../record/index.ts';
 import type { Planner } from './planner.ts';
 
@@ -40,7 +40,8 @@ export interface Lane {
   readonly instances: Instances;
   readonly recorder: Recorder;
   readonly planner: Planner;
-  readonly controls: { readonly restarts: RestartControl; readonly reads: ReadControl };
+  /** The experiments of `noise-controls.ts` that have been made. */
+  readonly experiments: Set<string>;
   /** Says how a user repeats a trial. */
   readonly repeat: Repeat;
   /**

@@ -1,44 +1,100 @@
 /**
- * A difference may have nothing to do with the failure: the eleventh login removes a session, and a measured duration
- * grows with any delay. A customer for whom nothing fails shows that, and the attempt is then made again without it.
+ * A difference may have nothing to do with the failure: a service that starts registers itself, a measured duration
+ * grows with any delay, and the eleventh login removes a session. An experiment in which no request fails shows that,
+ * and adds it to `Noise`. The attempt is then made again. Each `learn…` resolves with whether it has added anything.
  */
-
-import type { Learned } from '../../../baseline/index.ts';
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import {
   columnsBetween,
   countsTries,
+  type Disturbance,
   type Effect,
   formsOn,
   isAmong,
   isOpen,
   isOutside,
+  type Learned,
+  learnSideEffects,
   lineOf,
+  mayBeSideEffect,
   minus,
   namesQuantity,
   namesState,
+  type OddRead,
   pairsOf,
   seamName,
+  statusField,
+  tableOfRead,
   tablesOf,
 } from '../../../baseline/index.ts';
-import { type Attempt, type Outcome, outcomeOf, type Task } from '../attempt/index.ts';
+import {
+  type Attempt,
+  type AttemptContext,
+  assessWith,
+  type Outcome,
+  outcomeOf,
+  readBack,
+  readLateChanges,
+  recordLate,
+  recordLateEnds,
+  type Task,
+  withAssessment,
+} from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 
-export async function* withNoiseControls(lane: Lane, attempt: Attempt, begin: () => Task<Outcome>): Task<Outcome> {
+export async function* withoutNoise(lane: Lane, attempt: Attempt, begin: () => Task<Outcome>): Task<Outcome> {
   for (;;) {
     const outcome = yield* begin();
-    const { missed, mistake, seen } = outcome;
-    if ((missed ?? mistake ?? seen.race ?? seen.busy) !== undefined || lane.instances.needsResetAfter(outcome))
-      return outcome;
-    const hasLearned = (yield* learnDurations(lane, attempt, outcome)) || (yield* learnDrift(lane, attempt, outcome));
-    if (!hasLearned) return outcome;
+    if (await learnRestarts(lane, outcome)) continue;
+    if (lane.instances.needsResetAfter(outcome)) return outcome;
+    const isComparable = (outcome.missed ?? outcome.mistake ?? outcome.seen.race ?? outcome.seen.busy) === undefined;
+    if (isComparable && (yield* learnDurations(lane, attempt, outcome))) continue;
+    if (isComparable && (yield* learnDrift(lane, attempt, outcome))) continue;
+    return yield* withoutCommonReadings(lane, attempt, outcome);
   }
 }
 
-/** Each difference gets one control. */
-function isUntried({ instances: { noise } }: Lane, keys: readonly string[]): boolean {
-  const untried = keys.filter((key) => !noise.tried.has(key));
-  for (const key of untried) noise.tried.add(key);
-  return untried.length > 0;
+export async function* withoutFaults(lane: Lane, learned: Learned, purpose: Attempt['purpose']): Task<Outcome> {
+  for (;;) {
+    const outcome = yield* outcomeOf({ purpose, learned, retries: false });
+    if (!(await learnRestarts(lane, outcome))) return outcome;
+  }
+}
+
+/** An experiment is made once for each subject. From now on these count as tried. */
+function isUntried({ experiments }: Lane, experiment: string, subjects: readonly string[]): boolean {
+  const { size } = experiments;
+  for (const subject of subjects) experiments.add(`${experiment} ${subject}`);
+  return experiments.size > size;
+}
+
+/** Restarts or pauses the same nodes with no customer. The work that the attempt had left is done by now. */
+async function learnRestarts(lane: Lane, outcome: Outcome): Promise<boolean> {
+  const { findingInStores: finding, changes } = outcome;
+  if (!isOpen(finding) || lane.instances.needsResetAfter({ finding })) return false;
+  const context = await lane.instances.open();
+  if (!changes.some((change) => mayBeSideEffect(context, change))) return false;
+  const { timesheet } = lane.recorder;
+  for (const disturbance of disturbancesIn(context, outcome)) {
+    if (!isUntried(lane, disturbance.does, [context.instance.roleOf(disturbance.node)])) continue;
+    const hasLearned = await timesheet.during('control', () => learnSideEffects(context, disturbance, changes));
+    await readLateChanges(context);
+    if (hasLearned) return true;
+  }
+  return false;
+}
+
+function disturbancesIn({ instance }: AttemptContext, { ends, paused }: Outcome): readonly Disturbance[] {
+  const { state, isAttached, restartsSlowly } = instance.system;
+  const restarts = ends.flatMap(({ node, how }): Disturbance | [] => {
+    const mayKill = how === 'killed' || (how === 'crashed' && !isAttached && !restartsSlowly);
+    return mayKill && !state.stores.includes(instance.roleOf(node)) ? { does: 'kill', node } : [];
+  });
+  // The end of a leader leads to a takeover too, but only once its lease is over. A restart doesn't wait for that.
+  const takeovers = restarts.flatMap(({ node }): Disturbance | [] =>
+    !restartsSlowly && instance.nodesOf(instance.roleOf(node)) > 1 ? { does: 'pause', node } : [],
+  );
+  return [...restarts, ...(paused === undefined ? takeovers : [paused])];
 }
 
 /** The changes in stores that no fault-free run has had, not even in passing. */
@@ -53,7 +109,7 @@ async function* learnDrift(lane: Lane, { learned }: Attempt, outcome: Outcome): 
   const changed = tablesOf(minus(final, outcome.seen.effects));
   const added = own.filter(({ table }) => outcome.compared.told !== 'success' || !changed.includes(table));
   const keys = tablesOf(added).map((table) => `${learned.name} ${table}`);
-  if (!isUntried(lane, keys)) return false;
+  if (!isUntried(lane, 'drift', keys)) return false;
   const control = yield* outcomeOf({ purpose: 'control', learned, retries: false });
   const isServed = control.compared.told === 'success' && control.finding?.kind === 'review';
   const extra = minus(control.seen.effects, final);
@@ -87,7 +143,7 @@ function grownIn({ seen: { effects, durations = [] } }: Outcome, { states }: Lea
 async function* learnDurations(lane: Lane, { learned, trial }: Attempt, outcome: Outcome): Task<boolean> {
   const slowAt = trial?.planned[0]?.seam;
   const grown = grownIn(outcome, learned);
-  if (slowAt === undefined || !isUntried(lane, grown)) return false;
+  if (slowAt === undefined || !isUntried(lane, 'delay', grown)) return false;
   const control = yield* outcomeOf({ purpose: 'control', learned, retries: false, slowAt });
   // After a time-out the service may have repeated a write, and then the number is doubled.
   const usual = [...learned.seams, ...learned.unsteady].map(seamName);
@@ -102,4 +158,53 @@ async function* learnDurations(lane: Lane, { learned, trial }: Attempt, outcome:
   );
   for (const name of durations) lane.instances.noise.durations.add(name);
   return durations.length > 0;
+}
+
+/**
+ * A read may show what other trials have left, or what a restart changes, such as a session in memory. So a customer
+ * without faults reads too, after the same restarts. What both read is no ending of this attempt.
+ */
+async function* withoutCommonReadings(lane: Lane, { learned }: Attempt, outcome: Outcome): Task<Outcome> {
+  const own = outcome.oddReadings;
+  if (own === undefined || lane.instances.needsResetAfter(outcome)) return outcome;
+  const served = yield* withoutFaults(lane, learned, 'control');
+  const context = await lane.instances.open();
+  const compared = await lane.recorder.timesheet.during('control', async () => {
+    const usual = learned.reads?.usual;
+    if (usual === undefined || served.compared.told !== 'success') return outcome;
+    const hasRestarted = await restartKilled(lane, learned, outcome);
+    const attempt = { purpose: 'control', learned, retries: false } as const;
+    const { oddReadings = [], oddReads = [], late } = await readBack(context, attempt, { ...served, late: [] });
+    recordLate(context, late);
+    // A read that fails for everybody is harm.
+    usual.learn(new Map([...oddReadings].filter(([, { status }]) => status > 0 && status < 500)));
+    if (!hasRestarted) context.recorder.ask(oddReads.flatMap(questionsOn));
+    return withAssessment(outcome, assessWith(context, outcome, usual, own));
+  });
+  await recordLateEnds(context);
+  return compared;
+}
+
+/** Resolves with whether there was a node to restart. */
+async function restartKilled(lane: Lane, { name }: Learned, { ends }: Outcome): Promise<boolean> {
+  const context = await lane.instances.open();
+  const { instance } = context;
+  const killed = [...new Set(ends.flatMap(({ node, how }) => (how === 'killed' ? node : [])))];
+  const roles = killed.map(instance.roleOf).filter((role) => isUntried(lane, `reads of ${name}`, [role]));
+  if (roles.length === 0) return false;
+  for (const node of killed) if (roles.includes(instance.roleOf(node))) await instance.system.stop(node);
+  await instance.settle();
+  await readLateChanges(context);
+  return true;
+}
+
+/** The fault may also have spoilt the read for all later customers, and only a person can tell. */
+function questionsOn({ name, is, fields }: OddRead): readonly Question[] {
+  if (is === 'failing') return [];
+  const [first, second] = fields.map(({ field }) => field);
+  const isOneField = is === 'other' && first !== undefined && first !== statusField && second === undefined;
+  const key = isOneField ? `${tableOfRead(name)}.${first}` : tableOfRead(name);
+  const shown = is === 'stale' ? 'an earlier state' : `another ${first ?? 'response'}`;
+  const text = `after a trial, ${name} shows ${shown} to customers without faults too; if it shows what others have left, ignore ${key}`;
+  return [{ name: key, text }];
 }

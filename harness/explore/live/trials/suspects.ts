@@ -9,9 +9,10 @@ import type { Learned } from '../../../baseline/index.ts';
 import { endsNode, isOpen } from '../../../baseline/index.ts';
 import { standingIn } from '../../verdict/index.ts';
 import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
-import { controlled, customersToMendPools, withoutFaults } from './controls.ts';
+import { controlled, customersToMendPools } from './controls.ts';
 import { isDisturbed, keep, resetAfter } from './keep.ts';
 import type { Lane } from './lane.ts';
+import { withoutFaults } from './noise-controls.ts';
 
 /** So many endings in a row may wait for a trial that holds. If the system is broken, all are made again. */
 const unprobedMax = 4;

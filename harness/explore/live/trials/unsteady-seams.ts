@@ -66,7 +66,7 @@ function isWrite(seam: SeenSeam, all: readonly SeenSeam[]): boolean {
 /** Its name has its tables or keys: `UPDATE sessions`, `SET lock:*`, `COMMIT(UPDATE orders, INSERT outbox)`. */
 function writesOnlyBookkeeping({ to, name }: SeenSeam, { masks, changeLog, instance }: AttemptContext): boolean {
   const leftOut = [
-    ...changeLog.idle.reasons.keys(),
+    ...changeLog.noise.reasons.keys(),
     ...(instance.system.state.notCompared?.() ?? []).map((one) => one.name),
   ];
   const isBookkeeping = (table: string): boolean =>

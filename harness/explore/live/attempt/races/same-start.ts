@@ -66,7 +66,7 @@ export class SameStart {
 
   async #restore(changes: readonly Change[]): Promise<void> {
     if (this.#saved === undefined || !this.#instance.isWhole) return;
-    const idle = [...this.#changeLog.idle.reasons.keys()];
+    const idle = [...this.#changeLog.noise.reasons.keys()];
     // A heartbeat that is set back would make its worker look dead.
     const isKept = (table: string): boolean =>
       idle.some((name) => `${name}.`.startsWith(`${table}.`)) && !changes.some((change) => change.table === table);

@@ -1,7 +1,10 @@
-/** What a system changes with no customer: heartbeats, statistics, the registration of a worker that has started. */
+/**
+ * The record of what varies without faults: what changes with no customer, such as a heartbeat or the registration of a
+ * worker, and what controls have found since. The columns that differ from run to run are in `Masks`.
+ */
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
-import type { Change } from '../../logic/index.ts';
+import type { Change, Effect } from '../../logic/index.ts';
 
 export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
 
@@ -19,9 +22,13 @@ const formOf = ({ table, cells }: Change): string => `${table} ${[...cells].join
 
 type IdleLessons = Collections<'reasons' | 'cells' | 'columns' | 'tables' | 'rows' | 'forms'>;
 
-export class IdleChanges {
+export class Noise {
   /** By `table` or `table.column`: why it is not compared. */
   readonly reasons = new Map<string, string>();
+  /** By journey: what customers have begun to leave since the baseline was learned. It is taken out of every look. */
+  readonly drift = new Map<string, readonly Effect[]>();
+  /** As `table.column`: numbers that a mere delay makes grow. */
+  readonly durations = new Set<string>();
   readonly #known = {
     reasons: this.reasons,
     /** By row and column. */
@@ -35,7 +42,7 @@ export class IdleChanges {
     forms: new Set<string>(),
   };
 
-  /** As plain data. */
+  /** What changes with no customer, as plain data. */
   get lessons(): IdleLessons {
     return structuredClone(this.#known);
   }
