@@ -24,7 +24,7 @@ const required = [{ isRequired: true }, { isRequired: true }];
 
 // Each shard learns the journey for itself, and requests that overlap may come in another order there.
 it('requires a trial that one shard has left to another, which did not think it due', () => {
-  const trial = { name, isReduced: false, failures: [{}] } as unknown as PlannedTrial;
+  const trial = { name, tier: 'extra', failures: [{}] } as unknown as PlannedTrial;
   const undue = select(trial, { only: [] } as unknown as ExploreOptions, []);
   expect(mergedEitherWay({ isRequired: false, leftOutBy: 'shard' }, undue)).toMatchObject(required);
   expect(mergedEitherWay(undue, undue)).toMatchObject([{ isRequired: false }, { isRequired: false }]);

@@ -111,7 +111,7 @@ function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Du
   // A budget only adds to what is made without one, and that comes first.
   return (
     firstTry(chosen.filter(({ trial }) => isPressed && (trial.isRequired || trial.isOfChange))) ??
-    firstTry(chosen.filter(({ isReduced, trial }) => isReduced && trial.failures.length === 1)) ??
+    firstTry(chosen.filter(({ isReduced }) => isReduced)) ??
     (spare && tryOf({ ...spare, nextTry: spare.spareTry }, [spare])) ??
     firstTry(chosen) ?? { is: 'end of trials', ...(isLeft && { why: 'the budget was used up' }) }
   );

@@ -73,7 +73,7 @@ describe('the points of a pause', () => {
     [2, 2],
   ])('give a role of %i nodes %i optional trials', (nodes, count) => {
     const trials = trialsAt('order', seamsOf([...served, ...job]), (role) => (role === 'app' ? nodes : 0));
-    const pauses = trials.filter(({ name, isReduced }) => isReduced && name.includes('pause-leader'));
+    const pauses = trials.filter(({ name, tier }) => tier === 'reduced' && name.includes('pause-leader'));
     expect(pauses.map(({ isOptional }) => isOptional)).toEqual(Array(count).fill(true));
   });
 });

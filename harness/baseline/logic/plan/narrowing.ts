@@ -33,10 +33,15 @@ interface Sharing {
 export function sharing(trials: readonly PlannedTrial[], find: SeamFinder, sharing: Sharing): readonly PlannedTrial[] {
   const firsts = new Map<string, string>();
   return trials.map((trial) => {
-    const { journey, failures, schedule, isReduced } = trial;
+    const { journey, failures, schedule, tier } = trial;
     const kinds = failures.map(({ failure }) => failure);
     const places = seamsOf(trial, find).map((seam) => seam?.place);
-    if (!isReduced || places.includes(undefined) || ofJourney.includes(kinds[0] ?? '') || !sharing.isChosen(trial))
+    if (
+      tier !== 'reduced' ||
+      places.includes(undefined) ||
+      ofJourney.includes(kinds[0] ?? '') ||
+      !sharing.isChosen(trial)
+    )
       return trial;
     const { second, isOfJobs } = schedule?.race ?? {};
     const key = JSON.stringify([
@@ -49,7 +54,7 @@ export function sharing(trials: readonly PlannedTrial[], find: SeamFinder, shari
     ]);
     const like = firsts.get(key) ?? journey;
     firsts.set(key, like);
-    return like === journey || sharing.isAskedFor(journey) ? trial : { ...trial, like, isReduced: false };
+    return like === journey || sharing.isAskedFor(journey) ? trial : { ...trial, tier: 'shared' };
   });
 }
 
@@ -58,15 +63,14 @@ export function sharing(trials: readonly PlannedTrial[], find: SeamFinder, shari
  * no stack of a run without faults.
  */
 export function gating(trials: readonly PlannedTrial[], find: SeamFinder): readonly PlannedTrial[] {
-  const marked = trials.map((trial) => {
+  const orderOf = (trial: PlannedTrial): number => {
     const changes = seamsOf(trial, find).map((seam) => (seam === undefined ? 'touched' : seam.change));
     const isOfOwnRace = trial.schedule !== undefined && trial.schedule.race.repeated === undefined;
-    return {
-      trial,
-      order: isOfOwnRace || changes.includes('touched') ? 0 : changes.includes('likely') ? 1 : 2,
-    };
-  });
-  return marked
-    .toSorted((a, b) => a.order - b.order)
-    .map(({ trial, order }) => ({ ...trial, gate: order === 0 ? 'touched' : 'spare' }));
+    return isOfOwnRace || changes.includes('touched') ? 0 : changes.includes('likely') ? 1 : 2;
+  };
+  const marked = (trial: PlannedTrial): PlannedTrial => {
+    if (orderOf(trial) === 0) return { ...trial, isOfChange: true };
+    return trial.tier === 'reduced' ? { ...trial, tier: 'untouched' } : trial;
+  };
+  return trials.toSorted((a, b) => orderOf(a) - orderOf(b)).map(marked);
 }

@@ -42,12 +42,13 @@ export class Pairs {
     );
     const stopsRecovery = ({ planned: [, next] }: PlannedTrial): boolean =>
       next !== undefined && recovery.includes(next.seam) && ['kill-caller', 'deploy'].includes(next.kind.name);
-    const isOpened = ({ isReduced, planned: [, next] }: PlannedTrial): boolean =>
+    const isOpened = ({ tier, planned: [, next] }: PlannedTrial): boolean =>
       // How many attempts a lasting failure uses up depends on timing.
-      isReduced &&
+      tier === 'reduced' &&
       next !== undefined &&
       opened.includes(next.seam) &&
       (kind.lasts === undefined || next.seam.name !== hit.name);
-    return [...new Set([...inOrder(pairs.filter(stopsRecovery)), ...inOrder(pairs.filter(isOpened))])];
+    const chosen = new Set([...inOrder(pairs.filter(stopsRecovery)), ...inOrder(pairs.filter(isOpened))]);
+    return [...chosen].map((pair) => ({ ...pair, tier: 'extra' }));
   }
 }

@@ -14,20 +14,24 @@ export interface PlannedFailure {
   readonly seam: SeenSeam;
 }
 
-export interface PlannedTrial extends Pick<Trial, 'name' | 'alias' | 'journey' | 'failures'> {
+/**
+ * When a trial is made, unless a flag names it.
+ * - `reduced`: always.
+ * - `untouched`: if a gate has time left, since the change doesn't touch it.
+ * - `shared`: with a budget, since another test's trial at the same place stands for it.
+ * - `extra`: with a budget.
+ */
+type Tier = 'reduced' | 'untouched' | 'shared' | 'extra';
+
+export interface PlannedTrial
+  extends Pick<Trial, 'name' | 'alias' | 'journey' | 'failures' | 'isOptional' | 'isOfChange'> {
   readonly planned: readonly PlannedFailure[];
   /** A race has one of these, and nothing in `planned`. */
   readonly schedule?: Schedule;
   readonly overlap?: Overlap;
-  readonly isReduced: boolean;
-  /** The user has not asked for it, so `valid` doesn't need it. */
-  readonly isOptional?: true;
+  readonly tier: Tier;
   /** The trials that share it may end alike. */
   readonly group?: SampleGroup;
-  /** The test whose trial at the same place stands for it. */
-  readonly like?: string;
-  /** With `--changed`. A `spare` one is made if there is time. */
-  readonly gate?: 'touched' | 'spare';
   /** Lower ones come first. */
   readonly rank: number;
 }
@@ -55,7 +59,8 @@ export function trialsAt(
     return possible.map((kind): PlannedTrial => {
       const { from, to, request } = seam;
       const inWords = kind.inWords({ from, to, request: `${request} (${from} → ${to})` });
-      const group = first === undefined && (isReduced(kind) || kind === substitute) ? groupOf(seam, kind) : undefined;
+      const tier = isReduced(kind) || kind === substitute ? 'reduced' : 'extra';
+      const group = first === undefined && tier === 'reduced' ? groupOf(seam, kind) : undefined;
       const nameOf = (before: string | undefined, at: Seam): string =>
         `${before === undefined ? `${journey}:` : `${before} +`} ${kind.name} ${seamName(at)}`;
       const name = nameOf(first?.name, seam);
@@ -66,7 +71,7 @@ export function trialsAt(
         journey,
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
-        isReduced: isReduced(kind) || kind === substitute,
+        tier,
         rank: ranking.rankOf(kind, seam, isAmong(kind.reducedLast)),
         ...(group && { group }),
         // A service may connect anew each time, a replica may be sent nothing, and a job may never be taken over.
@@ -84,7 +89,7 @@ export function inOrder(trials: readonly PlannedTrial[]): readonly PlannedTrial[
   const firsts = new Set(new Map(trials.toReversed().map((one) => [one.name.slice(one.journey.length), one])).values());
   const isKill = ({ planned }: PlannedTrial): boolean => planned.some(({ kind }) => endsNode(kind));
   const roundOf = (trial: PlannedTrial): number =>
-    (trial.isReduced ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 || isKill(trial) ? 0 : 1);
+    (trial.tier === 'reduced' ? 0 : 2) + (firsts.has(trial) || trial.rank < 0 || isKill(trial) ? 0 : 1);
   const isWanted = (trial: PlannedTrial): boolean => firsts.has(trial) || !trial.planned[0]?.kind.isRepeated;
   return trials.filter(isWanted).toSorted((a, b) => roundOf(a) - roundOf(b) || a.rank - b.rank);
 }

@@ -23,7 +23,7 @@ const seams = (
 
 const reducedAt = (request: string) =>
   trialsAt('order', seams as unknown as SeenSeam[], () => 1)
-    .filter(({ name, isReduced, planned }) => isReduced && !planned[0]?.kind.isUnaimed && name.endsWith(request))
+    .filter(({ name, tier, planned }) => tier === 'reduced' && !planned[0]?.kind.isUnaimed && name.endsWith(request))
     .map(({ failures }) => failures[0]?.failure);
 
 it('loses each write inside a transaction, and no read', () => {

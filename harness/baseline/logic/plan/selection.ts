@@ -73,27 +73,22 @@ export const fillsBudget = ({ budgetMs, changed }: ExploreOptions): boolean =>
   budgetMs !== undefined && changed === undefined;
 
 /** What is said of it if it isn't made. `undefined`: it is made whatever time that takes. */
-export function whyNotNeeded(trial: PlannedTrial, options: ExploreOptions): LeftOut | undefined {
-  const { isReduced, failures, like, gate } = trial;
-  if (like !== undefined) return { leftOutBy: 'sample', why: 'an earlier test has this step, with the same lines' };
-  if (!isReduced || failures.length > 1)
-    return { leftOutBy: 'reduction', why: `only with ${fillsBudget(options) ? 'a larger ' : ''}--budget` };
-  return gate === undefined || gate === 'touched'
-    ? undefined
-    : { leftOutBy: 'change', why: 'not touched by the change' };
+export function whyNotNeeded({ tier }: PlannedTrial, options: ExploreOptions): LeftOut | undefined {
+  if (tier === 'reduced') return undefined;
+  if (tier === 'untouched') return { leftOutBy: 'change', why: 'not touched by the change' };
+  if (tier === 'shared') return { leftOutBy: 'sample', why: 'an earlier test has this step, with the same lines' };
+  return { leftOutBy: 'reduction', why: `only with ${fillsBudget(options) ? 'a larger ' : ''}--budget` };
 }
 
 /** A trial that `--only` names in full is made even if it is not reduced. */
 export function select(trial: PlannedTrial, options: ExploreOptions, precautions: readonly Precaution[]): Selection {
-  const { isOptional, planned } = trial;
+  const { tier, isOptional, planned } = trial;
   const isAskedFor = options.only.some((pattern) => leadsTo(trial, pattern));
-  const spare = isAskedFor ? undefined : whyNotNeeded(trial, options);
-  const isDue = spare === undefined;
-  const mayBeMade = spare?.leftOutBy === 'change' || fillsBudget(options);
-  if (!isDue && !mayBeMade) return { isRequired: false, ...spare };
+  const mayBeMade = isAskedFor || tier === 'reduced' || tier === 'untouched' || fillsBudget(options);
+  if (!mayBeMade) return { isRequired: false, ...whyNotNeeded(trial, options) };
   const precaution = precautions.find(({ covers, isHarmless }) => !(isHarmless && isAskedFor) && planned.some(covers));
   const leftOut = precaution === undefined ? leftOutByName(trial, options) : byFlag(`without ${precaution.flag}`);
-  return { ...leftOut, isRequired: (isAskedFor || (isDue && !isOptional)) && leftOut === undefined };
+  return { ...leftOut, isRequired: (isAskedFor || (tier === 'reduced' && !isOptional)) && leftOut === undefined };
 }
 
 /**

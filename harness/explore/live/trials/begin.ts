@@ -102,7 +102,7 @@ function plan(
   const urgent =
     change === undefined
       ? planner.add(trials, isChanged)
-      : planner.add(gating(trials, find), ({ gate }) => gate === 'touched');
+      : planner.add(gating(trials, find), ({ isOfChange }) => isOfChange === true);
   for (const learned of all.filter(({ ofDecline }) => ofDecline === undefined)) {
     const notice = noticeOnUnsteadySeams(learned);
     if (notice !== undefined) recorder.notice(notice);

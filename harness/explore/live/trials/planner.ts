@@ -119,7 +119,7 @@ export class Planner {
     for (const trial of named) this.planned.set(trial.name, trial);
     const options = this.#choice();
     // What must come first of all stays there.
-    const urgent = named.filter((trial) => trial.rank < 0 || (trial.isReduced && isUrgent?.(trial)));
+    const urgent = named.filter((trial) => trial.rank < 0 || (trial.tier === 'reduced' && isUrgent?.(trial)));
     const plans = [...new Set([...urgent, ...named])].flatMap((trial) => {
       const isWidened = this.isBesidesOnly(trial) && !options.only.includes(trial.name);
       const selection = select(trial, isWidened ? { ...options, only: [] } : options, this.precautions);
@@ -134,7 +134,8 @@ export class Planner {
   }
 
   #planOf(trial: PlannedTrial, selection: Selection, options: ExploreOptions): Planned {
-    const { name, alias, journey, failures, isOptional, isReduced, group, schedule, gate } = trial;
+    const { name, alias, journey, failures, isOptional, isOfChange, tier, group, schedule } = trial;
+    const isReduced = tier === 'reduced' || tier === 'untouched';
     const { only } = options;
     const seam = trial.planned[0]?.seam;
     const isAskedFor = only.includes(name) || only.includes(alias ?? name);
@@ -145,7 +146,7 @@ export class Planner {
     const ifUnmade = isChosen && !selection.isRequired && !isAskedFor ? whyNotNeeded(trial, options) : undefined;
     const marks = {
       ...(isChosen && (selection.isRequired || isReduced) && failures.length === 1 && { isPlanned: true as const }),
-      ...((isChosen || selection.leftOutBy === 'shard') && gate === 'touched' && { isOfChange: true as const }),
+      ...((isChosen || selection.leftOutBy === 'shard') && isOfChange && { isOfChange }),
     };
     return {
       trial: { name, ...defined({ alias, isOptional }), ...marks, journey, failures, ...selection, ...unmade },

@@ -32,7 +32,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
       const times = journeys.flatMap(({ name, seams }) => {
         const runMs = runMsOf(seams);
         return trialsAt(name, seams, instance.nodesOf).flatMap((trial) =>
-          trial.isReduced && planner.isLeftIn(trial)
+          trial.tier === 'reduced' && planner.isLeftIn(trial)
             ? [[trial.name.slice(name.length), expectedMsOf(trial, { runMs, repeatable: [] }, pace)] as const]
             : [],
         );

@@ -55,7 +55,7 @@ export function withPicks(
   goesWith: (seam: SeenSeam, partner: PlannedFault) => boolean,
 ): readonly PlannedFault[] {
   const possible = trialsAt('', work, nodesOf)
-    .flatMap(({ isReduced, planned }) => (isReduced ? planned : []))
+    .flatMap(({ tier, planned }) => (tier === 'reduced' ? planned : []))
     .filter(({ kind }) => pickableFailures.some((one) => one === kind));
   const seams = [...new Set(possible.map(({ seam }) => seam))];
   let left: SeenSeam[] = [];

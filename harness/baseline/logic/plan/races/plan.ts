@@ -37,15 +37,17 @@ export function automaticRaces(
   const { name: journey, seams } = whole;
   const actors = actorsIn(whole, nodesOf);
   const overlaps = overlapKinds.flatMap((kind) =>
-    overlapsIn(kind, whole, actors, nodesOf).map((overlap) => ({
-      name: `${journey}: ${kind.name} ${seamName(overlap.held)}`,
-      journey,
-      failures: [placed(kind.name, overlap.held, kind.inWords(endsOf(overlap.held)))],
-      planned: [],
-      overlap,
-      isReduced: !overlap.isSpare,
-      rank: rankOfRound('overlap'),
-    })),
+    overlapsIn(kind, whole, actors, nodesOf).map(
+      (overlap): PlannedTrial => ({
+        name: `${journey}: ${kind.name} ${seamName(overlap.held)}`,
+        journey,
+        failures: [placed(kind.name, overlap.held, kind.inWords(endsOf(overlap.held)))],
+        planned: [],
+        overlap,
+        tier: overlap.isSpare ? 'extra' : 'reduced',
+        rank: rankOfRound('overlap'),
+      }),
+    ),
   );
   const repeats = racesIn(whole, actors, nodesOf, comeFirst).flatMap((race) => {
     const rank = race.second ? rankOfRound('overlap') : ranking.rankOfDoubleClick(race.repeated as SeenSeam);
@@ -58,7 +60,7 @@ export function automaticRaces(
   // A request may have several rivals, and two actors that overlap without faults have some in both their traces.
   const distinct = [...groupBy([...overlaps, ...repeats], ({ name }) => name).values()];
   return distinct.map((same) => ({
-    ...(same.find(({ isReduced }) => isReduced) ?? (same[0] as PlannedTrial)),
+    ...(same.find(({ tier }) => tier === 'reduced') ?? (same[0] as PlannedTrial)),
     isOptional: true,
   }));
 }
@@ -71,7 +73,7 @@ function betweenSteps(race: Race, after: SeenSeam, rank: number): PlannedTrial {
     failures: [placed('race', after, `a second customer comes between ${after.request} and ${repeated?.request}`)],
     planned: [],
     schedule: { race, order: [1, 0], points: [], isBetweenSteps: true },
-    isReduced: isSpare === undefined,
+    tier: isSpare === undefined ? 'reduced' : 'extra',
     rank,
   };
 }
@@ -141,14 +143,15 @@ export function schedulesOf(race: Race, rank = firstRank - 2, shared: readonly s
       .filter(({ isMain }) => isMain)
       .slice(0, pairedPointsMax);
     return pointsOf(race, side).flatMap((point): readonly PlannedTrial[] => {
-      const single = {
+      // The author of a race has asked for it, so it gets more than a double click does.
+      const isReduced = (point.isMain && !race.isSpare) || (repeated === undefined && (side === 0 || !areAlike));
+      const single: PlannedTrial = {
         name: `${journey}: race ${nameOf(side, point)}`,
         journey,
         failures: [failureOf(side, point, lead)],
         planned: [],
         schedule: { race, order, points: [point] },
-        // The author of a race has asked for it, so it gets more than a double click does.
-        isReduced: (point.isMain && !race.isSpare) || (repeated === undefined && (side === 0 || !areAlike)),
+        tier: isReduced ? 'reduced' : 'extra',
         rank: isLikeliest(race, side, point, shared) ? rank - 1 : point.isMain ? rank : rank + 1,
       };
       const pairs = (point.isMain ? seconds : []).map((second) => ({
@@ -156,7 +159,7 @@ export function schedulesOf(race: Race, rank = firstRank - 2, shared: readonly s
         name: `${single.name} + race ${nameOf(other, second)}`,
         failures: [...single.failures, failureOf(other, second)],
         schedule: { race, order, points: [point, second] },
-        isReduced: false,
+        tier: 'extra' as const,
         rank: rank + 2,
       }));
       return [single, ...pairs];
