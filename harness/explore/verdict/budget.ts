@@ -18,8 +18,8 @@ export interface Times {
 /** A trial that the verdict doesn't need must not cost it the checks which it does need. */
 const marginOfSpare = 2;
 
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
-const failureOf = ({ trial }: TrialState): string | undefined => trial.failures[0]?.failure;
+export const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
+export const failureOf = ({ trial }: TrialState): string | undefined => trial.failures[0]?.failure;
 
 export function timeIn(
   lane: Log,

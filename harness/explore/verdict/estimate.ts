@@ -2,6 +2,7 @@
 import { maxOf } from '../../../core/util/extremes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { gapMax } from '../../baseline/index.ts';
+import { failureOf, sum } from './budget.ts';
 import type { Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
@@ -15,9 +16,6 @@ export interface Estimate {
   /** In one lane. */
   readonly leftMs: number;
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((all, one) => all + one, 0);
-const failureOf = ({ trial }: TrialState): string | undefined => trial.failures[0]?.failure;
 
 export function estimateIn(lane: Log): Estimate {
   const all = trialsIn(lane);

@@ -26,8 +26,8 @@ import {
   writesAfterAnswers,
 } from '../../logic/index.ts';
 import type { LineFinder } from '../lines/index.ts';
-import { isUnrepeatable, Unrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runPaced, runPlain, runTraced } from './clean-run.ts';
+import { Unrepeatable } from '../system/index.ts';
+import { type CleanRun, type LearningContext, recoverFrom, runPaced, runPlain, runTraced } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { looksOf } from './sight.ts';
@@ -63,8 +63,6 @@ export interface Learned extends Baseline {
 }
 
 export interface JourneyRuns extends FaultFreeRuns {
-  readonly paced: readonly CleanRun[];
-  readonly lateness: Lateness;
   readonly invalidations: readonly Invalidation[];
   readonly reads?: LearnedReads | undefined;
   withDoubt(seam: SeenSeam): SeenSeam;
@@ -161,7 +159,7 @@ async function traceIfPossible(
     if (hasAllPauses && toldIn(run) === toldIn(usual) && run.visit.steps.every(({ attempts }) => attempts <= 1))
       return run;
   } catch (error) {
-    if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
+    await recoverFrom(context, error);
   }
   return lines?.hasNoted ? traceIfPossible(context, name, usual, lateness) : runPaced(context, name, lateness);
 }

@@ -292,6 +292,12 @@ export async function forgetLastRun({ instance, changeLog }: LearningContext): P
   return true;
 }
 
+/** Resolves with why the last run has failed. Throws the error again if learning can't go on. */
+export async function recoverFrom(context: LearningContext, error: unknown): Promise<string> {
+  if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
+  return error.message;
+}
+
 /** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
 export async function withEach<Given, Made>(
   context: LearningContext,

@@ -17,9 +17,10 @@ import {
   takesMoney,
   withColumns,
 } from '../../logic/index.ts';
-import { isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runPlain } from './clean-run.ts';
+import { type JourneyRuns, runWithoutFaults } from './baseline.ts';
+import { type CleanRun, type LearningContext, recoverFrom, runPlain } from './clean-run.ts';
 import { type FaultFreeRuns, toldIn } from './variation.ts';
+import type { Watched } from './watch.ts';
 
 /** The names of the customer's requests during which a provider has taken money. */
 export function paymentsIn({ instance, masks }: LearningContext, { seams, changes }: CleanRun): readonly string[] {
@@ -34,11 +35,11 @@ export function paymentsIn({ instance, masks }: LearningContext, { seams, change
 }
 
 /** Resolves with why there is no such baseline, or with `undefined` if no stand-in could decline its payment. */
-export async function learnDeclined<Runs extends FaultFreeRuns>(
+export async function learnDeclined(
   context: LearningContext,
   { name: plainName, plain: [usual] }: FaultFreeRuns,
-  runAll: (first: Pick<FaultFreeRuns, 'name' | 'warmUp'>) => Promise<Runs | undefined>,
-): Promise<Runs | string | undefined> {
+  watched: Watched,
+): Promise<JourneyRuns | string | undefined> {
   const { declines, system } = context.instance;
   const [payment] = system.standIns.declineNext === undefined ? [] : paymentsIn(context, usual);
   if (payment === undefined) return undefined;
@@ -50,10 +51,9 @@ export async function learnDeclined<Runs extends FaultFreeRuns>(
     if (warmUp.ofDecline === undefined) return undefined;
     // With the same idempotency key, a provider repeats its decline. A customer would begin anew.
     if (toldIn(warmUp) !== toldIn(usual)) return `${lead}, since the same request doesn't pay the second time`;
-    return await runAll({ name, warmUp });
+    return await runWithoutFaults(context, { name, warmUp }, watched);
   } catch (error) {
-    if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
-    return `${lead}: ${error.message}`;
+    return `${lead}: ${await recoverFrom(context, error)}`;
   }
 }
 

@@ -90,7 +90,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   // A test that fails here is no sign that the suite builds on earlier tests.
   const { onVisit: _, ...unheard } = context;
   for (const runs of context.isForLoad || context.source?.checksEverything ? [] : [...all]) {
-    const declined = await learnDeclined(unheard, runs, (first) => runWithoutFaults(unheard, first, watched));
+    const declined = await learnDeclined(unheard, runs, watched);
     if (typeof declined === 'string') undeclined.push(declined);
     else if (declined !== undefined) all.push(declined);
   }

@@ -25,8 +25,7 @@ export async function changesBy(
     activity.markChanged();
     await awaitCalm(instance, learningCalmMs.warm);
   });
-  const changes = await changeLog.take();
-  return changes;
+  return changeLog.take();
 }
 
 /**

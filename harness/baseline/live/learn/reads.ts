@@ -8,9 +8,7 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { isRead } from '../../../load/index.ts';
 import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
-import { isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, type Pause, runPaced, runPlain } from './clean-run.ts';
-import type { Lateness } from './lateness.ts';
+import { type LearningContext, type Pause, recoverFrom, runPaced, runPlain } from './clean-run.ts';
 import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
 import { UsualReads } from './usual-reads.ts';
 import type { FaultFreeRuns } from './variation.ts';
@@ -32,16 +30,11 @@ export interface LearnedReads {
   readonly questions?: readonly Question[];
 }
 
-interface Runs extends FaultFreeRuns {
-  readonly paced: readonly CleanRun[];
-  readonly lateness: Lateness;
-}
-
 /** Each costs two runs. */
 const earlierStatesMax = 4;
 
 /** `undefined`: the journey has no reads that could be sent again, or nothing else. */
-export async function learnReads(context: LearningContext, runs: Runs): Promise<LearnedReads | undefined> {
+export async function learnReads(context: LearningContext, runs: FaultFreeRuns): Promise<LearnedReads | undefined> {
   const { name, warmUp, plain, paced, lateness } = runs;
   const steps = withoutPolls(plain[0].visit.steps);
   const ofSqlite = runs.hasLateWork ? [] : (context.instance.system.state.sqlite?.names() ?? []);
@@ -67,9 +60,7 @@ export async function learnReads(context: LearningContext, runs: Runs): Promise<
   await changesBy(context, async () => {
     for (const reads of all) usual.learn(await usual.read(reads));
   });
-  const forgetFailed = async (error: unknown): Promise<undefined> => {
-    if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
-  };
+  const forgetFailed = (error: unknown): Promise<undefined> => recoverFrom(context, error).then(() => undefined);
   for (const write of writes.slice(-earlierStatesMax).reverse()) {
     // A step that only reads leaves the state as it is.
     const first = (writes.findLast((at) => at < write) ?? -1) + 1;

@@ -4,9 +4,8 @@
  * since a changed `catch` block leaves all of that as it was.
  */
 import { minus, type ReadBack, type SeenSeam, seamName } from '../../logic/index.ts';
-import { isUnrepeatable } from '../system/index.ts';
 import type { Learned } from './baseline.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runCold, runPlain } from './clean-run.ts';
+import { type CleanRun, type LearningContext, recoverFrom, runCold, runPlain } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
 import { changesBy } from './read-effects.ts';
@@ -34,10 +33,7 @@ export async function recall(context: LearningContext, { lessons, isSpare }: Rec
     changeLog.noise.adopt(lessons.idle),
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
-  const journeys = await agreeing(context, lessons, isSpare).catch(async (error: unknown) => {
-    if (isUnrepeatable(error) && (await forgetLastRun(context))) return error.message;
-    throw error;
-  });
+  const journeys = await agreeing(context, lessons, isSpare).catch((error: unknown) => recoverFrom(context, error));
   // The code may have moved, although it does the same.
   if (typeof journeys !== 'string')
     return learningOf(lessons, (await instance.system.lines?.locate(journeys)) ?? journeys);

@@ -27,11 +27,14 @@ import {
 } from '../../logic/index.ts';
 import { kindOfForm } from '../sources/index.ts';
 import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
+import type { Lateness } from './lateness.ts';
 
 export interface FaultFreeRuns {
   readonly name: string;
   readonly warmUp: CleanRun;
   readonly plain: readonly [CleanRun, ...CleanRun[]];
+  readonly paced: readonly CleanRun[];
+  readonly lateness: Lateness;
   /** Then the warm-up may have met the late work of another journey's. */
   readonly hasLateWork: boolean;
   readonly reads?: { readonly late?: readonly string[] } | undefined;

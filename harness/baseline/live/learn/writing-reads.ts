@@ -17,6 +17,7 @@ import {
   withoutCodes,
   withoutPolls,
 } from '../../logic/index.ts';
+import { rowOf } from '../system/index.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
 import { namesOf } from './read-effects.ts';
 
@@ -61,7 +62,6 @@ function writesIn({ masks }: Context, run: CleanRun, isUnproxied: (table: string
 
 /** Both are changes since the journey began. */
 function changesOfStep(before: readonly Change[], after: readonly Change[]): readonly Change[] {
-  const rowOf = ({ table, key }: Change): string => `${table}\n${key}`;
   const earlier = new Map(before.map((change) => [rowOf(change), change]));
   const written = after.flatMap((change): Change | [] => {
     const was = earlier.get(rowOf(change));

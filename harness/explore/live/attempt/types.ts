@@ -6,10 +6,10 @@ import type {
   Change,
   ChangeLog,
   Finding,
-  Instance,
   JourneySource,
   LateChange,
   Learned,
+  LearningContext,
   Masks,
   NodeEnd,
   Observation,
@@ -18,7 +18,6 @@ import type {
   PlannedTrial,
   Race,
   Readings,
-  Rulings,
   Schedule,
   SeenSeam,
   Visit,
@@ -114,11 +113,8 @@ export interface Orders {
   readonly hasCheck: boolean;
 }
 
-export interface AttemptContext {
-  readonly instance: Instance;
+export interface AttemptContext extends LearningContext {
   readonly changeLog: ChangeLog<Attempt>;
-  readonly masks: Masks;
-  readonly rulings: Rulings;
   readonly source: Omit<JourneySource, 'workload' | 'open'>;
   readonly sameStart: SameStart;
   /** Of the races that are learned. */
