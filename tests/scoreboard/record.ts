@@ -56,7 +56,11 @@ export function withoutTexts(recording: Recording): Recording {
   return JSON.parse(JSON.stringify(recording), (key, value) => {
     if (key === 'fields' && Array.isArray(value))
       return value.map((field) => (typeof field === 'string' ? field.replace(/=.*/s, masked) : field));
+    // A request to a database is named by its whole statement there. The oracle looks only for tables.
+    if (key === 'failedCalls') return value.map((call: string) => (/\s/.test(call) ? digestOf(call) : call));
     if (typeof value !== 'string') return value;
+    // Its fields have spaces in their values too.
+    if (key === 'said') return value.replace(/=.*?(?= \S+=|$)/gs, masked);
     return ['failedTest', 'seen', 'usual'].includes(key) ? masked(value) : value.replace(/=\S+/g, masked);
   });
 }

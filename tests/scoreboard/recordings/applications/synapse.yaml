@@ -1,0 +1,28 @@
+source: Synapse 1.163.2 (AGPL-3.0-or-later)
+labels:
+  fe909f:
+    is: wrong
+    why: >-
+      The sender is not locked out. The second try gets 200, and the message is stored once. Presence is updated in
+      the background, on purpose outside the transaction (handlers/message.py).
+  message-missing-from-sync:
+    is: real
+    why: >-
+      After a lost response to the event's COMMIT, an incremental /sync never has the message, because a cache in
+      memory is not told. The journey doesn't ask /sync, so the only trace is that the streams' cursors stay one
+      behind.
+  background_updates:
+    is: noise
+    why: The queue of migrations, which a new server works off by itself.
+  event_push_summary_stream_ordering.stream_ordering:
+    is: noise
+    why: The cursor of a periodic job that sums up notifications.
+  scheduled_tasks.status:
+    is: noise
+    why: The state of housekeeping tasks, which run on a timer.
+  event_to_state_groups.state_group:
+    is: noise
+    why: An id from a sequence. Writing it twice changes nothing.
+  sliding_sync_joined_rooms.event_stream_ordering:
+    is: noise
+    why: A position from a sequence, written in the transaction of its event.
