@@ -19,6 +19,9 @@ export function endingHeadLines(ending: ShownEnding, { paint }: TextStyle): read
   ];
 }
 
+export const quietLines = (text: string, { paint }: TextStyle, indent = margin): readonly string[] =>
+  hanging(indent, indent.length, text, (line) => paint('quiet', line));
+
 export const labelled = (label: string, text: string | undefined, { paint }: TextStyle): readonly string[] =>
   text ? hanging(paint('quiet', `${margin}${label}: `), margin.length + label.length + 2, text) : [];
 
@@ -29,7 +32,7 @@ export function endingBodyLines(ending: ShownEnding, style: TextStyle, hasStory:
     ? scheduleLines(schedule, paint, isWhole).map((line) => ` ${line}`)
     : story && featuredLines({ story }, paint, isWhole);
   return [
-    ...hanging(margin, margin.length, standing, (line) => paint('quiet', line)),
+    ...quietLines(standing, style),
     ...labelled('At', ending.place, style),
     // A story begins with this.
     ...labelled('How', hasStory || schedule ? undefined : story?.gist, style),
@@ -40,9 +43,9 @@ export function endingBodyLines(ending: ShownEnding, style: TextStyle, hasStory:
 }
 
 /** Code is never wrapped, so that it can be pasted. */
-export function snippetLines({ title, code }: Snippet, { paint }: TextStyle, indent = margin): readonly string[] {
+export function snippetLines({ title, code }: Snippet, style: TextStyle, indent = margin): readonly string[] {
   return [
-    ...hanging(indent, indent.length, `${title}:`, (line) => paint('quiet', line)),
+    ...quietLines(`${title}:`, style, indent),
     ...code.split('\n').map((line) => `${indent}  ${escapeLine(line)}`),
   ];
 }

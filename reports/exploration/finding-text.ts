@@ -2,7 +2,7 @@
 import { verdictMark, verdictTone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
 import { clip } from '../text/format.ts';
-import { endingBodyLines, endingHeadLines, labelled, margin, snippetLines } from './ending-text.ts';
+import { endingBodyLines, endingHeadLines, labelled, margin, quietLines, snippetLines } from './ending-text.ts';
 import { rulingsFor, type ShownEnding, type Snippet, standingOutside } from './endings.ts';
 import { excerptOf, headlineWithStatus, placeOfSite, type ShownFinding } from './findings.ts';
 import { hanging, type TextStyle, width } from './table-text.ts';
@@ -29,14 +29,12 @@ export function findingLines(
   const { endings, sentence, advice, settlement, crash, isSettled } = finding;
   const [lead, ...others] = endings;
   const plain = (text: string | undefined): readonly string[] => (text ? hanging(margin, margin.length, text) : []);
-  const quiet = (text: string): readonly string[] =>
-    hanging(margin, margin.length, text, (line) => paint('quiet', line));
   if (detail === 'title') return titleLines({ ...finding, headline: `${finding.headline} (${finding.id})` }, style);
   if (detail === 'headline') {
     const policy = lead && settlement ? snippetLines(settlement, style) : [];
     return [...titleLines(finding, style), ...siteLines(finding, style, 1), ...recheckLines(finding, style), ...policy];
   }
-  if (isSettled && !isWhole) return [...titleLines(finding, style), ...quiet(lead?.standing ?? '')];
+  if (isSettled && !isWhole) return [...titleLines(finding, style), ...quietLines(lead?.standing ?? '', style)];
   const isFull = detail === 'full';
   const hasBody = detail !== 'head' && lead !== undefined;
   const snippets = hasBody ? snippetsOf(lead, acceptFile, isFull, settlement !== undefined && !isWhole) : [];
@@ -76,10 +74,9 @@ function titleLines(finding: ShownFinding, { paint }: TextStyle): readonly strin
   return hanging(mark, margin.length, text, (line) => paint('strong', line));
 }
 
-function recheckLines({ extent, recheckCommand }: ShownFinding, { paint }: TextStyle): readonly string[] {
-  const quiet = (line: string): string => paint('quiet', line);
-  if (recheckCommand === undefined) return hanging(margin, margin.length, `${extent}.`, quiet);
-  const lines = hanging(margin, margin.length, `${extent}. After a fix:`, quiet);
+function recheckLines({ extent, recheckCommand }: ShownFinding, style: TextStyle): readonly string[] {
+  if (recheckCommand === undefined) return quietLines(`${extent}.`, style);
+  const lines = quietLines(`${extent}. After a fix:`, style);
   const fits = margin.length + extent.length + recheckCommand.length + '. After a fix: '.length <= width;
   const code = escapeLine(recheckCommand);
   return fits ? [`${lines[0]} ${code}`] : [...lines, `${margin}  ${code}`];
@@ -106,11 +103,10 @@ function siteLines(
 
 function briefLines(lead: ShownEnding | undefined, style: TextStyle): readonly string[] {
   if (lead === undefined) return [];
-  const isRuled = lead.ruling !== undefined || lead.newTrials !== undefined;
-  const standing = hanging(margin, margin.length, lead.standing, (line) => style.paint('quiet', line));
+  if (lead.ruling !== undefined || lead.newTrials !== undefined) return quietLines(lead.standing, style);
   // A mail that is lost says nothing of the mails that were sent.
   const outside = lead.harm === 'money' || lead.harm === undefined ? standingOutside(lead).join(', ') : undefined;
-  return isRuled ? standing : labelled('Took effect', outside, style);
+  return labelled('Took effect', outside, style);
 }
 
 function snippetsOf(ending: ShownEnding, acceptFile: string, isFull: boolean, hasPolicy: boolean): readonly Snippet[] {

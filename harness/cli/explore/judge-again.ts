@@ -4,12 +4,12 @@ import path from 'node:path';
 import { counted } from '../../../core/util/counted.ts';
 import { knownFileOf, readRulings, recordKnown } from '../../baseline/index.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { canRejudge, commandFor, explorationOf, publish, readJournal, rejudge } from '../../explore/index.ts';
-import { carryOverSettings, readRun, runFiles } from '../../run/index.ts';
+import { canRejudge, explorationOf, readJournal, rejudge } from '../../explore/index.ts';
+import { readRun, runFiles } from '../../run/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { review } from './review.ts';
-import { beginRun } from './shards.ts';
+import { publishAgain } from './shards.ts';
 
 export const ofStoredRun = ['review', 'rejudge', 'record-known'];
 
@@ -53,12 +53,6 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
     runsDirectory: path.resolve(workingDirectory, runsDirectory),
   };
   const options = { ...earlier.options, acceptFile };
-  const whole = beginRun({ config, options, log }, report.run.durationMs);
-  carryOverSettings(directory, whole.directory, { acceptFile });
-  const { exitCode } = await publish(
-    { ...whole, config: { ...config, workload: report.run.workload }, registry, again: commandFor(config, options) },
-    explorationOf(log),
-    io,
-  );
+  const exitCode = await publishAgain({ config, options, log }, { ...report.run, settingsFrom: directory }, context);
   return args['rejudge'] === true ? exitCode : exitCodes.valid.code;
 }

@@ -1,44 +1,53 @@
-/** One further lane: a process of `harness explore` that resumes a run which the first lane has written for it. */
+/**
+ * One further lane: a process of `harness explore` that resumes a run which the first lane has written for it. Its
+ * messages come over stdout, because only the standard streams survive if it starts itself again in namespaces.
+ */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { entranceFor } from '../../../drivers/networks/enter.ts';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import { type LaneMessage, laneMessageIn } from '../../explore/index.ts';
 
 export class LaneProcess {
-  readonly closed: Promise<number | null>;
+  readonly closed: Promise<void>;
   /** Resolves once its namespaces are made. */
   readonly isWaiting: Promise<unknown>;
+  readonly messages: LaneMessage[] = [];
   isClosed = false;
+  /** Of stderr. It is quoted if the lane fails. */
   lastLine = '';
   readonly #child: ChildProcessWithoutNullStreams;
 
   /** A shell that waits to become the lane. `isApart`: in namespaces of its own. */
-  constructor(environment: Environment, isApart: boolean) {
+  constructor(environment: NodeJS.ProcessEnv, isApart: boolean) {
     const main = fileURLToPath(new URL('../main.js', import.meta.url));
     const shell = ['sh', '-c', 'echo; read -r run && exec "$0" "$1" explore --resume "$run"', process.execPath, main];
     const entrance = isApart ? entranceFor(shell) : { argv: shell, environment: {} };
     const [program = '', ...args] = entrance.argv;
     // Linux may share the CPU between sessions first. In one session, all proxies would wait behind each node.
     this.#child = spawn(program, args, { env: { ...environment, ...entrance.environment }, detached: true });
-    this.closed = once(this.#child, 'close')
-      .then(
-        ([code]) => code as number | null,
-        () => null,
-      )
-      .finally(() => {
-        this.isClosed = true;
-      });
+    const markClosed = (): void => {
+      this.isClosed = true;
+    };
+    this.closed = once(this.#child, 'close').then(markClosed, markClosed);
     this.#child.stdin.on('error', () => undefined);
     this.isWaiting = Promise.race([once(this.#child.stdout.resume(), 'data'), this.closed]);
   }
 
-  start(folder: string, onLine: (line: string) => void): void {
+  get exitCode(): number | null {
+    return this.#child.exitCode;
+  }
+
+  start(folder: string, isVerbose: boolean, note: (text: string) => void): void {
+    createInterface(this.#child.stdout).on('line', (line) => {
+      const message = laneMessageIn(line);
+      if (message !== undefined) this.messages.push(message);
+      if (message?.is === 'sighted' || message?.is === 'confirmed') note(message.text);
+    });
     createInterface(this.#child.stderr).on('line', (line) => {
       this.lastLine = line || this.lastLine;
-      onLine(line);
+      if (line && isVerbose) note(line);
     });
     this.#child.stdin.write(`${folder}\n`);
   }

@@ -1,5 +1,7 @@
 /**
- * Starts the further lanes of an exploration: as many as `--lanes` says, or one after the other while there is room.
+ * The first lane of an exploration starts the further ones, and collects their logs. It calls `begin`, `offer` and
+ * `join`, in this order. With `--lanes`, all start as early as they can. Without it, spare lanes are added while the
+ * machine has room (`room.ts`). An obstacle is a reason why copies would disturb each other (`one-lane.ts`).
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -10,12 +12,11 @@ import type { ExploreSettings } from '../../baseline/index.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
 import {
   type FirstLane,
-  type Journal,
-  type LanePart,
+  type Log,
   type OtherLanes,
   openJournal,
   readJournal,
-  stateOfLane,
+  seenFrom,
   type Work,
 } from '../../explore/index.ts';
 import { runLimits } from '../../run/index.ts';
@@ -51,213 +52,223 @@ export function lanesFor(
 }
 
 class Lanes implements OtherLanes {
-  haveFound = false;
-  findings = 0;
-  readonly leftovers: string[] = [];
-  readonly #wanted: number | undefined;
+  readonly areAskedFor: boolean;
+  readonly #countMax: number;
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
-  /** They must be made before the first lane changes its mounts. */
-  readonly #prepared: LaneProcess[] = [];
+  /** Shells that wait to become lanes. Their namespaces must be made before the first lane changes its mounts. */
+  readonly #waiting: LaneProcess[] = [];
   readonly #joining = new AbortController();
   #first!: FirstLane;
-  #room!: Room;
-  #work: Work | undefined;
+  /** The latest offer. */
+  #work!: Work;
   #plannedMs = 0;
   #growing: Promise<void> | undefined;
-  #changes: (() => Promise<string | undefined>) | undefined;
-  #isApart = false;
+  /** Only spare lanes depend on these two. */
+  #room: Room | undefined;
+  #obstacleInFiles: (() => Promise<string | undefined>) | undefined;
+  /** Each lane gets namespaces of its own. */
+  #isApart: boolean;
   #obstacle: string | undefined;
-  /** When the trials began. Towards their end, the reason is always that few are left. */
-  #whyNoMore: string | undefined;
+  /** The reason when the trials began. Towards their end, it is always that few are left. */
+  #whyNoRoom: string | undefined;
 
   constructor(wanted: number | undefined, context: RegistryContext) {
-    this.#wanted = wanted;
+    this.areAskedFor = wanted !== undefined;
+    this.#countMax = wanted ?? lanesMaxOf(availableParallelism());
     this.#context = context;
-  }
-
-  get areAskedFor(): boolean {
-    return this.#wanted !== undefined;
+    this.#isApart = isInside(context.environment);
   }
 
   get count(): number {
-    return 1 + this.#lanes.filter((lane) => !lane.process.isClosed).length;
+    return 1 + this.#lanes.filter(({ process }) => !process.isClosed).length;
   }
 
   get haveStarted(): boolean {
     return this.#lanes.length > 0;
   }
 
+  get haveFound(): boolean {
+    return this.#lanes.some(({ process }) => process.exitCode === exitCodes.invalid.code);
+  }
+
+  get findings(): number {
+    return this.#lanes.flatMap(({ process }) => process.messages).filter(({ is }) => is === 'confirmed').length;
+  }
+
+  get leftovers(): readonly string[] {
+    const unclean = this.#lanes.filter(({ process }) => process.exitCode === exitCodes.leftovers.code);
+    return unclean.map(({ index, folder }) => `what lane ${index} could not clean up; see ${folder}`);
+  }
+
   get #claims(): string {
-    return path.join(this.#first.directory, 'claims');
+    return path.resolve(this.#first.directory, 'claims');
   }
 
   async begin(first: FirstLane): Promise<void> {
-    const [wanted, context] = [this.#wanted, this.#context];
+    const { environment, io } = this.#context;
     const { target } = first.prepared;
     this.#first = first;
-    this.#obstacle = wanted === undefined ? obstacleIn(first, context) : undefined;
+    if (!this.areAskedFor) this.#obstacle = obstacleIn(first, this.#context);
     if (this.#obstacle !== undefined) return;
-    this.#isApart = isInside(context.environment);
     if (this.#isApart)
-      for (let left = wanted ?? lanesMaxOf(availableParallelism()); left > 1; left -= 1)
-        this.#prepared.push(new LaneProcess(context.environment, true));
-    await Promise.all(this.#prepared.map(({ isWaiting }) => isWaiting));
-    context.io.signal.addEventListener('abort', () => this.#stop(this.#lanes));
+      for (let index = 2; index <= this.#countMax; index += 1) this.#waiting.push(new LaneProcess(environment, true));
+    await Promise.all(this.#waiting.map(({ isWaiting }) => isWaiting));
+    io.signal.addEventListener('abort', () => stop(this.#lanes));
     mkdirSync(this.#claims);
-    // What the first lane makes until the others start is its own.
+    // The first lane claims its trials from now on, so that a late lane doesn't repeat them.
     first.shareAt(this.#claims);
-    if (wanted === undefined) this.#changes = await watchProject(first, context);
-    // Otherwise the first runs must show whether the journeys call published ports.
-    else if (this.#isApart || target.project === undefined) this.#growTo(wanted);
-    this.#room = new Room(target.readyWithinMs ?? runLimits.healthyMs);
-  }
-
-  started(): void {
-    if (this.#obstacle === undefined) this.#room.markStarted();
-  }
-
-  offer(work: Work): void {
-    // Lanes that were asked for are not checked again once they have started.
-    if (work.isEarly && this.areAskedFor) return;
-    this.#work = work;
-    if (!work.isGuess) this.#plannedMs = work.leftMs();
-    if (this.#obstacle !== undefined || this.#growing !== undefined || this.count === this.#wanted) return;
-    this.#growing = this.#grow();
-    // `join` reports it.
-    this.#growing.catch(() => undefined);
-  }
-
-  async #grow(): Promise<void> {
-    const { signal } = this.#joining;
-    this.#room.watch();
-    for (let checked: Work | undefined; !signal.aborted; ) {
-      const work = this.#work as Work;
-      if (work !== checked && (this.areAskedFor || this.count > 1 || work.leftMs() >= workLeastMs)) {
-        checked = work;
-        this.#obstacle = work.obstacle ?? (await this.#changes?.()) ?? this.#obstacleOfContainers();
-      }
-      // One that has made a trial by now ends with a doubt.
-      if (this.#obstacle !== undefined) return this.#stop(this.#lanes);
-      if (this.#wanted !== undefined) return this.#growTo(signal.aborted ? 1 : this.#wanted);
-      const isStarting = this.#lanes.some(({ folder }) => stateOfLane(folder) === undefined);
-      this.#room.watch();
-      const ms = this.count < 2 * availableParallelism() ? watchMs.few : watchMs.many;
-      await sleep(work.isGuess || isStarting ? watchMs.learning : ms, undefined, { signal }).catch(() => 0);
-      // One that has given up shows that the machine is full, or that copies don't agree.
-      const isFull = this.#lanes.some((lane) => lane.process.isClosed);
-      if (signal.aborted || isFull || work !== this.#work || (isStarting && !work.isGuess)) continue;
-      const { lanes, why } = lanesThatFit({
-        ...this.#room.loadOf(work.runsMs),
-        lanes: this.count,
-        isLearning: work.isGuess,
-        leftMs: work === checked ? work.leftMs() : 0,
-      });
-      if (!work.isGuess) this.#whyNoMore ??= why;
-      this.#growTo(lanes);
+    if (this.areAskedFor) {
+      // Containers wait for an offer: the first runs must show whether the journeys call published ports.
+      if (this.#isApart || target.project === undefined) this.#growTo(this.#countMax);
+    } else {
+      this.#obstacleInFiles = await watchProject(first, this.#context);
+      this.#room = new Room(target.readyWithinMs ?? runLimits.healthyMs);
     }
   }
 
-  #obstacleOfContainers(): string | undefined {
-    const obstacle = this.#isApart ? undefined : obstacleTogether(this.#first, this.areAskedFor);
-    if (obstacle === undefined || this.#lanes.length > 0 || !canBeApart(this.#first, this.#context)) return obstacle;
-    this.#isApart = true;
-    return undefined;
+  started(): void {
+    this.#room?.markStarted();
+  }
+
+  offer(work: Work): void {
+    // Lanes that were asked for are checked only once, so all journeys must have run.
+    if (work.isEarly && this.areAskedFor) return;
+    this.#work = work;
+    if (!work.isGuess) this.#plannedMs = work.leftMs();
+    if (this.#obstacle !== undefined || this.count === this.#countMax) return;
+    this.#growing ??= this.#room === undefined ? this.#growAsAsked() : this.#growWhileFitting(this.#room);
+    // `join` throws the error.
+    this.#growing.catch(() => undefined);
+  }
+
+  async #growAsAsked(): Promise<void> {
+    if (await this.#stopAtObstacle()) return;
+    if (!this.#joining.signal.aborted) this.#growTo(this.#countMax);
+  }
+
+  async #growWhileFitting(room: Room): Promise<void> {
+    const { signal } = this.#joining;
+    let checked: Work | undefined;
+    room.watch();
+    while (!signal.aborted) {
+      // 1. Check each offer for obstacles, unless it is too small for a second lane.
+      const work = this.#work;
+      if (work !== checked && (this.count > 1 || work.leftMs() >= workLeastMs)) {
+        if (await this.#stopAtObstacle()) return;
+        checked = work;
+      }
+      // 2. Watch the load. A start during the trials, or a new offer, spoils the measurement.
+      const isStarting = this.#lanes.some(({ process }) => process.messages.length === 0);
+      const ms = this.count < 2 * availableParallelism() ? watchMs.few : watchMs.many;
+      room.watch();
+      await sleep(work.isGuess || isStarting ? watchMs.learning : ms, undefined, { signal }).catch(() => 0);
+      if (signal.aborted || work !== this.#work || (isStarting && !work.isGuess)) continue;
+      // 3. Add the lanes that fit. One that has given up shows that the machine is full, or that copies don't agree.
+      if (this.#lanes.some(({ process }) => process.isClosed)) continue;
+      const leftMs = work === checked ? work.leftMs() : 0;
+      const fit = lanesThatFit({ ...room.loadOf(work.runsMs), lanes: this.count, isLearning: work.isGuess, leftMs });
+      if (!work.isGuess) this.#whyNoRoom ??= fit.why;
+      if (fit.lanes > 1 && !this.haveStarted)
+        this.#first.note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
+      this.#growTo(fit.lanes);
+    }
+  }
+
+  /** Resolves with whether there is one. A lane that has made a trial by now ends with a doubt. */
+  async #stopAtObstacle(): Promise<boolean> {
+    this.#obstacle = this.#work.obstacle ?? (await this.#obstacleInFiles?.());
+    if (this.#obstacle === undefined && !this.#isApart) {
+      const together = obstacleTogether(this.#first, this.areAskedFor);
+      if (together !== undefined && !this.haveStarted && canBeApart(this.#first, this.#context)) this.#isApart = true;
+      else this.#obstacle = together;
+    }
+    if (this.#obstacle !== undefined) stop(this.#lanes);
+    return this.#obstacle !== undefined;
   }
 
   #growTo(count: number): void {
     const { directory, settings, prepared, recorder, beganAt, note } = this.#first;
-    const { config, options } = settings;
-    const { environment } = this.#context;
-    if (count > 1 && this.#lanes.length === 0 && !this.areAskedFor)
-      note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
+    const environment = { ...this.#context.environment, ...(this.#isApart && withEngine) };
+    // The first lane reports for all.
+    const config = { ...settings.config, reporters: ['junit'], json: false, quiet: false };
     for (let index = this.#lanes.length + 2; index <= count; index += 1) {
-      const process =
-        this.#prepared.shift() ?? new LaneProcess({ ...environment, ...(this.#isApart && withEngine) }, this.#isApart);
+      const lane = { index, of: count, beganAt, ...(!this.areAskedFor && { isSpare: true as const }) };
+      const options = { ...settings.options, lane, claims: this.#claims };
       const folder = path.resolve(directory, `lane-${index}`);
       mkdirSync(folder);
-      // Its findings are read from what it prints.
-      const own = { ...config, reporters: ['junit'], json: false, quiet: false };
-      const lane = { index, of: count, beganAt, ...(!this.areAskedFor && { isSpare: true as const }) };
-      const ofLane = { ...options, lane, claims: path.resolve(this.#claims) };
       // The first entry has the trials that have held earlier.
-      openJournal(folder, { config: own, options: ofLane }, prepared.secrets)(recorder.log.slice(0, 1));
-      process.start(folder, (line) => {
-        if (line.startsWith('found, confirmed')) this.findings += 1;
-        if (/^(?:found|to review), /.test(line) || (line && config.verbose)) note(`lane ${index}: ${line}`);
-      });
-      void process.closed.then((code) => {
-        this.haveFound ||= code === exitCodes.invalid.code;
-      });
+      openJournal(folder, { config, options }, prepared.secrets)(recorder.log.slice(0, 1));
+      const process = this.#waiting.shift() ?? new LaneProcess(environment, this.#isApart);
+      process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`));
       this.#lanes.push({ index, process, folder, beganAfterMs: recorder.nowMs });
     }
   }
 
-  /** Those that have claimed nothing. */
-  #idle(): readonly Lane[] {
-    const files = this.#lanes.length === 0 ? [] : readdirSync(this.#claims);
-    const working = new Set(files.map((file) => Number(readFileSync(path.join(this.#claims, file), 'utf8'))));
-    return this.#lanes.filter(({ index }) => !working.has(index));
+  async soFar(): Promise<Log> {
+    const logs = await Promise.all(this.#lanes.map((lane) => this.#logOf(lane)));
+    return logs.filter((log) => log.some(({ is }) => is === 'planned')).flat();
   }
 
-  #stop(lanes: readonly Lane[]): void {
-    for (const lane of lanes) lane.process.stop();
-  }
-
-  async join(atOnce: boolean): Promise<readonly LanePart[]> {
+  async join(atOnce: boolean): Promise<Log> {
+    const { recorder, settings } = this.#first;
+    const all = this.#lanes;
+    // 1. Start no more, and wait for those that have work.
     this.#joining.abort();
     await this.#growing;
-    const [all, { signal }] = [this.#lanes, this.#context.io];
-    const { recorder, settings } = this.#first;
-    for (const shell of this.#prepared) shell.stop();
-    this.#stop(atOnce || signal.aborted ? all : this.#idle());
-    for (const lane of all)
-      void lane.process.closed.then(() => this.haveFound && settings.config.failFast && this.#stop(all));
-    await Promise.all([...this.#prepared, ...all.map((lane) => lane.process)].map(({ closed }) => closed));
+    for (const shell of this.#waiting) shell.stop();
+    stop(atOnce || this.#context.io.signal.aborted ? all : this.#idle());
+    if (settings.config.failFast)
+      for (const lane of all) void lane.process.closed.then(() => this.haveFound && stop(all));
+    await Promise.all([...this.#waiting, ...all.map(({ process }) => process)].map(({ closed }) => closed));
+    // 2. Say why some have not helped.
     const idle = this.#idle();
-    const failures: string[] = [];
-    for (const lane of all) {
-      const { index, folder, process } = lane;
-      const code = await process.closed;
-      const { withdrawn } = stateOfLane(folder) ?? {};
-      if (code === exitCodes.leftovers.code)
-        this.leftovers.push(`what lane ${index} could not clean up; see ${folder}`);
-      else if (withdrawn !== undefined) failures.push(`lane ${index} gave up, because ${withdrawn}`);
-      else if (idle.includes(lane) && (code === exitCodes.deploy.code || code === exitCodes.machine.code))
-        failures.push(`lane ${index} could not start: ${process.lastLine}`);
+    const [failure] = all.flatMap((lane) => failureOf(lane, idle.includes(lane)) ?? []);
+    if (idle.length === all.length) this.#stayAlone(failure);
+    else if (failure !== undefined) recorder.notice(failure);
+    // 3. Collect the logs. A lane that broke off may have found something, also in a trial that is not required.
+    const logs: Log[] = [];
+    for (const lane of all.filter((one) => !idle.includes(one))) {
+      const log = await this.#logOf(lane);
+      if (!log.some(({ is }) => is === 'ended'))
+        recorder.doubt(`lane ${lane.index} ended without a verdict: ${lane.process.lastLine}`);
+      logs.push(log);
     }
-    if (idle.length === all.length) this.#stayAlone(failures[0]);
-    else for (const text of failures.slice(0, 1)) recorder.notice(text);
-    const parts = await Promise.all(all.filter((lane) => !idle.includes(lane)).map((lane) => this.#partOf(lane)));
     rmSync(this.#claims, { recursive: true, force: true });
-    return parts.flat();
+    return logs.flat();
+  }
+
+  /** The lanes that have claimed no trial. */
+  #idle(): readonly Lane[] {
+    const files = this.haveStarted ? readdirSync(this.#claims) : [];
+    const working = new Set(files.map((file) => Number(readFileSync(path.join(this.#claims, file), 'utf8'))));
+    return this.#lanes.filter(({ index }) => !working.has(index));
   }
 
   #stayAlone(failure: string | undefined): void {
     const { recorder, note, shareAt } = this.#first;
     shareAt(undefined);
     if (this.#plannedMs === 0) return;
-    const room = this.#lanes.length > 0 ? undefined : this.#whyNoMore;
-    const text = `there is only one lane, since ${this.#obstacle ?? failure ?? room ?? 'the trials were over before another had started'}`;
+    const why = this.#obstacle ?? failure ?? (this.haveStarted ? undefined : this.#whyNoRoom);
+    const text = `there is only one lane, since ${why ?? 'the trials were over before another had started'}`;
     if (this.areAskedFor || this.#plannedMs >= workLeastMs) recorder.notice(text);
     else note(text);
   }
 
-  async soFar(): Promise<readonly LanePart[]> {
-    const parts = await Promise.all(this.#lanes.map(partIn));
-    return parts.filter(({ log }) => log.some(({ is }) => is === 'planned'));
-  }
-
-  async #partOf(lane: Lane): Promise<readonly LanePart[]> {
-    const part = await partIn(lane);
-    // It may have found something, also in a trial that is not required.
-    if (!part.log.some(({ is }) => is === 'ended'))
-      this.#first.recorder.doubt(`lane ${lane.index} ended without a verdict: ${lane.process.lastLine}`);
-    return part.log.length === 0 ? [] : [part];
+  async #logOf({ folder, beganAfterMs }: Lane): Promise<Log> {
+    const journal = await readJournal(path.join(folder, 'latest')).catch(() => undefined);
+    return seenFrom(this.#first.recorder.log, journal?.log ?? [], beganAfterMs);
   }
 }
 
-async function partIn({ folder, beganAfterMs }: Lane): Promise<LanePart> {
-  const { log = [] } = await readJournal(path.join(folder, 'latest')).catch(() => ({}) as Partial<Journal>);
-  return { log, beganAfterMs };
+function stop(lanes: readonly Lane[]): void {
+  for (const lane of lanes) lane.process.stop();
+}
+
+function failureOf({ index, process: { exitCode, messages, lastLine } }: Lane, isIdle: boolean): string | undefined {
+  if (exitCode === exitCodes.leftovers.code) return undefined;
+  const withdrawn = messages.find((message) => message.is === 'withdrawn');
+  if (withdrawn !== undefined) return `lane ${index} gave up, because ${withdrawn.why}`;
+  const couldNotStart = isIdle && (exitCode === exitCodes.deploy.code || exitCode === exitCodes.machine.code);
+  return couldNotStart ? `lane ${index} could not start: ${lastLine}` : undefined;
 }

@@ -8,27 +8,11 @@ import { readEarlier, readJournal } from '../../explore/index.ts';
 import { runFiles } from '../../run/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
-
-const ofOutput = ['quiet', 'verbose', 'json', 'reporter', 'add-reporter'];
-const withRecheck = [
-  '_',
-  '$0',
-  'repeat',
-  'recheck',
-  'resume',
-  'lanes',
-  'target-option',
-  flagOf('runsDirectory'),
-  ...ofOutput,
-];
+import { outputFlags, refuseFlagsBut } from './settings.ts';
 
 export async function recheckSettingsOf(args: Arguments, context: RegistryContext): Promise<ExploreSettings> {
-  const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !withRecheck.includes(flag));
-  if (extra !== undefined)
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: `--recheck uses the settings of the run that has the finding, so it takes no ${extra === 'command' ? extra : `--${extra}`}`,
-    });
+  const own = ['recheck', 'target-option', flagOf('runsDirectory')];
+  refuseFlagsBut(own, args, '--recheck uses the settings of the run that has the finding');
   const wanted = [args['recheck']].flat().flatMap((ids) => String(ids).split(','));
   const { runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
   const runs =
@@ -37,7 +21,7 @@ export async function recheckSettingsOf(args: Arguments, context: RegistryContex
       : [path.resolve(context.workingDirectory, String(args['resume']))];
   const { directory, findings } = await runWith(wanted, runs);
   const { config, options } = await readJournal(directory, 'resumed');
-  const output = Object.fromEntries(ofOutput.map((flag) => [flag, args[flag]]));
+  const output = Object.fromEntries(outputFlags.map((flag) => [flag, args[flag]]));
   const changed = args['target-option'] && { target: config.target, 'target-option': args['target-option'] };
   const { quiet, verbose, json, reporters, targetOptions } = await configOf(
     { ...output, ...(changed as object) },

@@ -14,8 +14,7 @@ import { type Matter, mattersIn } from './matters.ts';
 /** Resolves with `undefined` at the end of the input. */
 type Ask = (question: string, isAnswer: (line: string) => boolean) => Promise<string | undefined>;
 
-/** Resolves with how many answers it has written. */
-export async function review(log: Log, file: string, io: RunIo): Promise<number> {
+export async function review(log: Log, file: string, io: RunIo): Promise<void> {
   const terminal = createInterface({ input: process.stdin, terminal: false, signal: io.signal });
   const lines = terminal[Symbol.asyncIterator]();
   const ask: Ask = async (question, isAnswer) => {
@@ -49,7 +48,6 @@ export async function review(log: Log, file: string, io: RunIo): Promise<number>
   terminal.close();
   const next = canRejudge(explorationOf(log)) ? 'Commit it.' : 'Commit it, and explore again.';
   io.stderr(written === 0 ? `\nNothing was added to ${file}.\n` : `\nAdded ${written} to ${file}. ${next}\n`);
-  return written;
 }
 
 /** What is open, by the accept file as it is now. */

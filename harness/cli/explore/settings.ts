@@ -11,19 +11,16 @@ import { configOf } from '../config-of.ts';
 import { shardOf } from '../shard.ts';
 import { discoverSystem, journeyOptionsIn, listOf, wrong } from '../system/options.ts';
 
-const withResume = [
-  '_',
-  '$0',
-  'resume',
-  'budget',
-  'lanes',
-  'quiet',
-  'verbose',
-  'json',
-  'reporter',
-  'add-reporter',
-  'repeat',
-];
+export const outputFlags = ['quiet', 'verbose', 'json', 'reporter', 'add-reporter'];
+
+/** For a command that takes its settings from a stored run, as `why` says. */
+export function refuseFlagsBut(own: readonly string[], args: Arguments, why: string): void {
+  const allowed = ['_', '$0', 'repeat', 'resume', 'lanes', ...outputFlags, ...own];
+  const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !allowed.includes(flag));
+  if (extra === undefined) return;
+  const happened = `${why}, so it takes no ${extra === 'command' ? extra : `--${extra}`}`;
+  throw new UsageError({ code: 'conflicting-settings', happened });
+}
 
 export async function exploreSettingsOf(args: Arguments, context: RegistryContext): Promise<ExploreSettings> {
   const budgetMs = args['budget'] === undefined ? undefined : parseDurationMs(String(args['budget']));
@@ -33,12 +30,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
   const { target, discovery } = await discoverSystem(args, context);
   const given = await configOf({ ...settings, ...defined({ target }) }, context);
   if (args['resume'] !== undefined) {
-    const extra = Object.keys(args).find((flag) => args[flag] !== undefined && !withResume.includes(flag));
-    if (extra !== undefined)
-      throw new UsageError({
-        code: 'conflicting-settings',
-        happened: `--resume goes on with the settings of its run, so it takes no ${extra === 'command' ? extra : `--${extra}`}`,
-      });
+    refuseFlagsBut(['budget'], args, '--resume goes on with the settings of its run');
     const directory = path.resolve(context.workingDirectory, String(args['resume']));
     const { config, options, log } = await readJournal(directory, 'resumed');
     if (options.claims !== undefined && !existsSync(options.claims))

@@ -14,7 +14,7 @@ import {
   publish,
   readJournal,
 } from '../../explore/index.ts';
-import { createRunDirectory, type Identity, readRun, startRunClock } from '../../run/index.ts';
+import { carryOverSettings, createRunDirectory, readRun, startRunClock } from '../../run/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 export const isShard = async (run: string): Promise<boolean> => (await readJournal(run)).options.shard !== undefined;
@@ -23,13 +23,13 @@ export const isShard = async (run: string): Promise<boolean> => (await readJourn
 export async function mergeShards(
   given: readonly string[],
   output: Partial<ResolvedConfig>,
-  { io, registry }: RegistryContext,
+  context: RegistryContext,
 ): Promise<number> {
   // `runs/latest` is about to lead elsewhere.
   const runs = given.map((run) => (existsSync(run) ? realpathSync(run) : run));
   const journals = await Promise.all(runs.map((run) => readJournal(run)));
   const [first, ...others] = journals as [Journal, ...Journal[]];
-  const stored = await Promise.all(runs.map(async (run) => (await readRun(run, registry)).report));
+  const stored = await Promise.all(runs.map(async (run) => (await readRun(run, context.registry)).report));
   if (others.some((other) => !isDeepStrictEqual(planOf(other), planOf(first))))
     throw noShards('they were planned differently', 'the same target, options and number of shards');
   // A shard that was made outside a repository has none.
@@ -46,15 +46,9 @@ export async function mergeShards(
   const options = { ...first.options, shard: undefined };
   const choice = { only: options.only, skip: options.skip };
   const log: Log = [...journals.flatMap((one) => one.log), { is: 'joined', atMs: 0, choice, gaps }];
-  const whole = beginRun({ config, options, log }, maxOf(stored.map(({ run }) => run.durationMs)));
-  // The settings have only the default: an exploration names its workload after its journeys.
+  const durationMs = maxOf(stored.map(({ run }) => run.durationMs));
   const workload = stored[0]?.run.workload ?? config.workload;
-  const { exitCode } = await publish(
-    { ...whole, config: { ...config, workload }, registry, again: commandFor(config, options) },
-    explorationOf(log),
-    io,
-  );
-  return exitCode;
+  return publishAgain({ config, options, log }, { durationMs, workload }, context);
 }
 
 /** The settings that decide which trials there are, and how they are judged. */
@@ -81,10 +75,18 @@ function gapsIn(journals: readonly Journal[]): readonly string[] {
   });
 }
 
-/** For a run that makes no trial. `durationMs`: how long its trials took where they were made. */
-export function beginRun(settings: Journal, durationMs: number): Pick<Identity, 'clock' | 'directory'> {
+/** Stores a log as a new run that makes no trial. `earlier` has made them. Resolves with the exit code. */
+export async function publishAgain(
+  { config, options, log }: Journal,
+  earlier: { readonly durationMs: number; readonly workload: string; readonly settingsFrom?: string },
+  { io, registry }: RegistryContext,
+): Promise<number> {
+  const { durationMs, workload, settingsFrom } = earlier;
   const clock = { ...startRunClock(), now: () => nsOf(durationMs) };
-  const directory = createRunDirectory(settings.config.runsDirectory, settings.config.name, clock.startedAtIso);
-  openJournal(directory, settings)(settings.log);
-  return { clock, directory };
+  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  openJournal(directory, { config, options })(log);
+  if (settingsFrom !== undefined) carryOverSettings(settingsFrom, directory, { acceptFile: options.acceptFile });
+  // The settings have only the default: an exploration names its workload after its journeys.
+  const run = { clock, directory, config: { ...config, workload }, registry, again: commandFor(config, options) };
+  return (await publish(run, explorationOf(log), io)).exitCode;
 }

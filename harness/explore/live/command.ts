@@ -38,9 +38,8 @@ import {
   confirmedBy,
   currentCommit,
   folderOfLane,
-  type LanePart,
+  type LaneMessage,
   lessonStoreOf,
-  markLane,
   type OtherLanes,
   openJournal,
   progressOf,
@@ -49,7 +48,6 @@ import {
   readEarlier,
   reportsDue,
   resultAfter,
-  seenFrom,
   testFor,
 } from './record/index.ts';
 import { type WiredExploration, wireExploration } from './wiring.ts';
@@ -110,15 +108,18 @@ export async function runExploration(
     phaseAt = clock.now();
   };
   const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
+  function tell(message: LaneMessage): void {
+    if (options.lane !== undefined) {
+      // The target may have left a line open.
+      io.stdout('\n');
+      io.stdout(`${JSON.stringify(secrets.shown(message))}\n`);
+    } else if ('text' in message) observer.note(message.text);
+  }
   const isReportDue = reportsDue();
   async function onPause(): Promise<void> {
     if (options.lane !== undefined || !isReportDue(recorder.log, others?.findings ?? 0)) return;
-    const ofOthers = ((await others?.soFar()) ?? []).flatMap((part) => seenFrom(recorder.log, part));
-    await publishSoFar(
-      run,
-      explorationOf([...recorder.log, ...ofOthers, ...(ofOthers.length > 0 ? [joined] : [])]),
-      io,
-    );
+    const soFar = (await others?.soFar()) ?? [];
+    await publishSoFar(run, explorationOf([...recorder.log, ...soFar, ...(soFar.length > 0 ? [joined] : [])]), io);
   }
   const { only, skip } = options;
   const shard = source.isOfShard ? undefined : options.shard;
@@ -168,11 +169,14 @@ export async function runExploration(
       test: testFor(config, options, journey, name),
     }),
     note: observer.note,
+    noteFinding: (text) => tell({ is: 'sighted', text }),
     onEntry(entry, log) {
       journal([entry]);
-      if (entry.is === 'planned') markLane(options);
-      const news = confirmedBy(entry, log) ?? (config.verbose ? resultAfter(entry, log) : undefined);
-      if (news !== undefined) observer.note(news);
+      if (entry.is === 'planned') tell({ is: 'planned' });
+      const confirmed = confirmedBy(entry, log);
+      if (confirmed !== undefined) tell({ is: 'confirmed', text: confirmed });
+      const result = config.verbose ? resultAfter(entry, log) : undefined;
+      if (result !== undefined) observer.note(result);
     },
   });
   const adviseToResume = (): void => {
@@ -186,7 +190,7 @@ export async function runExploration(
     ...(source.notices ?? []),
     ...(options.hasNoTargetFile && existsSync('target.ts') ? [unusedTarget] : []),
   ];
-  let parts: readonly LanePart[] = [];
+  let ofLanes: Log = [];
   let isOver = true;
   try {
     for (const text of ofGuesses) observer.note(text);
@@ -210,7 +214,7 @@ export async function runExploration(
       if (isWhole(options)) unused = rulings.unused();
     } else if (signal.aborted) adviseToResume();
   } catch (error) {
-    if (error instanceof Withdrawal) markLane(options, error.message);
+    if (error instanceof Withdrawal) tell({ is: 'withdrawn', why: error.message });
     else if (signal.aborted) adviseToResume();
     else {
       await reportError(run, error, io);
@@ -219,7 +223,7 @@ export async function runExploration(
   } finally {
     deadline.lift();
     status(others?.haveStarted ? 'other lanes' : phase);
-    parts = (await others?.join(isOver && !deadline.signal.aborted)) ?? [];
+    ofLanes = (await others?.join(isOver && !deadline.signal.aborted)) ?? [];
     // A phase is counted when the next begins, and none follows this one.
     status(phase);
     observer.stop();
@@ -236,7 +240,7 @@ export async function runExploration(
   for (const text of notices) recorder.notice(text);
   recorder.add({ is: 'ended', ...defined({ unused }), phasesMs });
   const isShared = claims !== undefined && options.lane === undefined;
-  const ofOthers: Log = isShared ? [...parts.flatMap((part) => seenFrom(recorder.log, part)), joined] : [];
+  const ofOthers: Log = isShared ? [...ofLanes, joined] : [];
   journal(ofOthers);
   const exploration = explorationOf([...recorder.log, ...ofOthers]);
   const rechecked = rechecking && recheckedIn(secrets.shown(exploration), rechecking, recorder.log);

@@ -11,14 +11,15 @@ export {
   commandFor,
   type FirstLane,
   type Journal,
-  type LanePart,
+  type LaneMessage,
+  laneMessageIn,
   logIn,
   type OtherLanes,
   openJournal,
   publish,
   readEarlier,
   readJournal,
-  stateOfLane,
+  seenFrom,
   type Work,
 } from './record/index.ts';
 export { wireExploration } from './wiring.ts';

@@ -10,7 +10,7 @@ import { type ExplorerOptions, exploreLane, type Repeat } from './trials/index.t
 
 export interface Wiring
   extends Pick<InstancesOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons'>,
-    Partial<Pick<RecorderOptions, 'note' | 'onEntry'>> {
+    Partial<Omit<RecorderOptions, 'nowMs'>> {
   readonly options: ExplorerOptions;
   readonly horizonMs: number;
   readonly commit?: string | undefined;
@@ -29,10 +29,10 @@ export interface WiredExploration {
 const nothing = (): void => undefined;
 
 export function wireExploration({ options, horizonMs, commit, done = [], ...wiring }: Wiring): WiredExploration {
-  const { rulings, repeat, note = nothing, onEntry = nothing } = wiring;
+  const { rulings, repeat, note = nothing, noteFinding = note, onEntry = nothing } = wiring;
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
   const { ignored, rejected } = rulings;
-  const recorder = new Recorder({ note, onEntry, nowMs: () => msOf(clock.now()) });
+  const recorder = new Recorder({ note, noteFinding, onEntry, nowMs: () => msOf(clock.now()) });
   const shards = shard && {
     made: [shard.index],
     of: shard.of,

@@ -9,11 +9,10 @@ export {
   claimOf,
   type FirstLane,
   folderOfLane,
-  type LanePart,
-  markLane,
+  type LaneMessage,
+  laneMessageIn,
   type OtherLanes,
   seenFrom,
-  stateOfLane,
   type Work,
 } from './lanes.ts';
 export { type LessonStore, lessonStoreOf } from './lessons.ts';

@@ -3,8 +3,9 @@
  * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is
  * left, and the order of the trials is kept.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { z } from 'zod';
 import { digestOf, type ExploreSettings, labelOf, type PlannedTrial } from '../../../baseline/index.ts';
 import type { PreparedRun } from '../../../run/index.ts';
 import { entriesOf, type Log } from '../../verdict/index.ts';
@@ -28,9 +29,9 @@ export interface OtherLanes {
   /** One of them has ended as invalid. */
   readonly haveFound: boolean;
   readonly leftovers: readonly string[];
-  soFar(): Promise<readonly LanePart[]>;
+  soFar(): Promise<Log>;
   /** Resolves with what they have explored. `atOnce`: they are stopped. */
-  join(atOnce: boolean): Promise<readonly LanePart[]>;
+  join(atOnce: boolean): Promise<Log>;
 }
 
 export interface Work {
@@ -44,12 +45,6 @@ export interface Work {
   readonly runsMs: number;
   /** Why copies of the system would share state, as a clause. */
   readonly obstacle: string | undefined;
-}
-
-export interface LanePart {
-  readonly log: Log;
-  /** After the first lane. */
-  readonly beganAfterMs: number;
 }
 
 export interface FirstLane {
@@ -70,25 +65,28 @@ export interface FirstLane {
 export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
 
-const stateFile = 'state';
+const laneMessage = z.discriminatedUnion('is', [
+  z.object({ is: z.literal('planned') }),
+  z.object({ is: z.literal('withdrawn'), why: z.string() }),
+  z.object({ is: z.enum(['sighted', 'confirmed']), text: z.string() }),
+]);
 
-/** Tells the first lane that this one has begun its trials, or why it makes none. */
-export function markLane(options: ExploreSettings['options'], withdrawn = ''): void {
-  const folder = folderOfLane(options);
-  if (folder !== undefined) writeFileSync(path.join(folder, stateFile), withdrawn);
-}
+/** What a further lane tells the first at once, as a line of JSON. The verdict comes from its log. */
+export type LaneMessage = z.infer<typeof laneMessage>;
 
-/** `undefined`: it is still starting. */
-export function stateOfLane(folder: string): { readonly withdrawn?: string } | undefined {
-  const file = path.join(folder, stateFile);
-  const withdrawn = existsSync(file) ? readFileSync(file, 'utf8') : undefined;
-  return withdrawn === undefined ? undefined : withdrawn === '' ? {} : { withdrawn };
+/** `undefined` for other output, such as a `console.log` of the target. */
+export function laneMessageIn(line: string): LaneMessage | undefined {
+  try {
+    return laneMessage.parse(JSON.parse(line));
+  } catch {
+    return undefined;
+  }
 }
 
 const trialsBeganMs = (log: Log): number => entriesOf(log, 'planned')[0]?.atMs ?? 0;
 
 /** With the times of its findings counted from the first trial of the first lane. */
-export function seenFrom(first: Log, { log, beganAfterMs }: LanePart): Log {
+export function seenFrom(first: Log, log: Log, beganAfterMs: number): Log {
   const lagMs = beganAfterMs + trialsBeganMs(log) - trialsBeganMs(first);
   return log.map((entry) =>
     entry.is === 'observed' && entry.ending

@@ -6,8 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync,
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
-import type { Lessons, Recalled } from '../../../baseline/index.ts';
-import { digestOf, type ExploreSettings, isWholeName } from '../../../baseline/index.ts';
+import { digestOf, type ExploreSettings, isWholeName, type Lessons, type Recalled } from '../../../baseline/index.ts';
 import { runFiles } from '../../../run/index.ts';
 import { commandFor } from './repeat.ts';
 

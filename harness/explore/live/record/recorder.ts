@@ -1,8 +1,7 @@
 /** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
 import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
-import type { Crash } from '../../../baseline/index.ts';
-import { digestOf, type Finding, type PlannedTrial } from '../../../baseline/index.ts';
+import { type Crash, digestOf, type Finding, type PlannedTrial } from '../../../baseline/index.ts';
 import type { Remark } from '../../../run/index.ts';
 import { assertFollows, type Entry, entriesOf, type Fact, type Log } from '../../verdict/index.ts';
 import { stackIn } from './stack.ts';
@@ -11,6 +10,7 @@ import { Timesheet } from './timesheet.ts';
 export interface RecorderOptions {
   nowMs(): number;
   note(text: string): void;
+  noteFinding(text: string): void;
   onEntry(entry: Entry, log: Log): void;
 }
 
@@ -78,7 +78,7 @@ export class Recorder {
     if (earlier === undefined) {
       const text = `when ${trial.failures.map(({ inWords }) => inWords).join(', and ')}, ${finding.summary}`;
       this.add({ is: 'sighted', id: finding.id, text });
-      this.#options.note(`${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: ${text}`);
+      this.#options.noteFinding(`${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: ${text}`);
     }
     return (earlier?.atMs ?? this.nowMs) - (entriesOf(this.#log, 'planned')[0]?.atMs ?? 0);
   }
