@@ -177,6 +177,26 @@ module.exports = {
       from: { path: '^harness/(baseline/logic|explore/verdict)/', pathNot: aTest },
       to: { path: '^harness/(baseline/live|explore/live|run)/' },
     },
+    {
+      name: 'rules-read-no-names',
+      comment: 'A name may rank a finding, raise a question, or be a printed excuse. It never decides inside a rule.',
+      severity: 'error',
+      from: {
+        path: '^harness/baseline/logic/oracle/',
+        pathNot: [
+          aTest,
+          // They rank.
+          '/(brief|harmed|summary)\\.ts$',
+          // They raise questions.
+          '/(assess|assess-race|assess-second-try|delivery-logs|weigh)\\.ts$',
+          // They excuse.
+          '/(compensation|excuses|judge)\\.ts$',
+          // They read what was promised: by the body of a response, or by a payment.
+          '/(bodies|payments)\\.ts$',
+        ],
+      },
+      to: { path: '^harness/baseline/logic/policy/', dependencyTypesNot: ['type-only'] },
+    },
     ...layered('harness/baseline/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight']),
     ...layered('harness/baseline/live', ['sources', 'lines', 'system', 'learn']),
     ...layered('harness/explore/live', ['record', 'attempt', 'trials']),

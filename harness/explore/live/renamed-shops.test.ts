@@ -1,9 +1,11 @@
 /** Names only give guesses, and every guess is printed. */
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { breaksPromise, questionsOf } from '../../../core/evidence/exploration.ts';
 import { deep } from '../../../tests/test-support/cases.ts';
 import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
+import { wordLists } from '../../baseline/logic/policy/names.ts';
 import { type Mistake, mistakes, plainShop, shopsWith } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, teamRulings } from './test-support/index.ts';
 
@@ -77,4 +79,29 @@ it('renaming a route, a table or a column changes no harm, except by an excuse o
     ],
   });
   expect([...everAsked]).toEqual(expect.arrayContaining(['invoice_log', 'stock.version']));
+});
+
+/** `charges?` gives `charges`, and `licen[cs]es?` gives `licences`. */
+const examplesOf = (words: string): readonly string[] =>
+  words.split(/\s+/).map((word) =>
+    word
+      .replace(/\[(.)\w*\]/, '$1')
+      .replace(/\\w\+/, 'e')
+      .replace(/\\w|\W/g, ''),
+  );
+
+it.each(Object.entries(wordLists))('no table named after the list "%s" makes a mistake valid', async (_, words) => {
+  const cases = [
+    ['order on the page of thanks', 'leave client>api GET /thanks', 'orders'],
+    ['team without an owner', 'lost-request api>db INSERT members', 'members'],
+  ] as const;
+  const staysFound = fc.asyncProperty(fc.constantFrom(...examplesOf(words)), async (word) => {
+    for (const [name, trial, table] of cases) {
+      const options = { only: [trial], system: renaming({ [table]: `coaching_${word}` }) };
+      const { verdict, summary } = await exploreSimulated({ ...plainShop, race: { name, isRepaired: false } }, options);
+      expect(verdict, summary).not.toBe('valid');
+      expect(summary).toContain(`coaching_${word}`);
+    }
+  });
+  await fc.assert(staysFound, { numRuns: deep ? 10 : 1 });
 });

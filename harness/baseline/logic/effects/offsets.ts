@@ -3,7 +3,9 @@
  * flips would be a false finding, so the units are coarse, and their borders lie far from the intervals that people
  * choose.
  */
+
 import { anyTime, dayMs, hourMs, isStep, liesAhead, minuteMs, type Time, timeIn } from '../../../targets/index.ts';
+import { namesNoTime } from '../policy/index.ts';
 
 /** When the two snapshots were taken, in milliseconds since 1970. */
 export interface Period {
@@ -17,14 +19,13 @@ const monthDays = 365.25 / 12;
 const dayBeginsMs = 13 * hourMs + 22 * minuteMs;
 const hourBeginsMs = 50 * minuteMs;
 const epochUnitsMs = [1000, 1, 1e-3, 1e-6];
-const amount = /amount|balance|cents|stock/i;
 
 /** Also of seconds since 1970, or a finer unit, up to `yearsAhead`. */
 export function timeOf(value: unknown, column: string, { fromMs }: Period, yearsAhead = 1): Time | undefined {
   const ms = epochUnitsMs
     .map((unitMs) => Number(value) * unitMs)
     .find((one) => one > fromMs - yearMs && one < fromMs + yearsAhead * (yearMs + dayMs));
-  return ms === undefined || amount.test(column) ? timeIn(value) : { ms, form: 'zoned' };
+  return ms === undefined || namesNoTime(column) ? timeIn(value) : { ms, form: 'zoned' };
 }
 
 /** How far a time that lay ahead was moved, as when a subscription is extended. */

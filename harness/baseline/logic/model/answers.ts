@@ -20,3 +20,8 @@ export const answerInWords = ({ outcome, status, result, said }: Omit<ToldStep, 
     : [status ?? outcome, result, said].filter(Boolean).join(' ');
 
 export const stepInWords = (step: ToldStep): string => `${step.name} → ${answerInWords(step)}`;
+
+/** Of the `result` of an operation of GraphQL, which has no statuses. */
+export const namesRefusal = (result: string): boolean => /(?:Declined|Denied|Rejected|Refused)(?![a-z])/.test(result);
+export const isErrorType = (result: string): boolean => /^\w*Error$/.test(result);
+export const hasErrorType = (result: string): boolean => /Error\b/.test(result);

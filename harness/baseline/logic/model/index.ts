@@ -1,6 +1,6 @@
 /** What the other folders pass each other: plain data, and how it is printed. */
 
-export { answerInWords, repeatsRead, stepInWords, testFailed, withoutPolls } from './answers.ts';
+export * from './answers.ts';
 export type { Author, Change, Cursor, Epoch } from './change.ts';
 export { RequestNames, withoutActions, withoutCodes } from './codes.ts';
 export { digestOf } from './digest.ts';

@@ -1,27 +1,22 @@
 /** From what an attempt at a race has seen to its finding. */
 
-import { type Effect, leavingOut, lineOf, minus, stepInWords } from '../model/index.ts';
-import { countsTries, holdsRetries, type Rulings } from '../policy/index.ts';
-import { compare, type Tables } from './compare.ts';
+import { type Effect, leavingOut, lineOf, minus, stepInWords, tablesOf } from '../model/index.ts';
+import { countsTries, holdsRetries, suspectsIn } from '../policy/index.ts';
+import { compare } from './compare.ts';
+import { logsOfDeliveries } from './delivery-logs.ts';
 import { type Assessment, findingOf, type Observation } from './finding.ts';
 import { judge } from './judge.ts';
 import { differencesFrom, nearestOrders, type RaceObservation, raceWithout, sides } from './serial-orders.ts';
-import type { Tolerance } from './tolerance.ts';
+import type { Standard } from './weigh.ts';
 
-/** `suspectsIn`: the names of what may be bookkeeping. */
-export function assessRace(
-  given: Observation,
-  whole: RaceObservation,
-  rulings: Rulings,
-  suspectsIn: (effects: readonly Effect[]) => readonly string[],
-  tolerance?: Tolerance,
-): Assessment {
-  const seen = { ...given, effects: leavingOut(given.effects, rulings.isIgnored) };
+export function assessRace(seen: Observation, whole: RaceObservation, standard: Standard): Assessment {
+  const { baseline, rulings, tolerance } = standard;
   const known = raceWithout(whole, rulings.isIgnored);
   // A stale key is what a race leaves in a cache, so keys are compared.
-  const names = suspectsIn(
-    [seen, ...known.orders].flatMap(({ effects }) => effects.filter(({ kind }) => kind !== 'cache')),
-  );
+  const records = [seen, ...known.orders].flatMap(({ effects }) => effects.filter(({ kind }) => kind !== 'cache'));
+  // A race needs no baseline of its journey.
+  const logs = logsOfDeliveries(seen, baseline?.states.at(-1) ?? []);
+  const names = [...suspectsIn(records), ...logs].filter((name) => !rulings.isNamed(name));
   const isSuspected = (name: string): boolean => names.includes(name);
   const effects = leavingOut(seen.effects, isSuspected);
   const race = raceWithout(known, isSuspected);
@@ -30,10 +25,8 @@ export function assessRace(
   );
   const isRetrying = suspects.some((name) => holdsRetries(name) || countsTries(name));
   const orders = nearestOrders(effects, race);
-  const tables: Tables = {
-    isWritten: (table) => race.orders.some((order) => order.effects.some((one) => one.table === table)),
-    isNamed: rulings.isNamed,
-  };
+  const written = tablesOf(race.orders.flatMap((order) => order.effects));
+  const tables = { isWritten: (table: string) => written.includes(table), isNamed: rulings.isNamed };
   const { missing, extra } = differencesFrom(orders.nearest, effects, race);
   // Without the keys of a cache that may differ.
   const nearest = [...minus(effects, extra), ...missing];

@@ -1,7 +1,7 @@
 /** Shortens rows to what a reader needs: the columns that differ, and a few that say which row it is. */
 
 import { asShown, type Form, lineOf, pairsOf, withColumns } from '../model/index.ts';
-import { namesRow } from '../policy/index.ts';
+import { isWordOf, namesAmount } from '../policy/index.ts';
 
 type Cell = readonly [column: string, value: string];
 
@@ -14,10 +14,10 @@ const isTelling = ([column, value]: Cell): boolean => !/^(?:\*|0|false|)$/.test(
 
 /** Lower ones tell the rows of a table apart better. */
 function rankOf([column, value]: Cell): number {
-  if (namesRow(column)) return 0;
-  if (/^(?:state|status)$/i.test(column)) return 1;
+  if (isWordOf(column, 'sort', 'label')) return 0;
+  if (isWordOf(column, 'status')) return 1;
   if (value.includes('$')) return 2;
-  return /amount|cents|total/i.test(column) ? 3 : otherRank;
+  return namesAmount(column) ? 3 : otherRank;
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   countOf,
   type Effect,
   isAmong,
+  isErrorType,
   isNewRecord,
   isOutside,
   linesOf,
@@ -20,7 +21,6 @@ import {
   topicsShortOf,
   withoutPolls,
 } from '../model/index.ts';
-import { isErrorType } from '../policy/index.ts';
 import { formsOn, type Path } from './path.ts';
 import { type Debt, debtsIn, takesMoney } from './payments.ts';
 import type { Tolerance } from './tolerance.ts';
@@ -50,12 +50,12 @@ export interface Differences {
    * All that has come since the state before the first step that ended otherwise than without faults, and that step.
    */
   readonly sinceOddStep: readonly Effect[];
-  readonly oddStep: ToldStep | undefined;
+  readonly oddStep?: ToldStep | undefined;
   /** In its place, without faults. */
   readonly usualStep?: ToldStep | undefined;
   readonly path: Path;
   /** The statuses were the usual ones, but a body was not. */
-  readonly saysOtherwise: boolean;
+  readonly saysOtherwise?: boolean;
   /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
   readonly endsInErrorType?: boolean;
   /** The journey has stopped between a payment and its work. Then the nearest state is the one with that work. */
@@ -96,14 +96,7 @@ export function compare(
   const { isWritten } = tables;
   const steps = withoutPolls(given);
   const { states, path } = baseline;
-  const {
-    told,
-    allowed: fitting,
-    oddStep,
-    usualStep,
-    saysOtherwise = false,
-    endsInErrorType = false,
-  } = whatWasTold(steps, baseline);
+  const { told, allowed: fitting, ...answers } = whatWasTold(steps, baseline);
   // A row that is too many weighs more than one that is missing, because work that stops halfway leaves no others.
   const distance = (state: readonly Effect[]): number =>
     missingOf(state, effects, tables).length + 2 * minus(effects, state).length;
@@ -147,13 +140,10 @@ export function compare(
       ...columnsOfFailures(unfamiliar, missing, path),
     ],
   };
-  const sinceOddStep = oddStep === undefined ? [] : minus(effects, fitting[0] ?? []);
+  const sinceOddStep = answers.oddStep === undefined ? [] : minus(effects, fitting[0] ?? []);
   const hasAllPayments = minus(states.at(-1)?.filter(takesMoney) ?? [], effects).length === 0;
   const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep, debt, hasAllPayments };
-  return {
-    compared,
-    differences: { ...rows, path, oddStep, usualStep, saysOtherwise, endsInErrorType, usualCount: usual },
-  };
+  return { compared, differences: { ...rows, ...answers, path, usualCount: usual } };
 }
 
 /** The columns in which a row differs from its fault-free form, if no fault-free run ever has a value there. */
@@ -170,13 +160,12 @@ function columnsOfFailures(unfamiliar: readonly Effect[], missing: readonly Effe
   return [...new Set(names)];
 }
 
-function whatWasTold(
-  steps: readonly ToldStep[],
-  { steps: usual, states, path }: Baseline,
-): Pick<Ending, 'told'> &
-  Partial<Pick<Differences, 'oddStep' | 'usualStep' | 'saysOtherwise' | 'endsInErrorType'>> & {
-    allowed: Baseline['states'];
-  } {
+interface Told extends Pick<Differences, 'oddStep' | 'usualStep' | 'saysOtherwise' | 'endsInErrorType'> {
+  readonly told: Ending['told'];
+  readonly allowed: Baseline['states'];
+}
+
+function whatWasTold(steps: readonly ToldStep[], { steps: usual, states, path }: Baseline): Told {
   const differs = steps.findIndex(
     ({ name, outcome, result }, at) =>
       name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,

@@ -1,12 +1,14 @@
 /**
  * What may make up for missing work: an outside call, a new row, or a state that no fault-free run has, and only if it
- * is this customer's.
+ * is this customer's. Rules pass these guesses on to the excuses, and don't act on them.
  */
-import { areAlike, columnsBetween, type Effect, type Form, isWaiting } from '../model/index.ts';
-import { namesState } from '../policy/index.ts';
-import type { FailureFacts } from './facts.ts';
+
+import { areAlike, columnsBetween, type Effect, type Form, isWaiting, lineOf } from '../model/index.ts';
+import { hasBalance, namesMoney, namesQuantity, namesRepayment, namesState } from '../policy/index.ts';
+import type { FailureFacts, RaceFacts } from './facts.ts';
+import { quantityOf } from './overshoot.ts';
 import { formsOn } from './path.ts';
-import { hostOf } from './payments.ts';
+import { hostOf, isStoredAsFailed } from './payments.ts';
 
 export function compensationIn({
   unfamiliar,
@@ -38,3 +40,23 @@ function fallsShortOf(effect: Effect, usual: Form): boolean {
   };
   return effect.cells.size > 0 && areAlike(effect, usual) && columnsBetween(effect, usual).every(isLess);
 }
+
+/** A small number in a new row is more often a code or a position than a sum. */
+const codeMax = 9;
+
+export function mayBeCode({ is, cells }: Effect, column: string): boolean {
+  const isSmall = is !== 'changed' && Math.abs(quantityOf(cells.get(column))) <= codeMax;
+  return namesState(column) || (isSmall && !namesQuantity(column));
+}
+
+/** The rows in a state that no order has, as that of a customer who was put on a waiting list. */
+export function inOtherState({ extra, race }: RaceFacts): readonly Effect[] {
+  const usual = race.orders.flatMap(({ effects }) => effects);
+  const isNovel = (row: Effect, column: string): boolean =>
+    namesState(column) && !usual.some((one) => areAlike(one, row) && one.cells.get(column) === row.cells.get(column));
+  return extra.filter((row) => row.kind === 'rows' && [...row.cells.keys()].some((column) => isNovel(row, column)));
+}
+
+export const mayRepay = (one: Effect): boolean =>
+  one.kind !== 'mail' &&
+  (namesRepayment(lineOf(one)) || ((namesMoney(one.table) || hasBalance(one)) && !isStoredAsFailed(one)));

@@ -1,6 +1,5 @@
 /** Finds a row that points at an object or a file which doesn't exist. Every later reader of it will fail. */
 import { type Effect, isBlob } from '../model/index.ts';
-import { namesLog } from '../policy/index.ts';
 import type { Differences } from './compare.ts';
 import { type FailureFacts, type Found, withCheck } from './facts.ts';
 
@@ -27,9 +26,9 @@ export function danglingIn({ missing, effects }: Pick<Differences, 'missing' | '
   const absent = missing.filter((one) => isBlob(one) && one.is === 'added');
   if (absent.length === 0) return [];
   const present = effects.filter(isBlob);
-  // A log tells only of an attempt. And a name may mean a picture that is there, while its thumbnail is missing.
+  // A name may mean a picture that is there, while its thumbnail is missing.
   const references = effects
-    .filter(({ kind, is, table }) => kind === 'rows' && is !== 'removed' && !namesLog(table))
+    .filter(({ kind, is }) => kind === 'rows' && is !== 'removed')
     .flatMap(({ table, cells }) => [...cells].map(([column, value]) => ({ table, column, value })))
     .filter(({ value }) => !present.some((blob) => isNameOf(value, blob)));
   return absent.flatMap((blob) =>

@@ -6,11 +6,23 @@
  */
 
 import { isAmong, isBlob, isMasked, isNewRecord, isWaiting, stepInWords } from '../model/index.ts';
-import { namesAppointment, namesNotice, namesNumber, namesQuery, namesState } from '../policy/index.ts';
+import {
+  matters,
+  namesAppointment,
+  namesLog,
+  namesNotice,
+  namesNumber,
+  namesPurchase,
+  namesQuery,
+  namesState,
+} from '../policy/index.ts';
+import { mayBeCode } from './compensation.ts';
+import { danglingIn } from './dangling.ts';
 import type { Facts, Violation } from './facts.ts';
-import { mayBeCode } from './overshoot.ts';
+import { isMainWork, isStoredAsFailed } from './payments.ts';
 import { rules } from './rules.ts';
 import { hasFailed, hasSeveralWrites, hasUnknownAnswer, isAlone } from './serial-orders.ts';
+import { isMoney } from './summary.ts';
 
 export interface Excuse {
   readonly id: string;
@@ -28,6 +40,10 @@ export interface Excuse {
 const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update', 'stale-key'];
 const ofCustomers = ['paid-for-nothing', 'locked-out'];
 const ofStoppedWork = [...ofCustomers, 'lost-row', 'lost-write', 'lost-update', 'torn-transaction'];
+
+/** A customer can also do without a call that moves no money, though a second one may do harm. */
+export const isDispensable = ({ effects = [] }: Violation, { missing }: Facts): boolean =>
+  effects.every((one) => !matters(one) || (one.kind === 'call' && missing.includes(one) && !isMoney(one)));
 
 /** The first that applies decides whether later rules are asked. */
 export const excuses: readonly Excuse[] = [
@@ -89,7 +105,7 @@ export const excuses: readonly Excuse[] = [
     rules: ['lost-row', 'lost-write', 'lost-update'],
     because: 'a response said something unusual, which may be a refusal',
     example: 'The status is 200, and the body has `"ok": false`.',
-    applies: (_, facts) => (facts.race === undefined ? facts.saysOtherwise : hasUnknownAnswer(facts.race)),
+    applies: (_, facts) => (facts.race === undefined ? facts.saysOtherwise === true : hasUnknownAnswer(facts.race)),
   },
   {
     id: 'several-steps',
@@ -115,6 +131,32 @@ export const excuses: readonly Excuse[] = [
     example: 'A donation leaves no row, and the next step subscribes to a newsletter.',
     applies: (_, facts) => facts.race === undefined && facts.debt?.isGuessed === true,
     summaryOf: ({ summary }) => summary,
+  },
+  {
+    id: 'only-a-notice',
+    rules: ['paid-for-nothing', 'locked-out', 'doubled-by-retry'],
+    because: 'by its name it may be only a notification, a session or a query',
+    example: 'After a payment, only the page of thanks adds a row to `sessions`.',
+    applies: (violation, facts) =>
+      facts.race === undefined && facts.again ? isDispensable(violation, facts) : !facts.missing.some(isMainWork),
+    summaryOf: ({ summary }, facts) => (facts.race === undefined && facts.debt && !facts.again ? summary : undefined),
+  },
+  {
+    id: 'other-failure',
+    rules: ['paid-for-nothing'],
+    because: 'by its name the row that has failed may not be the purchase',
+    example: 'The card is charged, and a row in `exports` says `failed`.',
+    applies: ({ effects = [] }, facts) =>
+      facts.race === undefined &&
+      !(facts.debt || facts.hasLeft || effects.some(({ table }) => facts.failedCalls?.includes(table))) &&
+      !facts.unfamiliar.some((one) => isStoredAsFailed(one) && namesPurchase(one.table)),
+  },
+  {
+    id: 'only-a-log',
+    rules: ['dangling-reference'],
+    because: 'by its name the row may only tell of an attempt',
+    example: '`upload_log` names a file that was never stored.',
+    applies: (_, facts) => danglingIn(facts).every(({ table }) => namesLog(table)),
   },
   {
     id: 'passing-lock',

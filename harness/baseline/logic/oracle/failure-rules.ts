@@ -13,15 +13,15 @@ import {
   isWaiting,
   lineOf,
   minus,
+  namesRefusal,
   stepInWords,
   tablesOf,
   testFailed,
 } from '../model/index.ts';
-import { namesRefusal } from '../policy/index.ts';
 import { briefLineOf, briefly } from './brief.ts';
-import { compensationIn } from './compensation.ts';
+import { compensationIn, mayBeCode } from './compensation.ts';
 import { type FailureFacts, type Found, type Violation, withCheck } from './facts.ts';
-import { mayBeCode, overshootsOf } from './overshoot.ts';
+import { overshootsOf } from './overshoot.ts';
 import { tornIn } from './path.ts';
 import { hostOf } from './payments.ts';
 import { differenceIn, isMoney, lacking, listed, times, worstFirst } from './summary.ts';

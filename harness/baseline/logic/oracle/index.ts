@@ -10,7 +10,6 @@ export { readRulings } from './judge.ts';
 export { formsOn, pathOf } from './path.ts';
 export { takesMoney } from './payments.ts';
 export { type FieldDifference, type OddRead, type ReadBack, statusField, tableOfRead } from './read-back.ts';
-export { matters } from './second-try.ts';
 export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.ts';
 export { judgementIn, loadBaseline, loadObservation, type Stored, storeBaseline, storeObservation } from './stored.ts';
 export { times } from './summary.ts';

@@ -20,7 +20,7 @@ export interface Judgement
 /** `undefined`: the ending is allowed. */
 export function judge(facts: Facts, isOverruled: Rulings['isOverruled']): Judgement | undefined {
   const found = rules.flatMap((rule) =>
-    violationsOf(rule, facts).map((violation) => {
+    violationsIn(ask(rule, facts)).map((violation) => {
       const applying = excuses.filter((one) => one.rules.includes(rule.id) && one.applies(violation, facts));
       return { rule, violation, applying: applying.filter(({ id }) => !isOverruled(id)) };
     }),
@@ -47,14 +47,13 @@ export function judge(facts: Facts, isOverruled: Rulings['isOverruled']): Judgem
 /** Lower is worse. */
 const harmIn = ({ effects = [] }: Violation): number => minOf([harms.length, ...effects.map(harmOf)]);
 
-function violationsOf({ always, afterFailure, afterRace, afterSecondTry }: Rule, facts: Facts): readonly Violation[] {
-  const ofState = (): Found =>
-    facts.race === undefined ? afterFailure?.(facts) : !facts.race.isAllowed && afterRace?.(facts);
-  const found =
-    (facts.race === undefined && facts.again ? afterSecondTry?.(facts, facts.again) : always?.(facts) || ofState()) ||
-    [];
-  return typeof found === 'string' ? [{ summary: found }] : [found].flat();
+function ask({ always, afterFailure, afterRace, afterSecondTry }: Rule, facts: Facts): Found {
+  if (facts.race !== undefined) return always?.(facts) || (!facts.race.isAllowed && afterRace?.(facts));
+  return facts.again ? afterSecondTry?.(facts, facts.again) : always?.(facts) || afterFailure?.(facts);
 }
+
+const violationsIn = (found: Found): readonly Violation[] =>
+  [found || []].flat().map((one) => (typeof one === 'string' ? { summary: one } : one));
 
 function judgementOf({ kind, fix }: Rule, violation: Violation, excused: Ending['excuses']): Judgement {
   const { summary, isFinal, effects = [] } = violation;

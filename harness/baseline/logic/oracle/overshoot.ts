@@ -2,7 +2,6 @@
  * Finds a number or a time that has made a step of its path too often: stock that is taken twice, or a month too many.
  */
 import { areAlike, columnsBetween, type Effect, exampleOf, type Form, isFormula } from '../model/index.ts';
-import { namesQuantity, namesState } from '../policy/index.ts';
 import type { Path } from './path.ts';
 
 export interface Overshoot {
@@ -23,14 +22,6 @@ export function overshootsOf(effect: Effect, path: Path): readonly Overshoot[] {
       return isOvershoot ? { effect, columns, usual: forms.at(-1) ?? form } : [];
     }),
   );
-}
-
-/** A small number in a new row is more often a code or a position than a sum. */
-const codeMax = 9;
-
-export function mayBeCode({ is, cells }: Effect, column: string): boolean {
-  const isSmall = is !== 'changed' && Math.abs(quantityOf(cells.get(column))) <= codeMax;
-  return namesState(column) || (isSmall && !namesQuantity(column));
 }
 
 /** `at`: the form of `forms` that the row had reached. */
@@ -54,7 +45,7 @@ function hasOvershot(effect: Effect, column: string, forms: readonly Form[], at:
 const secondsIn: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 /** A number, a formula, or an offset such as `+30d` in seconds. Otherwise NaN. */
-function quantityOf(text: string | undefined): number {
+export function quantityOf(text: string | undefined): number {
   if (text !== undefined && isFormula(text)) return exampleOf(text);
   const [, number, unit = ''] = /^([+-]?\d+(?:\.\d+)?)([smhd]?)$/.exec(text ?? '') ?? [];
   return Number(number) * (secondsIn[unit] ?? Number.NaN);

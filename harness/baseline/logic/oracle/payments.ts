@@ -1,30 +1,33 @@
 /**
  * Money that a provider has taken must buy something, or be returned. That holds whatever the customer was told, and
- * also if the customer never comes back.
+ * also if the customer never comes back. Only names show that a call is a payment, which adds this promise to the
+ * others.
  */
 import { isRead } from '../../../load/index.ts';
 import { type Effect, isMasked, lineOf, minus } from '../model/index.ts';
 import {
   isAtPaymentProvider,
+  namesAmount,
   namesLog,
   namesNotice,
   namesOtherThanTaking,
   namesPurchase,
+  namesQuery,
   namesTaking,
+  opensPaymentPage,
+  saysFailed,
+  saysPaid,
 } from '../policy/index.ts';
 
 type State = readonly Effect[];
 
 export function takesMoney(effect: Effect): boolean {
-  const { kind, table } = effect;
+  const { kind, table, cells } = effect;
   if (kind !== 'call') return false;
   const line = lineOf(effect);
-  const isTaking =
-    isAtPaymentProvider(table) && / \S*(?:amount|cents|total)\w*=/i.test(line)
-      ? !namesOtherThanTaking(table)
-      : namesTaking(table);
-  // It only opens a page on which the customer will pay.
-  if (/ \S*(?:redirect|success|callback)_?url=/i.test(line)) return false;
+  if (opensPaymentPage(line)) return false;
+  const hasAmount = [...cells.keys()].some((column) => namesAmount(column.replace(/^.*\./, '')));
+  const isTaking = isAtPaymentProvider(table) && hasAmount ? !namesOtherThanTaking(table) : namesTaking(table);
   return isTaking && !/ (?:amount=0|capture=false|capture_method=manual|reply=unseen)(?: |$)/.test(line);
 }
 
@@ -42,22 +45,20 @@ export interface Debt {
 export function debtsIn(steps: readonly { readonly name: string }[], states: readonly State[]): readonly Debt[] {
   if (!states.at(-1)?.some(takesMoney)) return [];
   const made = steps.map((_, at) => minus(states[at + 1] ?? [], states[at] ?? []));
-  const work = made.map((effects) => effects.filter(isWork));
-  return made.flatMap((effects, paidAt): Debt | [] => {
+  const debtOf = (paidAt: number, counts: (effect: Effect) => boolean): Debt | [] => {
+    const effects = made[paidAt] ?? [];
     const payment = effects.find(takesMoney);
-    const doneAt = work.findIndex((some, at) => at > paidAt && some.length > 0);
-    const later = work[doneAt];
+    const doneAt = made.findIndex((some, at) => at > paidAt && some.some(counts));
+    const later = made[doneAt]?.filter(counts);
     if (payment === undefined || later === undefined) return [];
     // A capture or a refund follows, so the money has not moved for good.
     if (made.slice(paidAt + 1, doneAt + 1).some((some) => some.some((one) => isAtProviderOf(payment, one)))) return [];
     const isReturn = steps.slice(paidAt + 1, doneAt + 1).every(({ name }) => isRead(name));
-    const isPurchase = later.some((one) => namesPurchase(one.table) || /=paid\b/i.test(lineOf(one)));
-    const isRecorded = (work[paidAt]?.length ?? 0) > 0;
-    const isConfirmed = later.some(
-      (one) => /=paid\b/i.test(lineOf(one)) && effects.some(({ table }) => table === one.table),
-    );
+    const isPurchase = later.some((one) => namesPurchase(one.table) || saysPaid(lineOf(one)));
+    const isRecorded = effects.some(isMainWork);
+    const isConfirmed = later.some((one) => saysPaid(lineOf(one)) && effects.some(({ table }) => table === one.table));
     // A row in `payments` only notes the payment. Any other may be what it has bought.
-    const hasBought = work[paidAt]?.some(({ table }) => !namesTaking(`/${table}`));
+    const hasBought = effects.some((one) => isMainWork(one) && !namesTaking(one.table));
     const mayBeOwed = hasBought ? isReturn && isPurchase : !isRecorded || isReturn || isPurchase;
     if (!isConfirmed && !mayBeOwed) return [];
     // What looks like a log may be the record of a top-up.
@@ -67,14 +68,24 @@ export function debtsIn(steps: readonly { readonly name: string }[], states: rea
       settled: states[doneAt + 1] ?? [],
       isGuessed: isRecorded || !(isReturn || (isPurchase && !hasRow)),
     };
-  });
+  };
+  // Work that is named like a notice comes second, but it is owed too.
+  return [isMainWork, isWork].flatMap((counts) => made.flatMap((_, paidAt) => debtOf(paidAt, counts)));
 }
 
 export const isAtProviderOf = (payment: Effect, { kind, table }: Effect): boolean =>
   kind === 'call' && hostOf(table) === hostOf(payment.table);
 
 export function isWork(effect: Effect): boolean {
-  const { kind, table, is, cells } = effect;
-  if (kind === 'cache' || kind === 'mail' || takesMoney(effect) || namesLog(table) || namesNotice(table)) return false;
+  const { kind, is, cells } = effect;
+  if (kind === 'cache' || kind === 'mail' || takesMoney(effect)) return false;
   return is !== 'changed' || [...cells.keys()].some((column) => !isMasked(effect, column));
 }
+
+export const isMainWork = (one: Effect): boolean => isWork(one) && !namesLog(one.table) && !namesNotice(one.table);
+
+/** A route that is named like a query has an excuse. */
+export const paymentsAmong = (calls: State): State =>
+  calls.filter(calls.some(takesMoney) ? takesMoney : ({ table }) => isAtPaymentProvider(table) && namesQuery(table));
+
+export const isStoredAsFailed = ({ kind, cells }: Effect): boolean => kind === 'rows' && [...cells].some(saysFailed);

@@ -17,8 +17,8 @@ import {
   pairsOf,
   tablesOf,
 } from '../model/index.ts';
-import { namesState } from '../policy/index.ts';
 import { briefLineOf } from './brief.ts';
+import { inOtherState } from './compensation.ts';
 import { type Found, type RaceFacts, type Violation, withCheck } from './facts.ts';
 import { onlyLacksColumns } from './path.ts';
 import {
@@ -88,14 +88,6 @@ export function rowsLostInRace(facts: RaceFacts): Found {
   const summary = `${differenceIn({ missing: rows, extra: [] })}, unlike in any order`;
   const lost = violation(facts, summary, { effects: rows });
   return rows.length > 0 && { ...lost, mayCompensate: [...(lost.mayCompensate ?? []), ...inOtherState(facts)] };
-}
-
-/** The rows in a state that no order has, as that of a customer who was put on a waiting list. */
-function inOtherState({ extra, race }: RaceFacts): readonly Effect[] {
-  const usual = race.orders.flatMap(({ effects }) => effects);
-  const isNovel = (row: Effect, column: string): boolean =>
-    namesState(column) && !usual.some((one) => areAlike(one, row) && one.cells.get(column) === row.cells.get(column));
-  return extra.filter((row) => row.kind === 'rows' && [...row.cells.keys()].some((column) => isNovel(row, column)));
 }
 
 export function lostUpdates(facts: RaceFacts): Found {

@@ -18,14 +18,14 @@ export function raisedBy(
   comparison: Comparison,
   ofStores: Finding | undefined,
   mayBeBehind: boolean,
-  judgeWith: (reads: readonly OddRead[], comparison: Comparison) => Finding | undefined,
+  judgeWith: (facts: { oddReads: readonly OddRead[] }, comparison: Comparison) => Finding | undefined,
 ): Finding | undefined {
   if (ofStores !== undefined && (ofStores.ruling !== undefined || breaksPromise(ofStores)))
     return withMentionOf(odd, ofStores);
   const harmful = odd.filter((read) => isHarmful(read, comparison, mayBeBehind));
   const others = ofStores === undefined ? odd.map((read): OddRead => ({ ...read, is: 'other' })) : [];
   const reads = harmful.length > 0 ? harmful : others;
-  const raised = reads.length === 0 ? undefined : judgeWith(reads, withReads(comparison, reads));
+  const raised = reads.length === 0 ? undefined : judgeWith({ oddReads: reads }, withReads(comparison, reads));
   if (raised === undefined || (ofStores !== undefined && !breaksPromise(raised))) return ofStores;
   // To accept a read accepts no difference of the stores, and no other read.
   const rest = odd.filter(({ name }) => !reads.some((read) => read.name === name));

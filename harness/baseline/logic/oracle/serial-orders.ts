@@ -5,8 +5,16 @@
  */
 
 import { errorsResult, isRead, type ToldStep } from '../../../load/index.ts';
-import { type Effect, type IsLeftOut, isAmong, leavingOut, minus, withoutCodes, withoutPolls } from '../model/index.ts';
-import { hasErrorType } from '../policy/index.ts';
+import {
+  type Effect,
+  hasErrorType,
+  type IsLeftOut,
+  isAmong,
+  leavingOut,
+  minus,
+  withoutCodes,
+  withoutPolls,
+} from '../model/index.ts';
 
 /** By actor. `null`: it did not act. */
 export type Answers = readonly [readonly ToldStep[] | null, readonly ToldStep[] | null];

@@ -19,12 +19,6 @@ export function harmOf(effect: Effect): number {
 
 export const isMoney = (effect: Effect): boolean => harms[harmOf(effect)] === 'money';
 
-/** It has a balance, or has moved an amount in a row that was there before. */
-export const hasBalance = ({ is, cells }: Effect): boolean =>
-  [...cells.keys()].some(
-    (name) => /balance|credit|funds/i.test(name) || (is === 'changed' && /amount|cents/i.test(name)),
-  );
-
 /** Of two that move money, the outside effect comes first. */
 export const worstFirst = (effects: readonly Effect[]): readonly Effect[] =>
   effects.toSorted((a, b) => harmOf(a) - harmOf(b) || Number(isOutside(b)) - Number(isOutside(a)));

@@ -1,10 +1,7 @@
 /** Where an ending differs, in words that outlast a change of its values. An entry of the known file has them. */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import { columnsBetween, type Form, pairsOf, parseLine } from '../model/index.ts';
-import { isAtPaymentProvider } from './names.ts';
-
-const ofSort = /^(?:kind|type|template|subject|action|event)$/i;
-const ofAmount = /^(?:amount|cents|total)$/i;
+import { isAtPaymentProvider, isWordOf } from './names.ts';
 
 export const tablesIn = (ending: Ending): readonly string[] => [
   ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
@@ -19,12 +16,12 @@ export const movesMoney = (ending: Ending): boolean =>
  */
 export function columnsIn(ending: Ending): readonly string[] {
   const [more, less] = [ending.with.map(parseLine), ending.without.map(parseLine)];
-  const isMoney = movesMoney(ending);
+  const lists = movesMoney(ending) ? (['sort', 'amount', 'total'] as const) : (['sort'] as const);
   const namesOf = (form: Form, other: Form | undefined): readonly string[] => {
     const { table, is, cells } = form;
     const columns = other ? columnsBetween(form, other) : is === 'changed' ? [...cells.keys()] : [];
     if (columns.length > 0) return columns.map((column) => `${table}.${column}`);
-    const telling = [...cells].filter(([column]) => ofSort.test(column) || (isMoney && ofAmount.test(column)));
+    const telling = [...cells].filter(([column]) => isWordOf(column, ...lists));
     return [[`${table}.*`, ...telling.map((cell) => cell.join('='))].join(' ')];
   };
   const pairs = pairsOf(more, less);

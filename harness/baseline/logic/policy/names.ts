@@ -1,165 +1,165 @@
 /**
- * Every list of names by which the explorer guesses. Traffic can't tell a log of attempts from a table of payments:
- * both get a row for each try. So a difference in what a name suggests to be bookkeeping is a question for the user,
- * and other names only give an excuse. Names match as whole words.
+ * Every guess that the oracle makes from a name. Traffic can't tell a log of attempts from a table of payments: both
+ * get a row for each try. So a name may rank a finding, raise a question, or be a printed excuse. Rules can't import
+ * this.
  */
 import { type Effect, isOutside } from '../model/index.ts';
 
-const anyOf = (words: string): RegExp => new RegExp(` (?:${words.trim().split(/\s+/).join('|')}) `);
+/** Each word is a regular expression. */
+export const wordLists = {
+  // Bookkeeping
+  tries: 'attempts? tries retry retries failures? errors? exceptions?',
+  retries: 'retry retries',
+  counter: 'versions? revisions? seq sequences? serial nonce hits views visits requests? heartbeats?',
+  log: 'logs? audits? auditlogs? history histories traces? metrics? stats? statistics',
+  lease: 'rev epoch generation lock locked claimed worker next duration elapsed',
+  trace: 'caches? cached last seen accessed updated expires',
+  notice: `notifications? notices? e?mails? outbox events? webhooks? activity activities actions? feeds? sessions?
+    tokens? verifications? idempotency`,
+  delivery: 'webhook callback inbox events?$',
+  // Columns
+  amount: 'amounts? cents',
+  total: 'total',
+  holding: 'balances? stock',
+  funds: 'balance credit funds',
+  lineItem: 'price quantity',
+  count: 'value count qty uses used seats points credits left available',
+  status: 'state status',
+  code: 'type kind code result outcome phase stage step level mode role priority flags?',
+  sort: 'kind type template subject action event',
+  label: 'to name queue_?name',
+  number: 'number num no nr seq sequence serial code ref reference slot seat room spot locker voucher coupon',
+  appointment: 'starts? begins? date datetime day hour checkin appointment',
+  moment: 'eta at until deadline due before after delay',
+  // Payments
+  money: 'charges? pay payments? payouts? refunds? transfers? captures? debits? credits? wallets? balances? ledgers?',
+  account: 'account',
+  provider: `pay payments? psp stripe paypal adyen braintree\\w* mollie klarna squareup\\w* paddle razorpay paystack
+    gocardless chargebee recurly lemonsqueezy mercadopago worldpay`,
+  taking: 'charges? pay payments? captures? debits? purchases?',
+  notTaking: `refunds? revers\\w+ voids? holds? auth\\w* reserv\\w+ releases? cancel\\w* payouts? transfers? checkouts
+    init\\w* withdraw\\w* credits? orders? invoices? links? prices? plans? changes?`,
+  query: `checks? verif\\w+ valid validat\\w+ scores? fraud risks? quotes? estimat\\w+ search searches query queries
+    look lookups? token\\w* intents? sessions? rates? tax taxes`,
+  purchase: `orders? bookings? purchases? payments? subscriptions? tickets? entitlements? memberships? enrol+ments?
+    licen[cs]es? donations?`,
+  repayment: 'refund\\w* revers\\w+ vouchers? reconcil\\w+ review',
+  // Responses
+  failure: 'err errors? errno errcode fail failed failure declined denied rejected refused',
+  delay: 'pending queued processing accepted',
+};
 
-const ofTries = anyOf('attempts? tries retry retries failures? errors? exceptions?');
-const ofBoth = anyOf('versions? revisions? seq sequences? serial nonce hits views visits requests? heartbeats?');
-const ofTables = anyOf('logs? audits? auditlogs? history histories traces? metrics? stats? statistics');
-const ofColumns = anyOf('rev epoch generation lock locked claimed worker next duration elapsed');
-/** As in `locked_amount`. */
-const ofValue = anyOf('amounts? balances? cents price total stock quantity');
+type Matcher = (name: string, ...lists: (keyof typeof wordLists)[]) => boolean;
 
-const ofMoney = anyOf(
-  'charges? pay payments? payouts? refunds? transfers? captures? debits? credits? wallets? balances? ledgers?',
-);
-
-const ofCount = anyOf('value count qty uses used seats points credits left available');
-const ofState = anyOf('state status type kind code result outcome phase stage step level mode role priority flags?');
-
-const ofQuery = anyOf(`checks? verif\\w+ valid validat\\w+ scores? fraud risks? quotes? estimat\\w+ search searches
-  query queries look lookups? token\\w* intents? sessions? rates? tax taxes`);
+function matcher(before: string, after: string, prepare = (name: string): string => name): Matcher {
+  const patternOf = (words: string): RegExp => new RegExp(`${before}(?:${words.replace(/\s+/g, '|')})${after}`, 'i');
+  const patterns = new Map(Object.entries(wordLists).map(([list, words]) => [list, patternOf(words)]));
+  return (name, ...lists) => lists.some((list) => patterns.get(list)?.test(prepare(name)));
+}
 
 /** Between spaces: `lastError` and `last_error` are ` last error `. */
 const wordsOf = (name: string): string =>
   ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ').toLowerCase()} `.replace(/ +/g, ' ');
 
-export const namesLog = (table: string): boolean =>
-  [ofTries, ofTables].some((words) => words.test(wordsOf(table.slice(table.indexOf('/') + 1))));
+const hasWord = matcher(' ', ' ', wordsOf);
+const endsInWord = matcher(' ', ' $', wordsOf);
+const contains = matcher('', '');
+export const isWordOf = matcher('^', '$');
+
+const withoutStore = (table: string): string => table.slice(table.indexOf('/') + 1);
+const withoutTable = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
+
+export const namesLog = (table: string): boolean => hasWord(withoutStore(table), 'tries', 'log');
+export const holdsRetries = (table: string): boolean => hasWord(table, 'retries');
+export const countsTries = (column: string): boolean => hasWord(column, 'tries');
 
 /** Also a rotated one, and the files that only say which process runs. */
 export const namesLogFile = (path: string): boolean =>
   /[./_-](?:logs?|out|err|trace|pid|lock)(?:[._-](?:\d[\d-]*|txt|jsonl?))*$/i.test(path);
 
 export function isSuspectedTable(table: string): boolean {
-  const words = wordsOf(table.slice(table.indexOf('/') + 1));
   // A table of `refund_requests` has records, and a key such as `order:id` hands out numbers.
-  const isCounter = ofBoth.test(words.replace(/ requests? /, ' ')) || /:id$|[/:]requests$/.test(table);
-  return namesLog(table) || isCounter;
+  const words = wordsOf(withoutStore(table)).replace(/ requests? /, ' ');
+  return namesLog(table) || hasWord(words, 'counter') || /:id$|[/:]requests$/.test(table);
 }
 
-export function isSuspectedColumn(column: string): boolean {
-  const words = wordsOf(column);
-  return (
-    (ofTries.test(words) || ofBoth.test(words.replace(/ request /, ' ')) || ofColumns.test(words)) &&
-    !ofValue.test(words)
-  );
-}
+/** `locked_amount` is none. */
+export const isSuspectedColumn = (column: string): boolean =>
+  hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'lease') && !namesValue(column);
 
-export const holdsRetries = (table: string): boolean => / retr(?:y|ies) /.test(wordsOf(table));
-
-/** A number there is a code, such as 2 for a payment that has failed. */
-export const namesState = (column: string): boolean => ofState.test(wordsOf(column));
-
-const ofNumber = anyOf(
-  'number num no nr seq sequence serial code ref reference slot seat room spot locker voucher coupon',
-);
-
-/** Of a `table.column`: its value belongs to one row, as the number of an invoice or a seat does. */
-export const namesNumber = (name: string): boolean => {
-  const words = wordsOf(name.slice(name.lastIndexOf('.') + 1));
-  return ofNumber.test(words) && !ofCount.test(words);
-};
-
-const ofAppointment = anyOf('starts? begins? date datetime day hour checkin appointment');
-
-/** Of a `table.column`: a time that may belong to one customer alone. */
-export const namesAppointment = (name: string): boolean =>
-  ofAppointment.test(wordsOf(name.slice(name.lastIndexOf('.') + 1)));
-
-/** It only decides what is named first. */
-export const namesMoney = (table: string): boolean => ofMoney.test(wordsOf(table.slice(table.indexOf('/') + 1)));
-
-const ofPaymentProvider = anyOf(`pay payments? psp stripe paypal adyen braintree\\w* mollie klarna squareup\\w* paddle
-  razorpay paystack gocardless chargebee recurly lemonsqueezy mercadopago worldpay`);
-
-/** By the host of a stand-in's table. */
-export const isAtPaymentProvider = (table: string): boolean =>
-  ofPaymentProvider.test(wordsOf(/^[^/]*(?=\/)/.exec(table)?.[0] ?? ''));
-
-/** Of a stand-in's table: the call takes money, unlike one that holds, returns or pays it out. */
-export const namesTaking = (table: string): boolean =>
-  /\/(?:charges?|pay|payments?|captures?|debits?|purchases?)$/i.test(table);
-
-const ofOtherPayments =
-  anyOf(`refunds? revers\\w+ voids? holds? auth\\w* reserv\\w+ releases? cancel\\w* payouts? transfers?
-  checkouts init\\w* withdraw\\w* credits? orders? invoices? links? prices? plans? changes?`);
-
-export const namesOtherThanTaking = (table: string): boolean =>
-  namesQuery(table) || ofOtherPayments.test(nounOf(table.replace(/\/:id$/, '')));
-
-const ofPurchase = anyOf(`orders? bookings? purchases? payments? subscriptions? tickets? entitlements? memberships?
-  enrol+ments? licen[cs]es? donations?`);
-const ofRepayment = anyOf('refund\\w* revers\\w+ vouchers? reconcil\\w+ review');
-const ofNotice = anyOf(`notifications? notices? e?mails? outbox events? webhooks? activity activities actions? feeds?
-  sessions? tokens? verifications? idempotency`);
-
-const nounOf = (table: string): string => wordsOf(table).replace(/^.*(?= \w+ $)/, '');
-
-export const namesPurchase = (table: string): boolean => ofPurchase.test(nounOf(table));
-
-/** Of a whole line. */
-export const namesRepayment = (line: string): boolean => ofRepayment.test(wordsOf(line));
+/** Of a table or a `table.column`: a mere read may write it. */
+export const namesTrace = (name: string): boolean => hasWord(name, 'trace');
 
 /** Its rows only tell of other work, or are made again at the next sign-in. */
-export const namesNotice = (table: string): boolean => ofNotice.test(nounOf(table.replace(/_keys?$/, '')));
+export const namesNotice = (table: string): boolean => endsInWord(table.replace(/_keys?$/, ''), 'notice');
+
+/** A customer can do without a notification, and a second one does no harm. */
+export const matters = ({ kind, table }: Effect): boolean =>
+  kind !== 'mail' && !namesNotice(table) && !(kind === 'call' && namesQuery(table));
 
 /** Its rows are named like webhooks, or keep the request as it came. */
 export const namesDelivery = (table: string, columns: readonly string[]): boolean =>
-  /webhook|callback|inbox|events?$/i.test(table) ||
-  columns.some((column) => /^(?:raw_?)?(?:body|payload|headers)(?:\.|$)/i.test(column));
+  contains(table, 'delivery') || columns.some((column) => /^(?:raw_?)?(?:body|payload|headers)(?:\.|$)/i.test(column));
 
-export const saysFailed = ([column, value]: readonly [string, string]): boolean =>
-  /^(?:payment_?|order_?)?(?:state|status|result|outcome)$/i.test(column) &&
-  /^(?:payment[_-]?|card[_-]?)?(?:failed|failure|error|declined|denied|rejected|cancel+ed)$/i.test(value);
+const namesValue = (column: string): boolean => hasWord(column, 'amount', 'total', 'holding', 'lineItem');
+export const namesQuantity = (column: string): boolean => namesValue(column) || hasWord(column, 'count');
+export const namesAmount = (column: string): boolean => contains(column, 'amount', 'total');
+export const namesNoTime = (column: string): boolean => contains(column, 'amount', 'holding');
 
-const ofTrace = anyOf('caches? cached last seen accessed updated expires');
+/** It has a balance, or has moved an amount in a row that was there before. */
+export const hasBalance = ({ is, cells }: Effect): boolean =>
+  [...cells.keys()].some((column) => contains(column, 'funds') || (is === 'changed' && contains(column, 'amount')));
 
-/** Of a table or a `table.column`: a mere read may write it. */
-export const namesTrace = (name: string): boolean => ofTrace.test(wordsOf(name));
+/** The account may be one that the journey has opened itself, and then its row is new. */
+export const isDebit = ({ table, cells }: Effect): boolean =>
+  contains(table, 'account') && contains([...cells.keys()].join(), 'amount');
 
-export const namesQuantity = (column: string): boolean =>
-  [ofValue, ofCount].some((words) => words.test(wordsOf(column)));
+/** A number there is a code, such as 2 for a payment that has failed. */
+export const namesState = (column: string): boolean => hasWord(column, 'status', 'code');
 
-/** Of a stand-in's table. What follows an id acts on that object, as in `/payment_intents/:id/capture`. */
-export const namesQuery = (table: string): boolean =>
-  ofQuery.test(wordsOf(table.replace(/^[^/]*(?:.*\/:id(?=\/.))?/, '')));
+/** Of a `table.column`: its value belongs to one row, as the number of an invoice or a seat does. */
+export const namesNumber = (name: string): boolean =>
+  hasWord(withoutTable(name), 'number') && !hasWord(withoutTable(name), 'count');
 
-/** Of the `result` of an operation of GraphQL, which has no statuses. */
-export const namesRefusal = (result: string): boolean => /(?:Declined|Denied|Rejected|Refused)(?![a-z])/.test(result);
-export const isErrorType = (result: string): boolean => /^\w*Error$/.test(result);
-export const hasErrorType = (result: string): boolean => /Error\b/.test(result);
+/** Of a `table.column`: a time that may belong to one customer alone. */
+export const namesAppointment = (name: string): boolean => hasWord(withoutTable(name), 'appointment');
 
-const ofFailure = anyOf('err errors? errno errcode fail failed failure declined denied rejected refused');
-const ofDelay = anyOf('pending queued processing accepted');
-
-/** These three take a field of a response, such as `data.success=false`. */
-export const reportsSuccess = (field: string): boolean => /^(?:ok|success)=true$/i.test(field);
-export const reportsDelay = (field: string): boolean => ofDelay.test(wordsOf(field.slice(field.indexOf('='))));
-export const reportsFailure = (field: string): boolean =>
-  /=(?:false|0)$/.test(field)
-    ? / (?:ok|success|successful|succeeded)(?: false)? $/.test(wordsOf(field))
-    : ofFailure.test(wordsOf(field));
+/** A field of a job that may say when it is to be taken up. */
+export const namesMoment = (column: string): boolean => endsInWord(column, 'moment');
 
 /** For columns that no fault-free run writes, so that nothing can be learned of them. */
 export const namesId = (column: string): boolean =>
   /(?:^|[_.])(?:id|key|token|seq|at)$|[a-z](?:Id|ID|Key|At)$/.test(column);
-
-const ofMoment = anyOf('eta at until deadline due before after delay');
-
-/** A field of a job that may say when it is to be taken up. */
-export const namesMoment = (column: string): boolean => ofMoment.test(nounOf(column));
-
 export const namesForeignKey = (column: string): boolean => /[^.]_id$|[a-z](?:Id|ID)$/.test(column);
 
-export const namesRow = (column: string): boolean =>
-  /^(?:kind|type|template|subject|to|name|queue_?name|action|event)$/i.test(column);
+export const namesMoney = (table: string): boolean => hasWord(withoutStore(table), 'money');
+export const namesPurchase = (table: string): boolean => endsInWord(table, 'purchase');
+export const namesRepayment = (line: string): boolean => hasWord(line, 'repayment');
+export const saysPaid = (line: string): boolean => /=paid\b/i.test(line);
+export const opensPaymentPage = (line: string): boolean => / \S*(?:redirect|success|callback)_?url=/i.test(line);
+export const saysFailed = ([column, value]: readonly [string, string]): boolean =>
+  /^(?:payment_?|order_?)?(?:state|status|result|outcome)$/i.test(column) &&
+  /^(?:payment[_-]?|card[_-]?)?(?:failed|failure|error|declined|denied|rejected|cancel+ed)$/i.test(value);
 
-export const countsTries = (column: string): boolean => ofTries.test(wordsOf(column));
+/** By the host of a stand-in's table. */
+export const isAtPaymentProvider = (table: string): boolean =>
+  hasWord(/^[^/]*(?=\/)/.exec(table)?.[0] ?? '', 'provider');
+
+/** It takes money, unlike a call that holds, returns or pays it out. */
+export const namesTaking = (table: string): boolean => isWordOf(table.replace(/^.*\//, ''), 'taking');
+export const namesOtherThanTaking = (table: string): boolean =>
+  namesQuery(table) || endsInWord(table.replace(/\/:id$/, ''), 'notTaking');
+
+/** Of a stand-in's table. What follows an id acts on that object, as in `/payment_intents/:id/capture`. */
+export const namesQuery = (table: string): boolean => hasWord(table.replace(/^[^/]*(?:.*\/:id(?=\/.))?/, ''), 'query');
+
+/** These three take a field of a response, such as `data.success=false`. */
+export const reportsSuccess = (field: string): boolean => /^(?:ok|success)=true$/i.test(field);
+export const reportsDelay = (field: string): boolean => hasWord(field.slice(field.indexOf('=')), 'delay');
+export const reportsFailure = (field: string): boolean =>
+  /=(?:false|0)$/.test(field)
+    ? / (?:ok|success|successful|succeeded)(?: false)? $/.test(wordsOf(field))
+    : hasWord(field, 'failure');
 
 /**
  * As `table` or `table.column`. Keys that expire are suspected whatever their names are. An outside effect is never

@@ -1,0 +1,64 @@
+/** The rules judge the state after each of the two tries. This chooses which of them is the ending. */
+import { breaksPromise } from '../../../../core/evidence/exploration.ts';
+import { type Effect, leavingOut, minus, stepInWords, tablesOf } from '../model/index.ts';
+import { hasBalance, isDebit } from '../policy/index.ts';
+import { isDispensable } from './excuses.ts';
+import type { SecondTry, SecondTryFacts } from './facts.ts';
+import { type Assessment, findingOf, type Observation } from './finding.ts';
+import { judge } from './judge.ts';
+import { takesMoney } from './payments.ts';
+import { doublesIn, lockedOut, secondAnswerIn } from './second-try.ts';
+import { isMoney, lacking } from './summary.ts';
+import { type Standard, weigh, withoutSuspects } from './weigh.ts';
+
+export function assessSecondTry(seen: Observation, second: SecondTry, first: Assessment, whole: Standard): Assessment {
+  const standard = untilStep(second.at, whole);
+  const { baseline, rulings } = standard;
+  const effects = leavingOut(second.effects, rulings.isIgnored);
+  const { judged, facts, suspects } = weigh({ ...seen, steps: baseline.steps, effects }, standard);
+  const again = factsOf(second, seen.effects, standard);
+  const judgement = judge({ ...facts, again }, rulings.isOverruled);
+  const lacks = lockedOut(facts, again);
+  const course = {
+    isComplete: facts.missing.length + facts.extra.length === 0,
+    lacksRow: lacks.some((one) => !isDispensable(one, facts)),
+    doubled: doublesIn(facts).find((one) => !isDispensable(one, facts))?.summary,
+  };
+  const steps = [...first.compared.steps, `second try: ${stepInWords(second.told)}`];
+
+  // 1. The second try ends worse than the first. But a key that has been left is a question already.
+  const isAsked = lacks.length > 0 && again.hasExpiringKey;
+  if (judgement && (breaksPromise(judgement) || (first.finding === undefined && !isAsked))) {
+    const compared = { ...judged.compared, told: first.compared.told, steps };
+    const differences = { ...judged.differences, sinceOddStep: again.left };
+    return { ...first, course, finding: findingOf(seen, { compared, differences }, judgement, rulings) };
+  }
+  // 2. There was no work to complete.
+  const isInStores = first.compared.with.length + first.compared.without.length > 0;
+  if (first.finding === undefined || !isInStores) return { ...first, course };
+  // 3. It completes the work. That settles nothing if money had moved, since a customer may never try again.
+  const hasPaid = seen.effects.some(takesMoney) || [isMoney, hasBalance, isDebit].some((is) => again.left.some(is));
+  if (course.isComplete && seen.unanswered === undefined && !hasPaid)
+    return { ...first, course, finding: undefined, suspects: [...new Set([...first.suspects, ...suspects])] };
+  // 4. The first ending stands, and mentions the second try.
+  const summary = `${first.finding.summary}; ${course.isComplete ? 'only a second try completes it' : secondAnswerIn(again)}`;
+  const excuses = first.finding.excuses ?? judgement?.excuses;
+  return { ...first, course, finding: { ...first.finding, steps, summary, ...(excuses && { excuses }) } };
+}
+
+function untilStep(at: number, standard: Standard): Standard {
+  const { steps, states, path } = standard.baseline;
+  const baseline = { steps: steps.slice(0, at + 1), states: states.slice(0, at + 2), path };
+  return { ...standard, baseline, written: tablesOf(baseline.states.flat()) };
+}
+
+function factsOf(second: SecondTry, afterFirst: readonly Effect[], { baseline, rulings }: Standard): SecondTryFacts {
+  const [before = [], after = []] = baseline.states.slice(second.at);
+  const beyond = (state: readonly Effect[], other: readonly Effect[]): readonly Effect[] =>
+    minus(withoutSuspects(state, rulings), withoutSuspects(other, rulings));
+  const extra = beyond(afterFirst, before);
+  // To delete a row of an earlier step leaves no effect.
+  const gone = lacking({ missing: beyond(before, afterFirst), extra });
+  const hasExpiringKey = minus(afterFirst, before).some(({ kind, is }) => kind === 'cache' && is === 'added');
+  return { ...second, made: beyond(after, before), left: [...extra, ...gone], hasExpiringKey };
+}
