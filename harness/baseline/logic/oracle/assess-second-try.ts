@@ -28,7 +28,9 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
 
   // 1. The second try ends worse than the first. But a key that has been left is a question already.
   const isAsked = lacks.length > 0 && again.hasExpiringKey;
-  if (judgement && (breaksPromise(judgement) || (first.finding === undefined && !isAsked))) {
+  // A sign-in with a spent code leaves no session, and its other status promises none.
+  const isHarmless = lacks.length > 0 && !course.lacksRow && second.told.status !== baseline.steps.at(-1)?.status;
+  if (judgement && (breaksPromise(judgement) || (first.finding === undefined && !isAsked && !isHarmless))) {
     const compared = { ...judged.compared, told: first.compared.told, steps };
     const differences = { ...judged.differences, sinceOddStep: again.left };
     return { ...first, course, finding: findingOf(seen, { compared, differences }, judgement, rulings) };
