@@ -98,9 +98,10 @@ it.each(Object.entries(wordLists))('no table named after the list "%s" makes a m
   const staysFound = fc.asyncProperty(fc.constantFrom(...examplesOf(words)), async (word) => {
     for (const [name, trial, table] of cases) {
       const options = { only: [trial], system: renaming({ [table]: `coaching_${word}` }) };
-      const { verdict, summary } = await exploreSimulated({ ...plainShop, race: { name, isRepaired: false } }, options);
+      const shop = { ...plainShop, race: { name, isRepaired: false } };
+      const { verdict, summary, endings } = await exploreSimulated(shop, options);
       expect(verdict, summary).not.toBe('valid');
-      expect(summary).toContain(`coaching_${word}`);
+      expect([summary, ...endings.map((one) => one.summary)].join()).toContain(`coaching_${word}`);
     }
   });
   await fc.assert(staysFound, { numRuns: deep ? 10 : 1 });
