@@ -30,10 +30,12 @@ export const findingsReporter: Reporter = {
 };
 
 const block = (lines: readonly string[]): string => lines.map((line) => `    ${line}`.trimEnd()).join('\n');
-const titled = (title: string, lines: readonly string[]): readonly string[] =>
-  lines.length === 0 ? [] : [title, block(lines)];
-const first = (lines: readonly string[], count: number): readonly string[] =>
-  lines.length <= count ? lines : [...lines.slice(0, count), `… and ${lines.length - count} more`];
+
+/** Shows `most` of the lines. */
+function titled(title: string, lines: readonly string[], most = lines.length): readonly string[] {
+  const shown = lines.length <= most ? lines : [...lines.slice(0, most), `… and ${lines.length - most} more`];
+  return lines.length === 0 ? [] : [title, block(shown)];
+}
 
 const introduction = `Seamproof has made requests between your services fail, and compared what was left with a run without faults. Each
 finding below is one cause, the worst first. Mend the application, and then run the finding's \`--recheck\` command. It
@@ -76,25 +78,20 @@ function sectionOf(finding: ShownFinding, exploration: Exploration): readonly st
       ...excerptOf(one).map(({ text }) => escapeLine(text)),
     ]),
   ]);
-  const told = endings.slice(0, endingsMax).map((ending, at) => {
-    const lines = [...endingHeadLines(ending, plainStyle), ...endingBodyLines(ending, plainStyle, at === 0)];
-    return block(lines);
-  });
+  const told = endings
+    .slice(0, endingsMax)
+    .map((ending, at) =>
+      block([...endingHeadLines(ending, plainStyle), ...endingBodyLines(ending, plainStyle, at === 0)]),
+    );
   return [
     `## ${number}. Finding ${id}`,
     block([headlineWithStatus(finding), `${sentence}.`, `${extent}.`].map(escapeLine)),
     ...(advice === undefined ? [] : [advice]),
     ...titled('### The code', code),
     ...titled('### The error', (crash?.stack ?? []).map(escapeLine)),
-    ...titled('### The requests of this step without faults', first(requestsOf(finding, exploration), requestsMax)),
+    ...titled('### The requests of this step without faults', requestsOf(finding, exploration), requestsMax),
     ...(told.length === 0 ? [] : ['### What was seen', ...told]),
-    ...titled(
-      '### The failures that lead to it',
-      first(
-        trials.map((trial) => escapeLine(whenOf(trial))),
-        trialsMax,
-      ),
-    ),
+    ...titled('### The failures that lead to it', trials.map(whenOf).map(escapeLine), trialsMax),
     ...titled('### After the fix', recheckCommand === undefined ? [] : [escapeLine(recheckCommand)]),
   ];
 }

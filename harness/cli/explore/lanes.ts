@@ -1,7 +1,9 @@
 /**
- * The first lane of an exploration starts the further ones, and collects their logs. It calls `begin`, `offer` and
- * `join`, in this order. With `--lanes`, all start as early as they can. Without it, spare lanes are added while the
- * machine has room (`room.ts`). An obstacle is a reason why copies would disturb each other (`one-lane.ts`).
+ * The first lane of an exploration starts the further ones, and collects their logs. It calls `begin` before its system
+ * starts, `offer` whenever it knows better how much work there is, and `join` in the end.
+ *
+ * Lanes are *asked for* with `--lanes`, and start as early as they can. Otherwise they are *spare*, and are added while
+ * the machine has room (`room.ts`). An *obstacle* is a reason why copies would disturb each other (`one-lane.ts`).
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -33,8 +35,8 @@ interface Lane {
   readonly beganAfterMs: number;
 }
 
-/** So long the load is watched before each decision. Many lanes leave a core idle only when they wait by chance. */
-const watchMs = { learning: 1500, few: 5000, many: 15_000 };
+/** How long the load is watched before a decision. Many lanes may all wait at once by chance, so it takes longer. */
+const watchMs = { starting: 1500, fewLanes: 5000, manyLanes: 15_000 };
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
@@ -57,27 +59,27 @@ class Lanes implements OtherLanes {
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
   /** Shells that wait to become lanes. Their namespaces must be made before the first lane changes its mounts. */
-  readonly #waiting: LaneProcess[] = [];
+  readonly #shells: LaneProcess[] = [];
   readonly #joining = new AbortController();
   #first!: FirstLane;
   /** The latest offer. */
   #work!: Work;
-  #plannedMs = 0;
+  #plannedTrialsMs = 0;
   #growing: Promise<void> | undefined;
   /** Only spare lanes depend on these two. */
   #room: Room | undefined;
   #obstacleInFiles: (() => Promise<string | undefined>) | undefined;
   /** Each lane gets namespaces of its own. */
-  #isApart: boolean;
+  #hasNamespaces: boolean;
   #obstacle: string | undefined;
-  /** The reason when the trials began. Towards their end, it is always that few are left. */
+  /** Why no more lanes fitted when the trials began. Later the reason is always that few trials are left. */
   #whyNoRoom: string | undefined;
 
   constructor(wanted: number | undefined, context: RegistryContext) {
     this.areAskedFor = wanted !== undefined;
     this.#countMax = wanted ?? lanesMaxOf(availableParallelism());
     this.#context = context;
-    this.#isApart = isInside(context.environment);
+    this.#hasNamespaces = isInside(context.environment);
   }
 
   get count(): number {
@@ -111,19 +113,19 @@ class Lanes implements OtherLanes {
     this.#first = first;
     if (!this.areAskedFor) this.#obstacle = obstacleIn(first, this.#context);
     if (this.#obstacle !== undefined) return;
-    if (this.#isApart)
-      for (let index = 2; index <= this.#countMax; index += 1) this.#waiting.push(new LaneProcess(environment, true));
-    await Promise.all(this.#waiting.map(({ isWaiting }) => isWaiting));
+    if (this.#hasNamespaces)
+      for (let index = 2; index <= this.#countMax; index += 1) this.#shells.push(new LaneProcess(environment, true));
+    await Promise.all(this.#shells.map(({ isWaiting }) => isWaiting));
     io.signal.addEventListener('abort', () => stop(this.#lanes));
     mkdirSync(this.#claims);
     // The first lane claims its trials from now on, so that a late lane doesn't repeat them.
     first.shareAt(this.#claims);
     if (this.areAskedFor) {
       // Containers wait for an offer: the first runs must show whether the journeys call published ports.
-      if (this.#isApart || target.project === undefined) this.#growTo(this.#countMax);
+      if (this.#hasNamespaces || target.project === undefined) this.#growTo(this.#countMax);
     } else {
       this.#obstacleInFiles = await watchProject(first, this.#context);
-      this.#room = new Room(target.readyWithinMs ?? runLimits.healthyMs);
+      this.#room = new Room();
     }
   }
 
@@ -135,7 +137,7 @@ class Lanes implements OtherLanes {
     // Lanes that were asked for are checked only once, so all journeys must have run.
     if (work.isEarly && this.areAskedFor) return;
     this.#work = work;
-    if (!work.isGuess) this.#plannedMs = work.leftMs();
+    if (!work.isGuess) this.#plannedTrialsMs = work.leftMs();
     if (this.#obstacle !== undefined || this.count === this.#countMax) return;
     this.#growing ??= this.#room === undefined ? this.#growAsAsked() : this.#growWhileFitting(this.#room);
     // `join` throws the error.
@@ -149,6 +151,7 @@ class Lanes implements OtherLanes {
 
   async #growWhileFitting(room: Room): Promise<void> {
     const { signal } = this.#joining;
+    const readyWithinMs = this.#first.prepared.target.readyWithinMs ?? runLimits.healthyMs;
     let checked: Work | undefined;
     room.watch();
     while (!signal.aborted) {
@@ -160,14 +163,15 @@ class Lanes implements OtherLanes {
       }
       // 2. Watch the load. A start during the trials, or a new offer, spoils the measurement.
       const isStarting = this.#lanes.some(({ process }) => process.messages.length === 0);
-      const ms = this.count < 2 * availableParallelism() ? watchMs.few : watchMs.many;
+      const ms = this.count < 2 * availableParallelism() ? watchMs.fewLanes : watchMs.manyLanes;
       room.watch();
-      await sleep(work.isGuess || isStarting ? watchMs.learning : ms, undefined, { signal }).catch(() => 0);
+      await sleep(work.isGuess || isStarting ? watchMs.starting : ms, undefined, { signal }).catch(() => 0);
       if (signal.aborted || work !== this.#work || (isStarting && !work.isGuess)) continue;
       // 3. Add the lanes that fit. One that has given up shows that the machine is full, or that copies don't agree.
       if (this.#lanes.some(({ process }) => process.isClosed)) continue;
       const leftMs = work === checked ? work.leftMs() : 0;
-      const fit = lanesThatFit({ ...room.loadOf(work.runsMs), lanes: this.count, isLearning: work.isGuess, leftMs });
+      const load = room.loadOf(work.runsMs);
+      const fit = lanesThatFit({ ...load, readyWithinMs, lanes: this.count, isLearning: work.isGuess, leftMs });
       if (!work.isGuess) this.#whyNoRoom ??= fit.why;
       if (fit.lanes > 1 && !this.haveStarted)
         this.#first.note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
@@ -175,12 +179,14 @@ class Lanes implements OtherLanes {
     }
   }
 
-  /** Resolves with whether there is one. A lane that has made a trial by now ends with a doubt. */
+  /** Resolves with whether an obstacle has stopped the lanes. One that has made a trial by now ends with a doubt. */
   async #stopAtObstacle(): Promise<boolean> {
     this.#obstacle = this.#work.obstacle ?? (await this.#obstacleInFiles?.());
-    if (this.#obstacle === undefined && !this.#isApart) {
+    if (this.#obstacle === undefined && !this.#hasNamespaces) {
+      // Namespaces remove this obstacle, but only for lanes that have not started yet.
       const together = obstacleTogether(this.#first, this.areAskedFor);
-      if (together !== undefined && !this.haveStarted && canBeApart(this.#first, this.#context)) this.#isApart = true;
+      if (together !== undefined && !this.haveStarted && canBeApart(this.#first, this.#context))
+        this.#hasNamespaces = true;
       else this.#obstacle = together;
     }
     if (this.#obstacle !== undefined) stop(this.#lanes);
@@ -189,7 +195,7 @@ class Lanes implements OtherLanes {
 
   #growTo(count: number): void {
     const { directory, settings, prepared, recorder, beganAt, note } = this.#first;
-    const environment = { ...this.#context.environment, ...(this.#isApart && withEngine) };
+    const environment = { ...this.#context.environment, ...(this.#hasNamespaces && withEngine) };
     // The first lane reports for all.
     const config = { ...settings.config, reporters: ['junit'], json: false, quiet: false };
     for (let index = this.#lanes.length + 2; index <= count; index += 1) {
@@ -199,7 +205,7 @@ class Lanes implements OtherLanes {
       mkdirSync(folder);
       // The first entry has the trials that have held earlier.
       openJournal(folder, { config, options }, prepared.secrets)(recorder.log.slice(0, 1));
-      const process = this.#waiting.shift() ?? new LaneProcess(environment, this.#isApart);
+      const process = this.#shells.shift() ?? new LaneProcess(environment, this.#hasNamespaces);
       process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`));
       this.#lanes.push({ index, process, folder, beganAfterMs: recorder.nowMs });
     }
@@ -216,11 +222,11 @@ class Lanes implements OtherLanes {
     // 1. Start no more, and wait for those that have work.
     this.#joining.abort();
     await this.#growing;
-    for (const shell of this.#waiting) shell.stop();
+    for (const shell of this.#shells) shell.stop();
     stop(atOnce || this.#context.io.signal.aborted ? all : this.#idle());
     if (settings.config.failFast)
       for (const lane of all) void lane.process.closed.then(() => this.haveFound && stop(all));
-    await Promise.all([...this.#waiting, ...all.map(({ process }) => process)].map(({ closed }) => closed));
+    await Promise.all([...this.#shells, ...all.map(({ process }) => process)].map(({ closed }) => closed));
     // 2. Say why some have not helped.
     const idle = this.#idle();
     const [failure] = all.flatMap((lane) => failureOf(lane, idle.includes(lane)) ?? []);
@@ -245,13 +251,14 @@ class Lanes implements OtherLanes {
     return this.#lanes.filter(({ index }) => !working.has(index));
   }
 
+  /** No further lane has made a trial. The report says why only if lanes were asked for, or would have paid. */
   #stayAlone(failure: string | undefined): void {
     const { recorder, note, shareAt } = this.#first;
     shareAt(undefined);
-    if (this.#plannedMs === 0) return;
+    if (this.#plannedTrialsMs === 0) return;
     const why = this.#obstacle ?? failure ?? (this.haveStarted ? undefined : this.#whyNoRoom);
     const text = `there is only one lane, since ${why ?? 'the trials were over before another had started'}`;
-    if (this.areAskedFor || this.#plannedMs >= workLeastMs) recorder.notice(text);
+    if (this.areAskedFor || this.#plannedTrialsMs >= workLeastMs) recorder.notice(text);
     else note(text);
   }
 

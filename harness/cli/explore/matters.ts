@@ -6,7 +6,7 @@ import type { addRuling } from '../../baseline/index.ts';
 type Ruling = Parameters<typeof addRuling>[1];
 type Choice = readonly [key: string, { readonly label: string; readonly rulings: readonly Ruling[] }];
 
-export interface Matter {
+interface Matter {
   readonly id: string;
   readonly lines: readonly string[];
   /** By the letter or number that chooses it. */

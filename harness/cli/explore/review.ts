@@ -9,7 +9,7 @@ import { escapeLine } from '../../../reports/index.ts';
 import { addRuling, readRulings } from '../../baseline/index.ts';
 import { canRejudge, explorationOf, type Log, rejudge } from '../../explore/index.ts';
 import type { RunIo } from '../../run/index.ts';
-import { type Matter, mattersIn } from './matters.ts';
+import { mattersIn } from './matters.ts';
 
 /** Resolves with `undefined` at the end of the input. */
 type Ask = (question: string, isAnswer: (line: string) => boolean) => Promise<string | undefined>;
@@ -28,7 +28,7 @@ export async function review(log: Log, file: string, io: RunIo): Promise<void> {
   const skipped = new Set<string>();
   let written = 0;
   for (;;) {
-    const matter = mattersOf(log, file).find(({ id }) => !skipped.has(id));
+    const matter = mattersIn(judgedNow(log, file)).find(({ id }) => !skipped.has(id));
     if (matter === undefined) break;
     io.stderr(`\n${matter.lines.map(escapeLine).join('\n')}\n`);
     const labels = [...matter.choices.values()].map(({ label }) => escapeLine(label));
@@ -50,13 +50,10 @@ export async function review(log: Log, file: string, io: RunIo): Promise<void> {
   io.stderr(written === 0 ? `\nNothing was added to ${file}.\n` : `\nAdded ${written} to ${file}. ${next}\n`);
 }
 
-/** What is open, by the accept file as it is now. */
-function mattersOf(log: Log, file: string): readonly Matter[] {
+/** By the accept file as it is now. */
+function judgedNow(log: Log, file: string): Exploration {
   const stored = explorationOf(log);
-  const exploration = canRejudge(stored)
-    ? explorationOf(rejudge(log, readRulings(file), file))
-    : withOlderEndings(stored, file);
-  return mattersIn(exploration);
+  return canRejudge(stored) ? explorationOf(rejudge(log, readRulings(file), file)) : withOlderEndings(stored, file);
 }
 
 /** An older run can't be judged again, so its endings only lose the tables that are ignored by now. */

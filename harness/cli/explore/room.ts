@@ -73,15 +73,10 @@ const busyCoresIn = (from: Moment, to: Moment): number => (to.busyMs - from.busy
 
 /** Measures from the moment at which it is made, which is before the system starts. */
 export class Room {
-  readonly #readyWithinMs: number;
   readonly #before = now();
   #started = this.#before;
   #alone: Moment | undefined;
   #watched = this.#before;
-
-  constructor(readyWithinMs: number) {
-    this.#readyWithinMs = readyWithinMs;
-  }
 
   markStarted(): void {
     this.#started = now();
@@ -94,14 +89,13 @@ export class Room {
   }
 
   /** `runsMs`: what a further lane does between its start and its first trial. */
-  loadOf(runsMs: number): Omit<Load, 'lanes' | 'isLearning' | 'leftMs'> {
+  loadOf(runsMs: number): Omit<Load, 'lanes' | 'isLearning' | 'leftMs' | 'readyWithinMs'> {
     const [before, started, alone = started] = [this.#before, this.#started, this.#alone];
     return {
       cores: availableParallelism(),
       busyCores: busyCoresIn(this.#watched, now()),
       busyCoresOfOne: busyCoresIn(started, alone),
       bootCoreMs: started.busyMs - before.busyMs,
-      readyWithinMs: this.#readyWithinMs,
       freeBytes: alone.freeBytes,
       // A browser has ended by then, and a lane has a harness of its own.
       usedBytes: Math.max(before.freeBytes - alone.freeBytes, 256e6) + process.memoryUsage.rss() + 256e6,

@@ -27,6 +27,9 @@ const ends = { request: 'the request', from: 'the caller', to: 'the callee' };
 const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] =>
   [...groupBy(items, keyOf).values()].map(([first]) => first as Item);
 
+const firstOfEachName = <Item extends { readonly name: string }>(items: readonly Item[]): readonly Item[] =>
+  firstOfEach(items, ({ name }) => name);
+
 /** Each lane tells of its own stalls, for example. */
 function withLongestOfEach(texts: readonly string[]): readonly string[] {
   const seconds = /\b\d+\.\d(?= s\b)/;
@@ -75,18 +78,14 @@ export function explorationOf(log: Log): Exploration {
     journeys: withLoggedSites(joinedJourneys(learned.flatMap(({ journeys }) => journeys)), log),
     ...joinedScope(learned),
     masks: [...new Set(learned.flatMap(({ masks }) => masks))].sort(),
-    notCompared: firstOfEach(
-      entriesOf(log, 'closed').flatMap(({ notCompared = [] }) => notCompared),
-      ({ name }) => name,
-    ),
+    notCompared: firstOfEachName(entriesOf(log, 'closed').flatMap(({ notCompared = [] }) => notCompared)),
     failures: [...failureKinds, ...raceKinds].map(({ name, inWords }) => ({ name, description: inWords(ends) })),
     trials: joined === undefined ? trials : joinedTrials(trials, joined),
     endings,
     doubts: [...new Set(doubts)],
     notices: withLongestOfEach(textsOf('notice')),
-    questions: firstOfEach(
+    questions: firstOfEachName(
       remarks.flatMap((one) => (one.is === 'question' ? { name: one.name, text: one.text } : [])),
-      ({ name }) => name,
     ),
     crashes: firstOfEach(
       entriesOf(log, 'crashed').map(({ crash }) => crash),
@@ -132,7 +131,7 @@ function joinedScope(learned: readonly Entry<'learned'>[]): Pick<Exploration, 't
   const [first] = changes;
   const unassigned = first?.unassigned?.filter((file) => changes.every((one) => one.unassigned?.includes(file)));
   return {
-    ...(leftOut.length > 0 && { testsLeftOut: firstOfEach(leftOut, ({ name }) => name) }),
+    ...(leftOut.length > 0 && { testsLeftOut: firstOfEachName(leftOut) }),
     ...(first && {
       change: {
         ...first,

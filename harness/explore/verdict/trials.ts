@@ -109,14 +109,8 @@ function withSamples(states: readonly TrialState[]): readonly TrialState[] {
   const samples = new Map(
     [...groupBy(own, (one) => one.sample?.group)].map(([group, members]) => {
       const inOrder = members.toSorted((a, b) => (a.sample?.position ?? 0) - (b.sample?.position ?? 0));
-      return [
-        group,
-        sample(
-          inOrder,
-          ({ nextTry }) => nextTry === undefined,
-          ({ end }) => end,
-        ),
-      ];
+      const isOver = ({ nextTry }: TrialState): boolean => nextTry === undefined;
+      return [group, sample(inOrder, isOver, ({ end }) => end)];
     }),
   );
   return states.map((state): TrialState => {

@@ -13,25 +13,21 @@ export interface Ageing {
 
 export function ageingOf({ instance, changeLog, ages }: AttemptContext, { trial, mode }: Attempt): Ageing {
   const { state, settler, standIns } = instance.system;
-  let hasEverAged = false;
-  const of = async (changes: readonly Change[]): Promise<boolean> => {
-    const hasAged = ages && mode === undefined && (await state.age(changes.filter(({ is }) => is === 'added'))) > 0;
-    if (hasAged) settler.activity.markChanged();
-    hasEverAged ||= hasAged;
-    return hasAged;
-  };
-  const ofNewRows = async (): Promise<boolean> => of(await changeLog.read());
   let isDue = trial !== undefined;
-  return {
-    get hasAged() {
-      return hasEverAged;
+  const ageing = {
+    hasAged: false,
+    async of(changes: readonly Change[]): Promise<boolean> {
+      const hasAged = ages && mode === undefined && (await state.age(changes.filter(({ is }) => is === 'added'))) > 0;
+      if (hasAged) settler.activity.markChanged();
+      ageing.hasAged ||= hasAged;
+      return hasAged;
     },
-    of,
-    ofNewRows,
-    async once() {
+    ofNewRows: async (): Promise<boolean> => ageing.of(await changeLog.read()),
+    async once(): Promise<void> {
       if (!isDue || standIns.pendingWork() !== undefined) return;
       isDue = false;
-      await ofNewRows();
+      await ageing.ofNewRows();
     },
   };
+  return ageing;
 }

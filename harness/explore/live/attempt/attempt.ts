@@ -8,11 +8,13 @@ import { entriesOf } from '../../verdict/index.ts';
 import { ageingOf } from './ageing.ts';
 import { recordEnds, recordLateEnds } from './ends.ts';
 import type { Instances } from './instances.ts';
-import { type AttemptKind, kindOf } from './kinds/index.ts';
+import { kindOf } from './kinds/index.ts';
+import type { AttemptKind } from './kinds/kind.ts';
 import { recordLate } from './late.ts';
 import { watchForStack } from './logged-stack.ts';
 import { readBack } from './read-back.ts';
-import { KeptRequests, tryAgain } from './second-try/index.ts';
+import { tryAgain } from './second-try/index.ts';
+import { KeptRequests } from './second-try/request.ts';
 import { Settling } from './settling.ts';
 import type { Attempt, AttemptContext, NumberedAttempt, Outcome } from './types.ts';
 

@@ -4,6 +4,7 @@ import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
 import type { Disturbance, Instance, Learned, RunningSystem, Visit } from '../../../baseline/index.ts';
 import { occurrencesAt, type PlannedFailure } from '../../../baseline/index.ts';
 import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
+import type { Played } from './races/sent.ts';
 import type { Story } from './races/story.ts';
 
 export interface Injected {
@@ -24,6 +25,8 @@ export interface Injected {
   /** The pause that a control would have to repeat. */
   readonly paused?: Disturbance;
   readonly story?: Story;
+  /** Of a schedule. Absent: its set-up did not come as far. */
+  readonly played?: Played;
 }
 
 /** How far the customer is. */
@@ -40,7 +43,7 @@ export async function visitUnderFailures(
   { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
   failures: readonly PlannedFailure[],
   retries: boolean,
-  age: () => Promise<unknown>,
+  age?: () => Promise<unknown>,
 ): Promise<Injected> {
   const { system, seams, roleOf } = instance;
   const progress: Progress = { hasEnded: false, hadNoAnswer: false };

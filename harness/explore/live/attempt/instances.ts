@@ -23,7 +23,7 @@ import {
 import type { Snapshot } from '../../../targets/index.ts';
 import type { LessonStore } from '../record/index.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
-import { RaceLearner } from './races/learn.ts';
+import { withRaces } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
 
@@ -45,6 +45,7 @@ export class Instances {
   readonly leftovers: string[] = [];
   /** Of all instances. A table that is too large is added only once it has changed. */
   readonly unread: Snapshot['unread'][number][] = [];
+  starts = 0;
   readonly noise = new Noise();
   readonly orders = new Map<Race, Orders>();
   /** What the readers have left out, and why. */
@@ -55,7 +56,6 @@ export class Instances {
   /** The nodes that have ended without a fault. */
   readonly #doubted = new Set<string>();
   #context: AttemptContext | undefined;
-  #starts = 0;
   #learning: Learning | undefined;
 
   constructor(options: InstancesOptions) {
@@ -76,10 +76,6 @@ export class Instances {
     return this.#learning?.journeys ?? [];
   }
 
-  get starts(): number {
-    return this.#starts;
-  }
-
   /** Beyond the masks, and what the user has ignored. */
   get notCompared(): NonNullable<Exploration['notCompared']> {
     const { masks, noise, journeys, options } = this;
@@ -95,9 +91,9 @@ export class Instances {
 
   async #start(): Promise<AttemptContext> {
     const { start, canReset, rulings } = this.options;
-    if (this.#starts > 0 && !canReset) throw new Halt(withoutReset);
-    this.#starts += 1;
-    const instance = await start(this.#starts);
+    if (this.starts > 0 && !canReset) throw new Halt(withoutReset);
+    this.starts += 1;
+    const instance = await start(this.starts);
     const changeLog = new ChangeLog<Attempt>(instance, this.noise);
     const oracle = oracleOf(this.journeys, rulings);
     const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
@@ -130,7 +126,7 @@ export class Instances {
         context.recorder.announce(failedExit);
     };
     this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope })
-      .then((learning) => new RaceLearner(context).addTo(learning, isWanted, this.orders))
+      .then((learning) => withRaces(context, learning, isWanted, this.orders))
       .finally(() => doubtCrashes(context, this.#doubted));
     this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
     return this.#learning;

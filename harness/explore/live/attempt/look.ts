@@ -1,7 +1,6 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { Visit } from '../../../baseline/index.ts';
 import {
   aboutTables,
   type Change,
@@ -17,10 +16,11 @@ import {
   type PlannedFailure,
   tableOfCall,
   tableOfEffect,
+  type Visit,
 } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
+import type { Injected } from './inject.ts';
 import { sameNumbersIn } from './races/numbers.ts';
-import type { Raced } from './races/visit.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
 
 export interface Reading extends Pick<Outcome, 'changes' | 'late'> {
@@ -62,7 +62,7 @@ export async function readChanges(
 export function seenIn(
   context: AttemptContext,
   attempt: Attempt,
-  { visit, played }: Raced,
+  { visit, played }: Injected,
   { changes, check }: Reading,
   busy: Busy | undefined,
 ): Observation {

@@ -3,10 +3,9 @@
  * write that the fault has lost. So the stores are not judged again, and reading back can only raise a finding.
  */
 
-import type { Assessment, LateChange, Reads } from '../../../baseline/index.ts';
-import { namesOf, type Readings, type UsualReads } from '../../../baseline/index.ts';
+import { type LateChange, namesOf, type Readings, type Reads, type UsualReads } from '../../../baseline/index.ts';
 import { lookPauseMs, noteAfterMs } from '../../../run/index.ts';
-import type { Assessed, Attempt, AttemptContext, Outcome } from './types.ts';
+import type { Attempt, AttemptContext, Outcome } from './types.ts';
 
 /** The first read may start a refresh of the cache, and each connection of a pool may be broken. */
 const triesLeast = { usual: 3, failing: 12 };
@@ -17,41 +16,34 @@ export async function readBack(context: AttemptContext, attempt: Attempt, outcom
   const usual = attempt.learned.reads?.usual;
   if (usual === undefined || visit.reads === undefined || seen.busy !== undefined) return outcome;
   const isJudged = (missed ?? mistake) === undefined && compared.told !== 'another answer';
-  const hasReads = isJudged && usual.requestsOf(visit.reads).size > 0;
-  if (!hasReads) return outcome;
+  if (!isJudged || usual.requestsOf(visit.reads).size === 0) return outcome;
   const { changesWhileReading } = activity;
   const readings = await readUntilLasting(context, attempt, outcome, usual, visit.reads);
   const hasCausedWork = activity.changesWhileReading > changesWhileReading;
   if (hasCausedWork) activity.markChanged();
   const mayHaveChanged = hasCausedWork || usual.changed.size > 0;
   const late = mayHaveChanged ? await changesAfter(context, usual, attempt) : [];
-  const assessed = assessWith(context, outcome, usual, readings);
+  const assessed = withReadings(context, outcome, usual, readings);
   return {
-    ...withAssessment(outcome, assessed),
+    ...assessed,
     late: [...outcome.late, ...late],
     ...(isNews(assessed, outcome) && { oddReadings: readings }),
   };
 }
 
-export function assessWith(
+export function withReadings(
   { oracle }: AttemptContext,
   outcome: Outcome,
   usual: UsualReads,
   readings: Readings,
-): Assessed {
+): Outcome {
   const seen = { ...outcome.seen, readBack: { reads: usual.compare(readings), hasAged: outcome.hasAged } };
-  return { ...oracle.assess(seen), seen };
+  const { finding, oddReads = [] } = oracle.assess(seen);
+  return { ...outcome, finding, seen, oddReads };
 }
 
-export const withAssessment = (outcome: Outcome, { finding, seen, oddReads = [] }: Assessed): Outcome => ({
-  ...outcome,
-  finding,
-  seen,
-  oddReads,
-});
-
 /** Harm counts also behind a finding of the stores, which an accept file may take away later. */
-const isNews = ({ oddReads = [] }: Assessment, ofStores: Outcome): boolean =>
+const isNews = ({ oddReads = [] }: Outcome, ofStores: Outcome): boolean =>
   oddReads.some(({ is }) => is !== 'other' || ofStores.finding === undefined);
 
 /** An index may lag. So what is odd must last for a horizon, as in the stores. */
@@ -67,7 +59,7 @@ async function readUntilLasting(
   const wait = settler.beginWait();
   for (let tries = 1; ; tries += 1) {
     const { seen, calmMs, isOverdue } = await wait.look(() => instance.seams.without(() => usual.read(reads)));
-    const assessed = assessWith(context, outcome, usual, seen);
+    const assessed = withReadings(context, outcome, usual, seen);
     if (!isNews(assessed, outcome)) return seen;
     const key = JSON.stringify(assessed.oddReads);
     const isKnown = mode === undefined && lasting.has(key);

@@ -4,9 +4,9 @@ import { isOpen, mayTryAgain, sweepOf } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
 import type { Ageing } from './ageing.ts';
+import type { Injected } from './inject.ts';
 import { type Reading, read, seenIn } from './look.ts';
 import { type Look, nextStep } from './next-step.ts';
-import type { Raced } from './races/visit.ts';
 import { type Assessed, type AttemptContext, type NumberedAttempt, type Outcome, watchKey } from './types.ts';
 import { afterAnotherCustomer, makeDue, waitingJobsIn } from './waiting-jobs.ts';
 
@@ -41,7 +41,7 @@ export class Settling {
     this.#settledEnds = ends.length;
   }
 
-  async after(visited: Raced): Promise<Outcome> {
+  async after(visited: Injected): Promise<Outcome> {
     const { settler, ends } = this.#context.instance.system;
     const wait = settler.beginWait();
     const endsAfterVisit = ends.length;
@@ -65,7 +65,7 @@ export class Settling {
   }
 
   /** See `waiting-jobs.ts`. `undefined`: a job was made due, so the wait begins again. */
-  async #withJobsTested({ visit }: Raced, state: State, wait: HorizonWait): Promise<State | undefined> {
+  async #withJobsTested({ visit }: Injected, state: State, wait: HorizonWait): Promise<State | undefined> {
     const [context, attempt] = [this.#context, this.#attempt];
     const { instance, oracle, lasting, ages } = context;
     const { finding, seen, changes } = state;
@@ -100,7 +100,7 @@ export class Settling {
     return busy;
   }
 
-  async #read(visited: Raced, wait: HorizonWait, unsettled: Busy | undefined): Promise<State> {
+  async #read(visited: Injected, wait: HorizonWait, unsettled: Busy | undefined): Promise<State> {
     const { instance, oracle, recorder } = this.#context;
     const { settler, standIns } = instance.system;
     const { seen: reading, ...waited } = await wait.look(() =>
@@ -148,7 +148,7 @@ export class Settling {
     instance.system.signal.throwIfAborted();
   }
 
-  #end({ missedIfExpected, ...visited }: Raced, state: State, hasOutlastedHorizon: boolean): Outcome {
+  #end({ missedIfExpected, ...visited }: Injected, state: State, hasOutlastedHorizon: boolean): Outcome {
     const { instance, changeLog } = this.#context;
     const hasAged = this.#ageing.hasAged || this.#wasMadeDue;
     const alone = { from: this.#before.at, to: instance.system.clock.now() };

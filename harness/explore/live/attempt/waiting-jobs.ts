@@ -3,10 +3,8 @@
  * is made due, and another customer passes. If it waits even then, it is no excuse for missing work.
  */
 
-import type { Visit } from '../../../baseline/index.ts';
 import {
   type Change,
-  type Effect,
   isNewRecord,
   isWaiting,
   minus,
@@ -62,8 +60,7 @@ function hasHiddenClock(job: Change, wasMadeDue: boolean, hasNodeEnded: boolean)
   return sweep === 'on a timer' || hasNodeEnded;
 }
 
-interface Waited extends Pick<Outcome, 'changes' | 'seen'> {
-  readonly visit: Visit;
+interface Waited extends Pick<Outcome, 'changes' | 'seen' | 'visit'> {
   readonly wasMadeDue: boolean;
   readonly hasNodeEnded: boolean;
 }
@@ -99,6 +96,6 @@ export async function afterAnotherCustomer(
   if (jobs.every((job) => changes.some((one) => rowOf(one) === rowOf(job))))
     return isServed ? { ...seen, isJobStuck: true } : { ...seen };
   // A topic counts once, and a number that both have moved can't be taken apart.
-  const ofOther: readonly Effect[] = usual.filter(({ kind }) => kind !== 'topic');
+  const ofOther = usual.filter(({ kind }) => kind !== 'topic');
   return minus(ofOther, both).length === 0 ? { ...seen, effects: minus(both, ofOther) } : { ...seen };
 }

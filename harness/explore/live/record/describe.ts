@@ -1,7 +1,7 @@
 /** What is stored and shown of a journey that was learned. */
 import type { ExploredJourney } from '../../../../core/evidence/exploration.ts';
-import type { Learned } from '../../../baseline/index.ts';
-import { briefly, distinct, formsOn, isAmong, linesOf, type SeenSeam, storeBaseline } from '../../../baseline/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { briefly, distinct, formsOn, isAmong, type Learned, linesOf, storeBaseline } from '../../../baseline/index.ts';
 import { contextOf } from './seam-context.ts';
 
 export function journeyOf({ name, seams, steps, states, path, sight }: Learned): ExploredJourney {
@@ -10,15 +10,11 @@ export function journeyOf({ name, seams, steps, states, path, sight }: Learned):
   const transactions = seams.map(({ record }) => record?.transaction);
   return {
     name,
-    seams: seams.map(({ from, to, request, record, view, sites }, at) => ({
-      from,
-      to,
-      request,
-      ...contextOf(seams[at] as SeenSeam, seams),
-      ...(sites && { sites }),
-      ...(view?.shape !== undefined && { shape: view.shape }),
-      ...(record?.transaction !== undefined && { transaction: transactions.indexOf(record.transaction) }),
-    })),
+    seams: seams.map((seam) => {
+      const { from, to, request, record, view, sites } = seam;
+      const transaction = record?.transaction === undefined ? undefined : transactions.indexOf(record.transaction);
+      return { from, to, request, ...contextOf(seam, seams), ...defined({ sites, shape: view?.shape, transaction }) };
+    }),
     effects: linesOf(final),
     passing: [...new Set(passing.flatMap((form) => briefly([form], final)))],
     ...(sight && { sight: { writes: sight.writes, seen: sight.seen } }),

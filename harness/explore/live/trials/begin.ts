@@ -1,7 +1,6 @@
 /** What comes before the first attempt: the system starts, the baselines are learned, and the trials are planned. */
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import type { Learned, Scope } from '../../../baseline/index.ts';
 import {
   changedSince,
   describeBlindSpots,
@@ -10,9 +9,10 @@ import {
   inOrder,
   isNamed,
   isPossibleAt,
+  type Learned,
   noticesOnForeignStores,
-  type PlannedTrial,
   precautionsFor,
+  type Scope,
   seamFinder,
   sharing,
 } from '../../../baseline/index.ts';
@@ -74,12 +74,8 @@ async function learn(
   recorder.ask([...questions, ...blind.questions]);
 }
 
-function plan(
-  { options, instances, recorder, planner }: Lane,
-  context: AttemptContext,
-  scope: Scope,
-  pace: Pace,
-): void {
+function plan(lane: Lane, context: AttemptContext, scope: Scope, pace: Pace): void {
+  const { options, instances, recorder, planner } = lane;
   const { instance } = context;
   const all = instances.journeys;
   const ofAll = all.flatMap(({ seams }) => seams);
@@ -108,8 +104,7 @@ function plan(
     if (notice !== undefined) recorder.notice(notice);
     recorder.ask(questionsOnUnsteadyWrites(learned, context, planner.isChosen));
   }
-  if (!fillsBudget(options) && options.only.length === 0 && change === undefined)
-    for (const text of noticeOnSpareRaces([...planner.planned.values()])) recorder.notice(text);
+  if (!fillsBudget(options) && options.only.length === 0 && change === undefined) noteSpareRaces(lane);
   const waiting = waitingIn(recorder.log);
   const changed = waiting.filter((name) => urgent.includes(name)).length;
   if (earlier && change === undefined)
@@ -128,10 +123,12 @@ function plan(
   planner.remarkOnChoice(false);
 }
 
-function noticeOnSpareRaces(trials: readonly PlannedTrial[]): readonly string[] {
+function noteSpareRaces({ planner, recorder }: Lane): void {
+  const trials = [...planner.planned.values()];
   const races = [...new Set(trials.flatMap(({ schedule, overlap }) => schedule?.race ?? overlap ?? []))];
   const tried = races.filter(({ isSpare }) => !isSpare).length;
-  return tried === races.length
-    ? []
-    : [`races are sampled: the likeliest ${tried} of ${races.length} pairs are tried; --budget adds the rest`];
+  if (tried < races.length)
+    recorder.notice(
+      `races are sampled: the likeliest ${tried} of ${races.length} pairs are tried; --budget adds the rest`,
+    );
 }

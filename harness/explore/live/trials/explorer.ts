@@ -18,9 +18,8 @@ import { Tries } from './tries.ts';
 
 /** Closes the system in the end, whatever has happened. */
 export async function exploreLane(instances: Instances, options: ExplorerOptions, repeat: Repeat): Promise<void> {
-  const { recorder } = instances.options;
-  const { isOfShard } = instances.options.source;
-  const planner = new Planner(recorder, isOfShard ? { ...options, shard: undefined } : options);
+  const { recorder, source } = instances.options;
+  const planner = new Planner(recorder, source.isOfShard ? { ...options, shard: undefined } : options);
   const lane: Lane = { options, instances, recorder, planner, experiments: new Set(), repeat, suspects: [] };
   try {
     await learnAndPlan(lane);

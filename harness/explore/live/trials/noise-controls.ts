@@ -30,7 +30,6 @@ import {
 import {
   type Attempt,
   type AttemptContext,
-  assessWith,
   type Outcome,
   outcomeOf,
   readBack,
@@ -38,7 +37,7 @@ import {
   recordLate,
   recordLateEnds,
   type Task,
-  withAssessment,
+  withReadings,
 } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 
@@ -179,7 +178,7 @@ async function* withoutCommonReadings(lane: Lane, { learned }: Attempt, outcome:
     // A read that fails for everybody is harm.
     usual.learn(new Map([...oddReadings].filter(([, { status }]) => status > 0 && status < 500)));
     if (!hasRestarted) context.recorder.ask(oddReads.flatMap(questionsOn));
-    return withAssessment(outcome, assessWith(context, outcome, usual, own));
+    return withReadings(context, outcome, usual, own);
   });
   await recordLateEnds(context);
   return compared;

@@ -1,13 +1,13 @@
 /** Writes into the log which trials are possible, which of them are to be made, and in what order. */
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import type { Learned } from '../../../baseline/index.ts';
 import {
   automaticRaces,
   type ExploreOptions,
   fillsBudget,
   isNamed,
   isSuspectedTable,
+  type Learned,
   leftOutByName,
   type PlannedTrial,
   type Precaution,

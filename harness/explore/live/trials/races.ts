@@ -3,25 +3,17 @@
  * counts.
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
-import type { Learned } from '../../../baseline/index.ts';
 import {
   isSentTwice,
   isUnrepeatable,
+  type Learned,
   parseLine,
   type Race,
   raceInWords,
   serialSchedulesOf,
 } from '../../../baseline/index.ts';
 import { type Standing, standingIn } from '../../verdict/index.ts';
-import {
-  CheckBrokenForGood,
-  NoRace,
-  type Orders,
-  RaceLearner,
-  recordEnds,
-  type Task,
-  type TrialAttempt,
-} from '../attempt/index.ts';
+import { CheckBrokenForGood, learnOrders, NoRace, recordEnds, type Task, type TrialAttempt } from '../attempt/index.ts';
 import type { Recorder } from '../record/index.ts';
 import { controlled } from './controls.ts';
 import { attemptOf, type Lane } from './lane.ts';
@@ -49,10 +41,9 @@ export class Races {
     const context = await instances.open();
     try {
       await context.sameStart.forget(false);
-      const learn = (): Promise<Orders> => new RaceLearner(context).repeat(learned, race);
-      const orders = await this.#recorder.timesheet.during(
+      const { orders } = await this.#recorder.timesheet.during(
         'control',
-        () => context.instance.optionally(learn),
+        () => context.instance.optionally(() => learnOrders(context, learned, race)),
         'learning a race',
       );
       instances.orders.set(race, orders);

@@ -5,8 +5,7 @@
  */
 import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
-import type { Learned } from '../../../baseline/index.ts';
-import { endsNode, isOpen } from '../../../baseline/index.ts';
+import { endsNode, isOpen, type Learned } from '../../../baseline/index.ts';
 import { standingIn } from '../../verdict/index.ts';
 import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
 import { controlled, customersToMendPools } from './controls.ts';

@@ -3,9 +3,9 @@
  * them is a question, because its failure is what the exploration is about.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import type { Learned } from '../../../baseline/index.ts';
 import {
   isDurable,
+  type Learned,
   type PlannedTrial,
   type SeenSeam,
   seamName,

@@ -1,16 +1,15 @@
 /** Failures that come between two customers. The next one may fail, but then the system must serve them as before. */
 
 import { defined } from '../../../../../core/util/defined.ts';
-import type { Effect, PlannedFailure } from '../../../../baseline/index.ts';
-import { type ChangeLog, Halt, type Instance } from '../../../../baseline/index.ts';
+import { type ChangeLog, type Effect, Halt, type Instance, type PlannedFailure } from '../../../../baseline/index.ts';
 import { visitUnderFailures } from '../inject.ts';
 import type { AttemptKind } from './kind.ts';
 
 export const betweenCustomers: AttemptKind = {
   isFor: ({ trial }) => ['close-idle', 'restart'].includes(trial?.planned[0]?.kind.failure.name ?? ''),
-  async visit({ instance, changeLog }, { learned, trial, retries }, ageing) {
+  async visit({ instance, changeLog }, { learned, trial, retries }) {
     const apart = await disturb(instance, changeLog, trial?.planned[0] as PlannedFailure, learned.states.at(-1) ?? []);
-    return { ...(await visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows)), ...defined({ apart }) };
+    return { ...(await visitUnderFailures(instance, learned, [], retries)), ...defined({ apart }) };
   },
 };
 

@@ -11,8 +11,6 @@ import { pause } from './pause.ts';
 import { declaredRace, overlap, repeatedRequest } from './races.ts';
 import { slow } from './slow.ts';
 
-export type { AttemptKind } from './kind.ts';
-
 /** The first that is for an attempt makes it. */
 const kinds: readonly AttemptKind[] = [
   lag,

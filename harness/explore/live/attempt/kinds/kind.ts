@@ -1,5 +1,5 @@
 import type { Ageing } from '../ageing.ts';
-import type { Raced } from '../races/visit.ts';
+import type { Injected } from '../inject.ts';
 import type { Attempt, AttemptContext, Task } from '../types.ts';
 
 /** What sets some attempts apart from the others. */
@@ -8,7 +8,7 @@ export interface AttemptKind {
   /** Asks for the attempts that must come before each trial of this kind. Returns why they had no effect. */
   leadIn?(context: AttemptContext, attempt: Attempt): Task<string | undefined>;
   /** Lets the customer make the journey. Every fault must be healed when it resolves. */
-  visit(context: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Raced>;
+  visit(context: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Injected>;
   /** Absent: the customer's reads are sent again after a trial. */
   readonly isReadBack?: false;
   /** Absent: the journey's check is asked again at the end of the exploration. */

@@ -12,8 +12,7 @@ import type { AttemptKind } from './kind.ts';
 export const leak: AttemptKind = {
   isFor: ({ trial }) => trial?.planned[0]?.kind.isRepeated === true,
   leadIn: failRepeatedly,
-  visit: ({ instance }, { learned, retries }, ageing) =>
-    visitUnderFailures(instance, learned, [], retries, ageing.ofNewRows),
+  visit: ({ instance }, { learned, retries }) => visitUnderFailures(instance, learned, [], retries),
   isReadBack: false,
 };
 

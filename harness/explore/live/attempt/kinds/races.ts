@@ -1,7 +1,8 @@
 /** The attempts in which two actors overlap. `../races/` schedules them. */
 import { answerOf, hasFailed, type Overlap, type Schedule } from '../../../../baseline/index.ts';
+import type { Injected } from '../inject.ts';
 import { visitWithOverlap } from '../races/awaited.ts';
-import { type Raced, visitInRace } from '../races/visit.ts';
+import { visitInRace } from '../races/visit.ts';
 import { ordersOf, scheduleOf } from '../types.ts';
 import type { AttemptKind } from './kind.ts';
 
@@ -43,5 +44,5 @@ export const declaredRace: AttemptKind = {
  * Both actors may fail, as after a deadlock. But without a restore, an earlier schedule may have taken the last seat,
  * and then this one has tested nothing.
  */
-const unrestored = (raced: Raced): Raced =>
+const unrestored = (raced: Injected): Injected =>
   raced.played?.told.every(hasFailed) ? { ...raced, missedIfExpected: 'neither of the two succeeded' } : raced;

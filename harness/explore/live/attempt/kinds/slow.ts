@@ -8,7 +8,7 @@ const holdMs = 1100;
 /** A control: nothing fails, but one request is slow. */
 export const slow: AttemptKind = {
   isFor: ({ slowAt }) => slowAt !== undefined,
-  async visit({ instance }, { learned, slowAt }, ageing) {
+  async visit({ instance }, { learned, slowAt }) {
     const { plane, clock, signal, settler } = instance.system;
     const remove = plane.addRule({
       id: 'slow control',
@@ -19,7 +19,7 @@ export const slow: AttemptKind = {
       },
     });
     try {
-      const visited = await visitUnderFailures(instance, learned, [], false, ageing.ofNewRows);
+      const visited = await visitUnderFailures(instance, learned, [], false);
       // The request may be a worker's, and come after the customer's last answer.
       await settler.activity.untilQuiet(settler.horizonMs, signal);
       return visited;

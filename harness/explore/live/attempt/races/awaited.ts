@@ -1,6 +1,7 @@
 /**
- * A journey as the first actor, and a second that the system starts: see `logic/plan/races/overlaps.ts`. Others work
- * beside them, so only the request at the point waits, and the records tell what the second does.
+ * A race between a journey and a *rival* that the system itself starts, such as a worker. One request of the journey is
+ * *held* until the *awaited* request has brought the rival its work. `baseline/logic/plan/races/overlaps.ts` picks the
+ * two. All other requests pass, and their records tell what the rival does. The journey is side 0, the rival side 1.
  */
 import type { FaultAction, RequestView } from '../../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
@@ -10,9 +11,9 @@ import type { Instance, Learned, Visit } from '../../../../baseline/index.ts';
 import { isAlike, type Overlap, type Side, traceIn } from '../../../../baseline/index.ts';
 import { delayMs, pollMs, raceMs, requestWaitMs } from '../../../../run/index.ts';
 import type { Injected } from '../inject.ts';
-import { type Act, Scheduler } from './scheduler.ts';
+import { type Act, type Overtaking, Scheduler } from './scheduler.ts';
 
-/** A poll may wait for a lock of the worker that is held. Or the store is only slow, and it would find the job done. */
+/** How long the hold goes on for an unanswered poll. The store may be slow, or the held worker may have a lock. */
 const pollAnswerMs = 750;
 
 interface Setting extends Overlap {
@@ -30,6 +31,7 @@ interface Rival {
   readonly isCaller?: true;
   /** A worker has come as soon as it polls. The first one's poll may wait `gatherMs` for that of another. */
   readonly polling?: { isPoll(request: RequestView): boolean; readonly withinMs: number; readonly gatherMs: number };
+  /** Makes it come, once the request is held. */
   setOff?(heldAt: RequestView): void;
   /** Whose is a request before or after the hold? Default: the first actor's, if the held role has sent it. */
   sideOf?(request: { isAwaited: boolean; isOfHeldRole: boolean; isAfterHold: boolean }): Side | undefined;
@@ -85,9 +87,13 @@ async function holdFor(
   const signature = background.signatureOf(awaited);
   const { isCaller = false, sideOf = ({ isOfHeldRole }) => (isOfHeldRole ? 0 : undefined) } = rival;
   const { isPoll = () => false, withinMs = delayMs, gatherMs = 0 } = rival.polling ?? {};
-  const now = { alike: 0, hasCome: false, hasMet: false, hasGivenUp: false };
+  let requestsLikeHeld = 0;
+  let hasRivalCome = false;
+  let haveOverlapped = false;
+  let wasHeldTooLong = false;
   let visiting: Promise<Visit> | undefined;
 
+  // 1. The actors. The held request may come after the customer's last answer. The rival is only waited for.
   const journey: Act = async () => {
     visiting = instance.visit(learned.name, { retries: false });
     const { steps } = await visiting;
@@ -102,7 +108,7 @@ async function holdFor(
     if (first.heldAt === undefined) return [];
     const { receivedAt } = first.heldAt;
     rival.setOff?.(first.heldAt);
-    while (!scheduler.isOver && (now.hasCome || msOf(clock.now() - receivedAt) < withinMs))
+    while (!scheduler.isOver && (hasRivalCome || msOf(clock.now() - receivedAt) < withinMs))
       await clock.sleep(pollMs, signal);
     return [];
   };
@@ -113,7 +119,8 @@ async function holdFor(
   ]);
   const [first, second] = scheduler.actors;
 
-  const note = (record: TrafficRecord): void => {
+  // 2. The traffic: attribute each finished request to a side, and hold the planned one.
+  const attribute = (record: TrafficRecord): void => {
     const isAwaited =
       background.signatureOf(record) === signature && !background.isUsual(record) && record.purpose !== 'idle';
     const isOfRace = record.from === clients ? isCaller && isAwaited : isAwaited || !background.includes(record);
@@ -121,50 +128,51 @@ async function holdFor(
     const isDuringHold = first.thaw !== undefined && record.receivedAt !== first.heldAt?.receivedAt;
     const isOfHeldRole = instance.roleOf(record.from) === held.from;
     const side = isDuringHold ? 1 : sideOf({ isAwaited, isOfHeldRole, isAfterHold: first.heldAt !== undefined });
-    now.hasCome ||= isAwaited && side === 1;
+    hasRivalCome ||= isAwaited && side === 1;
     second.markActive(clock.now());
     if (side !== undefined) scheduler.story.did(side, record, record);
   };
   const decide = (request: RequestView): FaultAction | undefined => {
-    if (first.heldAt !== undefined && !now.hasCome && isPoll(request)) {
-      now.hasCome = true;
+    if (first.heldAt !== undefined && !hasRivalCome && isPoll(request)) {
+      hasRivalCome = true;
       second.markActive(clock.now());
     }
     const seam = instance.seams.seamOf(request);
     const isLikeHeld = seam !== undefined && isAlike({ ...seam, view: request }, held);
-    if (isLikeHeld) now.alike += 1;
-    if (isLikeHeld && now.alike === nth && scheduler.mayStop(0)) {
+    if (isLikeHeld) requestsLikeHeld += 1;
+    if (isLikeHeld && requestsLikeHeld === nth && scheduler.mayStop(0)) {
       // The other worker's poll may be waiting for its turn already.
-      now.hasCome ||= plane.inFlight().some(isPoll);
+      hasRivalCome ||= plane.inFlight().some(isPoll);
       instance.polls.suspend();
       return scheduler.stop(0, request);
     }
     // Work that came before this write is an earlier step's.
     if (first.heldAt === undefined && seam?.from === held.from && seam.to === via && request.mayWrite)
-      now.hasCome = false;
+      hasRivalCome = false;
     return undefined;
   };
-  const overtaking = {
+
+  // 3. The schedule: run the journey to its hold, let the rival overtake it, and release it.
+  const overtaking: Overtaking = {
     limitMs: delayMs,
-    patienceMs: () => (!now.hasCome ? delayMs : plane.inFlight().some(isPoll) ? pollAnswerMs : 0),
-    onTimeOut: () => (now.hasGivenUp = true),
+    patienceMs: () => (!hasRivalCome ? delayMs : plane.inFlight().some(isPoll) ? pollAnswerMs : 0),
+    onTimeOut: () => (wasHeldTooLong = true),
     hasFedPollers() {
-      now.hasMet = now.hasCome && first.heldAt !== undefined;
-      return now.hasMet && isCaller;
+      haveOverlapped = hasRivalCome && first.heldAt !== undefined;
+      return haveOverlapped && isCaller;
     },
   };
-
   instance.seams.begin();
   await scheduler.play(
     () => scheduler.preempt(0, overtaking).finally(() => instance.polls.resume()),
-    [plane.onTraffic(note), plane.addRule({ id: 'overlap', decide })],
+    [plane.onTraffic(attribute), plane.addRule({ id: 'overlap', decide })],
   );
   signal.throwIfAborted();
   return {
     visit: { ...(await (visiting as Promise<Visit>)), mayRetry: false },
     story: scheduler.story,
-    ...(now.hasGivenUp && { wasHeldTooLong: true }),
+    ...(wasHeldTooLong ? { wasHeldTooLong: true } : {}),
     ...(first.heldAt === undefined && { missed: `${held.request} did not come` }),
-    ...(first.heldAt && !now.hasMet && { apart: `they never overlapped, since no ${rival.name} came meanwhile` }),
+    ...(first.heldAt && !haveOverlapped && { apart: `they never overlapped, since no ${rival.name} came meanwhile` }),
   };
 }

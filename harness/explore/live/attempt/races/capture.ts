@@ -1,8 +1,9 @@
 /** Lets customers come as far as the requests that race, and takes those from their links. */
 import type { Deliver, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import type { Instance, Learned } from '../../../../baseline/index.ts';
 import {
+  type Instance,
+  type Learned,
   type Schedule,
   type SeenSeam,
   type Side,
@@ -22,14 +23,14 @@ interface Captured {
 /** `play` is not called if a request has not come. Resolves with the first actor's visit, and the ids of both. */
 export async function visitAndCapture(
   instance: Instance,
-  { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
+  learned: Learned,
   { race, order, isBetweenSteps }: Schedule,
   play: (acts: readonly [Act, Act]) => Promise<unknown>,
 ): Promise<Visit> {
   const { second } = race;
   const repeated = race.repeated as SeenSeam;
   if (second?.by !== 'another customer') {
-    const { visit, acts } = await visitUntil(instance, name, second ? [repeated, second.step] : [repeated], pauseMs);
+    const { visit, acts } = await visitUntil(instance, learned, second ? [repeated, second.step] : [repeated]);
     const [own, next] = acts;
     const both = second === undefined ? own : own && next && ([own[0], next[0]] as const);
     if (both !== undefined) await play(both);
@@ -40,7 +41,7 @@ export async function visitAndCapture(
     if (customers[side] === undefined) {
       if (customers.length > 0) await untilCalm(instance);
       instance.seams.begin();
-      customers[side] = await visitUntil(instance, name, [repeated], pauseMs);
+      customers[side] = await visitUntil(instance, learned, [repeated]);
     }
     return customers[side].acts[0]?.[0];
   };
@@ -64,12 +65,7 @@ export async function visitAndCapture(
  * Takes these requests from their link. The customer gets no answer to the last, as after a double click in a browser,
  * nor to any later one. An earlier one gets its usual status with an empty body, as does a webhook.
  */
-async function visitUntil(
-  instance: Instance,
-  journey: string,
-  wanted: readonly SeenSeam[],
-  pauseMs: number,
-): Promise<Captured> {
+async function visitUntil(instance: Instance, learned: Learned, wanted: readonly SeenSeam[]): Promise<Captured> {
   const { plane, settler, signal } = instance.system;
   const acts: (readonly [Act, Act] | undefined)[] = wanted.map(() => undefined);
   const due = new Set(wanted);
@@ -95,9 +91,9 @@ async function visitUntil(
     },
   });
   try {
-    const visit = await instance.visit(journey, { retries: false });
+    const visit = await instance.visit(learned.name, { retries: false });
     const [{ from, atMs }] = wanted as [SeenSeam];
-    const waitMs = from === clients ? 0 : Math.max(requestWaitMs.inTrial(atMs), pauseMs);
+    const waitMs = from === clients ? 0 : Math.max(requestWaitMs.inTrial(atMs), learned.pauseMs);
     await settler.waitWhile(() => acts.includes(undefined), waitMs, signal);
     return { visit, acts };
   } finally {

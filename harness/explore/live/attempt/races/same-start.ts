@@ -3,8 +3,7 @@
  * one run. Nor does restoring alone, since services remember things in memory. So it takes both.
  */
 import { messageOf } from '../../../../../core/util/message-of.ts';
-import type { Change } from '../../../../baseline/index.ts';
-import { type ChangeLog, Halt, type Instance } from '../../../../baseline/index.ts';
+import { type Change, type ChangeLog, Halt, type Instance } from '../../../../baseline/index.ts';
 import type { Saved } from '../../../../targets/index.ts';
 
 export class SameStart {
@@ -54,13 +53,12 @@ export class SameStart {
       });
       this.#restoreStandIns = standIns.save();
     }
-    let changes: readonly Change[] = [];
+    let result: Result | undefined;
     try {
-      const result = await run();
-      ({ changes } = result);
+      result = await run();
       return result;
     } finally {
-      if (!signal.aborted) await this.#restore(changes);
+      if (!signal.aborted) await this.#restore(result?.changes ?? []);
     }
   }
 

@@ -8,8 +8,7 @@
 import type { FaultAction, RequestView } from '../../../../../core/contracts/links.ts';
 import { type Deferred, deferred } from '../../../../../core/util/deferred.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import type { Instance } from '../../../../baseline/index.ts';
-import { hasFailed, otherSide, type Race, type Side, type Trace } from '../../../../baseline/index.ts';
+import { hasFailed, type Instance, otherSide, type Race, type Side, type Trace } from '../../../../baseline/index.ts';
 import type { ToldStep } from '../../../../load/index.ts';
 import { raceMs } from '../../../../run/index.ts';
 import { Story } from './story.ts';

@@ -8,9 +8,9 @@
  */
 import type { Choice, FaultAction, RequestView, SeenResponse } from '../../../../../core/contracts/links.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import type { Instance } from '../../../../baseline/index.ts';
 import {
   type Answers,
+  type Instance,
   isSentTwice,
   keyOf,
   otherSide,

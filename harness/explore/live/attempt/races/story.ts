@@ -3,8 +3,7 @@
 import type { SeenResponse } from '../../../../../core/contracts/links.ts';
 import type { PlayedSchedule } from '../../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import type { Instance } from '../../../../baseline/index.ts';
-import { type Side, stepInWords, withoutPolls } from '../../../../baseline/index.ts';
+import { type Instance, type Side, stepInWords, withoutPolls } from '../../../../baseline/index.ts';
 import { edgeOf, requestName, type SeenRequest, type ToldStep } from '../../../../load/index.ts';
 
 type Row = PlayedSchedule['rows'][number];
@@ -13,19 +12,15 @@ type Row = PlayedSchedule['rows'][number];
 const requestsMax = 400;
 
 export class Story {
-  readonly #actors: PlayedSchedule['actors'];
+  readonly schedule: PlayedSchedule;
   readonly #instance: Instance;
   readonly #rows: Row[] = [];
   /** By side: the row of its hold, and when that began. */
   readonly #holds = new Map<Side, { readonly row: number; readonly at: number }>();
 
   constructor(actors: PlayedSchedule['actors'], instance: Instance) {
-    this.#actors = actors;
+    this.schedule = { actors, rows: this.#rows };
     this.#instance = instance;
-  }
-
-  get schedule(): PlayedSchedule {
-    return { actors: this.#actors, rows: this.#rows };
   }
 
   nameOf(request: SeenRequest): string {

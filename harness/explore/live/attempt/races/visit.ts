@@ -1,16 +1,12 @@
 /** The visit of an attempt at a race: the set-up, and then one schedule of its two actors. */
 
+import { defined } from '../../../../../core/util/defined.ts';
 import type { Instance, Learned, Schedule } from '../../../../baseline/index.ts';
 import { raceMs } from '../../../../run/index.ts';
 import type { Injected } from '../inject.ts';
 import { visitAndCapture } from './capture.ts';
 import { type Act, untilCalm } from './scheduler.ts';
 import { type Played, SentActors } from './sent.ts';
-
-export interface Raced extends Injected {
-  /** Absent: the set-up did not come as far. */
-  readonly played?: Played;
-}
 
 const waitsForOther =
   'they never overlapped, since one waited for the other inside a service, as with a mutex, one thread or one connection';
@@ -25,11 +21,12 @@ interface Manner {
 
 export async function visitInRace(
   instance: Instance,
-  { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
+  learned: Learned,
   schedule: Schedule,
   { atStart, silentMs }: Manner,
-): Promise<Raced> {
+): Promise<Injected> {
   const patienceMs = silentMs === undefined ? 0 : raceMs.patience(silentMs);
+  const { name } = learned;
   const { repeated, isOfJobs } = schedule.race;
   let playing: Promise<Played> | undefined;
   const play = async (acts: readonly [Act, Act]): Promise<Played> => {
@@ -42,7 +39,7 @@ export async function visitInRace(
   const visit =
     repeated === undefined
       ? await instance.visit(name, { retries: false, isFaultFree, race: ([a, b]) => (playing = play([a.act, b.act])) })
-      : await visitAndCapture(instance, { name, pauseMs }, schedule, (acts) => (playing = play(acts)));
+      : await visitAndCapture(instance, learned, schedule, (acts) => (playing = play(acts)));
   const played = await playing;
   instance.system.settler.activity.markChanged();
   const keptOutMs = played?.timedOutAfterMs ?? patienceMs;
@@ -55,9 +52,7 @@ export async function visitInRace(
     played === undefined ? `the journey did not come as far as ${repeated?.request ?? 'its race'}` : astray;
   return {
     visit: { ...visit, mayRetry: false },
-    ...(played && { played, story: played.story }),
-    ...(missed !== undefined && { missed }),
+    ...defined({ played, story: played?.story, missed, silentMs: played?.silentMs }),
     ...(played?.isApart && { apart: whyApart }),
-    ...(played?.silentMs !== undefined && { silentMs: played.silentMs }),
   };
 }

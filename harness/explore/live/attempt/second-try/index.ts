@@ -20,12 +20,8 @@ import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext, Outcome } from '../types.ts';
 import { isVoid, type Kept, type KeptRequests, namedBy } from './request.ts';
 
-export { KeptRequests } from './request.ts';
-
 /** Each connection of a pool may be broken. */
 const errorsMax = 4;
-
-type Sent = Omit<SecondTry, 'effects'>;
 
 /** `reopen` lets the change log count from the beginning of the attempt again. */
 export async function tryAgain(
@@ -59,8 +55,8 @@ export async function tryAgain(
   reopen();
   const { mistakes } = instance.system.standIns;
   const earlierMistakes = mistakes.length;
-  const retry = new Retry(context, attempt, first, kept, { at, ...defined({ names }) });
-  const second = await instance.optionally(() => retry.make(wasDone));
+  const retry = { ...kept, context, attempt, first, step: { at, ...defined({ names }) } };
+  const second = await instance.optionally(() => makeRetry(retry, wasDone));
   changeLog.close({ owner: attempt, changes: second.changes, ids: visit.ids });
   // The check is asked again in the end, but it may rightly object to a request that its journey has not sent.
   const { recheck, ...unchecked } = visit;
@@ -68,122 +64,111 @@ export async function tryAgain(
   return { ...(mistakes.length > earlierMistakes ? first : second), visit: holds ? visit : unchecked };
 }
 
-class Retry {
-  readonly #context: AttemptContext;
-  readonly #attempt: Attempt;
-  readonly #first: Outcome;
-  readonly #kept: Kept;
-  readonly #step: Pick<SecondTry, 'at' | 'names'>;
+interface Retry extends Kept {
+  readonly context: AttemptContext;
+  readonly attempt: Attempt;
+  readonly first: Outcome;
+  readonly step: Pick<SecondTry, 'at' | 'names'>;
+}
 
-  constructor(context: AttemptContext, attempt: Attempt, first: Outcome, kept: Kept, step: Pick<Sent, 'at' | 'names'>) {
-    this.#context = context;
-    this.#attempt = attempt;
-    this.#first = first;
-    this.#kept = kept;
-    this.#step = step;
+/** `wasDone`: the first try had done all its work. */
+async function makeRetry(retry: Retry, wasDone: boolean): Promise<Outcome> {
+  const { instance, lasting } = retry.context;
+  const { settler, signal } = instance.system;
+  const failedAt = settler.activity.changedAt;
+  let outcome = await send(retry);
+  if (outcome.course?.lacksRow && !isKnownToLast(retry, outcome)) {
+    // A lease may have to run out first.
+    await ageingOf(retry.context, retry.attempt).of(outcome.changes);
+    await settler.outlastTimers(failedAt, signal);
+    outcome = await send(retry);
+    if (outcome.finding !== undefined) lasting.add(`again ${outcome.finding.id}`);
   }
+  return outcome.course?.doubled === undefined ? outcome : withControl(retry, outcome, wasDone);
+}
 
-  /** `wasDone`: the first try had done all its work. */
-  async make(wasDone: boolean): Promise<Outcome> {
-    const { instance, lasting } = this.#context;
-    const { settler, signal } = instance.system;
-    const failedAt = settler.activity.changedAt;
-    let outcome = await this.#send();
-    if (outcome.course?.lacksRow && !this.#isKnownToLast(outcome)) {
-      // A lease may have to run out first.
-      await ageingOf(this.#context, this.#attempt).of(outcome.changes);
-      await settler.outlastTimers(failedAt, signal);
-      outcome = await this.#send();
-      if (outcome.finding !== undefined) lasting.add(`again ${outcome.finding.id}`);
-    }
-    return outcome.course?.doubled === undefined ? outcome : this.#withControl(outcome, wasDone);
+function isKnownToLast(retry: Retry, { finding }: Outcome): boolean {
+  return retry.attempt.mode === undefined && retry.context.lasting.has(`again ${finding?.id}`);
+}
+
+/** Would two clean clicks double it as well? A third try follows one that has succeeded, and so shows that. */
+async function withControl(retry: Retry, second: Outcome, wasDone: boolean): Promise<Outcome> {
+  const { recorder, rulings } = retry.context;
+  const again = second.seen.secondTry as SecondTry;
+  // Without a key, the second try was such a click already. A third might only be refused for lack of funds.
+  const third = wasDone && again.names !== 'a key' ? undefined : await send(retry);
+  const isGuarded =
+    again.told.outcome === 'ok' &&
+    third?.seen.secondTry?.told.status !== 429 &&
+    third?.course?.doubled === second.course?.doubled;
+  const name = `${again.told.name} repeated`;
+  if (!isGuarded && again.names !== undefined && second.late.length === 0 && !rulings.isIgnored(name))
+    recorder.ask([
+      {
+        name,
+        text: `if a customer sends ${again.told.name} again, ${second.course?.doubled}; if that step may be repeated, ignore "${name}"; if not, it lacks a guard`,
+      },
+    ]);
+  return { ...judged(retry, second, { ...again, isGuarded }), changes: (third ?? second).changes };
+}
+
+async function send(retry: Retry): Promise<Outcome> {
+  const { request, deliver } = retry;
+  const { steps, seams } = retry.attempt.learned;
+  const name = steps[retry.step.at]?.name ?? '';
+  const usual = seams.find((seam) => seam.from === clients && seam.name === name)?.record;
+  for (let errors = 1; ; errors += 1) {
+    const got = await deliver();
+    const told = stepOfCopy(name, got);
+    const outcome = await settled(retry, {
+      ...retry.step,
+      told,
+      ...(isVoid(request, got, usual) && { isVoid: true }),
+    });
+    const hasChanged = !areSameState(outcome.seen.secondTry?.effects ?? [], retry.first.seen.effects);
+    if ((told.status ?? 0) < 500 || !outcome.course?.lacksRow || hasChanged || errors === errorsMax) return outcome;
   }
+}
 
-  #isKnownToLast({ finding }: Outcome): boolean {
-    return this.#attempt.mode === undefined && this.#context.lasting.has(`again ${finding?.id}`);
-  }
-
-  /** Would two clean clicks double it as well? A third try follows one that has succeeded, and so shows that. */
-  async #withControl(second: Outcome, wasDone: boolean): Promise<Outcome> {
-    const { recorder, rulings } = this.#context;
-    const again = second.seen.secondTry as SecondTry;
-    // Without a key, the second try was such a click already. A third might only be refused for lack of funds.
-    const third = wasDone && again.names !== 'a key' ? undefined : await this.#send();
-    const isGuarded =
-      again.told.outcome === 'ok' &&
-      third?.seen.secondTry?.told.status !== 429 &&
-      third?.course?.doubled === second.course?.doubled;
-    const name = `${again.told.name} repeated`;
-    if (!isGuarded && again.names !== undefined && second.late.length === 0 && !rulings.isIgnored(name))
-      recorder.ask([
-        {
-          name,
-          text: `if a customer sends ${again.told.name} again, ${second.course?.doubled}; if that step may be repeated, ignore "${name}"; if not, it lacks a guard`,
-        },
-      ]);
-    return { ...this.#judged(second, { ...again, isGuarded }), changes: (third ?? second).changes };
-  }
-
-  async #send(): Promise<Outcome> {
-    const { request, deliver } = this.#kept;
-    const { steps, seams } = this.#attempt.learned;
-    const name = steps[this.#step.at]?.name ?? '';
-    const usual = seams.find((seam) => seam.from === clients && seam.name === name)?.record;
-    for (let errors = 1; ; errors += 1) {
-      const got = await deliver();
-      const told = stepOfCopy(name, got);
-      const outcome = await this.#settled({
-        ...this.#step,
-        told,
-        ...(isVoid(request, got, usual) && { isVoid: true }),
-      });
-      const hasChanged = !areSameState(outcome.seen.secondTry?.effects ?? [], this.#first.seen.effects);
-      if ((told.status ?? 0) < 500 || !outcome.course?.lacksRow || hasChanged || errors === errorsMax) return outcome;
-    }
-  }
-
-  async #settled(sent: Sent): Promise<Outcome> {
-    const { instance, masks, oracle } = this.#context;
-    const { settler, clock } = instance.system;
-    const { pauseMs, steps } = this.#attempt.learned;
-    const first = this.#first;
-    settler.activity.markChanged();
-    for (const wait = settler.beginWait(); ; await wait.pause()) {
-      const busy = await instance.settle({ pollers: 'fed' });
-      const look = await wait.look(() => readChanges(this.#context, this.#attempt, first.visit));
-      const { changes, late } = look.seen;
-      const now = { ...first, changes, late, endedMs: msOf(clock.now()) };
-      const restless = { ...first.seen, busy: busy ?? (look.isOverdue ? settler.activity.ongoing : undefined) };
-      if (busy !== undefined || look.isOverdue) return { ...now, ...oracle.assess(restless), seen: restless };
-      const outcome = this.#judged(now, { ...sent, effects: masks.effectsOf(changes) });
-      const isAccepted = sent.told.outcome === 'ok';
-      const isFinal = outcome.course?.isComplete === true && sent.at === steps.length - 1;
-      // What has been accepted may be done by a job, which the next trial must not be blamed for.
-      const mayCome = outcome.course?.isComplete !== true && outcome.course?.doubled === undefined;
-      const limitMs = mayCome && !this.#isKnownToLast(outcome) ? settler.horizonMs : pauseMs;
-      if (!look.isTorn && (isFinal || !isAccepted || look.calmMs >= limitMs)) {
-        if (isAccepted && mayCome && !outcome.course?.lacksRow)
-          this.#context.lasting.add(`again ${outcome.finding?.id}`);
-        return outcome;
-      }
+async function settled(retry: Retry, sent: Omit<SecondTry, 'effects'>): Promise<Outcome> {
+  const { instance, masks, oracle } = retry.context;
+  const { settler, clock } = instance.system;
+  const { pauseMs, steps } = retry.attempt.learned;
+  const { first } = retry;
+  settler.activity.markChanged();
+  for (const wait = settler.beginWait(); ; await wait.pause()) {
+    const busy = await instance.settle({ pollers: 'fed' });
+    const look = await wait.look(() => readChanges(retry.context, retry.attempt, first.visit));
+    const { changes, late } = look.seen;
+    const now = { ...first, changes, late, endedMs: msOf(clock.now()) };
+    const restless = { ...first.seen, busy: busy ?? (look.isOverdue ? settler.activity.ongoing : undefined) };
+    if (busy !== undefined || look.isOverdue) return { ...now, ...oracle.assess(restless), seen: restless };
+    const outcome = judged(retry, now, { ...sent, effects: masks.effectsOf(changes) });
+    const isAccepted = sent.told.outcome === 'ok';
+    const isFinal = outcome.course?.isComplete === true && sent.at === steps.length - 1;
+    // What has been accepted may be done by a job, which the next trial must not be blamed for.
+    const mayCome = outcome.course?.isComplete !== true && outcome.course?.doubled === undefined;
+    const limitMs = mayCome && !isKnownToLast(retry, outcome) ? settler.horizonMs : pauseMs;
+    if (!look.isTorn && (isFinal || !isAccepted || look.calmMs >= limitMs)) {
+      if (isAccepted && mayCome && !outcome.course?.lacksRow) retry.context.lasting.add(`again ${outcome.finding?.id}`);
+      return outcome;
     }
   }
+}
 
-  #judged(outcome: Outcome, secondTry: SecondTry): Outcome {
-    const { oracle, instance } = this.#context;
-    const first = this.#first;
-    const seen = { ...first.seen, secondTry };
-    const { finding, course, suspects } = oracle.assess(seen);
-    const isNews = finding !== undefined && finding.id !== first.finding?.id;
-    const alone = first.subject.alone && { ...first.subject.alone, to: instance.system.clock.now() };
-    return {
-      ...outcome,
-      seen,
-      finding,
-      course,
-      findingInStores: finding && first.findingInStores,
-      suspects: [...new Set([...first.suspects, ...suspects])],
-      subject: isNews && alone ? { ...first.subject, alone } : first.subject,
-    };
-  }
+function judged({ context, first }: Retry, outcome: Outcome, secondTry: SecondTry): Outcome {
+  const { oracle, instance } = context;
+  const seen = { ...first.seen, secondTry };
+  const { finding, course, suspects } = oracle.assess(seen);
+  const isNews = finding !== undefined && finding.id !== first.finding?.id;
+  const alone = first.subject.alone && { ...first.subject.alone, to: instance.system.clock.now() };
+  return {
+    ...outcome,
+    seen,
+    finding,
+    course,
+    findingInStores: finding && first.findingInStores,
+    suspects: [...new Set([...first.suspects, ...suspects])],
+    subject: isNews && alone ? { ...first.subject, alone } : first.subject,
+  };
 }
