@@ -12,6 +12,7 @@ import {
   invalidationsIn,
   isOutside,
   isRecord,
+  type Look,
   type Masks,
   pathOf,
   type Race,
@@ -27,10 +28,10 @@ import {
 } from '../../logic/index.ts';
 import type { LineFinder } from '../lines/index.ts';
 import { Unrepeatable } from '../system/index.ts';
-import { type CleanRun, type LearningContext, recoverFrom, runPaced, runPlain, runTraced } from './clean-run.ts';
+import { type CleanRun, type LearningContext, runPaced, runPlain, runTraced } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
-import { looksOf } from './sight.ts';
+import { recoverFrom } from './recovery.ts';
 import { doubtTurns } from './turns.ts';
 import { type FaultFreeRuns, toldIn, whyOdd } from './variation.ts';
 import type { Watched } from './watch.ts';
@@ -111,6 +112,12 @@ export async function runWithoutFaults(
     ({ table }) => !masks.isOfLibrary(table),
   );
   return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork, invalidations };
+}
+
+/** After each write and each step, in their order. */
+export function looksOf({ path, earlier, changes }: CleanRun): readonly Look[] {
+  const atStepEnds = [...earlier.slice(1), changes].map((ended, step) => ({ changes: ended, step }));
+  return [...path, ...atStepEnds].sort((a, b) => a.step - b.step);
 }
 
 /** Its trials would only try how a login fails. */

@@ -13,10 +13,11 @@ import {
   withNames,
 } from '../../logic/index.ts';
 import type { JourneySource, Reads, Visit } from '../sources/index.ts';
-import { type ChangeLog, type Instance, isUnrepeatable, Unrepeatable } from '../system/index.ts';
+import { type ChangeLog, type Instance, Unrepeatable } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { type LookAfterWrite, lookAfterEachWrite } from './path.ts';
 import type { Scope } from './scope.ts';
+import { awaitCalm, awaitCheck } from './waits.ts';
 
 export interface LearningContext {
   readonly instance: Instance;
@@ -257,63 +258,4 @@ export async function problemOf(instance: Instance, visit: Visit, mode: RunMode)
     // The warm-up of a journey with a race ends before that.
     (mode === 'cold' && visit.actors ? undefined : await awaitCheck(instance, visit))
   );
-}
-
-/** Resolves with what is wrong if the journey's check doesn't come to hold. */
-export async function awaitCheck(instance: Instance, visit: Visit): Promise<string | undefined> {
-  for (const wait = instance.system.settler.beginWait(); ; await instance.settle()) {
-    const { seen, isHorizonOver, isOverdue } = await wait.look(() =>
-      instance.seams.without(async () => visit.check?.()),
-    );
-    if (seen === undefined || seen.is === 'held') return undefined;
-    if (seen.is === 'error' || isHorizonOver || isOverdue) return `its check says: ${seen.message}`;
-    await wait.pause();
-  }
-}
-
-/** Resolves with whether anything has changed meanwhile. */
-export async function awaitCalm(instance: Instance, calmMs: number): Promise<boolean> {
-  const { clock, settler } = instance.system;
-  const { changedAt } = settler.activity;
-  let seen = -1;
-  for (let left = learningCalmMs.rounds; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
-    seen = settler.activity.changedAt;
-    await clock.sleep(calmMs - msOf(clock.now() - seen));
-    if ((await instance.settle()) !== undefined) break;
-  }
-  return settler.activity.changedAt !== changedAt;
-}
-
-/** What a failed run has left must not count as the next one's. Resolves with whether the system is fit to go on. */
-export async function forgetLastRun({ instance, changeLog }: LearningContext): Promise<boolean> {
-  if (instance.system.standIns.mistakes.length + instance.crashes.length > 0 || (await instance.settle())) return false;
-  await awaitCalm(instance, learningCalmMs.cold);
-  await changeLog.take();
-  return true;
-}
-
-/** Resolves with why the last run has failed. Throws the error again if learning can't go on. */
-export async function recoverFrom(context: LearningContext, error: unknown): Promise<string> {
-  if (!isUnrepeatable(error) || !(await forgetLastRun(context))) throw error;
-  return error.message;
-}
-
-/** Leaves out those that fail, and adds why to `doubts`. Throws if the rest could not be judged. */
-export async function withEach<Given, Made>(
-  context: LearningContext,
-  journeys: Iterable<Given>,
-  doubts: string[],
-  make: (journey: Given) => Promise<Made>,
-): Promise<readonly Made[]> {
-  const made: Made[] = [];
-  for (const journey of journeys) {
-    try {
-      made.push(await make(journey));
-    } catch (error) {
-      if (!isUnrepeatable(error)) throw error;
-      doubts.push(error.message);
-      if (!(await forgetLastRun(context))) throw new Unrepeatable(doubts.join('; '));
-    }
-  }
-  return made;
 }

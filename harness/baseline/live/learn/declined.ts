@@ -18,7 +18,8 @@ import {
   withColumns,
 } from '../../logic/index.ts';
 import { type JourneyRuns, runWithoutFaults } from './baseline.ts';
-import { type CleanRun, type LearningContext, recoverFrom, runPlain } from './clean-run.ts';
+import { type CleanRun, type LearningContext, runPlain } from './clean-run.ts';
+import { recoverFrom } from './recovery.ts';
 import { type FaultFreeRuns, toldIn } from './variation.ts';
 import type { Watched } from './watch.ts';
 

@@ -1,5 +1,6 @@
 /** Takes a response apart into fields that can be compared between customers: JSON by path, and text by line. */
 import type { HttpResponse } from '../../../load/index.ts';
+import { withNamesOfIds } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
 
 export interface Leaf {
@@ -30,9 +31,6 @@ export function readingOf(response: Pick<HttpResponse, 'status' | 'body'> | unde
   const text = withNamesOfIds(new TextDecoder().decode(body), ids);
   return { status, leaves: leavesOfJson(text) ?? leavesOfText(text) };
 }
-
-export const withNamesOfIds = (text: string, ids: Reads['ids']): string =>
-  [...ids].reduce((now, [name, id]) => now.replaceAll(id, () => `$${name}`), text);
 
 function leavesOfJson(text: string): readonly Leaf[] | undefined {
   try {

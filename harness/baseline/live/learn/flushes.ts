@@ -7,7 +7,7 @@
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { anyTime } from '../../../targets/index.ts';
-import type { Change } from '../../logic/index.ts';
+import { type Change, isDifference } from '../../logic/index.ts';
 import { carriesId, rowOf } from '../system/index.ts';
 import { type Burst, burstOf, joined, overlap, type Span } from './bursts.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
@@ -16,8 +16,6 @@ interface Look extends Span {
   /** Since the look before it. Absent: there was work for a customer meanwhile. */
   readonly changes: readonly Change[] | undefined;
 }
-
-const difference = /^[+-][\d.]+$/;
 
 /**
  * Watches the runs without faults. Returns a function that ends this, tells the masks to leave out what it has found,
@@ -61,7 +59,7 @@ export function watchFlushes(context: LearningContext): (runs: readonly CleanRun
 function movesNumbers(change: Change): boolean {
   const values = [...change.cells.values()].filter((value) => value !== anyTime);
   const isShared = change.is === 'changed' && !carriesId(change);
-  return isShared && values.length > 0 && values.every((value) => difference.test(value));
+  return isShared && values.length > 0 && values.every(isDifference);
 }
 
 /** A look may fall between two writes of one piece of work, so all looks at that work count. */

@@ -2,14 +2,16 @@
 
 export { type Learned, pauseMsOf } from './baseline.ts';
 export { describeBlindSpots, describeUnread } from './blind-spots.ts';
-export { awaitCalm, awaitCheck, type CleanRun, forgetLastRun, type LearningContext, problemOf } from './clean-run.ts';
+export { type CleanRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
 export { notComparedIn } from './not-compared.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
+export { forgetLastRun } from './recovery.ts';
 export type { Scope } from './scope.ts';
 export { type Disturbance, learnSideEffects, mayBeSideEffect } from './side-effects.ts';
 export { learnSource } from './suite.ts';
 export { aboutTables } from './tables.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';
+export { awaitCalm, awaitCheck } from './waits.ts';

@@ -8,11 +8,12 @@ import { type Masks, nameOfDeclined, type Race, type RequestNames, tablesOfCalls
 import { type Noise, Unrepeatable } from '../system/index.ts';
 import { type Learned, learnedFrom, onlyReads, runWithoutFaults } from './baseline.ts';
 import { Choice } from './choice.ts';
-import { type LearningContext, runCold, withEach } from './clean-run.ts';
+import { type LearningContext, runCold } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
+import { withEach } from './recovery.ts';
 import { sightOf } from './sight.ts';
 import { survey } from './survey.ts';
 import type { ReadsLesson } from './usual-reads.ts';

@@ -4,8 +4,9 @@ import { isRead } from '../../../load/index.ts';
 import { learningCalmMs } from '../../../run/index.ts';
 import { type Change, type Form, isNewRecord, isOutside, minus, suspectsIn, withoutPolls } from '../../logic/index.ts';
 import type { Reads, Visit } from '../sources/index.ts';
-import { awaitCalm, type CleanRun, type LearningContext } from './clean-run.ts';
+import type { CleanRun, LearningContext } from './clean-run.ts';
 import { type UsualReads, unanswered } from './usual-reads.ts';
+import { awaitCalm } from './waits.ts';
 
 /** It is a long poll, and would make every trial wait. */
 const slowMs = 3000;

@@ -8,8 +8,9 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { isRead } from '../../../load/index.ts';
 import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
-import { type LearningContext, type Pause, recoverFrom, runPaced, runPlain } from './clean-run.ts';
+import { type LearningContext, type Pause, runPaced, runPlain } from './clean-run.ts';
 import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
+import { recoverFrom } from './recovery.ts';
 import { UsualReads } from './usual-reads.ts';
 import type { FaultFreeRuns } from './variation.ts';
 import { writingReads } from './writing-reads.ts';
@@ -38,7 +39,8 @@ export async function learnReads(context: LearningContext, runs: FaultFreeRuns):
   const { name, warmUp, plain, paced, lateness } = runs;
   const steps = withoutPolls(plain[0].visit.steps);
   const ofSqlite = runs.hasLateWork ? [] : (context.instance.system.state.sqlite?.names() ?? []);
-  const writing = writingReads(context, paced, (table) => ofSqlite.some((store) => table.startsWith(`${store}/`)));
+  const isUnproxied = (table: string): boolean => ofSqlite.some((store) => table.startsWith(`${store}/`));
+  const writing = writingReads(context.masks, paced, isUnproxied);
   const writes = steps.flatMap((step, at) => (isRead(step.name) && !writing.has(withoutCodes(step.name)) ? [] : at));
   const customers = [warmUp, ...plain, ...paced].flatMap(({ visit }) =>
     visit.reads ? { visit, reads: visit.reads } : [],

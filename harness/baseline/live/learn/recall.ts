@@ -5,10 +5,11 @@
  */
 import { minus, type ReadBack, type SeenSeam, seamName } from '../../logic/index.ts';
 import type { Learned } from './baseline.ts';
-import { type CleanRun, type LearningContext, recoverFrom, runCold, runPlain } from './clean-run.ts';
+import { type CleanRun, type LearningContext, runCold, runPlain } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
 import { changesBy } from './read-effects.ts';
+import { recoverFrom } from './recovery.ts';
 import { forInstance, UsualReads } from './usual-reads.ts';
 import { toldIn } from './variation.ts';
 
@@ -24,7 +25,8 @@ export interface Recalled {
 const runsMax = 3;
 
 /** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
-export async function recall(context: LearningContext, { lessons, isSpare }: Recalled): Promise<Learning | string> {
+export async function recall(context: LearningContext, recalled: Recalled): Promise<Learning | string> {
+  const { lessons } = recalled;
   const { instance, changeLog, masks } = context;
   instance.names.adopt(lessons.names);
   instance.declines.payments = new Map(lessons.payments);
@@ -33,7 +35,7 @@ export async function recall(context: LearningContext, { lessons, isSpare }: Rec
     changeLog.noise.adopt(lessons.idle),
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
-  const journeys = await agreeing(context, lessons, isSpare).catch((error: unknown) => recoverFrom(context, error));
+  const journeys = await agreeing(context, recalled).catch((error: unknown) => recoverFrom(context, error));
   // The code may have moved, although it does the same.
   if (typeof journeys !== 'string')
     return learningOf(lessons, (await instance.system.lines?.locate(journeys)) ?? journeys);
@@ -41,11 +43,8 @@ export async function recall(context: LearningContext, { lessons, isSpare }: Rec
   return journeys;
 }
 
-async function agreeing(
-  context: LearningContext,
-  lessons: Lessons,
-  isSpare = false,
-): Promise<readonly Learned[] | string> {
+async function agreeing(context: LearningContext, recalled: Recalled): Promise<readonly Learned[] | string> {
+  const { lessons, isSpare } = recalled;
   for (const name of lessons.racing.keys()) await runCold(context, name);
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {

@@ -1,27 +1,11 @@
 /** Hands the fault-free runs of a journey to the sight test. */
-import {
-  type Baseline,
-  type Invalidation,
-  type Look,
-  type SeenSeam,
-  type Sight,
-  testSight,
-} from '../../logic/index.ts';
+import { type Sight, testSight } from '../../logic/index.ts';
+import { type Learned, looksOf } from './baseline.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
-
-/** After each write and each step, in their order. */
-export function looksOf({ path, earlier, changes }: CleanRun): readonly Look[] {
-  const atStepEnds = [...earlier.slice(1), changes].map((ended, step) => ({ changes: ended, step }));
-  return [...path, ...atStepEnds].sort((a, b) => a.step - b.step);
-}
 
 export function sightOf(
   { instance, changeLog, masks, rulings }: LearningContext,
-  learned: Baseline & {
-    readonly name: string;
-    readonly seams: readonly SeenSeam[];
-    readonly invalidations?: readonly Invalidation[];
-  },
+  learned: Learned,
   [run, ...others]: readonly CleanRun[],
 ): Sight {
   const { state } = instance.system;

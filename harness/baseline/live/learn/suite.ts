@@ -4,8 +4,9 @@
  */
 import type { JourneySource } from '../sources/index.ts';
 import { isUnrepeatable, Unrepeatable } from '../system/index.ts';
-import { forgetLastRun, type LearningContext, type RunMode } from './clean-run.ts';
+import type { LearningContext, RunMode } from './clean-run.ts';
 import { type Learning, learn } from './learn.ts';
+import { forgetLastRun } from './recovery.ts';
 
 class TestFailed extends Error {}
 

@@ -8,7 +8,8 @@ import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { SeenSeam } from '../../logic/index.ts';
 import { isUnrepeatable } from '../system/index.ts';
-import { type CleanRun, forgetLastRun, type LearningContext, runCold, withEach } from './clean-run.ts';
+import { type CleanRun, type LearningContext, runCold } from './clean-run.ts';
+import { forgetLastRun, withEach } from './recovery.ts';
 
 export interface Surveyed {
   readonly name: string;

@@ -1,5 +1,5 @@
 /** What the oracle must know of an attempt's tables, and can't see in their masked effects. */
-import { type Change, namesForeignKey, type Observation } from '../../logic/index.ts';
+import { type Change, namesForeignKey, type Observation, tablesOf } from '../../logic/index.ts';
 import { carriesId } from '../system/index.ts';
 import type { Learned } from './baseline.ts';
 
@@ -9,7 +9,7 @@ export function aboutTables(
   learned: Pick<Learned, 'states' | 'path'>,
   polls: readonly string[],
 ): Pick<Observation, 'polled' | 'untied'> {
-  const tables = [...new Set(changes.map(({ table }) => table))];
+  const tables = tablesOf(changes);
   const polled = tables.filter((table) => polls.some((poll) => names(poll, table.replace(/^.*[/.]/, ''))));
   const tied = tiedTables(changes, learned);
   const untied = tables.filter((table) => !tied.has(table));

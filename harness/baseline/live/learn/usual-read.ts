@@ -1,7 +1,7 @@
 /** What one read shows to customers without faults, in each state of their journey. */
 import { Secrets } from '../../../../core/secrets/index.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
-import { digestOf, type FieldDifference, type ReadBack, statusField } from '../../logic/index.ts';
+import { type FieldDifference, type ReadBack, statusField, wordOf } from '../../logic/index.ts';
 import type { Reading } from './fields.ts';
 
 type Fields = ReadonlyMap<string, readonly string[]>;
@@ -9,19 +9,13 @@ type Fields = ReadonlyMap<string, readonly string[]>;
 const differencesMax = 30;
 const lengthMax = 60;
 
-/** As in a line of an ending, which has no spaces. */
-function wordOf(text: string): string {
-  const word = text.replace(/\s/g, '_');
-  return word.length > lengthMax ? `${word.slice(0, lengthMax - 8)}…${digestOf(word).slice(0, 6)}` : word;
-}
-
 /** A secret is known by the name of its field. A difference is stored and printed with the two apart. */
 const byName = new Secrets();
 
 function textOf(field: string, values: readonly string[] | undefined): string | null {
   if (values === undefined) return null;
   const name = field.replace(/(?:\.\*)+$/, '');
-  return wordOf(values.map((value) => byName.shown({ [name]: value })[name]).join(','));
+  return wordOf(values.map((value) => byName.shown({ [name]: value })[name]).join(','), lengthMax);
 }
 
 export class UsualRead {
@@ -91,7 +85,7 @@ export class UsualRead {
 
   #childOf(parent: string, key: string): string {
     const isId = this.#keyedByIds.has(parent) && !this.#sharedKeys.has(key);
-    return `${parent}${parent && '.'}${isId ? '*' : wordOf(key.replaceAll('=', '_'))}`;
+    return `${parent}${parent && '.'}${isId ? '*' : wordOf(key.replaceAll('=', '_'), lengthMax)}`;
   }
 
   #fieldsOf({ leaves }: Reading): Fields {

@@ -12,6 +12,7 @@ import {
   countOf,
   type Effect,
   isAmong,
+  isDifference,
   isOutside,
   isRecord,
   isTableOf,
@@ -40,7 +41,6 @@ export interface FaultFreeRuns {
   readonly reads?: { readonly late?: readonly string[] } | undefined;
 }
 
-const difference = /^[+-][\d.]+$/;
 /** A shorter value, such as 1, is in a shared row by chance. */
 const tellingLength = 3;
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
@@ -143,7 +143,7 @@ function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks:
     .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
     .flatMap(({ is, table, cells }) =>
       is === 'changed'
-        ? [...cells].flatMap(([column, value]) => (difference.test(value) ? `${table}.${column}` : []))
+        ? [...cells].flatMap(([column, value]) => (isDifference(value) ? `${table}.${column}` : []))
         : table,
     );
   return [...new Set(names)];

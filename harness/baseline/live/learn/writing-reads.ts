@@ -10,6 +10,7 @@ import {
   isOutside,
   isRecord,
   leavingOut,
+  type Masks,
   namesTrace,
   type SeenSeam,
   suspectsIn,
@@ -18,22 +19,20 @@ import {
   withoutPolls,
 } from '../../logic/index.ts';
 import { rowOf } from '../system/index.ts';
-import type { CleanRun, LearningContext } from './clean-run.ts';
+import type { CleanRun } from './clean-run.ts';
 import { namesOf } from './read-effects.ts';
-
-type Context = Pick<LearningContext, 'masks'>;
 
 /** By the name of the read, a table that it has written in every run. `isUnproxied`: its writes would be no seams. */
 export function writingReads(
-  context: Context,
+  masks: Masks,
   paced: readonly CleanRun[],
   isUnproxied: (table: string) => boolean,
 ): ReadonlyMap<string, string> {
-  const [first = [], ...others] = paced.map((run) => new Map(writesIn(context, run, isUnproxied)));
+  const [first = [], ...others] = paced.map((run) => new Map(writesIn(masks, run, isUnproxied)));
   return new Map([...first].filter(([name]) => others.every((run) => run.has(name))));
 }
 
-function writesIn({ masks }: Context, run: CleanRun, isUnproxied: (table: string) => boolean): [string, string][] {
+function writesIn(masks: Masks, run: CleanRun, isUnproxied: (table: string) => boolean): [string, string][] {
   const states = [...run.earlier, run.changes].map((state) => masks.compared(state));
   const steps = withoutPolls(run.visit.steps).map(({ name }, at) => ({
     name: withoutCodes(name),

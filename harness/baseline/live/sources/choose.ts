@@ -13,10 +13,11 @@ import type { JourneySource } from './source.ts';
 
 /** Throws a `UsageError` before anything starts. */
 export async function prepareSource(
-  { config, options }: ExploreSettings,
+  settings: ExploreSettings,
   packaged: Registry,
 ): Promise<{ prepared: PreparedRun; source: JourneySource }> {
-  const whole = await sourceOf({ config, options }, packaged);
+  const { config, options } = settings;
+  const whole = await sourceOf(settings, packaged);
   // Under a name that no definition can have.
   const workload = { ...whole.workload, name: '(explore)', journeys: [] };
   const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
@@ -35,10 +36,7 @@ export async function prepareSource(
   };
 }
 
-async function sourceOf(
-  { config, options }: Omit<ExploreSettings, 'done'>,
-  packaged: Registry,
-): Promise<JourneySource> {
+async function sourceOf({ config, options }: ExploreSettings, packaged: Registry): Promise<JourneySource> {
   const registry = await withDefinitions(packaged, config);
   const target = await findTarget(config.target, registry);
   if (options.command !== undefined) return sourceOfCommand(options.command, options, target, config);

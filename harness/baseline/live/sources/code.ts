@@ -15,6 +15,7 @@ export function codeSource(
   stageOf = stageInThread,
 ): JourneySource {
   const times = new StepTimes();
+  const outlineOf = (name: string): JourneyOutline => outlines.find((one) => one.name === name) as JourneyOutline;
   return {
     workload,
     journeys: outlines.map(({ name }) => name),
@@ -27,9 +28,7 @@ export function codeSource(
         stage,
         isSparing: () => stage.host.isSparing,
         async arrive(name) {
-          const journey = await stage.host.perform(outlines.find((one) => one.name === name) as JourneyOutline, {
-            isUnderLoad: true,
-          });
+          const journey = await stage.host.perform(outlineOf(name), { isUnderLoad: true });
           const { key, thrown } = journey.record;
           return {
             key,
@@ -39,7 +38,7 @@ export function codeSource(
           };
         },
         async visit(name, { beforeStep, ...customer }) {
-          const outline = outlines.find((one) => one.name === name) as JourneyOutline;
+          const outline = outlineOf(name);
           const journey = await stage.host.perform(outline, {
             race: () => Promise.resolve(),
             ...customer,

@@ -26,31 +26,12 @@ import { reteller } from './retell.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { openState, type StoreAccess } from './state.ts';
 
-type FindsLines = 'by hooks' | 'in logs' | false;
-
 export async function deploySystem(
   prepared: PreparedRun,
   place: RunPlace,
   source: JourneySource,
   access: StoreAccess,
-  findsLines: FindsLines,
-): Promise<RunningSystem> {
-  try {
-    return await startSystem(prepared, place, source, access, findsLines);
-  } catch (error) {
-    if (findsLines !== 'by hooks' || place.signal.aborted || !mayBeDueToHooks(error)) throw error;
-    place.observer.note('a service has failed to start, perhaps because of the hooks for lines; trying without them');
-    renameSync(place.directory, `${place.directory}-with-hooks`);
-    return startSystem(prepared, place, source, access, 'in logs');
-  }
-}
-
-async function startSystem(
-  prepared: PreparedRun,
-  place: RunPlace,
-  source: JourneySource,
-  access: StoreAccess,
-  findsLines: FindsLines,
+  findsLines: 'by hooks' | 'in logs' | false,
 ): Promise<RunningSystem> {
   mkdirSync(place.directory);
   const lines = findsLines
@@ -66,8 +47,17 @@ async function startSystem(
     ready.resolve(await connect(run, deployment, source, access));
     await closing.promise;
   });
+  let connected: Connected;
+  try {
+    connected = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
+  } catch (error) {
+    if (findsLines !== 'by hooks' || place.signal.aborted || !mayBeDueToHooks(error)) throw error;
+    place.observer.note('a service has failed to start, perhaps because of the hooks for lines; trying without them');
+    renameSync(place.directory, `${place.directory}-with-hooks`);
+    return deploySystem(prepared, place, source, access, 'in logs');
+  }
   return {
-    ...(await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))])),
+    ...connected,
     startedAt: run.openedAt,
     lines,
     async close() {

@@ -21,7 +21,6 @@ export class PollTurns {
     const { background } = settler.activity;
     /** By signature, and by the node that has found work. */
     const last = new Map<string, Deferred>();
-    const open = this.#open;
     const claiming = new Map<string, { readonly turn: Deferred; readonly store: string }>();
     const activeAt = new Map<string, number>();
     const limit = async (worker: string): Promise<void> => {
@@ -46,12 +45,12 @@ export class PollTurns {
         }
         const turn = deferred();
         last.set(signature, turn);
-        open.set(request.receivedAt, turn);
+        this.#open.set(request.receivedAt, turn);
         void (before?.promise ?? Promise.resolve())
           .then(() => (gathering ? clock.sleep(turnMs.most) : limit(request.edge.from)))
           .then(turn.resolve, turn.resolve);
         void turn.promise.then(() => {
-          open.delete(request.receivedAt);
+          this.#open.delete(request.receivedAt);
           if (claiming.get(request.edge.from)?.turn === turn) claiming.delete(request.edge.from);
           if (last.get(signature) === turn) last.delete(signature);
         });
@@ -59,7 +58,7 @@ export class PollTurns {
       },
     });
     const stopListening = plane.onTraffic((record) => {
-      const turn = open.get(record.receivedAt);
+      const turn = this.#open.get(record.receivedAt);
       const claim = claiming.get(record.from);
       activeAt.set(record.from, record.endedAt);
       // It may send its mail first, and note that afterwards.

@@ -44,10 +44,8 @@ export function valuesSentIn(
 ): Author['sent'] {
   const sent = new Map<string, string>();
   let unserved = '';
-  for (const {
-    view: { path, bodyParts },
-    isServed,
-  } of requests) {
+  for (const { view, isServed } of requests) {
+    const { path, bodyParts } = view;
     if (bodyParts === undefined) continue;
     const body = Buffer.concat(bodyParts).toString();
     const isRetry = unserved === path + body;

@@ -24,9 +24,7 @@ import {
   whyForeign,
   withoutWrites,
 } from '../../../targets/index.ts';
-import { brokerReader, providerReader, type Rulings } from '../../logic/index.ts';
-
-type IsIgnored = (name: string) => boolean;
+import { brokerReader, type IsLeftOut, providerReader, type Rulings } from '../../logic/index.ts';
 
 export interface StoreAccess {
   /** What it ignores need not be read. */
@@ -44,7 +42,7 @@ interface FoundStore {
 
 const askMs = 5000;
 
-function storesOf({ ports = {} }: Pick<Target, 'ports'>, isIgnored: IsIgnored): readonly FoundStore[] {
+function storesOf({ ports = {} }: Pick<Target, 'ports'>, isIgnored: IsLeftOut): readonly FoundStore[] {
   return Object.keys(ports).flatMap((store) => {
     const kind = kindAtPort(mainPortOf(ports[store]) ?? {});
     return kind === undefined || isIgnored(store) ? [] : { store, kind };

@@ -197,10 +197,12 @@ export function tablesOfCalls(calls: readonly StandInCall[]): readonly Table[] {
 
 /** `ids`: values by their names. */
 export function withNames(changes: readonly Change[], ids: ReadonlyMap<string, string>): readonly Change[] {
-  const named = (text: string): string =>
-    [...ids].reduce((now, [name, id]) => now.replaceAll(id, () => `$${name}`), text);
+  const named = (text: string): string => withNamesOfIds(text, ids);
   return changes.map((change) => ({
     ...change,
     cells: new Map([...change.cells].map(([column, value]) => [named(column), named(value)])),
   }));
 }
+
+export const withNamesOfIds = (text: string, ids: ReadonlyMap<string, string>): string =>
+  [...ids].reduce((now, [name, id]) => now.replaceAll(id, () => `$${name}`), text);

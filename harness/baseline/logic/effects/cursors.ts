@@ -81,7 +81,7 @@ export class References {
     const sightings = runs.flat().flatMap(sightingsIn);
     for (const [place, same] of groupBy(sightings, (one) => one.place))
       if (same.length >= runs.length && !this.followed.has(place)) this.followed.set(place, same[0]?.follows ?? []);
-    this.#narrow(sightings);
+    this.learnPassing(runs.flat());
   }
 
   /**
@@ -89,7 +89,8 @@ export class References {
    * and a gap means that it was moved twice.
    */
   learnPassing(changes: readonly Change[]): void {
-    this.#narrow(changes.flatMap(sightingsIn));
+    for (const { place, follows } of changes.flatMap(sightingsIn))
+      this.#keep(place, (one) => follows.some((other) => isDeepStrictEqual(one, other)));
   }
 
   /**
@@ -97,17 +98,13 @@ export class References {
    * But meanwhile it moves without naming a new row, in attempts that end as expected.
    */
   learnExpected(changes: readonly Change[]): void {
-    for (const { place, passed } of changes.flatMap(({ cursors }) => [...(cursors?.values() ?? [])])) {
-      const still = this.followed.get(place)?.filter(({ name }) => passed.has(name));
-      if (still !== undefined) this.followed.set(place, still);
-    }
+    for (const { place, passed } of changes.flatMap(({ cursors }) => [...(cursors?.values() ?? [])]))
+      this.#keep(place, ({ name }) => passed.has(name));
   }
 
-  #narrow(sightings: readonly Sighting[]): void {
-    for (const { place, follows } of sightings) {
-      const still = this.followed.get(place)?.filter((one) => follows.some((other) => isDeepStrictEqual(one, other)));
-      if (still !== undefined) this.followed.set(place, still);
-    }
+  #keep(place: string, isKept: (one: Followed) => boolean): void {
+    const still = this.followed.get(place)?.filter(isKept);
+    if (still !== undefined) this.followed.set(place, still);
   }
 
   /** The cells of a change. A column that an entry of the accept file speaks of keeps its gaps, as the entry has. */

@@ -4,7 +4,16 @@
  */
 
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
-import { areSameState, type Change, digestOf, type Effect, isAmong, withColumns } from '../model/index.ts';
+import {
+  areSameState,
+  type Change,
+  type Effect,
+  isAmong,
+  type Runs,
+  tablesOf,
+  withColumns,
+  wordOf,
+} from '../model/index.ts';
 import { libraryOf, libraryOfRow, namesId, type Rulings, withoutLibraryData } from '../policy/index.ts';
 import { References } from './cursors.ts';
 import { Echoes } from './echoes.ts';
@@ -13,26 +22,13 @@ import { SteadyFiles } from './files.ts';
 import { isNumber } from './fit.ts';
 import { IdKeys } from './id-keys.ts';
 import { slotsIn, withSlots } from './slots.ts';
-import { SteadyCells } from './steady-cells.ts';
+import { SteadyCells, valuesBy } from './steady-cells.ts';
 
 const valueLengthMax = 40;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
 
-type MaskLessons = Collections<
-  | 'masks'
-  | 'written'
-  | 'touched'
-  | 'suspected'
-  | 'quantities'
-  | 'followed'
-  | 'layouts'
-  | 'objects'
-  | 'libraries'
-  | 'naming'
-  | 'steady'
-  | 'echoes'
->;
+type MaskLessons = Collections<string>;
 
 export class Masks {
   /** By `table.column`. */
@@ -51,6 +47,20 @@ export class Masks {
   readonly #echoes = new Echoes();
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
+  readonly #known: MaskLessons = {
+    masks: this.#masks,
+    written: this.#written,
+    touched: this.#touched,
+    suspected: this.#suspected,
+    quantities: this.#quantities,
+    followed: this.#references.followed,
+    layouts: this.#files.layouts,
+    objects: this.#keys.objects,
+    libraries: this.libraries,
+    naming: this.#steady.naming,
+    steady: this.#steady.places,
+    echoes: this.#echoes.known,
+  };
   /** By the accept file, or because a person is asked about it. */
   readonly isIgnored: (name: string) => boolean;
   readonly #comparesLibraries: boolean;
@@ -74,23 +84,6 @@ export class Masks {
   /** Returns the function that undoes this, and all that was learned since. */
   adopt(lessons: MaskLessons): () => void {
     return addAll(this.#known, lessons);
-  }
-
-  get #known(): MaskLessons {
-    return {
-      masks: this.#masks,
-      written: this.#written,
-      touched: this.#touched,
-      suspected: this.#suspected,
-      quantities: this.#quantities,
-      followed: this.#references.followed,
-      layouts: this.#files.layouts,
-      objects: this.#keys.objects,
-      libraries: this.libraries,
-      naming: this.#steady.naming,
-      steady: this.#steady.places,
-      echoes: this.#echoes.known,
-    };
   }
 
   /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
@@ -118,7 +111,7 @@ export class Masks {
   }
 
   /** `runs`: what the same journey has changed in the end. */
-  learn(runs: readonly (readonly Change[])[]): void {
+  learn(runs: Runs): void {
     for (const name of quantitiesIn(runs)) this.#quantities.add(name);
     this.#references.learn(runs);
     this.#files.learn(runs);
@@ -133,15 +126,15 @@ export class Masks {
    * `ends`: of all fault-free runs of a journey. `paths`: all that some have changed at any moment, the end last. Other
    * journeys have run since `warmUp`, so it shows what depends on them.
    */
-  learnValues(ends: readonly (readonly Change[])[], paths: typeof ends, warmUp: readonly Change[]): void {
-    const compared = (runs: typeof ends): typeof ends => runs.map((changes) => this.compared(changes));
+  learnValues(ends: Runs, paths: Runs, warmUp: readonly Change[]): void {
+    const compared = (runs: Runs): Runs => runs.map((changes) => this.compared(changes));
     this.#echoes.learn(compared(ends), compared(paths));
     this.#steady.narrow(compared([...ends, warmUp]));
     this.#steady.narrow(compared(paths));
   }
 
   /** `runs`: all that it has changed at some moment. Two runs can differ by chance, so they overrule nothing. */
-  learnPassing(runs: readonly (readonly Change[])[]): void {
+  learnPassing(runs: Runs): void {
     this.#references.learnPassing(runs.flat());
     const known = new Set(this.#written);
     const isNew = ({ table }: Change, column: string): boolean => !known.has(`${table}.${column}`);
@@ -156,20 +149,11 @@ export class Masks {
     this.#references.learnExpected(changes);
   }
 
-  #learn(runs: readonly (readonly Change[])[], counted: (values: string[]) => string[]): void {
-    const columns = new Map<string, string[][]>();
-    for (const [at, changes] of runs.entries()) {
-      for (const { table } of changes) this.#touched.add(table);
-      for (const { table, cells } of this.compared(changes)) {
-        this.#written.add(table);
-        for (const [column, value] of cells) {
-          const byRun = columns.get(`${table}.${column}`) ?? runs.map((): string[] => []);
-          byRun[at]?.push(value);
-          columns.set(`${table}.${column}`, byRun);
-        }
-      }
-    }
-    for (const [name, byRun] of columns) {
+  #learn(runs: Runs, counted: (values: string[]) => string[]): void {
+    const compared = runs.map((changes) => this.compared(changes));
+    for (const { table } of runs.flat()) this.#touched.add(table);
+    for (const { table } of compared.flat()) this.#written.add(table);
+    for (const [name, byRun] of valuesBy(compared, ({ table }, column) => [`${table}.${column}`])) {
       this.#written.add(name);
       const variants = (shown: (value: string) => string): number =>
         new Set(byRun.map((values) => counted(values.map(shown)).sort().join('\n'))).size;
@@ -182,8 +166,8 @@ export class Masks {
    * Leaves out what still differs among these runs of one journey: columns if that is enough, otherwise their table.
    * Returns their names. That may be bookkeeping or two workers that race, so a person must be asked.
    */
-  suspect(runs: readonly (readonly Change[])[]): readonly string[] {
-    const names = [...new Set(this.compared(runs.flat()).map(({ table }) => table))].flatMap((table) => {
+  suspect(runs: Runs): readonly string[] {
+    const names = tablesOf(this.compared(runs.flat())).flatMap((table) => {
       const ofTable = runs.map((changes) =>
         changes.filter((change) => change.table === table).map((change) => this.#withNumbersRead(change)),
       );
@@ -225,7 +209,7 @@ export class Masks {
   }
 
   /** Do these runs have different effects? */
-  differ(runs: readonly (readonly Change[])[]): boolean {
+  differ(runs: Runs): boolean {
     const [first = [], ...others] = runs.map((changes) => this.effectsOf(changes));
     return others.some((other) => !areSameState(first, other));
   }
@@ -283,10 +267,7 @@ export class Masks {
     const isGuessed = !this.#written.has(name) && (isId || /\s/.test(given) || given.length > valueLengthMax);
     const mask = isSteady ? undefined : this.#masks.get(name);
     if (mask === 'all' || isGuessed) return '*';
-    const value = (mask === 'digits' ? withoutDigits(given) : given).replace(/\s/g, '_');
-    return value.length > valueLengthMax
-      ? `${value.slice(0, valueLengthMax - 8)}…${digestOf(value).slice(0, 6)}`
-      : value;
+    return wordOf(mask === 'digits' ? withoutDigits(given) : given, valueLengthMax);
   }
 }
 

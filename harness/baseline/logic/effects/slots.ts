@@ -2,9 +2,7 @@
  * A time counts as a rounded offset. But the next free hour of a calendar moves on with each customer, so its offset
  * is the same in the first runs, and another once a day is full.
  */
-import type { Change } from '../model/index.ts';
-
-type Runs = readonly (readonly Change[])[];
+import type { Change, Runs } from '../model/index.ts';
 
 /** An expiry that is cut to whole minutes moves too, but only with the clock. */
 const minutesApartLeast = 5;

@@ -3,15 +3,13 @@
  * one nonce in a table of keys and values would hide all its values, and one test would blind all others.
  */
 import { groupBy } from '../../../../core/util/group-by.ts';
-import type { Change } from '../model/index.ts';
+import type { Change, Runs } from '../model/index.ts';
 import { isSuspectedColumn, namesId } from '../policy/index.ts';
-
-type Runs = readonly (readonly Change[])[];
 
 const tableOf = ({ by, table }: Change): string => `${by?.journey}\n${table}`;
 
 /** By each place that `placesOf` gives a cell: the values of each run. */
-function valuesBy(
+export function valuesBy(
   runs: Runs,
   placesOf: (row: Change, column: string) => readonly string[],
 ): ReadonlyMap<string, string[][]> {

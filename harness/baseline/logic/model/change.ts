@@ -24,6 +24,8 @@ export interface Change {
   readonly by?: Author;
 }
 
+export type Runs = readonly (readonly Change[])[];
+
 /** The customer whose visit was the latest when a change was read. */
 export interface Author {
   readonly journey: string;

@@ -111,3 +111,10 @@ export function leavingOut<One extends Form>(forms: readonly One[], isLeftOut: I
 
 /** A time, or a value that differs in every run. */
 export const isMasked = ({ cells }: Form, column: string): boolean => cells.get(column)?.includes('*') === true;
+
+/** Of a number that has moved, such as `-10.5`. */
+export const isDifference = (value: string): boolean => /^[+-][\d.]+$/.test(value);
+
+/** A time that was touched shows none. */
+export const showsProgress = (form: Form): boolean =>
+  form.is !== 'changed' || [...form.cells.keys()].some((column) => !isMasked(form, column));

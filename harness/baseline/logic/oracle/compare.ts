@@ -165,7 +165,8 @@ interface Told extends Pick<Differences, 'oddStep' | 'usualStep' | 'saysOtherwis
   readonly allowed: Baseline['states'];
 }
 
-function whatWasTold(steps: readonly ToldStep[], { steps: usual, states, path }: Baseline): Told {
+function whatWasTold(steps: readonly ToldStep[], baseline: Baseline): Told {
+  const { steps: usual, states, path } = baseline;
   const differs = steps.findIndex(
     ({ name, outcome, result }, at) =>
       name !== usual[at]?.name || outcome !== usual[at]?.outcome || result !== usual[at]?.result,
@@ -185,10 +186,7 @@ function whatWasTold(steps: readonly ToldStep[], { steps: usual, states, path }:
     endsInErrorType,
     oddStep: steps[alike],
     usualStep: usual[alike],
-    allowed: [
-      ...states.slice(alike, Math.max(alike + 1, steps.length) + 1),
-      ...withoutUnanswered(steps, { steps: usual, states }),
-    ],
+    allowed: [...states.slice(alike, Math.max(alike + 1, steps.length) + 1), ...withoutUnanswered(steps, baseline)],
   };
 }
 
@@ -199,10 +197,7 @@ function showsPath({ name, said }: ToldStep, path: Path): boolean {
 }
 
 /** The next test of a suite goes on as ever, and so has its effects without those of a step that got no answer. */
-function withoutUnanswered(
-  steps: readonly ToldStep[],
-  { steps: usual, states }: Omit<Baseline, 'path'>,
-): Baseline['states'] {
+function withoutUnanswered(steps: readonly ToldStep[], { steps: usual, states }: Baseline): Baseline['states'] {
   const isAsEver = ({ name, outcome }: ToldStep, at: number): boolean =>
     name === usual[at]?.name && [usual[at]?.outcome, 'no answer'].includes(outcome);
   const last = states[steps.length];

@@ -3,7 +3,7 @@
 import { type Ending, endingKinds } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { ToldStep } from '../../../load/index.ts';
-import { asShown, digestOf, type Effect, isOutside } from '../model/index.ts';
+import { asShown, digestOf, type Effect, isOutside, tablesOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { briefly } from './brief.ts';
 import type { Comparison, EndingLines } from './compare.ts';
@@ -86,7 +86,7 @@ export function findingOf(
     without: briefly(without, more),
     with: briefly(more, without, 'extra'),
     stoppedAt: briefly(passing, without),
-    outside: [...new Set([...effects, ...missing].filter(isOutside).map(({ table }) => table))],
+    outside: tablesOf([...effects, ...missing].filter(isOutside)),
   };
   const { violation: _, ...judged } = judgement;
   // A check says what its author has lost. A row that is missing beside that may be mere bookkeeping.

@@ -49,15 +49,10 @@ function rowsBehind(facts: FailureFacts): readonly Behind[] {
 
 /** Those through which a row passes before it has this one. */
 const earlierForms = (last: Form, path: Path): readonly Form[] =>
-  path.flatMap(({ forms }) =>
-    forms.slice(
-      0,
-      Math.max(
-        0,
-        forms.findIndex((form) => areEqual(form, last)),
-      ),
-    ),
-  );
+  path.flatMap(({ forms }) => {
+    const at = forms.findIndex((form) => areEqual(form, last));
+    return at === -1 ? [] : forms.slice(0, at);
+  });
 
 function inWords({ usual, found }: Behind, column: string): string {
   const name = `${usual.table}.${column}`;

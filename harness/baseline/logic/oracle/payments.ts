@@ -4,7 +4,7 @@
  * others.
  */
 import { isRead } from '../../../load/index.ts';
-import { type Effect, isMasked, lineOf, minus } from '../model/index.ts';
+import { type Effect, lineOf, minus, showsProgress } from '../model/index.ts';
 import {
   isAtPaymentProvider,
   namesAmount,
@@ -76,11 +76,8 @@ export function debtsIn(steps: readonly { readonly name: string }[], states: rea
 export const isAtProviderOf = (payment: Effect, { kind, table }: Effect): boolean =>
   kind === 'call' && hostOf(table) === hostOf(payment.table);
 
-export function isWork(effect: Effect): boolean {
-  const { kind, is, cells } = effect;
-  if (kind === 'cache' || kind === 'mail' || takesMoney(effect)) return false;
-  return is !== 'changed' || [...cells.keys()].some((column) => !isMasked(effect, column));
-}
+export const isWork = (one: Effect): boolean =>
+  one.kind !== 'cache' && one.kind !== 'mail' && !takesMoney(one) && showsProgress(one);
 
 export const isMainWork = (one: Effect): boolean => isWork(one) && !namesLog(one.table) && !namesNotice(one.table);
 

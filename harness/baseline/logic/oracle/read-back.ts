@@ -4,7 +4,7 @@
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
 import type { ToldStep } from '../../../load/index.ts';
-import { areSameState, type Effect, isBlob, isMasked, isRecord, minus, withoutPolls } from '../model/index.ts';
+import { areSameState, type Effect, isBlob, isRecord, minus, showsProgress, withoutPolls } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import type { Comparison } from './compare.ts';
 
@@ -54,11 +54,8 @@ export const tableOfRead = (name: string): string => name.replace(' ', ':').repl
 const rowsOf = (state: State): State =>
   state.filter((one) => (one.kind === 'rows' || isBlob(one)) && one.is === 'added');
 
-/** Tell two states apart that have the same new rows. A time that was touched shows no progress. */
-const writesOf = (state: State): State =>
-  state.filter(
-    (one) => isRecord(one) && (one.is !== 'changed' || [...one.cells.keys()].some((column) => !isMasked(one, column))),
-  );
+/** Tell two states apart that have the same new rows. */
+const writesOf = (state: State): State => state.filter((one) => isRecord(one) && showsProgress(one));
 
 /** `states`: the fault-free ones, without what the comparison leaves out. */
 export function oddReadsIn(

@@ -112,14 +112,8 @@ function fittingOrders(race: RaceObservation): readonly Order[] {
     const usual = order.told[side];
     if (answerOf(got) === answerOf(usual)) return true;
     // What it was promised before it failed still holds.
-    const promised = hasFailed(got)
-      ? writesIn(
-          got?.slice(
-            0,
-            got.findIndex((step) => hasFailed([step])),
-          ) ?? [],
-        )
-      : [];
+    const failedAt = got?.findIndex((step) => hasFailed([step])) ?? -1;
+    const promised = failedAt === -1 ? [] : writesIn(got?.slice(0, failedAt) ?? []);
     if (answerOf(promised) !== answerOf(writesIn(usual).slice(0, promised.length))) return false;
     if (isUnanswered(got)) return true;
     // A step that is refused in every order, such as a lookup, is no refusal of the actor.

@@ -114,14 +114,10 @@ function cutIntoJobs(ofNode: readonly Step[]): readonly (readonly Step[])[] {
     jobs.at(-1)?.push(step);
   }
   // Before its start, as at the BEGIN of its claim, a node has no work in hand.
-  return jobs.map((steps) =>
-    steps.slice(
-      Math.max(
-        0,
-        steps.findIndex(({ does }) => does === 'start'),
-      ),
-    ),
-  );
+  return jobs.map((steps) => {
+    const start = steps.findIndex(({ does }) => does === 'start');
+    return start === -1 ? steps : steps.slice(start);
+  });
 }
 
 /** The step with the others of its transaction. */

@@ -4,7 +4,7 @@
 
 import { clients } from '../../../../nemesis/index.ts';
 import { pausePointsIn } from './jobs.ts';
-import { isDurable, type SeenSeam } from './seams.ts';
+import { bringsWork, isDurableWork, type SeenSeam } from './seams.ts';
 
 /**
  * - `after-answer`: a service's first write after the customer was told of success, unless a job has caused it.
@@ -37,10 +37,6 @@ const ofPools = ['postgres', 'mysql'];
 /** Each takes a lease, or two horizons if no node takes over. */
 const pausesOfJob = 2;
 
-const isWrite = ({ record, isPoll }: SeenSeam): boolean => record?.purpose === 'work' && !isPoll && isDurable(record);
-const bringsWork = ({ isPoll, poll, record }: SeenSeam): boolean =>
-  isPoll || poll !== undefined || record?.purpose === 'delivery';
-
 const firstOfEach = (seams: readonly SeenSeam[], keyOf: (seam: SeenSeam) => unknown): readonly SeenSeam[] => [
   ...new Map(seams.toReversed().map((seam) => [keyOf(seam), seam])).values(),
 ];
@@ -52,9 +48,9 @@ export function landmarksIn(
   const inner = all.filter(({ from, view }) => nodesOf(from) > 0 && view !== undefined);
   const lastSteps = all
     .filter(({ from }) => from === clients)
-    .map((step) => inner.findLast((one) => isWrite(one) && isDuring(step, one) && !isOfJob(one, all)));
+    .map((step) => inner.findLast((one) => isDurableWork(one) && isDuring(step, one) && !isOfJob(one, all)));
   const jobs = firstOfEach(inner.filter(bringsWork), ({ from, name }) => `${from} ${name}`).map((claim) => {
-    const writes = inner.filter((one) => isWrite(one) && one.from === claim.from && one.atMs >= claim.atMs);
+    const writes = inner.filter((one) => isDurableWork(one) && one.from === claim.from && one.atMs >= claim.atMs);
     // What it writes to its queue is mostly the claim itself.
     return writes.find(({ to }) => to !== (claim.poll ?? claim).to) ?? writes.find((one) => one !== claim);
   });
@@ -62,10 +58,11 @@ export function landmarksIn(
   const pooled = inner.filter(
     ({ view, isPoll }) => !isPoll && ofPools.includes(view?.protocol ?? '') && view?.offers?.includes('fail'),
   );
+  const pending = pooled.filter(({ record }) => record?.effect === 'pending');
   const linkOf = ({ from, to }: SeenSeam): string => `${from} ${to}`;
   const steps = all.filter(({ from, view }) => from === clients && view !== undefined);
   const behind = (at: number): readonly SeenSeam[] => (at === -1 ? [] : steps.slice(at + 1));
-  const writes = (step: SeenSeam): boolean => inner.some((one) => isWrite(one) && isDuring(step, one));
+  const writes = (step: SeenSeam): boolean => inner.some((one) => isDurableWork(one) && isDuring(step, one));
   const points = pausePointsIn(all, (role) => nodesOf(role) > 1).filter(({ isUnqueued }) => !isUnqueued);
   const telling = points.filter(({ kind }) => kind === 'call' || kind === 'write' || kind === 'begin');
   const best = telling.filter((point) => telling.filter(({ job }) => job === point.job).indexOf(point) < pausesOfJob);
@@ -74,12 +71,7 @@ export function landmarksIn(
     ['stale-check', best.map(({ seam }) => seam)],
     ['later-step', behind(steps.findIndex(({ view }) => view?.mayWrite))],
     ['after-payment', behind(steps.findIndex(({ pays }) => pays)).filter((step, at) => at === 0 || writes(step))],
-    [
-      'pooled',
-      [pooled, pooled.filter(({ record }) => record?.effect === 'pending')].flatMap((some) =>
-        firstOfEach(some, linkOf),
-      ),
-    ],
+    ['pooled', [...firstOfEach(pooled, linkOf), ...firstOfEach(pending, linkOf)]],
     ['after-answer', inner.filter(({ isAfterAnswer }) => isAfterAnswer)],
     ['in-work', [lastSteps.findLast(Boolean), ...jobs].flatMap((seam) => seam ?? [])],
     ['last-lock', firstOfEach(locking.toReversed(), ({ view }) => view?.transaction)],
@@ -99,9 +91,7 @@ const isOfJob = (seam: SeenSeam, all: readonly SeenSeam[]): boolean =>
 /** The first write of each service after each answer. Only a run that pauses between its steps shows them all. */
 export function writesAfterAnswers(all: readonly SeenSeam[]): readonly SeenSeam[] {
   const steps = all.filter(({ from }) => from === clients);
-  const late = all.filter(
-    (seam) =>
-      seam.from !== clients && isWrite(seam) && !steps.some((step) => isDuring(step, seam)) && !isOfJob(seam, all),
-  );
+  const isLate = (seam: SeenSeam): boolean => !steps.some((step) => isDuring(step, seam)) && !isOfJob(seam, all);
+  const late = all.filter((seam) => seam.from !== clients && isDurableWork(seam) && isLate(seam));
   return firstOfEach(late, ({ from, atMs }) => `${from} ${steps.findLastIndex((step) => step.atMs < atMs)}`);
 }

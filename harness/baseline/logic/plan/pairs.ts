@@ -1,6 +1,6 @@
 /** Second failures go to what the first has caused: retries, compensation, recovery. */
 
-import { type NodeCount, pausesNode } from './failures.ts';
+import { endsNode, type NodeCount, pausesNode } from './failures.ts';
 import { inOrder, type PlannedTrial, trialsAt } from './plan.ts';
 import { isDurable, type SeenSeam, seamName } from './seams.ts';
 
@@ -16,23 +16,16 @@ export class Pairs {
     nodesOf: NodeCount,
   ): readonly PlannedTrial[] {
     const [only, second] = first.planned;
-    if (
-      only === undefined ||
-      second !== undefined ||
-      only.kind.isUnaimed ||
-      only.kind.name === 'leave' ||
-      pausesNode(only.kind)
-    )
-      return [];
+    if (only === undefined || second !== undefined) return [];
     const { kind, seam: hit } = only;
+    if (kind.isUnaimed || kind.name === 'leave' || pausesNode(kind)) return [];
     const known = new Set(usual.map(seamName));
     const opened = seen.filter((seam) => !known.has(seamName(seam)));
     // A sweeper often writes under the names that the work has, so after a kill all later writes count.
     const hitAtMs = seen.find((seam) => seamName(seam) === seamName(hit))?.atMs ?? Number.POSITIVE_INFINITY;
-    const recovery =
-      kind.failure.name !== 'crash-point'
-        ? []
-        : seen.filter(({ atMs, record }) => atMs > hitAtMs && record?.purpose === 'work' && isDurable(record));
+    const isLaterWrite = ({ atMs, record }: SeenSeam): boolean =>
+      atMs > hitAtMs && record?.purpose === 'work' && isDurable(record);
+    const recovery = endsNode(kind) ? seen.filter(isLaterWrite) : [];
     const sequel = [first.journey, ...[opened, recovery].map((seams) => seams.map(seamName).sort())].join('\n');
     if (this.#sequels.has(sequel)) return [];
     this.#sequels.add(sequel);

@@ -4,7 +4,7 @@ import { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } 
 import { landmarksIn } from './landmarks.ts';
 import type { Overlap } from './races/overlaps.ts';
 import type { Schedule } from './races/race.ts';
-import { noHints, Ranking } from './ranking.ts';
+import { Ranking } from './ranking.ts';
 import { type SampleGroup, sampleGroupsIn } from './sampling.ts';
 import { type SeamTrait, traitsOf } from './seam-kinds.ts';
 import { aliasOf, type SeenSeam, seamName } from './seams.ts';
@@ -41,7 +41,7 @@ export function trialsAt(
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
-  { first, ranking = new Ranking(seams, noHints) }: { readonly first?: PlannedTrial; readonly ranking?: Ranking } = {},
+  { first, ranking = new Ranking(seams) }: { readonly first?: PlannedTrial; readonly ranking?: Ranking } = {},
 ): readonly PlannedTrial[] {
   const landmarks = landmarksIn(seams, nodesOf);
   const groupOf = sampleGroupsIn(seams);

@@ -15,8 +15,6 @@ export interface Hints {
   isBookkeeping(object: string, seam: SeenSeam): boolean;
 }
 
-export const noHints: Hints = { repeatable: [], isBookkeeping: () => false };
-
 /**
  * `high`: calls, mails, hand-overs to a queue, and the writes of the last step that writes and of steps that the
  * customer repeats.
@@ -50,7 +48,7 @@ export class Ranking {
   readonly #queues: ReadonlySet<string>;
   readonly #lastWriting: SeenSeam | undefined;
 
-  constructor(seams: readonly SeenSeam[], hints: Hints) {
+  constructor(seams: readonly SeenSeam[], hints: Hints = { repeatable: [], isBookkeeping: () => false }) {
     this.#seams = seams;
     this.#hints = hints;
     this.#queues = new Set(

@@ -49,6 +49,12 @@ export interface FruitfulPoll {
 export const isDurable = ({ effect, transaction, name = '' }: TrafficRecord): boolean =>
   effect === 'applied' || (effect === 'unknown' && (transaction === undefined || /^(?:COMMIT|EXEC)/.test(name)));
 
+export const isDurableWork = ({ record, isPoll }: SeenSeam): boolean =>
+  !isPoll && record?.purpose === 'work' && isDurable(record);
+
+export const bringsWork = ({ isPoll, poll, record }: SeenSeam): boolean =>
+  isPoll || poll !== undefined || record?.purpose === 'delivery';
+
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
 
 const plainNameOf = ({ name, view }: SeenSeam): string =>

@@ -2,20 +2,19 @@
  * Accept files outlive the version that printed their lines. The first version showed some effects in another form, so
  * an entry also matches in the form that it would be printed in today.
  */
-import { type Form, isFormula, withColumns } from '../model/index.ts';
+import { type Form, isDifference, isFormula, withColumns } from '../model/index.ts';
 
 /** Such as `$1,200.50`, as PostgreSQL prints `money` in the locales C and en_US. */
 const money = /^(-?)\$([\d,]+\.\d\d)$/;
 /** A number whose digits were masked, with whatever a locale puts around them: `*`, `$*`, `-$*,*`. */
 const maskedNumber = /^[^\p{L}\p{N}]*\*[^\p{L}\p{N}]*$/u;
-const difference = /^[+-][\d.]+$/;
 
 /**
  * Is `value` what an entry's `given` is today? A number in text or of type `money` used to show as its new value, which
  * was masked because it differs in each run. Now it shows as a difference.
  */
 export function wasShownAs(value: string, given: string, isChange: boolean): boolean {
-  if (maskedNumber.test(given)) return value === '*' || isFormula(value) || (isChange && difference.test(value));
+  if (maskedNumber.test(given)) return value === '*' || isFormula(value) || (isChange && isDifference(value));
   const [, sign, amount] = money.exec(given) ?? [];
   return amount !== undefined && value === String(Number(sign + amount.replaceAll(',', '')));
 }

@@ -3,7 +3,7 @@ import type { Ending } from '../../../../core/evidence/exploration.ts';
 import { columnsBetween, type Form, pairsOf, parseLine } from '../model/index.ts';
 import { isAtPaymentProvider, isWordOf } from './names.ts';
 
-export const tablesIn = (ending: Ending): readonly string[] => [
+export const tablesIn = (ending: Ending): string[] => [
   ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
 ];
 
@@ -14,7 +14,7 @@ export const movesMoney = (ending: Ending): boolean =>
  * `users.logins` for a row with another value. A whole row more or less is `orders.*`, so that a new column makes
  * nothing new, with what tells it from the other rows of its table: `payments.* kind=refund`.
  */
-export function columnsIn(ending: Ending): readonly string[] {
+export function columnsIn(ending: Ending): string[] {
   const [more, less] = [ending.with.map(parseLine), ending.without.map(parseLine)];
   const lists = movesMoney(ending) ? (['sort', 'amount', 'total'] as const) : (['sort'] as const);
   const namesOf = (form: Form, other: Form | undefined): readonly string[] => {

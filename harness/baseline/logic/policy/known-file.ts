@@ -2,18 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import type { Document } from 'yaml';
 import { z } from 'zod';
-import { type Exploration, endingKinds } from '../../../../core/evidence/exploration.ts';
-import { KnownEndings } from './known.ts';
+import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { entrySchema, KnownEndings } from './known.ts';
 import { openYaml } from './yaml-file.ts';
 
-const entrySchema = z.strictObject({
-  what: z.string().optional(),
-  kind: z.enum(Object.keys(endingKinds)),
-  trials: z.array(z.string().regex(/^[\w-]+: /, 'expected the name of a trial')).min(1),
-  tables: z.array(z.string()),
-  columns: z.array(z.string()).optional(),
-  because: z.string().nullish(),
-});
 const fileSchema = z.strictObject({
   endings: z.array(entrySchema).nullish(),
   questions: z.record(z.string(), z.string().nullable()).nullish(),

@@ -3,9 +3,11 @@
  * no verdict, only the exit code. An entry names trials without their numbers, and columns without their values, so it
  * outlasts a change of either.
  */
+import { z } from 'zod';
 import {
   type Ending,
   type Exploration,
+  endingKinds,
   kindsWith,
   questionsOf,
   verdictOfEnding,
@@ -14,21 +16,22 @@ import {
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
 import { columnsIn, movesMoney, tablesIn } from './known-columns.ts';
 
-interface Entry {
-  readonly what?: string | undefined;
-  readonly kind: string;
-  readonly trials: readonly string[];
-  readonly tables: readonly string[];
+export const entrySchema = z.strictObject({
+  what: z.string().optional(),
+  kind: z.enum(Object.keys(endingKinds)),
+  trials: z.array(z.string().regex(/^[\w-]+: /, 'expected the name of a trial')).min(1),
+  tables: z.array(z.string()),
   /** Files of version 0.2.0 lack them. */
-  readonly columns?: readonly string[] | undefined;
-  readonly because?: string | null | undefined;
-}
+  columns: z.array(z.string()).optional(),
+  because: z.string().nullish(),
+});
+type Entry = Readonly<z.infer<typeof entrySchema>>;
 
 const withoutNumbers = (trial: string): string => trial.replace(/ #\d+/g, '');
 const journeyOf = (trial: string): string => trial.split(':', 1).join();
 /** Without the kind of failure: `place: api>db UPDATE users`. */
 const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
-const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): readonly string[] => [
+const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): string[] => [
   ...new Set(
     [ending.trial, ...trials.flatMap(({ name, endings }) => (endings.includes(ending.id) ? name : []))].map(
       withoutNumbers,

@@ -2,7 +2,7 @@
 import { isStatement } from '../../../../core/evidence/traffic.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Masks } from '../effects/index.ts';
-import type { Change } from '../model/index.ts';
+import { type Change, tablesOf } from '../model/index.ts';
 import { isTableOf, objectsOf, type SeenSeam, seamName } from '../plan/index.ts';
 import { namesLogFile } from '../policy/index.ts';
 import type { DropId } from './drops.ts';
@@ -33,7 +33,7 @@ export function unseenStatements(
   const writes = seams.filter(
     ({ record, to }) => stores.roles.includes(to) && (record?.effect === 'applied' || record?.effect === 'pending'),
   );
-  const tables = [...new Set(changes.flatMap(({ kind, table }) => (kind === 'file' ? [] : table)))];
+  const tables = tablesOf(changes.filter(({ kind }) => kind !== 'file'));
   // Through a view, a partition or a function, a statement changes a table that it doesn't name.
   const hasUnnamedChange = tables.some((table) => !writes.flatMap(objectsOf).some((object) => isNameOf(object, table)));
   return writes.flatMap((seam): readonly Unseen[] => {

@@ -53,6 +53,6 @@ export async function arrive(place: LaunchPlace, command: Known, signal: AbortSi
     key,
     ids: new Map([['id', key.padEnd(idLengths.id, '0')]]),
     failure: executed.isSuccess ? undefined : `the command ${inWords(executed, run)}`,
-    stepsIn: (sent) => withExpectedErrors(forms.steady(stepsOf(sent), false), expectedErrors, {}),
+    stepsIn: (sent) => withExpectedErrors(forms.steady(stepsOf(sent), false), expectedErrors),
   };
 }

@@ -4,7 +4,6 @@ import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { errorsResult, isRead, type StepOutcome, saidIn, type ToldStep } from '../../../../load/index.ts';
 import { withoutCodes } from '../../../logic/index.ts';
-import type { Customer } from '../source.ts';
 
 /** One that has no response yet has only its head. */
 export type Sent = Pick<TrafficRecord, 'receivedAt'> &
@@ -67,7 +66,7 @@ export function failedPageData(all: readonly Sent[], steps: readonly SeenStep[])
 export function withExpectedErrors(
   steps: readonly SeenStep[],
   expected: Set<string>,
-  { isFaultFree }: Pick<Customer, 'isFaultFree'>,
+  isFaultFree = false,
 ): readonly StepOutcome[] {
   const lastWrite = steps.findLastIndex(({ name, outcome }) => outcome === 'ok' && !isRead(name));
   return steps.map(({ graphqlError, receivedAt: _, ...step }, at) => {

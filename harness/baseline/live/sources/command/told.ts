@@ -56,7 +56,7 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
   const isBrowser = sent.some(({ loadedAs }) => loadedAs !== undefined);
   const hasSeenFailure = isBrowser && !isFaultFree && !executed.isSuccess && pace.passes;
   const all = [...seen, ...(hasSeenFailure ? failedPageData(sent, seen) : [])];
-  const steps = withExpectedErrors(all, known.expectedErrors, customer).map(
+  const steps = withExpectedErrors(all, known.expectedErrors, isFaultFree).map(
     (step): ToldStep =>
       step.outcome === 'no answer' && !isBrowser && !command.isOneTest ? { ...step, mayEndTest: true } : step,
   );

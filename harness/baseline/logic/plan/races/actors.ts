@@ -4,7 +4,7 @@ import { clients } from '../../../../../nemesis/index.ts';
 import type { Effect } from '../../model/index.ts';
 import type { NodeCount } from '../failures.ts';
 import { traitsOf } from '../seam-kinds.ts';
-import { isDurable, objectsOf, type SeenSeam } from '../seams.ts';
+import { bringsWork, isDurableWork, objectsOf, type SeenSeam } from '../seams.ts';
 import { type Trace, type Traced, traceIn } from './race.ts';
 
 export interface Journey {
@@ -37,9 +37,6 @@ export interface Actor {
 
 export const changes = ({ record }: Pick<Traced, 'record'>): boolean => record.effect !== 'none';
 
-export const isDurableWork = ({ record, isPoll }: Recorded): boolean =>
-  !isPoll && record.purpose === 'work' && isDurable(record);
-
 export const recordedIn = (seams: readonly SeenSeam[]): readonly Recorded[] =>
   seams.filter((seam): seam is Recorded => seam.record !== undefined);
 
@@ -48,7 +45,7 @@ export function actorsIn({ seams: all, writingReads }: Journey, nodesOf: NodeCou
   const seams = recordedIn(all);
   const inner = seams.filter(({ from }) => nodesOf(from) > 0);
   const startOf = ({ poll, record }: Recorded): TrafficRecord => poll?.record ?? record;
-  const jobs = inner.filter(({ poll, isPoll, record }) => poll || isPoll || record.purpose === 'delivery');
+  const jobs = inner.filter(bringsWork);
   return seams.flatMap((seam): Actor | [] => {
     const { from, to, record } = seam;
     const is = from === clients ? 'step' : nodesOf(from) === 0 ? 'webhook' : jobs.includes(seam) && 'job';

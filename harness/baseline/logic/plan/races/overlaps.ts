@@ -5,12 +5,11 @@
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import type { Ends, NodeCount } from '../failures.ts';
-import type { SeenSeam } from '../seams.ts';
+import { isDurableWork, type SeenSeam } from '../seams.ts';
 import {
   type Actor,
   changes,
   handOversAtPoll,
-  isDurableWork,
   type Journey,
   objectsIn,
   type Recorded,

@@ -6,7 +6,7 @@ import type { Ends, NodeCount } from '../failures.ts';
 import type { PlannedTrial } from '../plan.ts';
 import { type Ranking, rankOfRound } from '../ranking.ts';
 import { aliasOf, isTableOf, objectsOf, type SeenSeam, seamName } from '../seams.ts';
-import { actorsIn, type Journey } from './actors.ts';
+import { actorsIn, changes, type Journey } from './actors.ts';
 import { overlapKinds, overlapsIn } from './overlaps.ts';
 import { isSentTwice, labelOf, otherSide, pointsIn, type Race, type Side, type Traced } from './race.ts';
 import { racesIn } from './rivals.ts';
@@ -108,11 +108,10 @@ const pairedPointsMax = 12;
 function isLikeliest({ traces }: Race, side: Side, point: Traced, shared: readonly string[]): boolean {
   const { requests } = traces[side];
   const at = requests.findIndex(({ record }) => record === point.record);
-  const isWrite = ({ record }: Traced): boolean => record.effect !== 'none';
   const objectsIn = (some: readonly Traced[]): readonly string[] => some.flatMap(({ seam }) => objectsOf(seam));
-  const read = objectsIn(requests.slice(0, at + 1).filter((one) => !isWrite(one)));
-  const byOther = objectsIn(traces[otherSide(side)].requests.filter(isWrite));
-  const next = requests.slice(at + 1).find(isWrite);
+  const read = objectsIn(requests.slice(0, at + 1).filter((one) => !changes(one)));
+  const byOther = objectsIn(traces[otherSide(side)].requests.filter(changes));
+  const next = requests.slice(at + 1).find(changes);
   if (next === undefined || next.seam.name.startsWith('COMMIT')) return false;
   return objectsOf(next.seam).some(
     (one) => read.includes(one) && byOther.includes(one) && shared.some((table) => isTableOf(one, table)),

@@ -74,15 +74,10 @@ export const keyOf = (from: string, to: string, name: string): string =>
   seamName({ from, to, request: withOneNameForScripts(name) });
 
 /** Two copies of one request have only one order. */
-export const serialSchedulesOf = (race: Race): readonly Schedule[] =>
-  (
-    [
-      [0, 1],
-      [1, 0],
-    ] as const
-  )
-    .slice(0, isSentTwice(race) ? 1 : 2)
-    .map((order) => ({ race, order, points: [] }));
+export function serialSchedulesOf(race: Race): readonly Schedule[] {
+  const firsts: readonly Side[] = isSentTwice(race) ? [0] : [0, 1];
+  return firsts.map((first) => ({ race, order: [first, otherSide(first)], points: [] }));
+}
 
 /** `from` and `to`: when the actor began and ended. */
 export function traceIn(seams: readonly SeenSeam[], from: number, to: number): Trace {
