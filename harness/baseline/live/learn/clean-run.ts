@@ -184,9 +184,14 @@ async function awaitWork(run: Run, visit: Visit): Promise<void> {
 
 /** Resolves with whether any came. The wait is short once a run has shown that none does. */
 async function awaitLateWork({ instance, lateness }: Run): Promise<boolean> {
-  const mayGoOn = lateness !== undefined && lateness.goesOnAfterQuiet !== false;
+  const writes = (): number => instance.seams.seen.filter(({ record }) => record?.effect !== 'none').length;
+  // On a busy machine, a delayed job may have come in time for the first run, and still be late for this one.
+  const mayGoOn = lateness !== undefined && (lateness.goesOnAfterQuiet !== false || writes() < lateness.writesOfFirst);
   const wentOn = await awaitCalm(instance, mayGoOn ? learningCalmMs.cold : learningCalmMs.warm);
-  if (lateness !== undefined) lateness.goesOnAfterQuiet ||= wentOn;
+  if (lateness !== undefined) {
+    lateness.goesOnAfterQuiet ||= wentOn;
+    lateness.writesOfFirst ||= writes();
+  }
   return wentOn;
 }
 

@@ -36,6 +36,7 @@ export interface LatenessLesson {
 export class Lateness {
   /** As a job does that is due a moment later. Absent: no run has waited long enough to tell. */
   goesOnAfterQuiet: boolean | undefined;
+  writesOfFirst = 0;
   /** Absent: a run must outlast the horizon first. */
   #final: readonly Change[] | undefined;
   /** What one run had after a whole horizon, and another had not. */
