@@ -12,7 +12,7 @@ const operations = {
     ),
   // A failure is a member of a union.
   Seat: (guest) =>
-    db.query('insert into seats (guest) values ($1)', [guest]).then(
+    db.query('insert into seats (guest) values ($1) on conflict do nothing', [guest]).then(
       () => ({ data: { seat: { __typename: 'Seat' } } }),
       () => ({ data: { seat: { __typename: 'SeatError', errorCode: 'SEAT_FAILED' } } }),
     ),
