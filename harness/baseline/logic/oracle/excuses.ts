@@ -9,7 +9,6 @@ import { isAmong, isBlob, isMasked, isNewRecord, isWaiting, stepInWords } from '
 import {
   matters,
   namesAppointment,
-  namesLog,
   namesNotice,
   namesNumber,
   namesPurchase,
@@ -17,7 +16,7 @@ import {
   namesState,
 } from '../policy/index.ts';
 import { mayBeCode } from './compensation.ts';
-import { danglingIn } from './dangling.ts';
+
 import type { Facts, Violation } from './facts.ts';
 import { isMainWork, isStoredAsFailed } from './payments.ts';
 import { rules } from './rules.ts';
@@ -150,13 +149,6 @@ export const excuses: readonly Excuse[] = [
       facts.race === undefined &&
       !(facts.debt || facts.hasLeft || effects.some(({ table }) => facts.failedCalls?.includes(table))) &&
       !facts.unfamiliar.some((one) => isStoredAsFailed(one) && namesPurchase(one.table)),
-  },
-  {
-    id: 'only-a-log',
-    rules: ['dangling-reference'],
-    because: 'by its name the row may only tell of an attempt',
-    example: '`upload_log` names a file that was never stored.',
-    applies: (_, facts) => danglingIn(facts).every(({ table }) => namesLog(table)),
   },
   {
     id: 'passing-lock',

@@ -16,7 +16,7 @@ export const movesMoney = (ending: Ending): boolean =>
  */
 export function columnsIn(ending: Ending): string[] {
   const [more, less] = [ending.with.map(parseLine), ending.without.map(parseLine)];
-  const lists = movesMoney(ending) ? (['sort', 'amount', 'total'] as const) : (['sort'] as const);
+  const lists = movesMoney(ending) ? (['sort', 'amount'] as const) : (['sort'] as const);
   const namesOf = (form: Form, other: Form | undefined): readonly string[] => {
     const { table, is, cells } = form;
     const columns = other ? columnsBetween(form, other) : is === 'changed' ? [...cells.keys()] : [];

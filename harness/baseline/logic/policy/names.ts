@@ -18,11 +18,9 @@ export const wordLists = {
     tokens? verifications? idempotency`,
   delivery: 'webhook callback inbox events?$',
   // Columns
-  amount: 'amounts? cents',
-  total: 'total',
-  holding: 'balances? stock',
+  amount: 'amounts? cents total',
+  holding: 'balances? stock price quantity',
   funds: 'balance credit funds',
-  lineItem: 'price quantity',
   count: 'value count qty uses used seats points credits left available',
   status: 'state status',
   code: 'type kind code result outcome phase stage step level mode role priority flags?',
@@ -101,9 +99,9 @@ export const matters = ({ kind, table }: Effect): boolean =>
 export const namesDelivery = (table: string, columns: readonly string[]): boolean =>
   contains(table, 'delivery') || columns.some((column) => /^(?:raw_?)?(?:body|payload|headers)(?:\.|$)/i.test(column));
 
-const namesValue = (column: string): boolean => hasWord(column, 'amount', 'total', 'holding', 'lineItem');
+const namesValue = (column: string): boolean => hasWord(column, 'amount', 'holding');
 export const namesQuantity = (column: string): boolean => namesValue(column) || hasWord(column, 'count');
-export const namesAmount = (column: string): boolean => contains(column, 'amount', 'total');
+export const namesAmount = (column: string): boolean => contains(column, 'amount');
 export const namesNoTime = (column: string): boolean => contains(column, 'amount', 'holding');
 
 /** It has a balance, or has moved an amount in a row that was there before. */
