@@ -18,8 +18,7 @@ async function install(project: string): Promise<void> {
     mkdirSync(path.dirname(path.join(modules, name)), { recursive: true });
     symlinkSync(file, path.join(modules, name));
   };
-  for (const name of Object.keys(manifest.dependencies))
-    link(name, path.join(root, 'node_modules', name));
+  for (const name of Object.keys(manifest.dependencies)) link(name, path.join(root, 'node_modules', name));
   link('.bin/harness', path.join('../seamproof', manifest.bin.harness));
   const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', project], { cwd: root });
   const tarball = path.join(project, stdout.split('\n').at(-1) ?? '');

@@ -45,7 +45,10 @@ it('as Mailpit, it shows a mail decoded, and a deleted one stays an effect', asy
 it('as MailHog, it shows a mail as it was sent', async () => {
   const { read } = await open(true);
   expect((await read('/v2/search?kind=to&query=audit')).items).toMatchObject([
-    { To: [{ Mailbox: 'ann' }, { Mailbox: 'audit' }], Content: { Headers: { Subject: ['Please confirm'] }, Body: '?t=3D1' } },
+    {
+      To: [{ Mailbox: 'ann' }, { Mailbox: 'audit' }],
+      Content: { Headers: { Subject: ['Please confirm'] }, Body: '?t=3D1' },
+    },
   ]);
   expect(await read('/v1/messages')).toHaveLength(2);
 });
