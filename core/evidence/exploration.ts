@@ -336,6 +336,9 @@ export interface Exploration {
   readonly acceptFile: string;
 }
 
+/** The `why` of the trials that were left when a run was stopped. A doubt says what has stopped it. */
+export const endedEarly = 'the exploration ended early';
+
 export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean => endingKinds[kind].breaksPromise === true;
 
 /** Nothing is invalid on first sight. */

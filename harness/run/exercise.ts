@@ -38,7 +38,12 @@ async function tearDown(run: Run): Promise<void> {
   run.windows.end();
   for (const stop of run.cleanUps) await attempt(stop);
   run.stalls.stop();
-  if (signal.aborted) run.doubt(`the run was stopped early: ${messageOf(signal.reason)}`);
+  if (signal.aborted)
+    run.remarks.add({
+      kind: 'stopped',
+      text: `the run was stopped early: ${messageOf(signal.reason)}`,
+      preventsValid: true,
+    });
   if (!run.hasFailed) remarkOnLoad(run);
   observer.phase('tear down');
   await attempt(async () => {

@@ -12,9 +12,9 @@ export interface Remark {
    * What it is about, for code that must know. Decisions never read `text`. `node-died`: a node has ended by itself,
    * and no restart policy starts it again. `node-silent`: one counted as ready without a sign of life.
    * `node-only-listens`: the same, but it has opened a port that it doesn't list. `node-restarted`: one has ended
-   * without a fault, and runs again.
+   * without a fault, and runs again. `stopped`: the run was interrupted.
    */
-  readonly kind?: 'node-died' | 'node-restarted' | 'node-silent' | 'node-only-listens';
+  readonly kind?: 'node-died' | 'node-restarted' | 'node-silent' | 'node-only-listens' | 'stopped';
   readonly node?: string;
   /** One sentence, without a full stop. */
   readonly text: string;

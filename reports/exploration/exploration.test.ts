@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import type { Ending, Trial } from '../../core/evidence/exploration.ts';
+import { type Ending, endedEarly, type Trial } from '../../core/evidence/exploration.ts';
 import { endingOf, explorationOf, trialOf } from '../../core/evidence/test-support/exploration.ts';
 import { createGithubReporter } from '../github.ts';
 import { reportPage } from '../html/page.ts';
@@ -239,6 +239,22 @@ describe('an exploration in the terminal', () => {
       return terminal(explored('invalid', explorationOf([struck, other], { endings, doubts })));
     }).find((text) => !text.includes('The same as a test'));
     expect(withoutStory?.match(/--recheck \w{6}/g)).toHaveLength(2);
+  });
+
+  it('prints what fails the run in full, also behind a finding about money', () => {
+    const other = trialOf('late', 'POST /mails', { endings: ['b'] });
+    const endings = [
+      endingOf(struck, { id: 'a', kind: 'half done', harm: 'money', command: 'repeat the charge' }),
+      endingOf(other, { id: 'b', with: ['mails'], harm: 'record', isConfirmed: true, command: 'repeat the email' }),
+    ];
+    const text = terminal(explored('invalid', explorationOf([struck, other], { endings })));
+    expect(text).toMatch(/\? 1 +HALF DONE.*✗ 2 +DOUBLED.*repeat the email/s);
+  });
+
+  it('has one doubt about a run that was stopped', () => {
+    const left = trialOf('late', 'POST /mails', { status: 'skipped', why: endedEarly });
+    const text = terminal(explored('unknown', explorationOf([left], { doubts: ['it was stopped'] })));
+    expect(text.match(/^ +\? (?!UNKNOWN).*/gm)).toEqual(['  ? it was stopped']);
   });
 
   it('fits 100 seams and 16 failures into 80 lines, and with --verbose into 100 columns', () => {

@@ -20,6 +20,8 @@ interface Layout {
   readonly findingsMax: number;
   /** Of each note, and of each list of what was not compared. */
   readonly noteLinesMax: number;
+  /** The first finding that fails the run is printed in full, wherever it stands. */
+  readonly hasFullFailure?: true;
 }
 
 const roomy: Layout = { hasGrid: true, details: [], rest: 'head', findingsMax: 26, noteLinesMax: 2 };
@@ -41,11 +43,16 @@ const layouts: readonly Layout[] = [
   ...[26, 12, 8, 3].map((findingsMax): Layout => ({ ...tight, details: heads(1), rest: 'title', findingsMax })),
 ];
 
+/** These come first, as long as each other finding keeps its line of code. */
+const withFullFailure = layouts
+  .filter(({ rest }) => rest !== 'title')
+  .map((layout): Layout => ({ ...layout, hasFullFailure: true }));
+
 export function explorationParagraphs(view: ExplorationView, style: TextStyle): readonly (readonly string[])[] {
   const endless = Number.POSITIVE_INFINITY;
   const whole: Layout = { ...roomy, rest: 'full', findingsMax: endless, noteLinesMax: endless };
   let paragraphs: readonly (readonly string[])[] = [];
-  for (const layout of style.isWhole ? [whole] : layouts) {
+  for (const layout of style.isWhole ? [whole] : [...withFullFailure, ...layouts]) {
     paragraphs = paragraphsOf(view, style, layout).filter((lines) => lines.length > 0);
     if (paragraphs.flat().length + paragraphs.length <= linesMax) break;
   }
@@ -64,8 +71,14 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
           .map((line, at, { length }) => (at === length - 1 ? `${line}${quiet(' …')}` : line));
   };
   const shown = view.findings.slice(0, layout.findingsMax);
+  const failing = shown.findIndex(({ verdict, isSettled }) => verdict === 'invalid' && !isSettled);
+  // It gets the most room, also behind a finding about money.
+  const detailAt = (at: number): Detail => {
+    if (at === failing) return layout.hasFullFailure ? 'full' : (layout.details[0] ?? layout.rest);
+    return layout.details[at < failing ? at + 1 : at] ?? layout.rest;
+  };
   const more = view.findings.length - shown.length;
-  const isComplete = isWhole || view.worst === undefined || (view.endings.length === 1 && layout.details[0] === 'full');
+  const isComplete = isWhole || view.worst === undefined || (view.endings.length === 1 && detailAt(0) === 'full');
   const leftOut = [
     ...(layout.hasGrid ? [] : ['the table of seams']),
     ...(isComplete ? [] : ['the story and the test of each ending']),
@@ -73,7 +86,7 @@ function paragraphsOf(view: ExplorationView, style: TextStyle, layout: Layout): 
   const rest = `${more === 0 ? '' : `And ${plural(more, 'more finding')}. `}The HTML report and --verbose have ${leftOut.join(', and ')}.`;
   return [
     ...tableParagraphs(view, style, layout.hasGrid),
-    ...shown.map((finding, at) => findingLines(finding, view.acceptFile, style, layout.details[at] ?? layout.rest)),
+    ...shown.map((finding, at) => findingLines(finding, view.acceptFile, style, detailAt(at))),
     leftOut.length === 0 ? [] : hanging('', 0, rest, quiet),
     [
       ...view.doubts.flatMap((text) => hanging(`${paint('doubt', verdictMark.unknown)} `, 2, text)),

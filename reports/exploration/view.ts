@@ -1,5 +1,5 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
-import { type Exploration, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
+import { type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';
@@ -58,7 +58,8 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
   const news = endings.filter(({ knownBecause }) => knownBecause === undefined);
   const open = findings.filter(({ isSettled }) => !isSettled);
   const [worst] = ['invalid', 'unknown'].flatMap((kind) => open.filter((finding) => finding.verdict === kind));
-  const unmade = trials.filter(({ isRequired, status }) => isRequired && status !== 'made');
+  const isExplained = (why?: string): boolean => why === endedEarly && exploration.doubts.length > 0;
+  const unmade = trials.filter(({ isRequired, status, why }) => isRequired && status !== 'made' && !isExplained(why));
   const questions = questionsOf(exploration).filter(({ name }) => !knownQuestions.includes(name));
   const hasKnown = news.length < endings.length || knownQuestions.length > 0;
   const doubts = [

@@ -2,16 +2,7 @@
  * What endings with one cause have in common: the same harm to the same effect, or the same two actors. A cause has no
  * journey, failure, count or sentence in it, so that its finding keeps its id.
  */
-import {
-  breaksPromise,
-  type Ending,
-  type Exploration,
-  endingKinds,
-  type Harmed,
-  type Seam,
-  type Trial,
-} from '../exploration.ts';
-import type { FixName } from '../fixes.ts';
+import { type Ending, type Exploration, endingKinds, type Harmed, type Seam, type Trial } from '../exploration.ts';
 
 /** An ending with the place in its journey where it comes about. */
 export interface Placed {
@@ -91,23 +82,4 @@ export function causeOf(one: Placed): string {
   // Several steps may add rows to one table, each with code of its own. But one policy covers all mails.
   const isOfStep = harmed.of === 'row' && harmed.column === undefined && !harmed.isNotification;
   return `${harmed.is} ${nameOfHarmed(harmed)}${isOfStep ? ` ${step}` : ''}`;
-}
-
-/** That of its rule, unless what is harmed, or the trial, calls for another. */
-export function fixOf({ ending, trials: [trial] }: Placed): FixName | undefined {
-  const { fix, harmed, harm, isOfRace, isOutside, kind } = ending;
-  const failure = trial?.failures[0]?.failure ?? '';
-  if (fix === undefined || endingKinds[kind].needsName) return fix;
-  // A provider knows no fencing token.
-  if (failure === 'pause-leader' && !isOutside) return 'fencing';
-  if (failure === 'race-consumer' && harmed?.is === 'missing') return 'outbox';
-  if (isOfRace || failure.startsWith('race')) return 'lock-or-constraint';
-  // Nothing was repeated, so the other answer is the service's own error.
-  const isError = fix === 'idempotency-key' && kind === 'review' && ending.told === 'another answer' && !ending.retries;
-  if (isError && harmed === undefined) return 'error-handling';
-  if (fix !== 'one-transaction' && fix !== 'outbox' && !isError) return fix;
-  // No transaction covers a provider, neither one that has taken money nor one that is still to be called.
-  if (harm === 'money' && isOutside && !breaksPromise(ending)) return 'reconciliation';
-  if (harmed?.is !== 'missing') return fix;
-  return harmed.of === 'row' && (harmed.column !== undefined || !harmed.isNotification) ? 'one-transaction' : 'outbox';
 }

@@ -19,13 +19,13 @@ it('makes one finding of all lost mails, and one of each step that can lose a ro
   expect(found.map(({ headline, fix, policy }) => [headline, fix, policy?.is])).toEqual([
     [expect.stringMatching(/^Locked out: POST \/teams .*teams.*members/), 'one-transaction', undefined],
     [expect.stringMatching(/^Locked out: POST \/join /), 'one-transaction', undefined],
-    ['Lost: POST /teams can report success although a mail is missing', 'outbox', 'best-effort'],
+    ['Lost: POST /teams can report success although an email is missing', 'outbox', 'best-effort'],
   ]);
 });
 
 it('keeps the id of a finding when its trials, its kind and its words change', () => {
   const [before] = findings(['api>db INSERT members', lockedOut]);
-  const [after, other] = findings(
+  const [other, after] = findings(
     ['api>db INSERT teams', { ...lockedOut, kind: 'half done', summary: '3 others' }],
     ['api>smtp DATA', mail],
   );
@@ -33,7 +33,7 @@ it('keeps the id of a finding when its trials, its kind and its words change', (
   expect(other?.id).not.toBe(before?.id);
 });
 
-it('orders by harm and not by verdict, with a crash in its place, and what is settled last', () => {
+it('puts money first, then what fails the run, then the rest by harm, and what is settled last', () => {
   const endings: Partial<Ending>[] = [
     { ...lockedOut, harmed: { ...member, table: 'known' }, knownBecause: '' },
     { kind: 'review', harmed: { table: 'other', is: 'different', of: 'row' } },
@@ -45,7 +45,7 @@ it('orders by harm and not by verdict, with a crash in its place, and what is se
   const crashes = [{ id: 'c', role: 'api', exit: '1', stack: ['Error: reset'] }];
   const met = endings.map((ending, at): Met => ['api>db INSERT teams', ending, { name: `trial ${at}` }]);
   const found = findingsOf(teamExplored(met, undefined, { crashes }));
-  expect(found.map(({ endings: [lead], crash }) => lead?.id ?? crash?.id).join()).toBe('5,4,c,3,2,1,0');
+  expect(found.map(({ endings: [lead], crash }) => lead?.id ?? crash?.id).join()).toBe('5,3,2,4,c,1,0');
 });
 
 it('names reconciliation only for money that a provider has taken', () => {
@@ -73,5 +73,31 @@ it('names the line of the failed request, and that which has written the other h
   expect(findingsOf({ ...rest, journeys: withLines })[0]?.sites).toEqual([
     { file: 'a.js', line: 2, request: 'INSERT members', callers: [] },
     { file: 'a.js', line: 1, request: 'INSERT teams', callers: [] },
+  ]);
+});
+
+it('names an email by its subject', () => {
+  const lost = (subject: string): Met => [
+    'api>smtp DATA',
+    { ...mail, without: [`smtp/mails subject=${subject} to=a`] },
+  ];
+  expect(findings(lost('Site_is_down'))[0]?.headline).toContain('although the email "Site is down" is missing');
+  expect(findings(lost('Welcome'), lost('Invoice'))[0]?.headline).toContain('an email such as "Welcome"');
+});
+
+it('advises no transaction across two services, and no expiry without a stale read', () => {
+  const seams = ['client>api POST /teams', 'hr>db INSERT teams', 'api>db INSERT members'];
+  const fixOf = (ending: Partial<Ending>) =>
+    findingsOf(teamExplored([['api>db INSERT members', ending]], seams))[0]?.fix;
+  expect(fixOf(lockedOut)).toBe('idempotency-key');
+  expect(fixOf({ ...lockedOut, kind: 'half done' })).toBeUndefined();
+  expect(fixOf({ kind: 'review', fix: 'expiry' })).toBeUndefined();
+  expect(fixOf({ kind: 'stale', fix: 'expiry' })).toBe('expiry');
+});
+
+it('offers neither best-effort nor an outbox for a charge that a failed step has not made', () => {
+  const harmed = { table: 'pay.example/charges', is: 'missing', of: 'call' } as const;
+  expect(findings(['api>db INSERT teams', { kind: 'half done', harmed }])).toMatchObject([
+    { fix: undefined, policy: undefined },
   ]);
 });

@@ -19,8 +19,12 @@ export function headlineOf(all: readonly Placed[], crash: Crash | undefined): st
   if (lead === undefined)
     return cut(`Crash: ${crash?.role} exits with ${crash?.stack[0]?.trim() ?? crash?.exit}`, lengthMax);
   const { kind, summary } = lead.ending;
+  const alike = all.filter(({ ending }) => ending.kind === kind);
   const label = labels[kind] ?? endingKinds[kind].label ?? kind;
-  return cut(`${label.charAt(0).toUpperCase()}${label.slice(1)}: ${harmOf(lead, stepsOf(all)) ?? summary}`, lengthMax);
+  return cut(
+    `${label.charAt(0).toUpperCase()}${label.slice(1)}: ${harmOf(lead, stepsOf(alike), emailOf(alike)) ?? summary}`,
+    lengthMax,
+  );
 }
 
 /** The end of a path says more than its prefix. */
@@ -30,36 +34,48 @@ function shortStep(step: string): string {
   return [step, ...ends].find(({ length }) => length <= stepLengthMax) ?? cut(step, stepLengthMax);
 }
 
-/** Those in which it ends as the worst ending does. */
-function stepsOf(all: readonly Placed[]): string {
-  const alike = all.filter(({ ending }) => ending.kind === all[0]?.ending.kind);
+function stepsOf(alike: readonly Placed[]): string {
   const [first = '', ...others] = new Set(alike.map(({ step, ending }) => step ?? ending.journey));
   return shortStep(first) + (others.length === 0 ? '' : counted` and ${others.length} other step[s]`);
 }
 
-function nounOf(harmed: Harmed): string {
+/** By its subject, which a line has with underscores for spaces. */
+function emailOf(alike: readonly Placed[]): string {
+  const subjects = alike.flatMap(({ ending }) => {
+    const harmed = harmedBy(ending);
+    const lines = harmed?.is === 'missing' ? ending.without : ending.with;
+    return lines.flatMap((line) =>
+      line.startsWith(`${harmed?.table} `) ? (/ subject=(\S+)/.exec(line)?.[1] ?? '') : [],
+    );
+  });
+  const [first, ...others] = new Set(subjects);
+  if (!first) return 'an email';
+  return `${others.length === 0 ? 'the email' : 'an email such as'} "${cut(first.replaceAll('_', ' '), stepLengthMax)}"`;
+}
+
+function nounOf(harmed: Harmed, email = 'an email'): string {
   const name = cut(nameOfHarmed(harmed), nameLengthMax);
-  if (harmed.of === 'mail') return 'a mail';
+  if (harmed.of === 'mail') return email;
   if (harmed.of === 'call') return `a call of ${name}`;
   return harmed.of === 'row' && harmed.column === undefined ? `a row in ${name}` : name;
 }
 
-function actionOf(harmed: Harmed): string {
+function actionOf(harmed: Harmed, email: string): string {
   const name = cut(nameOfHarmed(harmed), nameLengthMax);
-  if (harmed.of === 'mail') return 'send a mail twice';
+  if (harmed.of === 'mail') return `send ${email} twice`;
   if (harmed.of === 'call') return `call ${name} twice`;
   return harmed.column === undefined ? `write ${nounOf(harmed)} twice` : `move ${name} too far`;
 }
 
 /** `undefined`: the ending's own summary says it best. */
-function harmOf(lead: Placed, step: string): string | undefined {
+function harmOf(lead: Placed, step: string, email: string): string | undefined {
   const { ending } = lead;
   const harmed = harmedBy(ending);
   if (ending.isOfRace) return ofRace(lead, harmed);
   // An older run doesn't say whether a row is missing, or only one of its columns.
   if (harmed === undefined || ending.fix === undefined) return undefined;
-  const lack = `${nounOf(harmed)} is ${harmed.column === undefined ? 'missing' : 'not updated'}`;
-  if (harmed.is === 'doubled') return `${step} can ${actionOf(harmed)}`;
+  const lack = `${nounOf(harmed, email)} is ${harmed.column === undefined ? 'missing' : 'not updated'}`;
+  if (harmed.is === 'doubled') return `${step} can ${actionOf(harmed, email)}`;
   if (harmed.is !== 'missing') return undefined;
   const verb = ending.brief?.outside.includes(harmed.left ?? '') ? 'called' : 'written';
   const done = harmed.left === undefined ? '' : ` after it has ${verb} ${cut(harmed.left, nameLengthMax)}`;
@@ -87,7 +103,7 @@ function ofRace(lead: Placed, harmed: Harmed | undefined): string {
         : `${cut(actors, nameLengthMax)} comes twice at once`;
   const harm =
     harmed?.is === 'doubled' && harmed.column === undefined
-      ? `there is ${nounOf(harmed).replace(/^a /, 'one ')} too many`
+      ? `there is ${nounOf(harmed).replace(/^an? /, 'one ')} too many`
       : undefined;
   return `if ${overlap}, ${harm ?? lead.ending.summary}`;
 }

@@ -2,13 +2,15 @@
  * Groups the endings and crashes of an exploration by their cause, worst first. A pure function of `exploration.json`,
  * so runs of earlier versions have findings too. See docs/reference/findings.md.
  */
+
 import { createHash } from 'node:crypto';
 import type { Verdict } from '../../history/index.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { sortedByRanks } from '../../util/sorted-by-ranks.ts';
 import { type Crash, type Ending, type Exploration, type Trial, verdictOfEnding } from '../exploration.ts';
 import type { FixName } from '../fixes.ts';
-import { causeOf, causeOfCrash, fixOf, harmedBy, type Placed, placed } from './causes.ts';
+import { fixOf } from './advice.ts';
+import { causeOf, causeOfCrash, harmedBy, type Placed, placed } from './causes.ts';
 import { headlineOf } from './headline.ts';
 import { type FittingPolicy, policyFor } from './policy.ts';
 import { harmOrder, severityOf } from './severity.ts';
@@ -43,6 +45,8 @@ const isSettled = (ending: Ending): boolean => ending.knownBecause !== undefined
 
 const ranksOf = ({ ending }: Placed): readonly number[] => [
   Number(isSettled(ending)),
+  // Only money comes before what fails the run.
+  Number(harmOrder[severityOf(ending)] !== 'money' && verdictOfEnding(ending) !== 'invalid'),
   severityOf(ending),
   worstFirst.indexOf(verdictOfEnding(ending)),
   // Only a failed check can't be accepted.
@@ -62,7 +66,7 @@ export function findingsOf(exploration: Exploration): readonly Finding[] {
   const findings = [...new Set([...byCause.keys(), ...crashes.keys()])].map((cause) => {
     const own = byCause.get(cause) ?? [];
     const ranks =
-      own[0] === undefined ? [0, harmOrder.indexOf('crash'), worstFirst.length] : ranksOf(own[0]).slice(0, -1);
+      own[0] === undefined ? [0, 1, harmOrder.indexOf('crash'), worstFirst.length] : ranksOf(own[0]).slice(0, -1);
     return { finding: findingOf(cause, own, crashes.get(cause), exploration), ranks };
   });
   return sortedByRanks(findings, ({ ranks }) => ranks).map(({ finding }) => finding);
@@ -87,6 +91,6 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     trials,
     sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead && harmedBy(lead.ending), exploration),
     policy: policyFor(sorted.map(({ ending }) => ending)),
-    fix: lead === undefined ? 'error-handling' : fixOf(lead),
+    fix: lead === undefined ? 'error-handling' : fixOf(lead, exploration),
   };
 }

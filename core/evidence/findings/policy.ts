@@ -1,6 +1,8 @@
 /** The one line of the accept file that would settle a finding, if the team means it to be so. */
+
 import type { Ending, Harmed, Policy } from '../exploration.ts';
 import { harmedBy, nameOfHarmed } from './causes.ts';
+import { isPayment } from './severity.ts';
 
 export interface FittingPolicy {
   readonly is: Policy;
@@ -14,6 +16,7 @@ export function policyFor(endings: readonly Ending[]): FittingPolicy | undefined
   const isGrave = ({ harm, kind, acceptance }: Ending): boolean =>
     harm === 'money' || kind === 'locked out' || acceptance === undefined;
   if (harmed === undefined || harmed.is === 'different' || endings.some(isGrave)) return undefined;
+  if (isPayment(harmed.table)) return undefined;
   if (harmed.is === 'missing')
     return { is: 'best-effort', names: [nameOfHarmed(harmed), ...lostWith(harmed, endings)] };
   return harmed.column === undefined ? { is: 'at-least-once', names: [harmed.table] } : undefined;
@@ -22,6 +25,8 @@ export function policyFor(endings: readonly Ending[]): FittingPolicy | undefined
 /** A call often has a row that records it. Without that row in the policy, the finding would only change its name. */
 function lostWith({ table, of }: Harmed, endings: readonly Ending[]): readonly string[] {
   const [first = [], ...others] = endings.map(({ without }) => without.map((line) => line.split(' ', 1).join()));
-  const always = first.filter((one) => one !== table && others.every((tables) => tables.includes(one)));
+  const always = first.filter(
+    (one) => one !== table && !isPayment(one) && others.every((tables) => tables.includes(one)),
+  );
   return of === 'call' && others.length > 0 ? [...new Set(always)] : [];
 }

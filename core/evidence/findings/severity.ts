@@ -4,10 +4,12 @@ import { harmedBy } from './causes.ts';
 
 export const harmOrder = ['money', 'record', 'crash', 'read', 'notification', 'other'] as const;
 
+/** By the route of a call. It only ranks a finding, or withholds advice. */
+export const isPayment = (table: string): boolean => /\/.*(?:charg|pay|refund|transfer|captur|debit)/i.test(table);
+
 /** Older runs have not stored their harm. */
 function movesMoney({ harm, brief, summary }: Ending): boolean {
-  const isMoney = (table: string): boolean =>
-    /\/.*(?:charg|pay|refund|transfer|captur|debit)/i.test(table) && summary.includes(table);
+  const isMoney = (table: string): boolean => isPayment(table) && summary.includes(table);
   return harm === undefined ? brief?.outside.some(isMoney) === true : harm === 'money';
 }
 

@@ -11,7 +11,7 @@ export interface SeamSite extends CallSite {
 }
 
 /** A table may be named with its store or schema, and that of a stand-in is its host and path. */
-function writes({ to, request }: Seam, table: string): boolean {
+export function writes({ to, request }: Seam, table: string): boolean {
   const path = table.startsWith(`${to}/`) ? table.slice(to.length) : undefined;
   if (path === '/mails') return /^(?:DATA|POST)\b/.test(request);
   const [verb = '', object = ''] = request.split(' ');

@@ -212,7 +212,8 @@ export async function runExploration(
       const { endings } = withoutKnown(known.mark(explorationOf(recorder.log)));
       isOver = config.failFast && endings.some((one) => verdictOfEnding(one) === 'invalid');
       if (isWhole(options)) unused = rulings.unused();
-    } else if (signal.aborted) adviseToResume();
+    }
+    if (signal.aborted) adviseToResume();
   } catch (error) {
     if (error instanceof Withdrawal) tell({ is: 'withdrawn', why: error.message });
     else if (signal.aborted) adviseToResume();

@@ -7,6 +7,7 @@ import {
   type Ending,
   type Exploration,
   type ExploredJourney,
+  endedEarly,
   type Trial,
   verdictOfEnding,
   wouldBeInvalid,
@@ -106,7 +107,7 @@ export const waitingIn = (lane: Log): readonly string[] =>
 /** Of the pairs, only those are stored that were tried or asked for. */
 function asStored({ trial, nextTry, ifUnmade }: TrialState, lane: Log, isInvalid: boolean): readonly Trial[] {
   if (nextTry === undefined) return [trial];
-  const { why = 'the exploration ended early', isLast } = entriesOf(lane, 'end of trials').at(-1) ?? {};
+  const { why = endedEarly, isLast } = entriesOf(lane, 'end of trials').at(-1) ?? {};
   if (trial.failures.length > 1 && !trial.isRequired && trial.endings.length === 0) return [];
   // Once the verdict is invalid, it needs no more trials.
   const isRequired = (trial.isRequired || trial.isOfChange === true) && !(isLast && isInvalid);

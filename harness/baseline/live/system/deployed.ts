@@ -64,7 +64,9 @@ export async function deploySystem(
       closing.resolve();
       await ended;
       // The explorer hears of these through `ends`, and makes them endings of their trials.
-      return { remarks: run.remarks.all.filter(({ kind }) => kind !== 'node-died'), leftovers: run.seen.leftovers };
+      // The explorer says both in its own words.
+      const remarks = run.remarks.all.filter(({ kind }) => kind !== 'node-died' && kind !== 'stopped');
+      return { remarks, leftovers: run.seen.leftovers };
     },
   };
 }

@@ -77,7 +77,7 @@ export class Tries {
       ...defined({ missed, mistake, apart, silentMs }),
       isDisturbed: isDisturbed(outcome),
       mayRetry: outcome.visit.mayRetry && !attempt.trial.planned[0]?.kind.isRepeated && !isSpoilt,
-      isAged: counts && outcome.hasAged && finding === undefined,
+      isAged: counts && outcome.hasAged && finding === undefined && outcome.course === undefined,
     });
   }
 

@@ -1,0 +1,52 @@
+/** The usual fix of a finding, if the evidence supports one. No advice is better than wrong advice. */
+import { breaksPromise, type Exploration, endingKinds } from '../exploration.ts';
+import type { FixName } from '../fixes.ts';
+import type { Placed } from './causes.ts';
+import { isPayment } from './severity.ts';
+import { writes } from './sites.ts';
+
+export function fixOf(lead: Placed, exploration: Exploration): FixName | undefined {
+  const { kind, harmed } = lead.ending;
+  const fix = likeliestFixOf(lead);
+  // Only a read of an earlier state shows a cache.
+  if (fix === 'expiry') return kind === 'stale' ? fix : undefined;
+  // A customer who was told of a failure must not be charged later.
+  if (fix === 'outbox') return kind !== 'lost' && harmed && isPayment(harmed.table) ? undefined : fix;
+  if (fix !== 'one-transaction') return fix;
+  if (spansStores(lead, exploration)) return kind === 'locked out' ? 'idempotency-key' : undefined;
+  // Nothing shows that two writes belong together.
+  return kind === 'review' || kind === 'check' ? undefined : fix;
+}
+
+/** What is missing and what is left were written by different services, or to different stores. */
+function spansStores({ ending: { harmed, journey } }: Placed, { journeys }: Exploration): boolean {
+  if (harmed?.left === undefined) return false;
+  const seams = journeys.find(({ name }) => name === journey)?.seams ?? [];
+  const linksOf = (table: string): readonly string[] =>
+    seams.filter((seam) => writes(seam, table)).map(({ from, to }) => `${from}>${to}`);
+  const storeOf = (table: string): string => table.slice(0, table.indexOf('/') + 1);
+  const [own, others] = [linksOf(harmed.table), linksOf(harmed.left)];
+  const areApart = own.length > 0 && others.length > 0 && !own.some((link) => others.includes(link));
+  return areApart || storeOf(harmed.table) !== storeOf(harmed.left);
+}
+
+/** That of its rule, unless what is harmed, or the trial, calls for another. */
+function likeliestFixOf({ ending, trials: [trial] }: Placed): FixName | undefined {
+  const { fix, harmed, harm, isOfRace, isOutside, kind } = ending;
+  const failure = trial?.failures[0]?.failure ?? '';
+  if (fix === undefined || endingKinds[kind].needsName) return fix;
+  // A provider knows no fencing token.
+  if (failure === 'pause-leader' && !isOutside) return 'fencing';
+  if (failure === 'race-consumer' && harmed?.is === 'missing') return 'outbox';
+  if (isOfRace || failure.startsWith('race')) return 'lock-or-constraint';
+  // Nothing was repeated, so the other answer is the service's own error.
+  const isError = fix === 'idempotency-key' && kind === 'review' && ending.told === 'another answer' && !ending.retries;
+  if (isError && harmed === undefined) return 'error-handling';
+  if (fix !== 'one-transaction' && fix !== 'outbox' && !isError) return fix;
+  // No transaction covers a provider, neither one that has taken money nor one that is still to be called.
+  if (harm === 'money' && isOutside && !breaksPromise(ending)) return 'reconciliation';
+  if (harmed?.is !== 'missing') return fix;
+  return harmed.of === 'row' && (harmed.column !== undefined || !harmed.isNotification || ending.told !== 'success')
+    ? 'one-transaction'
+    : 'outbox';
+}
