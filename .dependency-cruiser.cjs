@@ -189,6 +189,8 @@ module.exports = {
           '/(brief|harmed|summary)\\.ts$',
           // They raise questions.
           '/(assess|assess-race|assess-second-try|delivery-logs|weigh)\\.ts$',
+          // It writes the entry that would accept an ending.
+          '/stored\\.ts$',
           // They excuse.
           '/(compensation|excuses|judge)\\.ts$',
           // They read what was promised: by the body of a response, or by a payment.
