@@ -31,6 +31,7 @@ const insert = (db: Clients, table: string, id: string, key: string, row: Row = 
 const isFree = (row: Row): boolean => row['owner'] === undefined;
 const running = new Map<string, { count: number; hadCompany: boolean }>();
 const connected = new WeakSet<Process>();
+const renewals = new WeakMap<Process, readonly string[]>();
 const locks = new WeakMap<Process, Promise<unknown>>();
 
 const job: Racing = {
@@ -192,6 +193,18 @@ const races = {
       await db.post(id, '/charges', fresh());
       if (!(await insert(db, 'payments', id, id))) await db.post(id, '/refunds', fresh());
       return 200;
+    },
+  },
+  // It renews a token, which leaves no change. Only every other time does the old one work again.
+  'renewed token': {
+    steps: ['POST /login', 'POST /refresh'],
+    async serve({ db, process }, id, step) {
+      if (step === 'POST /login') return insert(db, 'users', id, id).then(() => 200);
+      const calls = [...(renewals.get(process) ?? []), id];
+      renewals.set(process, calls);
+      await get(db, 'users', id);
+      await set(db, 'users', id, id, (row) => row);
+      return calls.at(-2) === id && new Set(calls).size % 2 === 0 ? 401 : 200;
     },
   },
   'error page': {

@@ -160,7 +160,14 @@ export async function learnOrders(
     }
     serial.push(runs);
   }
-  for (const runs of serial) refuseVarying(context, learned.name, runs, masks);
+  // A token that is renewed within a second may stay the same, so the clock decides what a second click is told. That
+  // must not decide between a note and a question, so such runs are refused only once they prove to change something.
+  const mayBeNoRace = (runs: readonly OrderRun[]): boolean =>
+    isSentTwice(race) &&
+    !masks.differ(changesOf(runs)) &&
+    new Set(runs.map(({ told }) => answerOf(told[0]))).size === 1;
+  const deferred = serial.filter(mayBeNoRace);
+  for (const runs of serial) if (!deferred.includes(runs)) refuseVarying(context, learned.name, runs, masks);
   const varying = [
     ...new Set(
       serial.flatMap((runs) => [...masks.suspect(changesOf(runs)), ...masks.maskedSums(changesOf(runs).flat())]),
@@ -182,6 +189,7 @@ export async function learnOrders(
     const isAsEver = all[0]?.told[0]?.[0]?.status === race.repeated?.record?.status;
     throw isAsEver ? new NoRace(text) : new Unrepeatable(text);
   }
+  for (const runs of deferred) refuseVarying(context, learned.name, runs, masks);
   const [setUp = '', other] = new Set([...serial.flat(), ...alone].map(({ visit }) => answerOf(visit.steps)));
   if (isRepeat && other !== undefined) {
     const text = 'it comes at another step of the journey each time';

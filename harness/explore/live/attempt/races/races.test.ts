@@ -134,6 +134,12 @@ describe('a race', () => {
     expect(summary).toContain("can't be judged: also one after the other");
   });
 
+  it('that changes nothing is a note, although its second answer varies', async () => {
+    const { questions = [], notices } = await explore('renewed token', false, { only: ['race POST /refresh'] });
+    expect(questions).toEqual([]);
+    expect(notices).toContainEqual(expect.stringContaining('its serial runs change nothing'));
+  });
+
   it('for a seeded item is refused where the stores are not ours, which stay as they are', async () => {
     const save = () => Promise.reject(new Error('it must not be called'));
     const { verdict, doubts } = await explore('seat', false, {
