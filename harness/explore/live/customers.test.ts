@@ -81,10 +81,8 @@ it('pairs a step whose only table is named like bookkeeping', async () => {
 });
 
 it('pairs two customers whatever their columns are called', async () => {
-  const { trials } = await explore('hour in a column of any name', false, 'close-idle');
-  expect(trials.map(({ name }) => name)).toContainEqual(
-    expect.stringContaining('customers after client>api GET /hours'),
-  );
+  const explored = await explore('hour in a column of any name', false, 'of two customers');
+  expect(madeIn(explored)).toContainEqual(expect.stringContaining('customers after client>api GET /hours'));
 });
 
 it('leaves a job that shares nothing with the rest of its step to a budget', async () => {

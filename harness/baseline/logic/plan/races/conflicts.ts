@@ -10,7 +10,8 @@ import { isTableOf } from '../seams.ts';
 import { type Actor, changes, type Journey, objectsIn, type Recorded } from './actors.ts';
 import type { Traced } from './race.ts';
 
-export const weights = { certain: 4, likely: 3, possible: 2, remote: 1, budget: 0 } as const;
+/** `faint` fills the places that are left. `budget`: no read is suspected, or only one of the customer's own rows. */
+export const weights = { certain: 5, likely: 4, possible: 3, remote: 2, faint: 1, budget: 0 } as const;
 
 export interface Conflict {
   readonly weight: number;
@@ -128,7 +129,7 @@ function weightOfRead(read: Access, { effects, earlier }: Surroundings): number 
   if (rows.some(isCounted)) return weights.certain;
   if (rows.some(({ is }) => is !== 'added')) return weights.possible;
   const before = earlier.includes(read) ? earlier.slice(0, earlier.indexOf(read)) : earlier;
-  return rows.length === 0 || has(before, read, 'insert') ? weights.budget : weights.remote;
+  return rows.length === 0 || has(before, read, 'insert') ? weights.faint : weights.remote;
 }
 
 const heaviest = (all: readonly Conflict[]): Conflict | undefined => all.toSorted((a, b) => b.weight - a.weight)[0];
@@ -162,6 +163,6 @@ export function conflictAcrossSteps(own: Accesses, around: Surroundings): Confli
   const mayBeOffered = ofAll.length > 0 && own.some(({ does }) => does !== 'read');
   return heaviest([
     ...reads.filter((read) => writes(own, read)).map((read) => ({ weight: weightOfRead(read, around) })),
-    ...(mayBeOffered ? [{ weight: around.effects.some(isAllotted) ? weights.remote : weights.budget }] : []),
+    ...(mayBeOffered ? [{ weight: around.effects.some(isAllotted) ? weights.remote : weights.faint }] : []),
   ]);
 }
