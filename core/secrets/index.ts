@@ -13,6 +13,7 @@ import { kindOf, type NameRule, nameRule } from './names.ts';
 import { mapStrings } from './strings.ts';
 
 export { maskInSource } from './in-source.ts';
+export { namesCredential } from './names.ts';
 
 const plainMask = '***';
 const labelledMask = /\*\*\*[\w.-]+\*\*\*/g;

@@ -40,6 +40,8 @@ export function kindOf(name: string): Kind {
   return mention.test(words) ? 'mention' : 'other';
 }
 
+export const namesCredential = (name: string): boolean => ['credential', 'token'].includes(kindOf(name));
+
 /** Nothing, a switch, a mask, or a placeholder such as `$1`, `${KEY}`, and the `*` and `$order` of an effect. */
 const noValue = /^(?:|true|false|on|off|yes|no|none|null|undefined|[*?]|\*\*\*.*|\$\w+|\$\{\w+\})$/is;
 const counter = /^-?\d{1,19}(?:\.\d+)?$/;

@@ -94,6 +94,8 @@ export interface FailureFacts extends CommonFacts, Differences, Pick<Ending, 'to
 /** After a race, they are its serial orders. */
 export interface RaceFacts extends CommonFacts {
   readonly race: RaceObservation & NearestOrders;
+  /** Nothing differs, but both requests of a double click have spent one credential, such as a mailed link. */
+  readonly isSpentTwice?: boolean;
 }
 
 export type Facts = FailureFacts | RaceFacts;

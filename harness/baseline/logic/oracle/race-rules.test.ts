@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { ToldStep } from '../../../load/journeys/host/performance.ts';
 import type { Effect } from '../model/effect.ts';
 import { parseLine } from '../model/lines.ts';
-import { judge } from './judge.ts';
+import { Oracle } from './index.ts';
+import { judge, readRulings } from './judge.ts';
 import { type Answers, differencesFrom, nearestOrders, type Order } from './serial-orders.ts';
 
 const rows = (...texts: string[]): Effect[] => texts.map((text) => ({ ...parseLine(text), kind: 'rows' }));
@@ -82,5 +83,45 @@ describe('the ending of a race', () => {
     const steps = (said: string) => [step('GET /board', 200, said), ...post(201), ...post(201)];
     const [empty, open] = [steps('status=empty'), steps('status=open')];
     expect(kindOf(both(empty, open), [empty, empty], rows('notes by=ann', 'notes by=bob pinned=true'))).toBe('review');
+  });
+});
+
+describe('a race that leaves the state of an order', () => {
+  const oracle = new Oracle(new Map(), readRulings('no-such-file.yaml'));
+
+  it.each([
+    ['POST /unlock', 401, 'links owner=ann', 'review'],
+    ['POST /unlock', 400, 'reset_tokens used=false', 'review'],
+    ['POST /unlock', 404, 'users password=* reset_token=*', 'review'],
+    ['POST /unlock', 409, 'users password=* plan=free', undefined],
+    ['POST /logout', 401, 'tokens owner=ann', undefined],
+    ['DELETE /session', 401, 'tokens owner=ann', undefined],
+  ])('with two successes of %s, which in series gets %i once %s is gone, is %s', (name, status, spent, kind) => {
+    const [ok, refused, effects] = [[step(name, 204)], [step(name, status)], rows('users password=*')];
+    const orders: Order[] = [
+      { told: [ok, refused], effects },
+      { told: [ok, null], effects },
+      { told: [null, ok], effects },
+      { told: [null, null], effects: rows(spent) },
+    ];
+    const kindAfter = (told: Answers): string | undefined =>
+      oracle.assess({ journey: 'j', steps: [], effects, race: { actors: ['a', 'b'], isRepeat: true, told, orders } })
+        .finding?.kind;
+    expect([kindAfter([ok, ok]), kindAfter([ok, refused])]).toEqual([kind, undefined]);
+  });
+
+  it.each([
+    [409, ['notes by=ann'], undefined],
+    [500, ['notes by=ann'], 'review'],
+    [201, ['notes by=ann', 'notes by=bob'], 'doubled'],
+  ])('with one slot for two, of whom the second is told %i, and with %j, is %s', (status, lines, kind) => {
+    const race = {
+      actors: ['ann', 'bob'],
+      isRepeat: false,
+      told: [post(201), post(status)],
+      orders: both(post(201)),
+    } as const;
+    const seen = { journey: 'j', steps: [], effects: rows(...lines), race, sameNumbers: ['bookings.slot'] };
+    expect(oracle.assess(seen).finding?.kind).toBe(kind);
   });
 });

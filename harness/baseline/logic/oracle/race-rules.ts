@@ -73,6 +73,13 @@ export function twoWinners(facts: RaceFacts): Found {
   return violation(facts, summary, { effects: extra, isFinal: true });
 }
 
+/** The state can't show this: whichever copy comes last leaves what one alone does. */
+export function credentialUsedTwice({ race, isSpentTwice }: RaceFacts): Found {
+  if (!isSpentTwice) return undefined;
+  const second = lastAnswer(race.orders.find(isSerial)?.told.find(isRefused) ?? null);
+  return `a credential works twice: both were told ${lastAnswer(race.told[0])}; one after the other, the second is told ${second}`;
+}
+
 export const surplusRows = (facts: RaceFacts): Found =>
   worstFirst(surplusOf(facts)).map((row) => {
     const count = times(countIn(facts.effects, row.table));

@@ -25,6 +25,7 @@ import {
 import { lostWrites } from './lost-writes.ts';
 import { paidForNothing } from './paid-for-nothing.ts';
 import {
+  credentialUsedTwice,
   lostUpdates,
   rowsLostInRace,
   staleKeys,
@@ -299,6 +300,14 @@ export const rules: readonly Rule[] = [
     means: 'The effects are there, but a job or a passing row is left.',
     example: 'The mail is sent, and its job stays `running`.',
     afterFailure: unfinished,
+  },
+  {
+    id: 'reused-credential',
+    kind: 'review',
+    fix: 'lock-or-constraint',
+    means: 'A credential that works only once in series has worked for both requests of a double click.',
+    example: 'Two uses of one reset link both get 204. One after the other, the second gets 401.',
+    afterRace: credentialUsedTwice,
   },
   {
     id: 'other-state',
