@@ -109,7 +109,7 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly reset?: string;
   /** Also kills stores and brokers that the run didn't start, which may lose their data. */
   readonly killStores?: boolean;
-  /** Compares all data of well-known job queues, and not only the state of their jobs. */
+  /** Compares all data of well-known job queues and web frameworks. */
   readonly compareLibraries?: boolean;
   /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
   readonly readBack?: string;

@@ -95,7 +95,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
   {
     name: 'compare-libraries',
     kind: 'switch',
-    description: 'Compare all data of well-known job queues, and not only the state of their jobs',
+    description: 'Compare all data of well-known job queues and web frameworks',
   },
   {
     name: 'allow-writes',

@@ -15,7 +15,7 @@ export function notComparedIn(
   journeys: readonly Learned[],
   unread: readonly LeftOut[],
 ): readonly LeftOut[] {
-  const reasons = new Map([...unread.map(({ name, why }) => [name, why] as const), ...noise.reasons]);
+  const reasons = new Map([...masks.reasons, ...unread.map(({ name, why }) => [name, why] as const), ...noise.reasons]);
   return [
     ...[...masks.libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
     ...[...reasons].flatMap(([name, why]) => (rulings.isIgnored(name) || masks.isOfLibrary(name) ? [] : { name, why })),

@@ -17,7 +17,7 @@ import { cursorsAmong } from './cursors.ts';
 import { epochOf } from './epochs.ts';
 import { tablesOfMails } from './mails.ts';
 import { differenceOf } from './numbers.ts';
-import { hasSlid, offsetOf, type Period, stepBetween, timeOf } from './offsets.ts';
+import { hasSlid, offsetOf, type Period, stepBetween, tickMsOf, timeOf, yearMs } from './offsets.ts';
 import { byColumn, type RowDifference, type Values } from './row-difference.ts';
 
 const depthMax = 4;
@@ -140,6 +140,9 @@ function valuesOf(before: Row, after: Row): RowDifference['values'] {
 
 /** `undefined`: no change that counts. */
 function cellOf({ was, is }: Values, column: string, period: Period): string | undefined {
+  const tickMs = tickMsOf(is, column, period);
+  // Like any time that follows the clock, it counts only when it is first set.
+  if (tickMs !== undefined) return Math.abs(Number(is) - Number(was)) * tickMs < yearMs ? undefined : anyTime;
   const step = stepBetween(was, is, column, period);
   if (step !== undefined) return step;
   const old = timeOf(was, column, period);

@@ -74,6 +74,61 @@ describe('of a well-known job queue', () => {
   );
 });
 
+describe('of a web framework', () => {
+  const user = added('db/auth_user', { last_login: '*', name: 'ann' });
+
+  it('the bookkeeping is left out and listed, also by the masks of a race', () => {
+    const masks = new Masks(() => false);
+    const effects = masks.fork(true).effectsOf([user, added('thumbnail_kvstore'), added('django_session')]);
+    expect(effects.map(lineOf)).toEqual(['db/auth_user name=ann', 'django_session']);
+    expect([...masks.reasons.keys()]).toEqual(['db/auth_user.last_login', 'thumbnail_kvstore']);
+  });
+
+  it('a table of another name is known only by its columns', () => {
+    const masks = new Masks(() => false);
+    masks.learn([
+      [added('members', { password: '*', is_superuser: 'false', is_staff: 'false' }), added('my_auth_user')],
+    ]);
+    expect(['members.last_login', 'my_auth_user.last_login'].filter(masks.isIgnored)).toEqual(['members.last_login']);
+  });
+
+  it('all is compared that the user asks for, or that the accept file names', () => {
+    expect(effectsOf([user], true)).toEqual(['rows: db/auth_user last_login=* name=ann']);
+    expect(
+      new Masks(
+        () => false,
+        false,
+        () => true,
+      ).isIgnored('auth_user.last_login'),
+    ).toBe(false);
+  });
+});
+
+it.each([
+  [['md5$k3Jd81hQ$*', 'md5$Zp04nWq7$*'], 'md5$u7Tb2xLm$*', true],
+  [['md5$k3Jd81hQ$*', 'md5$Zp04nWq7$*'], '', false],
+  [['md5$k3Jd81hQ$*', 'md5$k3Jd81hQ$*'], 'md5$u7Tb2xLm$*', false],
+  [['waiting_for_mail', 'waiting_for_click'], 'waiting_for_ever', false],
+])('after %j between two steps, is %j masked? %s', (passing, value, isMasked) => {
+  const masks = new Masks(() => false);
+  const profile = (token: string): Change => added('profiles', { token });
+  const ends = [1, 2, 3].map(() => [profile('')]);
+  masks.learn(ends);
+  masks.learnValues(
+    ends,
+    passing.map((token) => [profile(token), profile('')]),
+    [],
+  );
+  expect(masks.effectsOf([profile(value)])[0]?.cells.get('token') === '*').toBe(isMasked);
+});
+
+it('the seconds of an interval count unless its milliseconds differ in every run', () => {
+  const masks = new Masks(() => false);
+  masks.learn(['7', '81', '30'].map((ms) => [added('calls', { 'took.milliseconds': ms, 'limit.milliseconds': '5' })]));
+  const slow = added('calls', { 'took.seconds': '1', 'limit.seconds': '2' });
+  expect(masks.effectsOf([slow]).map(lineOf)).toEqual(['calls limit.seconds=2']);
+});
+
 it('a value that only a failure writes is an id if it equals the key of a new row', () => {
   const parked = added('parked', { invite: '7', tries: '3' });
   expect(effectsOf([added('invites', {}, '["7"]'), parked]).at(-1)).toBe('rows: parked invite=* tries=3');

@@ -20,7 +20,9 @@ import { Echoes } from './echoes.ts';
 import { quantitiesIn, withQuantities } from './epochs.ts';
 import { SteadyFiles } from './files.ts';
 import { isNumber } from './fit.ts';
+import { FrameworkData } from './framework-data.ts';
 import { IdKeys } from './id-keys.ts';
+import { PassingTokens } from './passing-tokens.ts';
 import { slotsIn, withSlots } from './slots.ts';
 import { SteadyCells, valuesBy } from './steady-cells.ts';
 
@@ -45,6 +47,10 @@ export class Masks {
   readonly #keys = new IdKeys();
   readonly #steady = new SteadyCells();
   readonly #echoes = new Echoes();
+  readonly #tokens = new PassingTokens();
+  readonly #frameworks: FrameworkData;
+  /** Why tables and columns were left out without a question. Forks add to the same. */
+  readonly reasons: Map<string, string>;
   /** Those whose bookkeeping was left out. */
   readonly libraries = new Set<string>();
   readonly #known: MaskLessons = {
@@ -60,20 +66,35 @@ export class Masks {
     naming: this.#steady.naming,
     steady: this.#steady.places,
     echoes: this.#echoes.known,
+    tokens: this.#tokens.usual,
   };
-  /** By the accept file, or because a person is asked about it. */
+  /** By the accept file, as a framework's bookkeeping, or because a person is asked about it. */
   readonly isIgnored: (name: string) => boolean;
   readonly #comparesLibraries: boolean;
   readonly isNamed: (name: string) => boolean;
 
-  constructor(isIgnored: Rulings['isIgnored'], comparesLibraries = false, isNamed: Rulings['isNamed'] = () => false) {
+  constructor(
+    isIgnored: Rulings['isIgnored'],
+    comparesLibraries = false,
+    isNamed: Rulings['isNamed'] = () => false,
+    reasons = new Map<string, string>(),
+  ) {
     this.isNamed = isNamed;
     this.#comparesLibraries = comparesLibraries;
-    this.isIgnored = (name) => this.#suspected.has(name) || isIgnored(name);
+    this.reasons = reasons;
+    this.#frameworks = new FrameworkData((name) => comparesLibraries || isNamed(name), reasons);
+    Object.assign(this.#known, { frameworks: this.#frameworks.tables, reasons });
+    this.isIgnored = (name) =>
+      this.#suspected.has(name) || isIgnored(name) || this.#frameworks.excuses(name, 'bookkeeping');
+  }
+
+  /** Is it known already that writes to this table or `table.column` go unseen? */
+  isKnownBlind(name: string): boolean {
+    return this.isIgnored(name) || this.#frameworks.excuses(name, 'opaque');
   }
 
   get names(): readonly string[] {
-    return [...this.#masks.keys()].filter((name) => !this.#echoes.shows(name)).sort();
+    return [...this.#masks.keys()].filter((name) => !this.#echoes.shows(name) && !this.reasons.has(name)).sort();
   }
 
   /** As plain data. */
@@ -88,7 +109,7 @@ export class Masks {
 
   /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
   fork(isOfOneCustomer: boolean): Masks {
-    const copy = new Masks(this.isIgnored, this.#comparesLibraries, this.isNamed);
+    const copy = new Masks(this.isIgnored, this.#comparesLibraries, this.isNamed, this.reasons);
     copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set() });
     if (!isOfOneCustomer) copy.#echoes.maskAll();
     return copy;
@@ -112,6 +133,7 @@ export class Masks {
 
   /** `runs`: what the same journey has changed in the end. */
   learn(runs: Runs): void {
+    this.#frameworks.learn(runs);
     for (const name of quantitiesIn(runs)) this.#quantities.add(name);
     this.#references.learn(runs);
     this.#files.learn(runs);
@@ -129,6 +151,7 @@ export class Masks {
   learnValues(ends: Runs, paths: Runs, warmUp: readonly Change[]): void {
     const compared = (runs: Runs): Runs => runs.map((changes) => this.compared(changes));
     this.#echoes.learn(compared(ends), compared(paths));
+    this.#tokens.learn(compared(ends), compared(paths));
     this.#steady.narrow(compared([...ends, warmUp]));
     this.#steady.narrow(compared(paths));
   }
@@ -222,9 +245,21 @@ export class Masks {
       if (library !== undefined) this.libraries.add(library);
       const change = library === undefined ? given : withoutLibraryData(given, this.isNamed);
       if (this.isIgnored(given.table) || change === undefined) return [];
-      const kept = withColumns(change, (column) => !this.isIgnored(`${change.table}.${column}`));
+      const kept = withColumns(
+        change,
+        (column) => !this.isIgnored(`${change.table}.${column}`) && !this.#isMeasured(change, column),
+      );
       return kept.is === 'changed' && kept.cells.size === 0 ? [] : kept;
     });
+  }
+
+  /** An interval of PostgreSQL comes in parts. One that was measured has seconds only when the machine is slow. */
+  #isMeasured(row: Change, column: string): boolean {
+    if (row.kind !== 'rows' || !column.endsWith('.seconds')) return false;
+    const name = `${row.table}.${column}`;
+    if (!this.#masks.has(name.replace(/seconds$/, 'milliseconds')) || this.isNamed(name)) return false;
+    this.reasons.set(name, 'part of a duration that differs in every run');
+    return true;
   }
 
   /** Has nothing but `cells` then, so that a column which is taken out of those stays out. */
@@ -266,7 +301,8 @@ export class Masks {
     const isId = newKeys.has(given) || namesId(column);
     const isGuessed = !this.#written.has(name) && (isId || /\s/.test(given) || given.length > valueLengthMax);
     const mask = isSteady ? undefined : this.#masks.get(name);
-    if (mask === 'all' || isGuessed) return '*';
+    const isToken = mask === undefined && this.#tokens.has(row, column, given);
+    if (mask === 'all' || isGuessed || isToken) return '*';
     return wordOf(mask === 'digits' ? withoutDigits(given) : given, valueLengthMax);
   }
 }

@@ -22,6 +22,9 @@ function cellOf(was: unknown, is: unknown, { laterMs = 0, lastsMs = 1000 } = {})
 
 it.each<[string, unknown, unknown, string | undefined]>([
   ['now', null, zoned(500), '*'],
+  ['the present period of 30 s', -1, Math.floor(start / 30_000), '*'],
+  ['a period that follows the clock', Math.floor(start / 30_000) - 7, Math.floor(start / 30_000), undefined],
+  ['a number near the present period', Math.floor(start / 30_000), Math.floor(start / 30_000) - 3, '-3'],
   ['the past', null, zoned(-40 * dayMs), '*'],
   ['half an hour', null, zoned(30 * minuteMs), '*'],
   ['an hour, by a slow clock', null, zoned(hourMs - 5000), '+1h'],

@@ -13,12 +13,13 @@ export interface Period {
   readonly toMs: number;
 }
 
-const yearMs = 366 * dayMs;
+export const yearMs = 366 * dayMs;
 const monthDays = 365.25 / 12;
 /** A time without a zone may be 10 hours behind UTC, or 13 ahead. */
 const dayBeginsMs = 13 * hourMs + 22 * minuteMs;
 const hourBeginsMs = 50 * minuteMs;
 const epochUnitsMs = [1000, 1, 1e-3, 1e-6];
+const ticksMs = [10_000, 15_000, 30_000, minuteMs, 5 * minuteMs];
 
 /** Also of seconds since 1970, or a finer unit, up to `yearsAhead`. */
 export function timeOf(value: unknown, column: string, { fromMs }: Period, yearsAhead = 1): Time | undefined {
@@ -26,6 +27,17 @@ export function timeOf(value: unknown, column: string, { fromMs }: Period, years
     .map((unitMs) => Number(value) * unitMs)
     .find((one) => one > fromMs - yearMs && one < fromMs + yearsAhead * (yearMs + dayMs));
   return ms === undefined || namesNoTime(column) ? timeIn(value) : { ms, form: 'zoned' };
+}
+
+/**
+ * The length of a period, if this is the number of the present one since 1970, as one-time passwords and rate limiters
+ * keep it. Only a few numbers above a million fit at any moment, so a quantity is hardly ever taken for one.
+ */
+export function tickMsOf(value: unknown, column: string, { fromMs, toMs }: Period): number | undefined {
+  const count = Number(value);
+  if (!Number.isInteger(count)) return undefined;
+  const tickMs = ticksMs.find((ms) => count > fromMs / ms - 2 && count < toMs / ms + 2);
+  return tickMs === undefined || namesNoTime(column) ? undefined : tickMs;
 }
 
 /** How far a time that lay ahead was moved, as when a subscription is extended. */

@@ -47,7 +47,7 @@ export const exploreOptionsSchema = z.strictObject({
   crashPoints: z.boolean().optional(),
   /** It kills stores and brokers that the run did not start. */
   killStores: z.boolean().optional(),
-  /** It compares the tables of well-known job queues like any others. */
+  /** It compares the tables of well-known job queues and web frameworks like any others. */
   compareLibraries: z.boolean().optional(),
 });
 

@@ -8,6 +8,7 @@ export {
   readAcceptFile,
   usualAcceptFile,
 } from './accept-file.ts';
+export { type FrameworkTable, frameworkTableNamed, frameworkTableWith } from './frameworks.ts';
 export { withoutKnown } from './known.ts';
 export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 export { libraryOf, libraryOfRow, sweepOf, withoutLibraryData } from './libraries.ts';

@@ -38,6 +38,7 @@ export const drops = {
   policy: { guard: 'ruling', because: 'the accept file has it under `best-effort` or `at-least-once`' },
   ignored: { guard: 'ruling', because: 'the accept file has it under `ignore`' },
   library: { guard: 'ruling', because: 'it belongs to a known job queue, of which only the state of each job counts' },
+  framework: { guard: 'ruling', because: 'it is the bookkeeping of a known web framework, or its encoded session' },
   provider: { guard: 'ruling', because: 'a service under `outside` has got the same idempotency key before' },
   'repeated-message': { guard: 'harmless', because: 'a broker promises no more than at least once' },
   'repeated-put': {

@@ -50,6 +50,33 @@ describe('the sight test', () => {
     expect(askedAbout(states, {}, (name) => name === 'users.token')).toEqual([]);
   });
 
+  it.each([
+    ['django_session', []],
+    ['carts', ['carts.session_data']],
+  ])('of the encoded session in %s asks %j', (table, asked) => {
+    const states = ['a b', 'c d'].map((data) => [change(table, { cells: new Map([['session_data', data]]) })]);
+    expect(askedAbout(states)).toEqual(asked);
+  });
+
+  it.each([
+    ['is used to log in', 'new', ['password_3', 'new'], []],
+    ['is not used', 'new', ['password_3', 'other'], ['logins.password']],
+    ['comes again in another field', 'new', ['note', 'new'], ['logins.password']],
+    ['equals the old one', 'old', ['password_3', 'old'], ['logins.password']],
+  ] as const)('knows whether it sees a new password that %s', (_, password, last, asked) => {
+    const fields = [['password', 'old'], ['password_2', password], last] as const;
+    const looks = ['x', 'y', 'y'].map((salt, step) => {
+      const by = { journey: 'order', sent: new Map(fields.slice(0, step + 1)) };
+      return { step, changes: [change('logins', { cells: new Map([['password', `$2a$08$${salt.repeat(53)}`]]), by })] };
+    });
+    const baseline = {
+      steps: ['POST /users', 'POST /reset', 'POST /login'].map((name) => ({ ...steps[0], name, status: 200 })),
+      states: [[], ...looks.map(({ changes }) => masks.effectsOf(changes))],
+      path: [],
+    };
+    expect(askedAbout([], { looks, baseline })).toEqual(asked);
+  });
+
   it('asks about a statement whose change is not read, and not about one that changes nothing', () => {
     const seams = ['INSERT public.Orders', 'UPDATE tokens', 'UPDATE stock', 'INSERT hidden'].map(statement);
     expect(askedAbout([[order]], { seams })).toEqual(['stock.left', 'hidden']);

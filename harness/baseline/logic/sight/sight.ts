@@ -11,6 +11,7 @@ import type { SeenSeam } from '../plan/index.ts';
 import { isSuspectedTable, libraryOfRow, type Rulings } from '../policy/index.ts';
 import { type DropId, drops } from './drops.ts';
 import { type Invalidation, isOfKey } from './invalidations.ts';
+import { stepPresenting } from './passwords.ts';
 import { isUpserted, type Stores, type Unseen, unseenFiles, unseenStatements } from './unaccounted.ts';
 import { idOf, type Look, type Mutant, mutantsOf, type Write, writesIn } from './writes.ts';
 
@@ -43,7 +44,7 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
   const all = writesIn(looks);
   const writes = all.filter(({ row }) => !isRuledOut(row));
   const upserted = tablesOf(writes.map(({ row }) => row)).filter((table) => isUpserted(table, seams));
-  const notices = oracleFor(trace, masks, rulings);
+  const notices = oracleFor(trace, all, masks, rulings);
   const unaccounted = [
     ...unseenStatements(
       seams,
@@ -60,13 +61,15 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
       const columns = mutant.columns.filter((column) => !rulings.isIgnored(`${table}.${column}`));
       if ((columns.length === 0 && mutant.columns.length > 0) || notices(write, mutant)) continue;
       const names = columns.map((column) => `${table}.${column}`);
-      const name = masks.isIgnored(table) ? table : (names.find((one) => !masks.isIgnored(one)) ?? names[0] ?? table);
+      const name = masks.isIgnored(table)
+        ? table
+        : (names.find((one) => !masks.isKnownBlind(one)) ?? names[0] ?? table);
       return [{ name, mishap: `a write to ${name} were ${mutant.is}`, drop: dropOf(write, columns) }];
     }
     return [];
   });
-  // What the masks leave out as a whole has its question already.
-  const open = [...ofRows, ...unaccounted].filter(({ name }) => !masks.isIgnored(name));
+  // What the masks leave out as a whole has its question already, or is listed as a framework's.
+  const open = [...ofRows, ...unaccounted].filter(({ name }) => !masks.isKnownBlind(name));
   const questions = [...groupBy(open, ({ name }) => name).values()].map((same) => {
     const [{ name, mishap, drop }] = same as [Unseen];
     return { name, text: `no trial of ${journey} would notice if ${mishap}, because ${drops[drop].because}` };
@@ -74,7 +77,12 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
   return { writes: writes.length + unaccounted.length, seen: writes.length - ofRows.length, questions };
 }
 
-function oracleFor(trace: Trace, masks: Masks, rulings: Rulings): (write: Write, mutant: Mutant) => boolean {
+function oracleFor(
+  trace: Trace,
+  all: readonly Write[],
+  masks: Masks,
+  rulings: Rulings,
+): (write: Write, mutant: Mutant) => boolean {
   const { journey, baseline, looks, others } = trace;
   const final = looks.at(-1)?.changes ?? [];
   const states = baseline.states.with(-1, masks.effectsOf(final));
@@ -88,14 +96,23 @@ function oracleFor(trace: Trace, masks: Masks, rulings: Rulings): (write: Write,
   const shared = new Set(others.flat().map(idOf));
   // A journey may write thousands of rows alike.
   const answers = new Map<string, boolean>();
-  return ({ row, after, final: usual }, { is, rows, columns }) => {
+  const noticesRefusal = (at: number | undefined): boolean => {
+    const step = at === undefined ? undefined : baseline.steps[at];
+    if (at === undefined || step?.outcome !== 'ok') return false;
+    const refused = { name: step.name, outcome: 'refused', status: 401, attempts: 1 } as const;
+    const steps = [...baseline.steps.slice(0, at), refused];
+    return oracle.assess({ journey, steps, effects: states[at] ?? [] }).finding !== undefined;
+  };
+  return (write, { is, rows, columns }) => {
+    const { row, after, final: usual } = write;
     // A key that all customers share may be there before the journey. If it then stays, nothing has changed.
     if (row.kind === 'cache' && after === undefined && shared.has(idOf(row)))
       return row.is === 'changed' || trace.invalidations.some((one) => isOfKey(row, one));
     const shown = (forms: readonly Change[]): ReturnType<Masks['effectsOf']> =>
       masks.effectsOf(forms).map((effect) => withColumns(effect, (column) => columns.includes(column)));
     const isMasked = columns.length > 0 && areSameState(shown(rows), shown(usual ? [usual] : []));
-    if (isMasked) return false;
+    if (isMasked)
+      return is === 'lost' && columns.some((column) => noticesRefusal(stepPresenting(write, column, all, looks)));
     const key = [row.kind, row.table, row.is, is, rows.length, ...columns].join(' ');
     if (!answers.has(key)) {
       const effects = masks.effectsOf([...final.filter((change) => change !== usual), ...rows]);
