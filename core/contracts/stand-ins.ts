@@ -10,6 +10,8 @@ export interface StandIns {
   readonly calls: readonly StandInCall[];
   /** The calls that no restore has undone. An equal PUT is no new effect only if it is among these. */
   readonly keptCalls: readonly StandInCall[];
+  /** When the inbox was read, on the clock of the calls. */
+  readonly inboxReads?: readonly number[];
   /**
    * Saves the idempotency keys and `keptCalls`. The returned function restores them, any number of times. They belong
    * to the state of the stores: after a counter is set back, the application uses its keys again, for new effects.

@@ -161,6 +161,8 @@ export interface Ending {
   readonly id: string;
   readonly journey: string;
   readonly kind: EndingKind;
+  /** It differs only because the journey went on after a step that failed without any effect. */
+  readonly wentOn?: true;
   /** What is wrong, as a clause: `payments kind=capture is there twice instead of once`. */
   readonly summary: string;
   readonly told: 'success' | 'no answer' | 'another answer';

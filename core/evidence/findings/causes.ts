@@ -73,6 +73,8 @@ export function causeOf(one: Placed): string {
   if ((kind === 'crashed' || kind === 'died') && crash !== undefined) return causeOfCrash(crash);
   const isOfCheck = ending.acceptance === undefined && ending.fix !== undefined && ending.harmed === undefined;
   if (endingKinds[kind].differsBySummary || isOfCheck) return `${kind} ${summary.replace(/\S*\d\S*/g, '')}`;
+  // One change of the script ends them all. But what can't be taken back is decided step by step.
+  if (ending.wentOn) return `went on ${ending.harm === 'record' ? ending.journey : step}`;
   if (kind === 'stuck') return `${kind} ${trials[0]?.failures[0]?.seam.to}`;
   if (ending.isOfRace) return `race ${actorsOf(one) ?? ending.journey}`;
   const harmed = harmedBy(ending);

@@ -63,6 +63,7 @@ export async function startStandIns(
 ): Promise<StartedStandIns> {
   const calls: StandInCall[] = [];
   const keptCalls: StandInCall[] = [];
+  const inboxReads: number[] = [];
   const keysOfEach: Firsts<Handled>[] = [];
   const mistakes: string[] = [];
   const addresses = new Map<string, Address & Pick<Served, 'atPorts'>>();
@@ -165,6 +166,7 @@ export async function startStandIns(
     addresses,
     calls,
     keptCalls,
+    inboxReads,
     save() {
       const { length } = keptCalls;
       const restoreEach = keysOfEach.map(saveKeys);
@@ -178,7 +180,7 @@ export async function startStandIns(
     addMistake,
     addMail,
     origins: deployment.origins,
-    inbox: openInbox({ calls: keptCalls, sources, now, remark: (text) => onRemark?.(text) }),
+    inbox: openInbox({ calls: keptCalls, sources, reads: inboxReads, now, remark: (text) => onRemark?.(text) }),
     pendingWork: () => work.flatMap((pending) => pending() ?? []).join('; ') || undefined,
   };
 }

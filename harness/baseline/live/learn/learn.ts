@@ -16,6 +16,7 @@ import { type LearnedReads, learnReads } from './reads.ts';
 import { withEach } from './recovery.ts';
 import { sightOf } from './sight.ts';
 import { survey } from './survey.ts';
+import { withUsedMails } from './used-mails.ts';
 import type { ReadsLesson } from './usual-reads.ts';
 import { filledOnFirstUse, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
 import { watchHorizon } from './watch.ts';
@@ -112,7 +113,8 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const unlocated = steady.map((runs): Learned => {
     const filledOnce = filledOnFirstUse(runs, masks);
-    const learned = { ...learnedFrom(runs, masks, paymentsIn(context, runs.plain[0])), filledOnce };
+    const usual = learnedFrom(runs, masks, paymentsIn(context, runs.plain[0]));
+    const learned = { ...withUsedMails(context, usual, runs.plain[0]), filledOnce };
     if (learned.ofDecline !== undefined) return learned;
     return { ...learned, sight: sightOf(context, learned, [...runs.paced, ...runs.plain]) };
   });

@@ -28,7 +28,10 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, 
     'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle' | 'cut' | 'isConnected'
   >;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
-  readonly standIns: Pick<StandIns, 'calls' | 'keptCalls' | 'save' | 'mistakes' | 'pendingWork' | 'declineNext'>;
+  readonly standIns: Pick<
+    StandIns,
+    'calls' | 'keptCalls' | 'inboxReads' | 'save' | 'mistakes' | 'pendingWork' | 'declineNext'
+  >;
   readonly awaitedWebhooks?: readonly AwaitedWebhooks[];
   readonly state: StateReader;
   /** When its nodes began to start. */

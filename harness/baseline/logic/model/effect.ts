@@ -9,7 +9,10 @@ export interface Form extends Pick<Change, 'table' | 'is'> {
 }
 
 /** Two that differ only in their `messages` are equal, since a broker may deliver more than once. */
-export interface Effect extends Form, Pick<Change, 'kind' | 'messages'> {}
+export interface Effect extends Form, Pick<Change, 'kind' | 'messages'> {
+  /** Of a mail in a fault-free state: a later step uses its link or its code. */
+  readonly isUsed?: true;
+}
 
 /** The topics of `state` that have got fewer messages. */
 export const topicsShortOf = (state: readonly Effect[], effects: readonly Effect[]): readonly Effect[] =>

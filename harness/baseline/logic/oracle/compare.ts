@@ -31,6 +31,8 @@ export interface Baseline {
   /** The effects after 0, 1, … steps. */
   readonly states: readonly (readonly Effect[])[];
   readonly path: Path;
+  /** See `unawaitedIn`. */
+  readonly unawaited?: readonly string[];
 }
 
 /** As it is stored and shown. */
@@ -51,6 +53,10 @@ export interface Differences {
    */
   readonly sinceOddStep: readonly Effect[];
   readonly oddStep?: ToldStep | undefined;
+  /** Only if later steps have written too: those of `sinceOddStep` that they don't account for. */
+  readonly ofOddStep?: readonly Effect[];
+  /** Each step has all its effects or none, and one has them although an earlier one has none. */
+  readonly skipping?: { readonly summary: string; readonly effects: readonly Effect[] };
   /** In its place, without faults. */
   readonly usualStep?: ToldStep | undefined;
   readonly path: Path;

@@ -42,7 +42,9 @@ const ofStoppedWork = [...ofCustomers, 'lost-row', 'lost-write', 'lost-update', 
 
 /** A customer can also do without a call that moves no money, though a second one may do harm. */
 export const isDispensable = ({ effects = [] }: Violation, { missing }: Facts): boolean =>
-  effects.every((one) => !matters(one) || (one.kind === 'call' && missing.includes(one) && !isMoney(one)));
+  effects.every(
+    (one) => !(one.isUsed || matters(one)) || (one.kind === 'call' && missing.includes(one) && !isMoney(one)),
+  );
 
 /** The first that applies decides whether later rules are asked. */
 export const excuses: readonly Excuse[] = [
@@ -158,6 +160,16 @@ export const excuses: readonly Excuse[] = [
     applies: (_, facts) =>
       facts.race === undefined &&
       (facts.again?.hasExpiringKey === true || facts.again?.left.every(({ table }) => namesNotice(table)) === true),
+  },
+  {
+    id: 'on-the-side',
+    rules: ['locked-out'],
+    because: 'the second try has succeeded, and the row is one about earlier work that no answer waits for',
+    example: 'The message is stored once, but the presence of its sender is not.',
+    applies: ({ effects = [] }, facts) =>
+      facts.race === undefined &&
+      facts.again?.told.outcome === 'ok' &&
+      effects.every((one) => !isMoney(one) && isAmong(one, facts.again?.onTheSide ?? [])),
   },
   {
     id: 'mail-in-doubt',

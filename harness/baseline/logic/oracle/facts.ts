@@ -63,6 +63,8 @@ export interface SecondTryFacts extends SecondTry {
   /** What the step makes without faults, and what its first try had left. */
   readonly made: readonly Effect[];
   readonly left: readonly Effect[];
+  /** Those of `made` that come after the answer, and are not about what the step has made. */
+  readonly onTheSide: readonly Effect[];
   /** A key has been left that will expire. */
   readonly hasExpiringKey: boolean;
 }
@@ -113,6 +115,7 @@ export interface Violation {
   readonly fix?: Ending['fix'];
   /** No timer can put it right, so a trial doesn't wait for one. */
   readonly isFinal?: true;
+  readonly wentOn?: true;
 }
 
 /** A text is the summary. Several are the worst first, and each may have an excuse of its own. */

@@ -107,14 +107,14 @@ export function tornTransaction(facts: FailureFacts): Found {
 }
 
 export function halfDone(facts: FailureFacts): Found {
-  const { told, endsInErrorType, oddStep, sinceOddStep, missing, extra, unfamiliar, doubled } = facts;
+  const { told, endsInErrorType, oddStep, ofOddStep = facts.sinceOddStep, missing, extra, unfamiliar, doubled } = facts;
   const isOpen = told === 'no answer' || endsInErrorType === true;
   const isOnPath = unfamiliar.length === 0 && doubled.length === 0;
   if (!isOpen || !isOnPath || missing.length + extra.length === 0) return undefined;
   const stopped = `the work stopped halfway: ${differenceIn(facts)}`;
-  const standing = worstFirst(sinceOddStep.filter(isOutside));
+  const standing = worstFirst(ofOddStep.filter(isOutside));
   if (standing.length === 0) return withMoneyThatStands(facts, { summary: stopped });
-  const rest = standing.length === sinceOddStep.length ? `all else of ${oddStep?.name} was rolled back` : stopped;
+  const rest = standing.length === ofOddStep.length ? `all else of ${oddStep?.name} was rolled back` : stopped;
   return { summary: `${listed(tablesOf(standing))} took effect, and ${rest}`, effects: standing };
 }
 

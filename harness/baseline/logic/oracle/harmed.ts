@@ -17,6 +17,7 @@ interface Candidate {
 const isNotification = ({ kind, table }: Effect): boolean => kind === 'mail' || namesNotice(table);
 
 export function harmedIn({ kind, violation }: Judgement, differences: Differences): Harmed | undefined {
+  if (violation.wentOn) return undefined;
   const all = candidatesIn(differences);
   // A second try that leaves a job missing has the same cause as a success that leaves its mail missing.
   const blamed = breaksPromise({ kind }) && kind !== 'locked out' ? (violation.effects ?? []) : [];
@@ -28,7 +29,9 @@ export function harmedIn({ kind, violation }: Judgement, differences: Difference
   const [worst] = inOrder(own.length > 0 ? own : all, differences);
   if (worst === undefined) return undefined;
   const { effect, is } = worst;
-  const standing = differences.sinceOddStep.filter((one) => isRecord(one) && one.table !== effect.table);
+  const standing = (differences.ofOddStep ?? differences.sinceOddStep).filter(
+    (one) => isRecord(one) && one.table !== effect.table,
+  );
   const [left] = inOrder(
     standing.map((one) => ({ effect: one, is })),
     differences,
@@ -38,7 +41,7 @@ export function harmedIn({ kind, violation }: Judgement, differences: Difference
     ...(worst.column !== undefined && { column: worst.column }),
     is,
     of: effect.kind === 'mail' || effect.kind === 'call' ? effect.kind : effect.kind === 'rows' ? 'row' : 'other',
-    ...(isNotification(effect) && { isNotification: true }),
+    ...(isNotification(effect) && !effect.isUsed && { isNotification: true }),
     ...(left !== undefined && is === 'missing' && { left: left.effect.table }),
   };
 }

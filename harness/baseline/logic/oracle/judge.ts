@@ -12,7 +12,7 @@ import { type Rule, rules } from './rules.ts';
 import { harmOf } from './summary.ts';
 
 export interface Judgement
-  extends Pick<Ending, 'kind' | 'summary' | 'isOutside' | 'harm' | 'excuses' | 'fix'>,
+  extends Pick<Ending, 'kind' | 'summary' | 'isOutside' | 'harm' | 'excuses' | 'fix' | 'wentOn'>,
     Pick<Violation, 'isFinal'> {
   readonly violation: Violation;
 }
@@ -55,14 +55,18 @@ function ask({ always, afterFailure, afterRace, afterSecondTry }: Rule, facts: F
 const violationsIn = (found: Found): readonly Violation[] =>
   [found || []].flat().map((one) => (typeof one === 'string' ? { summary: one } : one));
 
-function judgementOf({ kind, fix }: Rule, violation: Violation, excused: Ending['excuses']): Judgement {
-  const { summary, isFinal, effects = [] } = violation;
+export function judgementOf(
+  { kind, fix }: Pick<Rule, 'kind' | 'fix'>,
+  violation: Violation,
+  excused: Ending['excuses'],
+): Judgement {
+  const { summary, isFinal, wentOn, effects = [] } = violation;
   return {
     kind,
     summary,
     fix: violation.fix ?? fix,
     violation,
-    ...(isFinal && { isFinal }),
+    ...defined({ isFinal, wentOn }),
     ...(effects.some(isOutside) && { isOutside: true }),
     ...defined({ harm: harms[harmIn(violation)] }),
     ...(excused && !breaksPromise({ kind }) && { excuses: excused }),

@@ -266,6 +266,15 @@ export const rules: readonly Rule[] = [
     afterRace: staleKeys,
   },
   {
+    id: 'skipped-step',
+    kind: 'review',
+    fix: 'error-handling',
+    means: 'A step has failed without any effect, and the journey went on with a step that may depend on it.',
+    example: 'The payment gets 500, and the request to ship that order succeeds.',
+    afterFailure: ({ skipping, missing, extra }) =>
+      missing.length + extra.length > 0 && skipping && { ...skipping, wentOn: true },
+  },
+  {
     id: 'half-done',
     kind: 'half done',
     fix: 'one-transaction',

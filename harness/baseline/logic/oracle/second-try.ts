@@ -16,7 +16,7 @@ export const doublesIn = (facts: FailureFacts): readonly Violation[] =>
 
 export function lockedOut(facts: FailureFacts, again: SecondTryFacts): readonly Violation[] {
   const { told, made, left, isVoid } = again;
-  const absent = lacking(facts).filter((one) => isAmong(one, made) && one.kind !== 'mail');
+  const absent = lacking(facts).filter((one) => isAmong(one, made) && (one.kind !== 'mail' || one.isUsed));
   // With nothing left in the stores, only a conflict or an empty success points at the first try.
   const isBlocked = left.length > 0 || told.outcome === 'ok' || told.status === 409 || told.status === 423;
   if (isVoid || !isBlocked) return [];

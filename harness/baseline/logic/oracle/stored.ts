@@ -8,6 +8,7 @@ import { type Effect, type Form, lineOf, parseLine } from '../model/index.ts';
 import { acceptanceOf } from '../policy/index.ts';
 import type { Baseline } from './compare.ts';
 import type { Finding, Observation } from './finding.ts';
+import { unawaitedIn } from './unawaited.ts';
 
 interface StoredEffect extends Omit<Effect, 'cells'> {
   readonly text: string;
@@ -41,12 +42,13 @@ export function storeBaseline({ steps, states, path }: Baseline): Stored<Baselin
   };
 }
 
-export function loadBaseline({ reference }: ExploredJourney): Baseline {
+export function loadBaseline({ reference, seams }: ExploredJourney): Baseline {
   const { steps, states, path } = reference as Stored<Baseline>;
   return {
     steps,
     states: states.map(loadEffects),
     path: path.map((row) => ({ ...row, forms: row.forms.map(parseLine) })),
+    unawaited: unawaitedIn(seams),
   };
 }
 

@@ -7,6 +7,7 @@ import { danglingIn } from './dangling.ts';
 import { logsOfDeliveries } from './delivery-logs.ts';
 import type { FailureFacts } from './facts.ts';
 import type { Assessment, Observation } from './finding.ts';
+import { goingOnIn } from './going-on.ts';
 import { formsOn, pathWithout } from './path.ts';
 import type { Tolerance } from './tolerance.ts';
 
@@ -32,7 +33,10 @@ const distanceOf = ({ differences: { missing, extra } }: Comparison): number => 
 export function weigh(seen: Observation, standard: Standard): Weighed {
   const whole = compareWithout([], seen, standard);
   const names = distanceOf(whole) === 0 ? [] : suspectedNames(seen, whole.differences, standard);
-  const judged = names.length === 0 ? whole : compareWithout(names, seen, standard);
+  const narrow = names.length === 0 ? whole : compareWithout(names, seen, standard);
+  // A skipped step explains every difference, so none is a question about bookkeeping.
+  const { skipping } = whole.differences;
+  const judged = skipping && distanceOf(narrow) === 0 ? whole : narrow;
   const { compared, differences } = judged;
   // The path lacks the rows of the steps that only prepare.
   const forms = [...formsOn(standard.baseline.path), ...standard.baseline.states.flat()];
@@ -41,6 +45,7 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
     differences.extra.some((one) => hasIgnoredTries(one, differences, standard.rulings)) ||
     (differences.extra.length > 0 && hasCountedTry(seen.effects, differences, forms, names));
   const facts = { ...seen, ...compared, ...differences, isRetrying, race: undefined };
+  if (skipping) return { whole, judged, facts: { ...facts, skipping }, names, suspects: [] };
   const others = (name: string): readonly string[] => names.filter((other) => other !== name);
   const isWider = distanceOf(whole) !== distanceOf(judged);
   const differing = names.filter(
@@ -66,13 +71,15 @@ function compareWithout(names: readonly string[], seen: Observation, standard: S
   const { baseline, rulings, written, tolerance } = standard;
   const tables = { isWritten: (table: string) => written.includes(table), isNamed: rulings.isNamed, tolerance };
   const leftOut = new Set([...names, ...(seen.durations ?? [])]);
-  if (leftOut.size === 0) return compare(seen.steps, seen.effects, baseline, tables);
   const isLeftOut = (name: string): boolean => leftOut.has(name);
-  return compare(seen.steps, leavingOut(seen.effects, isLeftOut), baselineWithout(baseline, isLeftOut), tables);
+  const effects = leftOut.size === 0 ? seen.effects : leavingOut(seen.effects, isLeftOut);
+  const usual = leftOut.size === 0 ? baseline : baselineWithout(baseline, isLeftOut);
+  const { compared, differences } = compare(seen.steps, effects, usual, tables);
+  return { compared, differences: { ...differences, ...goingOnIn(seen.steps, effects, usual) } };
 }
 
-export const baselineWithout = ({ steps, states, path }: Baseline, isLeftOut: IsLeftOut): Baseline => ({
-  steps,
+export const baselineWithout = ({ states, path, ...rest }: Baseline, isLeftOut: IsLeftOut): Baseline => ({
+  ...rest,
   states: states.map((state) => leavingOut(state, isLeftOut)),
   path: pathWithout(path, isLeftOut),
 });

@@ -17,11 +17,12 @@ import {
   type Rulings,
   recall,
   type Scope,
+  unawaitedIn,
   Withdrawal,
   withoutReset,
 } from '../../../baseline/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
-import type { LessonStore } from '../record/index.ts';
+import { journeyOf, type LessonStore } from '../record/index.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
 import { withRaces } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
@@ -37,7 +38,12 @@ export interface InstancesOptions extends Pick<AttemptContext, 'rulings' | 'ages
 }
 
 const oracleOf = (journeys: readonly Learned[], rulings: Rulings): Oracle =>
-  new Oracle(new Map(journeys.map((learned) => [learned.name, learned])), rulings);
+  new Oracle(
+    new Map(
+      journeys.map((learned) => [learned.name, { ...learned, unawaited: unawaitedIn(journeyOf(learned).seams) }]),
+    ),
+    rulings,
+  );
 
 export class Instances {
   readonly options: InstancesOptions;

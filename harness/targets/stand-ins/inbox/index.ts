@@ -22,6 +22,8 @@ interface InboxOptions {
   readonly calls: readonly StandInCall[];
   /** Of those that came by SMTP. */
   readonly sources: WeakMap<StandInCall, Buffer>;
+  /** Gets the time of each read. */
+  readonly reads?: number[];
   readonly now: () => number;
   readonly remark: (text: string) => void;
 }
@@ -37,7 +39,7 @@ const sourceOf = ({ headers, subject, html, text }: Mail): string =>
     html || text,
   ].join('\r\n');
 
-export function openInbox({ calls, sources, now, remark }: InboxOptions): Inbox {
+export function openInbox({ calls, sources, reads, now, remark }: InboxOptions): Inbox {
   const removed = new Set<string>();
   const remove = (letters: readonly Letter[]): string => {
     for (const { id } of letters) removed.add(id);
@@ -68,6 +70,7 @@ export function openInbox({ calls, sources, now, remark }: InboxOptions): Inbox 
         .flatMap((call) => lettersOf(call, parse))
         .filter(({ id }) => !removed.has(id))
         .reverse();
+      if (request.method === 'GET') reads?.push(now());
       const { id } = match.params;
       const letter = id === 'latest' ? search({ letters, query })[0] : letters.find((one) => id === one.id);
       if (id !== undefined && letter === undefined) return new Response('no such message', { status: 404 });

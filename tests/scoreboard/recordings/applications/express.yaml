@@ -21,3 +21,6 @@ labels:
     why: >-
       A minor bug. The token is checked first and deleted last (auth.service.js), so in all six races one link gets
       204 twice. In series the second use gets 401.
+  cd7ea1:
+    is: noise
+    why: The token of the failed try was never sent, and it expires.

@@ -44,3 +44,6 @@ labels:
   "POST /ping/:id/fail repeated":
     is: by design
     why: Each ping is counted and logged, and only the first changes the status.
+  faa853:
+    is: noise
+    why: The sign-up is complete. The column has a salted hash of the login token.

@@ -16,3 +16,6 @@ labels:
     why: >-
       Visits are the clinic's business, and no bookkeeping. They differ because the journey goes on after a failed
       step.
+  faaafd:
+    is: noise
+    why: Each failed step was rolled back whole, and the later steps that succeed don't depend on it.

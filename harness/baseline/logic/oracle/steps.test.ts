@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import type { ToldStep } from '../../../load/index.ts';
+import type { Effect } from '../model/index.ts';
+import { Oracle } from './assess.ts';
+import { effectsOf, rulingsOf } from './test-support/order.ts';
+
+const rows = (...lines: string[]): Effect[] => lines.flatMap((line) => effectsOf({ line }));
+const step = (name: string, status = 200): ToldStep => {
+  const outcome = status >= 500 ? 'no answer' : status >= 400 ? 'refused' : 'ok';
+  return { name, status, outcome, attempts: 1 };
+};
+
+/** The step makes an order and then `second`, and has failed in between. Its second try adds `more`. */
+function triedAgain(second: Effect[], status: number, more: Effect[] = [], unawaited: string[] = []) {
+  const left = rows('users name=$id', 'orders');
+  const baseline = { steps: [step('a')], states: [left.slice(0, 1), [...left, ...second]], path: [], unawaited };
+  const secondTry = { at: 0, told: step('a', status), effects: [...left, ...more] };
+  const oracle = new Oracle(new Map([['j', baseline]]), rulingsOf(''));
+  return oracle.assess({ journey: 'j', steps: [step('a', 500)], effects: left, secondTry }).finding;
+}
+
+it('describes what is left after a second try', () => {
+  const finding = triedAgain(rows('lines'), 200, rows('orders', 'lines'));
+  expect(finding).toMatchObject({ kind: 'review', without: [], with: ['orders'] });
+});
+
+it('locks a customer out by a missing mail only if the journey uses it', () => {
+  const mail: Effect = { table: 'smtp/mails', kind: 'mail', is: 'added', cells: new Map() };
+  expect(triedAgain([mail], 400)?.kind).toBe('half done');
+  expect(triedAgain([{ ...mail, isUsed: true }], 400)?.kind).toBe('locked out');
+});
+
+it.each([
+  ['presence user=$id', 200, ['presence'], 'half done'],
+  ['presence user=$id', 200, [], 'locked out'],
+  ['presence user=$id', 409, ['presence'], 'locked out'],
+  ['tickets order_id=* user=$id', 200, ['tickets'], 'locked out'],
+  ['tickets for=$order', 200, ['tickets'], 'locked out'],
+])('without %s after %i, where %j come after the answer, it is %s', (line, status, unawaited, kind) => {
+  expect(triedAgain(rows(line), status, [], unawaited)?.kind).toBe(kind);
+});
+
+it('blames no step for what a later one has written', () => {
+  const states = [[], rows('riders', 'towns'), rows('riders', 'towns', 'bikes')];
+  const oracle = new Oracle(new Map([['j', { steps: [step('a'), step('b')], states, path: [] }]]), rulingsOf(''));
+  const after = (...lines: string[]) =>
+    oracle.assess({ journey: 'j', steps: [step('a', 500), step('b')], effects: rows(...lines) }).finding;
+  expect(after('bikes')?.summary).toBe('b succeeds although a has failed without any effect');
+  expect(after('riders', 'bikes')).toMatchObject({ kind: 'half done', harmed: { table: 'towns', left: 'riders' } });
+});

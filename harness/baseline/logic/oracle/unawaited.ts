@@ -1,0 +1,31 @@
+/** Work that a service does on the side: no answer waits for it, and no job stands for it. */
+import type { Seam } from '../../../../core/evidence/exploration.ts';
+import { type Effect, lineOf } from '../model/index.ts';
+
+/** The tables into which a service commits rows only after it has answered the customer. */
+export function unawaitedIn(seams: readonly Seam[]): readonly string[] {
+  const insertedBy = ({ request }: Seam): readonly string[] => request.match(/(?<=\bINSERT )[^\s,)]+/g) ?? [];
+  const isLate = ({ from, during }: Seam): boolean =>
+    seams.some((step) => step.from === 'client' && during === `after ${from} has answered ${step.request}`);
+  const commits = seams.filter(({ request }) => request.startsWith('COMMIT'));
+  return [...new Set(seams.flatMap(insertedBy))].filter((table) => {
+    const inserts = (seam: Seam): boolean => insertedBy(seam).includes(table);
+    return (commits.some(inserts) ? commits : seams).filter(inserts).every(isLate);
+  });
+}
+
+const idsIn = (effect: Effect): readonly string[] => lineOf(effect).match(/\$\w+/g) ?? [];
+
+/**
+ * Does `row` name only what was there `before` its step, such as the user? An `order_id` ties it to the `orders` that
+ * the step has `left`.
+ */
+export function isAboutEarlier(row: Effect, before: readonly Effect[], left: readonly Effect[]): boolean {
+  const earlier = before.flatMap(idsIn);
+  const stems = [...row.cells.keys()].map((column) => column.toLowerCase().replace(/y?_?id$/, ''));
+  const isReferred = ({ table }: Effect): boolean =>
+    stems.some(
+      (stem) => stem !== '' && ['', 's', 'es', 'y', 'ies'].some((end) => table.toLowerCase().endsWith(stem + end)),
+    );
+  return idsIn(row).length > 0 && idsIn(row).every((id) => earlier.includes(id)) && !left.some(isReferred);
+}
