@@ -63,7 +63,7 @@ describe.runIf(canRun)('what statuses alone would hide', patient, () => {
   it.each([
     ['refusal', 'lost-response api>cache', /success=false.*has left cache\/seat/],
     ['assertion', 'lost-response api>cache', /the test failed: .*expected 1 point/],
-    ['shipping', 'lost-request api>cache SET cart', /cache\/cart/],
+    ['shipping', 'lost-request api>cache SET cart', /succeeds although .* has failed/],
   ])('is to review: %s', async (test, trial, summary) => {
     const { verdict, exploration } = await withTest(`sh tests.sh ${test}`, trial);
     expect([verdict, exploration.endings]).toMatchObject(['unknown', [{ summary: expect.stringMatching(summary) }]]);

@@ -6,7 +6,8 @@ import { isPayment } from './severity.ts';
 import { writes } from './sites.ts';
 
 export function fixOf(lead: Placed, exploration: Exploration): FixName | undefined {
-  const { kind, harmed } = lead.ending;
+  const { kind, harmed, wentOn } = lead.ending;
+  if (wentOn) return undefined;
   const fix = likeliestFixOf(lead);
   // Only a read of an earlier state shows a cache.
   if (fix === 'expiry') return kind === 'stale' ? fix : undefined;

@@ -17,6 +17,8 @@ export function policyFor(endings: readonly Ending[]): FittingPolicy | undefined
     harm === 'money' || kind === 'locked out' || acceptance === undefined;
   if (harmed === undefined || harmed.is === 'different' || endings.some(isGrave)) return undefined;
   if (isPayment(harmed.table)) return undefined;
+  // The journey uses its link.
+  if (harmed.of === 'mail' && harmed.is === 'missing' && !harmed.isNotification) return undefined;
   if (harmed.is === 'missing')
     return { is: 'best-effort', names: [nameOfHarmed(harmed), ...lostWith(harmed, endings)] };
   return harmed.column === undefined ? { is: 'at-least-once', names: [harmed.table] } : undefined;

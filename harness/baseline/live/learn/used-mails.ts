@@ -20,7 +20,9 @@ const sentBy = ({ path, headers, bodyParts = [] }: Request): readonly string[] =
 const valuesOf = ({ cells, freshIds = new Map() }: Change): readonly string[] =>
   [...cells, ...freshIds].flatMap(([column, value]) => (namesNotice(column) ? [] : tokensIn(value)));
 
-/** Those of `changes` with a value that no earlier mail had, and that the customer sends only after reading the inbox. */
+/**
+ * Those of `changes` with a value that no earlier mail had, and that the customer sends only after reading the inbox.
+ */
 export function usedMailsIn(
   changes: readonly Change[],
   requests: readonly Request[],

@@ -301,5 +301,5 @@ it('lets a later test of a suite have its effects without those of one that got 
       effects: effectsOf(charge),
     }).finding?.kind;
   expect(kindAfter({ outcome: 'no answer', mayEndTest: true })).toBeUndefined();
-  expect([kindAfter({ outcome: 'no answer' }), kindAfter({ outcome: 'ok' })]).toEqual(['half done', 'lost']);
+  expect([kindAfter({ outcome: 'no answer' }), kindAfter({ outcome: 'ok' })]).toEqual(['review', 'lost']);
 });

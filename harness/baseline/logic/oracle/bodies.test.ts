@@ -59,11 +59,11 @@ it('applies an entry for a suite to each of its tests', () => {
 
 it.each([
   ['another id', 'payments', 'shipments', { ids: ['b'] }, undefined],
-  ['the same id', 'carts', 'shipments', { ids: ['a'] }, 'half done'],
-  ['the same session', 'carts', 'shipments', { logins: ['session'] }, 'half done'],
+  ['the same id', 'carts', 'shipments', { ids: ['a'] }, 'review'],
+  ['the same session', 'carts', 'shipments', { logins: ['session'] }, 'review'],
   ['the same API key', 'carts', 'shipments', { logins: ['key'] }, undefined],
   ['the same id, which only moves a total', 'carts', 'revenue changed value=+12', { ids: ['a'] }, undefined],
-  ['the same id, which moves a total unpaid', 'payments', 'stock changed left=-1', { ids: ['a'] }, 'half done'],
+  ['the same id, which moves a total unpaid', 'payments', 'stock changed left=-1', { ids: ['a'] }, 'review'],
 ])('judges a script that goes on after a failure with %s', (_, first, second, gist, kind) => {
   const step = (name: string): ToldStep => ({ name, outcome: 'ok', attempts: 1, gist: { logins: ['key'] } });
   const states = [{}, { first }, { first, second }].map(effectsOf);

@@ -221,7 +221,7 @@ export const rules: readonly Rule[] = [
     id: 'locked-out',
     kind: 'locked out',
     fix: 'one-transaction',
-    means: 'A row that the failed step makes is still missing after a second try.',
+    means: 'A row that the failed step makes, or a mail that the journey uses, is still missing after a second try.',
     example: 'A team is stored without its owner, and each further try gets 409.',
     afterSecondTry: lockedOut,
   },
