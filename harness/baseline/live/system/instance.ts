@@ -59,7 +59,7 @@ export class Instance {
     });
     this.sent = new SentValues(plane);
     this.declines = new Declines(system, this.seams);
-    takeWebhookTurns(system);
+    takeWebhookTurns(system, this.seams);
     this.polls = new PollTurns(system);
     this.compilation = new Compilation(system, () => this.names.run === 'warm-up');
   }
@@ -110,6 +110,14 @@ export class Instance {
       broke: () => undefined,
     });
     stop();
+  }
+
+  /** A worker is known by its blocking read. It has none open between two of them, or while it connects again. */
+  async disconnectWorkers(store: string): Promise<void> {
+    const { plane, settler, signal } = this.system;
+    const open = () => plane.inFlight().filter(({ edge }) => this.roleOf(edge.to) === store);
+    await settler.waitWhile(() => open().length === 0, settler.horizonMs, signal);
+    for (const { edge } of open()) this.disconnect(edge.from, store);
   }
 
   /** Since they were last taken. */

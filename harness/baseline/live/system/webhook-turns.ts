@@ -4,19 +4,38 @@
  */
 import type { RequestView } from '../../../../core/contracts/links.ts';
 import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../nemesis/index.ts';
+import type { SeamWatch, SeenSeam } from '../../logic/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
 /** A step may itself wait for the webhook. */
 const turnMs = 1500;
+/** A loop over rows also repeats a read, but it doesn't pause. */
+const polling = { reads: 3, pauseMs: 80 };
 
-export function takeWebhookTurns({ plane, clock, nodes }: RunningSystem): void {
+/** Have the services lately done nothing but repeat one read? */
+function isPolling(seams: readonly SeenSeam[]): boolean {
+  const last = seams.slice(-polling.reads);
+  const repeats = last.filter(({ name, view }, at) => {
+    const before = last[at - 1];
+    if (view === undefined || view.mayWrite || before?.record === undefined) return false;
+    return name === before.name && msOf(view.receivedAt - before.record.endedAt) >= polling.pauseMs;
+  });
+  return repeats.length === polling.reads - 1;
+}
+
+export function takeWebhookTurns({ plane, clock, nodes }: RunningSystem, seams: SeamWatch): void {
   const isNode = (name: string): boolean => nodes.some((node) => node.name === name);
   /** Those that no fault holds any longer, by the time of their arrival. */
   const open = new Map<number, { readonly isStep: boolean; readonly answered: Deferred }>();
   /** By stand-in: when a service last wrote to it. */
   const calledAt = new Map<string, number>();
   let hasWebhooks = false;
+  const endTurn = (at: number): void => {
+    open.get(at)?.answered.resolve();
+    open.delete(at);
+  };
   const awaitTurn = async ({ edge, receivedAt }: RequestView): Promise<void> => {
     const isStep = edge.from === clients;
     // A webhook may overtake the step that has caused it, as `race-consumer` needs.
@@ -25,6 +44,8 @@ export function takeWebhookTurns({ plane, clock, nodes }: RunningSystem): void {
       open.set(receivedAt, { isStep, answered: deferred() });
     if (others.length > 0)
       await Promise.race([Promise.all(others.map(([, { answered }]) => answered.promise)), clock.sleep(turnMs)]);
+    // One payment has several events. If each waited anew, a step that waits for the last would give up.
+    if (!isStep) for (const [at] of others) endTurn(at);
   };
   plane.addRule({
     id: 'webhook-turns',
@@ -38,7 +59,11 @@ export function takeWebhookTurns({ plane, clock, nodes }: RunningSystem): void {
     },
   });
   plane.onTraffic(({ receivedAt }) => {
-    open.get(receivedAt)?.answered.resolve();
-    open.delete(receivedAt);
+    endTurn(receivedAt);
+    for (const [at, { isStep }] of open) {
+      const isSince = ({ view }: SeenSeam): boolean =>
+        view !== undefined && view.receivedAt > at && isNode(view.edge.from);
+      if (isStep && isPolling(seams.seen.filter(isSince))) endTurn(at);
+    }
   });
 }

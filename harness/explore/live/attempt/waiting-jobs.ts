@@ -45,8 +45,7 @@ export async function makeDue(
   );
   if ((await instance.system.state.age(rows.map((row) => ({ ...row, isJob: true })))) === 0) return false;
   const stores = jobs.filter((job) => sweepOf(job) === 'at a reconnect').map(storeOf);
-  for (const { edge } of instance.system.plane.inFlight())
-    if (stores.includes(instance.roleOf(edge.to))) instance.disconnect(edge.from, instance.roleOf(edge.to));
+  for (const store of new Set(stores)) await instance.disconnectWorkers(store);
   return true;
 }
 
