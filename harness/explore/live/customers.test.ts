@@ -53,6 +53,23 @@ it.each([
   expect(repaired.verdict, repaired.summary).toBe('valid');
 });
 
+it('does not miss what a declined copy would have left if it had not failed', async () => {
+  const explored = await explore('declines are stored', true, 'order--declined: lost-request *');
+  expect(explored.verdict, explored.summary).toBe('valid');
+  expect(madeIn(explored)).toContain('order--declined: lost-request api>db INSERT payments');
+  expect(madeIn(explored)).not.toContainEqual(expect.stringContaining('SELECT orders'));
+});
+
+it('leaves a declined copy that is half done to review', async () => {
+  const { verdict, endings } = await explore('declines are stored', false, 'lost-request api>db INSERT bills');
+  expect([verdict, endings]).toMatchObject(['unknown', [{ excuses: [{ id: 'failed-decline' }] }]]);
+});
+
+it.each(['polls', 'sleeps'] as const)('lets the webhooks pass for which a step %s', async (waits) => {
+  const { verdict, summary } = await explore(`thanks ${waits} for its webhook`, true, 'duplicate api>pay.example');
+  expect(verdict, summary).toBe('valid');
+});
+
 it('leaves a charge to review that only a second try gives its order', async () => {
   const { verdict, endings } = await explore('charge, then order', true, 'lost-request api>db INSERT orders');
   expect(verdict).toBe('unknown');

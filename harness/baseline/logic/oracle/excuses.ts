@@ -78,6 +78,14 @@ export const excuses: readonly Excuse[] = [
     applies: (_, { isRetrying }) => isRetrying === true,
   },
   {
+    id: 'failed-decline',
+    rules: ['lost-row', 'lost-write', 'doubled-row', 'doubled-step', 'torn-transaction'],
+    because: 'the purchase is complete, and the failure hit the attempt with the declined card',
+    example: 'One booking is paid, and that of the declined card stays `pending`.',
+    applies: (_, { hasOnlyCopyFailed, extra }) =>
+      hasOnlyCopyFailed === true && !extra.some((one) => one.kind === 'call' && isMoney(one)),
+  },
+  {
     id: 'not-aged',
     rules: ofStoppedWork,
     because: "an unfinished row in SQLite can't be aged, so a job may still recover it",

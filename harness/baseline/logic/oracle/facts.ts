@@ -28,6 +28,8 @@ export interface Circumstances {
   readonly failedCalls?: readonly string[];
   /** A job waits although it is due, and that of a later customer has been done. */
   readonly isJobStuck?: true;
+  /** The harness's declined copy has failed, and the purchase itself lacks nothing. */
+  readonly hasOnlyCopyFailed?: true;
   /** The customer has left, and nothing has failed. */
   readonly hasLeft?: true;
   /** A store that the trial has killed, and that was not told to keep its data. */

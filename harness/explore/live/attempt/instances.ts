@@ -109,6 +109,7 @@ export class Instances {
       instance,
       changeLog,
       oracle,
+      journeys: this.journeys,
       sameStart,
       masks,
       orders,
@@ -134,7 +135,7 @@ export class Instances {
     this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope })
       .then((learning) => withRaces(context, learning, isWanted, this.orders))
       .finally(() => doubtCrashes(context, this.#doubted));
-    this.#context = { ...context, oracle: oracleOf(this.#learning.journeys, context.rulings) };
+    this.#context = { ...context, journeys: this.journeys, oracle: oracleOf(this.journeys, context.rulings) };
     return this.#learning;
   }
 

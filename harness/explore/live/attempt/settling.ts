@@ -4,6 +4,7 @@ import { isOpen, mayTryAgain, sweepOf } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
 import type { Ageing } from './ageing.ts';
+import { allowingForCopy } from './failed-copy.ts';
 import type { Injected } from './inject.ts';
 import { type Reading, read, seenIn } from './look.ts';
 import { type Look, nextStep } from './next-step.ts';
@@ -107,10 +108,18 @@ export class Settling {
       recorder.timesheet.during('looking', () => read(this.#context, this.#attempt, visited.visit)),
     );
     const busy = unsettled ?? (waited.isOverdue ? settler.activity.ongoing : undefined);
-    const seen = seenIn(this.#context, this.#attempt, visited, reading, busy);
+    const whole = seenIn(this.#context, this.#attempt, visited, reading, busy);
+    const seen = allowingForCopy(this.#context, this.#attempt, whole);
     const errorOfCheck = reading.check?.is === 'error' ? reading.check.message : undefined;
     const mistake = standIns.mistakes[this.#before.mistakes] ?? visited.visit.mistake ?? errorOfCheck;
-    return { ...reading, ...waited, ...oracle.assess(seen), seen, mistake };
+    return {
+      ...reading,
+      ...waited,
+      ...oracle.assess(seen),
+      seen,
+      mistake,
+      ...(instance.declines.hasFailed && { hadCompany: true }),
+    };
   }
 
   #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {

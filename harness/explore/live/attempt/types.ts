@@ -67,7 +67,7 @@ export interface Outcome extends Injected, Assessed {
   readonly changes: readonly Change[];
   /** The state was unexpected until its rows were aged. */
   readonly hasAged: boolean;
-  /** Another customer has passed, whose changes a later look could not tell apart. */
+  /** Another customer has passed, or a declined copy has failed, whose changes a later look could not tell apart. */
   readonly hadCompany?: true;
   /** The ending has stayed for a whole horizon, without ageing. */
   readonly wasWatched: boolean;
@@ -120,8 +120,9 @@ export interface AttemptContext extends LearningContext {
   /** Of the races that are learned. */
   readonly orders: ReadonlyMap<Race, Orders>;
   readonly ages: boolean;
-  /** It is there once the journeys are learned. */
+  /** Both are there once the journeys are learned. */
   readonly oracle: Oracle;
+  readonly journeys: readonly Learned[];
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */

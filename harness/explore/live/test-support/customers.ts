@@ -31,6 +31,23 @@ async function readAndTakeStock({ db, isRepaired }: Setting, id: string): Promis
   return 200;
 }
 
+/** The last of three events makes the order. */
+const waitingForWebhook = (polls: number, pauseMs: number): Racing => ({
+  steps: ['POST /orders', 'GET /thanks'],
+  async serve({ db, process, webhook }, id, step) {
+    if (step === 'POST /orders') await db.post(id, '/charges', id).then(() => webhook(id, 'created', 50));
+    if (step === 'created') webhook(id, 'charged', 1);
+    if (step === 'charged') webhook(id, 'paid', 1);
+    if (step === 'paid') await add(db, 'orders', id, { state: 'paid' });
+    if (step !== 'GET /thanks') return 200;
+    for (let poll = 0; poll < polls; poll += 1) {
+      await process.sleep(pauseMs);
+      if (await stateOf(db, 'orders', id)) return 200;
+    }
+    return 500;
+  },
+});
+
 /** What a browser, a sequence and a reader keep. No snapshot has it. */
 const offered = new Map<string, number>();
 const readUpTo = new WeakMap<object, number>();
@@ -148,6 +165,18 @@ export const customers = {
       return isPaid ? 200 : 402;
     },
   },
+  'declines are stored': {
+    mayDecline: true,
+    async serve({ db, fresh, isRepaired }, id) {
+      await stateOf(db, 'orders', id);
+      if (await db.post(id, '/charges', id)) return add(db, 'orders', id, { state: 'paid' }).then(() => 201);
+      await add(db, 'payments', id, { state: 'declined' }, fresh());
+      if (!isRepaired) await add(db, 'bills', id, { state: 'open' });
+      return 402;
+    },
+  },
+  'thanks polls for its webhook': waitingForWebhook(10, 100),
+  'thanks sleeps for its webhook': waitingForWebhook(1, 2500),
   'declined for good': {
     mayDecline: true,
     async serve({ db, isRepaired }, id) {
