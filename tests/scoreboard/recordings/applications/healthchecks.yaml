@@ -1,5 +1,3 @@
-# A log stores every login token as ***, which makes them equal. Those of second tries were given another value by
-# hand. Only then does the replay have the first two findings, as the live run had.
 source: >-
   healthchecks/healthchecks 4.4-dev, commit 29b5ec25 (BSD-3-Clause), with a higher limit of sign-ups and a cheaper
   hash
