@@ -3,7 +3,7 @@
 export type { Addresses } from '../../core/contracts/addresses.ts';
 export { type Detours, exposureOf } from './application/exposure.ts';
 export { canBeFenced, refuseUnfenced, takenPorts } from './application/fence.ts';
-export { type ApplicationOptions } from './application/index.ts';
+export type { ApplicationOptions } from './application/index.ts';
 export { findPlaywrightConfig, namesWebServer, playwrightConfigs } from './application/playwright.ts';
 export { type ApplicationSurvey, hasOnlyStores, surveyApplication } from './application/survey.ts';
 export { completeTarget } from './complete-target.ts';

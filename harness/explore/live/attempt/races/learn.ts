@@ -1,4 +1,5 @@
 /** Learns the orders of a race: how it ends when its actors come one after the other, alone, or not at all. */
+
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import {
@@ -34,6 +35,7 @@ import { learningCalmMs } from '../../../../run/index.ts';
 import { recordLate } from '../late.ts';
 import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext, Orders } from '../types.ts';
+import { awaitDelayedWork } from './delayed-work.ts';
 import { numberedIn } from './numbers.ts';
 import { rememberingRoute } from './stand-in-memory.ts';
 import { visitInRace } from './visit.ts';
@@ -266,6 +268,7 @@ async function play(
     ? await problemOf(instance, visit, 'plain')
     : (standIns.mistakes[earlierMistakes] ?? busy?.text ?? missed ?? visit.mistake);
   await lateness?.untilComplete(instance.system.settler, async () => masks.compared(await changeLog.read()));
+  if (schedule.race.repeated !== undefined) await awaitDelayedWork(instance, learned, schedule.race.repeated);
   await awaitCalm(instance, Math.max(isRepeat ? 0 : learningCalmMs.warm, learned.pauseMs));
   const { changes, late } = await readChanges(context, attempt, visit);
   recordLate(context, late);
