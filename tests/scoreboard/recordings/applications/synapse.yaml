@@ -1,10 +1,10 @@
 source: Synapse 1.163.2 (AGPL-3.0-or-later)
 labels:
   fe909f:
-    is: wrong
+    is: noise
     why: >-
-      The sender is not locked out. The second try gets 200, and the message is stored once. Presence is updated in
-      the background, on purpose outside the transaction (handlers/message.py).
+      The row is missing, but the message is stored once. Presence is updated in the background, on purpose outside
+      the transaction (handlers/message.py), so this should not fail the run.
   message-missing-from-sync:
     is: real
     why: >-
