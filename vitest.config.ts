@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { deep } from './tests/test-support/cases.ts';
-import { fastModules } from './tests/test-support/fast-modules.ts';
 import { SummaryReporter } from './tests/test-support/summary-reporter.ts';
 
 // With it, each of some thousand processes takes a tenth of a second longer to start. Only deep tests download
@@ -44,7 +43,6 @@ const light = {
 };
 
 export default defineConfig({
-  plugins: [fastModules],
   test: {
     // These limits only end tests that hang. They are long, so that no test fails because the machine is slow.
     testTimeout: deep ? 900_000 : 180_000,
