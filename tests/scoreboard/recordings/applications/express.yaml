@@ -16,7 +16,7 @@ labels:
   node-boilerplate.users.password:
     is: noise
     why: A salted hash. The blind spot is true of the table, but the journey logs in with the new password.
-  '1b3e88':
+  "1b3e88":
     is: real
     why: >-
       A minor bug. The token is checked first and deleted last (auth.service.js), so in all six races one link gets
