@@ -20,8 +20,6 @@ import {
   minus,
   namesMoney,
   namesPurchase,
-  namesQuantity,
-  namesState,
   objectsOf,
   tablesOf,
   times,
@@ -139,19 +137,13 @@ function sentByTwo({ changes, seams }: CleanRun, masks: Masks): readonly { table
  */
 function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks: Masks): readonly string[] {
   const later = new Set(first.changes.map(({ table }) => table));
-  const written = first.seams.filter(({ record }) => record?.effect === 'applied').flatMap(objectsOf);
-  // A status may be a number. Later runs that still write its table set it to the value that it has.
-  const isSetAgain = (table: string, column: string): boolean =>
-    namesState(column) && !namesQuantity(column) && written.some((name) => isTableOf(name, table));
   const names = masks
     .effectsOf(warmUp.changes)
     .filter(isRecord)
     .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
     .flatMap(({ is, table, cells }) =>
       is === 'changed'
-        ? [...cells].flatMap(([column, value]) =>
-            isDifference(value) && !isSetAgain(table, column) ? `${table}.${column}` : [],
-          )
+        ? [...cells].flatMap(([column, value]) => (isDifference(value) ? `${table}.${column}` : []))
         : table,
     );
   return [...new Set(names)];
