@@ -27,7 +27,7 @@ const reason = z.string('expected the reason').min(1);
 const entrySchema = z.strictObject({
   journey: z.string().optional(),
   told: z.enum(['success', 'no answer', 'another answer']).optional(),
-  kind: z.enum(kindsWith('needsName').toSorted()).optional(),
+  kind: z.enum([...kindsWith('needsName'), 'review' as const].toSorted()).optional(),
   without: z.array(z.string()).optional(),
   with: z.array(z.string()).optional(),
   because: reason,
@@ -44,7 +44,7 @@ const fileSchema = z.strictObject({
 });
 
 type Entry = z.infer<typeof entrySchema>;
-type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief'> & {
+type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief' | 'isOfRace'> & {
   readonly unmasked?: readonly string[] | undefined;
 };
 
@@ -182,7 +182,7 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
     (entry.told ?? ending.told) === ending.told;
   const listsRows = namesIn([entry]).length > 0;
   const hasRows = ending.with.length + ending.without.length > 0;
-  if (!isAbout || entry.kind !== hiddenKindOf(ending) || listsRows !== hasRows) return false;
+  if (!isAbout || ![ending.kind, hiddenKindOf(ending)].includes(entry.kind) || listsRows !== hasRows) return false;
   return (['with', 'without'] as const).every((side) => {
     if (entry[side]?.some(hasStrayWord)) return false;
     const given = (entry[side] ?? []).map(parseLine);
@@ -232,10 +232,12 @@ const wasLike: Likeness = (...values) => isLike(...values) || wasShownAs(...valu
 function entryFor(ending: Ruled, because: string): Entry {
   const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);
   const { journey, told } = ending;
+  // With no rows and no kind, the entry would also accept that two customers get the same number.
+  const isBare = ending.isOfRace && ending.kind === 'review' && ending.with.length + ending.without.length === 0;
   return {
     journey,
     told,
-    kind: hiddenKindOf(ending),
+    kind: isBare ? 'review' : hiddenKindOf(ending),
     without: listed((ending.brief ?? ending).without),
     with: listed((ending.brief ?? ending).with),
     because,
