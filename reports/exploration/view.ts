@@ -65,10 +65,12 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
   const doubts = [
     ...exploration.doubts,
     ...(exploration.needs ?? []),
-    ...questions.map(({ text }) => text),
+
     ...[...groupBy(unmade, ({ status, why }) => (status === 'skipped' && why ? `skipped: ${why}` : status))].map(
       ([why, some]) => `${plural(some.length, 'required trial was', 'required trials were')} ${why}`,
     ),
+    // Last, since the headline takes the first as the reason why no trial has run.
+    ...questions.map(({ text }) => text),
   ];
   const made = trials.filter(({ status }) => status === 'made').length;
   const headlineWithoutEnding =

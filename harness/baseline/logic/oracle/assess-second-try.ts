@@ -10,7 +10,7 @@ import { type Judgement, judge, judgementOf } from './judge.ts';
 import { takesMoney } from './payments.ts';
 import { doublesIn, lockedOut, secondAnswerIn } from './second-try.ts';
 import { differenceIn, isMoney, lacking } from './summary.ts';
-import { isAboutEarlier } from './unawaited.ts';
+
 import { type Standard, weigh, withoutSuspects } from './weigh.ts';
 
 export function assessSecondTry(seen: Observation, second: SecondTry, first: Assessment, whole: Standard): Assessment {
@@ -89,7 +89,5 @@ function factsOf(second: SecondTry, afterFirst: readonly Effect[], { baseline, r
   // To delete a row of an earlier step leaves no effect.
   const gone = lacking({ missing: beyond(before, afterFirst), extra });
   const hasExpiringKey = minus(afterFirst, before).some(({ kind, is }) => kind === 'cache' && is === 'added');
-  const made = beyond(after, before);
-  const onTheSide = made.filter((one) => baseline.unawaited?.includes(one.table) && isAboutEarlier(one, before, extra));
-  return { ...second, made, onTheSide, left: [...extra, ...gone], hasExpiringKey };
+  return { ...second, made: beyond(after, before), left: [...extra, ...gone], hasExpiringKey };
 }

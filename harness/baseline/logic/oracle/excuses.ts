@@ -171,13 +171,11 @@ export const excuses: readonly Excuse[] = [
   },
   {
     id: 'on-the-side',
-    rules: ['locked-out'],
+    rules: ['locked-out', 'lost-row'],
     because: 'the second try has succeeded, and the row is one about earlier work that no answer waits for',
     example: 'The message is stored once, but the presence of its sender is not.',
     applies: ({ effects = [] }, facts) =>
-      facts.race === undefined &&
-      facts.again?.told.outcome === 'ok' &&
-      effects.every((one) => !isMoney(one) && isAmong(one, facts.again?.onTheSide ?? [])),
+      facts.race === undefined && effects.every((one) => !isMoney(one) && isAmong(one, facts.onTheSide ?? [])),
   },
   {
     id: 'mail-in-doubt',

@@ -65,8 +65,6 @@ export interface SecondTryFacts extends SecondTry {
   /** What the step makes without faults, and what its first try had left. */
   readonly made: readonly Effect[];
   readonly left: readonly Effect[];
-  /** Those of `made` that come after the answer, and are not about what the step has made. */
-  readonly onTheSide: readonly Effect[];
   /** A key has been left that will expire. */
   readonly hasExpiringKey: boolean;
 }
@@ -91,6 +89,8 @@ export interface FailureFacts extends CommonFacts, Differences, Pick<Ending, 'to
   readonly race?: undefined;
   /** Then the differences are those after it, from the end of its step. */
   readonly again?: SecondTryFacts;
+  /** See `onTheSideOf`. Only of the steps that have succeeded when they were sent again. */
+  readonly onTheSide?: readonly Effect[];
   /** Only if nothing else differs: how the test has failed after its usual statuses, and a step with another body. */
   readonly objections?: { readonly test: string | undefined; readonly body: string | undefined };
 }

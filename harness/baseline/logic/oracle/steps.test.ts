@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ToldStep } from '../../../load/index.ts';
 import type { Effect } from '../model/index.ts';
+import { acceptanceOf } from '../policy/index.ts';
 import { Oracle } from './assess.ts';
 import { effectsOf, rulingsOf } from './test-support/order.ts';
 
@@ -38,6 +39,25 @@ it.each([
   ['tickets for=$order', 200, ['tickets'], 'locked out'],
 ])('without %s after %i, where %j come after the answer, it is %s', (line, status, unawaited, kind) => {
   expect(triedAgain(rows(line), status, [], unawaited)?.kind).toBe(kind);
+});
+
+it.each([
+  ['presence user=$id', 2, 'review'],
+  ['presence user=$id', 1, 'lost'],
+  ['presence order_id=* user=$id', 2, 'lost'],
+])('without %s, which comes after the answer, a success at try %i is %s', (line, attempts, kind) => {
+  const effects = rows('users name=$id', 'orders');
+  const states = [effects.slice(0, 1), [...effects, ...rows(line)]];
+  const baseline = { steps: [step('a')], states, path: [], unawaited: ['presence'] };
+  const oracle = new Oracle(new Map([['j', baseline]]), rulingsOf(''));
+  expect(oracle.assess({ journey: 'j', steps: [{ ...step('a'), attempts }], effects }).finding?.kind).toBe(kind);
+});
+
+it('accepts no doubled number with the entry for a race that was only to review', () => {
+  const reused = { journey: 'j', told: 'success', kind: 'review', with: [], without: [], isOfRace: true } as const;
+  const { rulingOn } = rulingsOf(acceptanceOf(reused));
+  expect(rulingOn(reused)?.is).toBe('accepted');
+  expect(rulingOn({ ...reused, kind: 'doubled' })).toBeUndefined();
 });
 
 it('blames no step for what a later one has written', () => {

@@ -1,6 +1,7 @@
 /** Work that a service does on the side: no answer waits for it, and no job stands for it. */
 import type { Seam } from '../../../../core/evidence/exploration.ts';
-import { type Effect, lineOf } from '../model/index.ts';
+import { type Effect, lineOf, minus } from '../model/index.ts';
+import type { Baseline } from './compare.ts';
 
 /** The tables into which a service commits rows only after it has answered the customer. */
 export function unawaitedIn(seams: readonly Seam[]): readonly string[] {
@@ -20,7 +21,7 @@ const idsIn = (effect: Effect): readonly string[] => lineOf(effect).match(/\$\w+
  * Does `row` name only what was there `before` its step, such as the user? An `order_id` ties it to the `orders` that
  * the step has `left`.
  */
-export function isAboutEarlier(row: Effect, before: readonly Effect[], left: readonly Effect[]): boolean {
+function isAboutEarlier(row: Effect, before: readonly Effect[], left: readonly Effect[]): boolean {
   const earlier = before.flatMap(idsIn);
   const stems = [...row.cells.keys()].map((column) => column.toLowerCase().replace(/y?_?id$/, ''));
   const isReferred = ({ table }: Effect): boolean =>
@@ -28,4 +29,12 @@ export function isAboutEarlier(row: Effect, before: readonly Effect[], left: rea
       (stem) => stem !== '' && ['', 's', 'es', 'y', 'ies'].some((end) => table.toLowerCase().endsWith(stem + end)),
     );
   return idsIn(row).length > 0 && idsIn(row).every((id) => earlier.includes(id)) && !left.some(isReferred);
+}
+
+/** The rows that the step `at` writes after its answer, and that are not about its other rows. */
+export function onTheSideOf(at: number, { states, unawaited = [] }: Baseline): readonly Effect[] {
+  const [before = [], after = []] = states.slice(at);
+  const made = minus(after, before);
+  const isAside = (row: Effect): boolean => isAboutEarlier(row, before, minus(made, [row]));
+  return made.filter((row) => unawaited.includes(row.table) && isAside(row));
 }

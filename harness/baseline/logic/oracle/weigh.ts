@@ -1,6 +1,7 @@
 /** From an observation to the facts that the rules are given. Suspected bookkeeping is set aside, as questions. */
+
 import { ignoreKeyOf } from '../../../../core/evidence/exploration.ts';
-import { type Effect, type Form, type IsLeftOut, isAmong, leavingOut } from '../model/index.ts';
+import { type Effect, type Form, type IsLeftOut, isAmong, leavingOut, withoutPolls } from '../model/index.ts';
 import { countsTries, holdsRetries, namesLog, type Rulings, suspectsIn } from '../policy/index.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
 import { danglingIn } from './dangling.ts';
@@ -10,6 +11,7 @@ import type { Assessment, Observation } from './finding.ts';
 import { goingOnIn } from './going-on.ts';
 import { formsOn, pathWithout } from './path.ts';
 import type { Tolerance } from './tolerance.ts';
+import { onTheSideOf } from './unawaited.ts';
 
 /** What an observation is measured against. */
 export interface Standard {
@@ -44,7 +46,11 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
     whole.differences.extra.some(({ table, is }) => is === 'added' && holdsRetries(table)) ||
     differences.extra.some((one) => hasIgnoredTries(one, differences, standard.rulings)) ||
     (differences.extra.length > 0 && hasCountedTry(seen.effects, differences, forms, names));
-  const facts = { ...seen, ...compared, ...differences, isRetrying, race: undefined };
+  const onTheSide = withoutSuspects(
+    retriedIn(seen).flatMap((at) => onTheSideOf(at, standard.baseline)),
+    standard.rulings,
+  );
+  const facts = { ...seen, ...compared, ...differences, isRetrying, onTheSide, race: undefined };
   if (skipping) return { whole, judged, facts: { ...facts, skipping }, names, suspects: [] };
   const others = (name: string): readonly string[] => names.filter((other) => other !== name);
   const isWider = distanceOf(whole) !== distanceOf(judged);
@@ -55,6 +61,12 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
   );
   return { whole, judged, facts, names, suspects: isWider && differing.length === 0 ? names : differing };
 }
+
+/** The positions of the steps that have succeeded on a later try, the customer's own or that of the harness. */
+const retriedIn = ({ steps, secondTry }: Observation): readonly number[] => [
+  ...withoutPolls(steps).flatMap(({ attempts, outcome }, at) => (attempts > 1 && outcome === 'ok' ? at : [])),
+  ...(secondTry?.told.outcome === 'ok' ? [secondTry.at] : []),
+];
 
 function suspectedNames(seen: Observation, whole: Differences, { baseline, rulings }: Standard): readonly string[] {
   const logs = logsOfDeliveries(seen, baseline.states.at(-1) ?? []).filter((name) => !rulings.isNamed(name));

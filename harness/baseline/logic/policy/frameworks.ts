@@ -29,6 +29,8 @@ const tables: readonly FrameworkTable[] = [
   { of: 'Django', names: ['django_content_type'], bookkeeping: 'all' },
   // It is -1 whenever a period of 30 s ends between making a code and checking it.
   { of: 'django-otp', names: ['otp_totp_totpdevice'], bookkeeping: ['drift'] },
+  // It logs each delivery of a webhook. The events themselves are compared.
+  { of: 'dj-stripe', names: ['djstripe_webhookeventtrigger'], bookkeeping: 'all' },
   { of: 'sorl-thumbnail', names: ['thumbnail_kvstore'], bookkeeping: 'all' },
   { of: 'Flask-Session', columns: ['session_id', 'data', 'expiry'], opaque: ['data'] },
   {

@@ -5,12 +5,12 @@ labels:
     why: >-
       The row is missing, but the message is stored once. Presence is updated in the background, on purpose outside
       the transaction (handlers/message.py), so this should not fail the run.
-  message-missing-from-sync:
+  dfd812:
     is: real
     why: >-
       After a lost response to the event's COMMIT, an incremental /sync never has the message, because a cache in
-      memory is not told. The journey doesn't ask /sync, so the only trace is that the streams' cursors stay one
-      behind.
+      memory is not told. The journey doesn't ask /sync, so the headline names only a symptom. The same exception
+      skips the update of the stream's position (id_generators.py).
   background_updates:
     is: noise
     why: The queue of migrations, which a new server works off by itself.
