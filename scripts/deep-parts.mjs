@@ -22,7 +22,7 @@ const patterns = {
   'explore/tests': /explore/,
   stores: /^tests\/(stores|postgresql|redis|etcd|database)/,
   protocols: /^tests\/(protocols\/|grpc)/,
-  package: /^tests\/(package|packed|tutorial)/,
+  package: /^tests\/(package|packed|without-nodes\/workflows)/,
   released: /^tests\/released/,
   'drivers/compose': /^tests\/docker-(compose|stand-ins)/,
   'drivers/docker': /^tests\/docker/,

@@ -105,6 +105,7 @@ from_debian $(packages_for_missing "${programs[@]}" "${deep_programs[@]}") $(mis
 [ -x "$prefix/bin/pip" ] || /usr/bin/python3 -m venv --system-site-packages "$prefix"
 "$prefix/bin/pip" install --quiet --disable-pip-version-check "${deep_modules[@]}"
 [ -d "$prefix/node_modules/@aws-sdk" ] || npm install --silent --ignore-scripts --prefix "$prefix" "${deep_packages[@]}"
+from_conda_forge actionlint actionlint
 from_conda_forge seaweedfs weed
 from_conda_forge mongodb mongod
 from_conda_forge mysql-server mysqld

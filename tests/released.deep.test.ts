@@ -16,6 +16,7 @@ const releases = [
   { commit: 'aa1cd9d', explores: true },
   { commit: '8101429', explores: true },
   { commit: 'ff8c4a5', explores: true },
+  { commit: 'cc1fe8b', explores: true },
 ];
 
 const root = path.resolve(import.meta.dirname, '..');

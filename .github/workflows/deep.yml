@@ -36,8 +36,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: ./.github/actions/prepare
       - run: npm ci
       - run: npm run test:deep -- "$PART"
         env:
           PART: ${{ matrix.name }}
+          # A test that lacks a program fails instead of being skipped.
+          CI_REQUIRE_ALL: "1"

@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 import type { FinishedRun } from '../test-support/whole-run.ts';
 import { blocksIn } from './markdown.ts';
 
-type Harness = (line: string, code: number) => Promise<Omit<FinishedRun, 'report'>>;
+type Harness = (line: string) => Promise<Omit<FinishedRun, 'report'>>;
 
 const squeezed = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 
@@ -20,14 +20,14 @@ export async function followTutorial(
 ): Promise<readonly number[]> {
   const read = (file: string): string => readFileSync(path.resolve(directory, file), 'utf8');
   const write = (file: string, text: string): void => writeFileSync(path.join(directory, file), text);
-  const page = given ?? /": (.*tutorial\.md)/.exec((await harness('', 64)).stderr)?.[1] ?? 'no tutorial is named';
+  const page = given ?? /": (.*tutorial\.md)/.exec((await harness('')).stderr)?.[1] ?? 'no tutorial is named';
   const codes: number[] = [];
   let printed = '';
   for (const { language, text, file = '' } of blocksIn(read(page))) {
     if (language === 'sh' && !text.startsWith('npx ')) await setUp(text);
     else if (language === 'sh') {
       const [, line = text, code = '0'] = /^npx harness (.*?)(?: +# exits with (\d+))?\n$/.exec(text) ?? [];
-      const run = await harness(line, Number(code));
+      const run = await harness(line);
       expect(run.code, run.stdout + run.stderr).toBe(Number(code));
       if (line === 'init') expect(run.stdout).toContain(page);
       codes.push(Number(code));

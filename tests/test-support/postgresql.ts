@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { onTestFinished } from 'vitest';
 import { freePorts } from '../../core/util/ports.ts';
 import { eventually } from '../../drivers/test-support/index.ts';
-import { impossible, lacking } from './needs.ts';
+import { lacking } from './needs.ts';
 
 const run = promisify(execFile);
 
@@ -30,7 +30,7 @@ export function findPostgresql(): string | undefined {
 export function findOldPostgresql(version: number): string | undefined {
   const programs = `/opt/seamproof-tests/postgresql-${version}/bin`;
   if (existsSync(`${programs}/postgres`)) return programs;
-  impossible(`tests with PostgreSQL ${version}`, 'scripts/install-programs.sh deep, which needs micromamba for it');
+  lacking(`tests with PostgreSQL ${version}`, 'scripts/install-programs.sh deep, which needs micromamba for it');
   return undefined;
 }
 

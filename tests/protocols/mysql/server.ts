@@ -5,7 +5,7 @@ import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
 import { createConnection } from 'mysql2/promise';
 import { becomes } from '../../../drivers/process-group.ts';
-import { impossible, lacking } from '../../test-support/needs.ts';
+import { lacking } from '../../test-support/needs.ts';
 
 export type Flavour = 'MariaDB' | 'MySQL';
 
@@ -20,7 +20,7 @@ export const hasMariadb = (): boolean =>
 /** MariaDB installs a `mysqld` too. */
 export const hasMysql = (): boolean =>
   /^(?!.*MariaDB)./s.test(versionOf('mysqld')) ||
-  impossible(
+  lacking(
     'tests with MySQL',
     'micromamba create -p DIR -c conda-forge mysql-server, and put DIR/bin first on the PATH',
   );
