@@ -26,7 +26,9 @@ export const ofNoEffect =
   /(?:^|_)(?:PUBLIC|ORIGINS?|CORS|FRONTEND|SITE|REDIRECT|CALLBACK|PROXY|SENTRY|OTEL|OTLP|TELEMETRY|JAEGER|ZIPKIN)(?:_|$)/i;
 
 export function catchesMail({ name, given }: Service): boolean {
-  return !given.build && isOutsideName(name) && /(?:^|\/)(?:mailpit|mailhog|maildev)(?:[:@]|$)/.test(given.image ?? '');
+  // A project may build its own image of MailDev, which is a package of npm.
+  if (given.build) return name === 'maildev';
+  return isOutsideName(name) && /(?:^|\/)(?:mailpit|mailhog|maildev)(?:[:@]|$)/.test(given.image ?? '');
 }
 
 /** The published ports of a service that catches mail, except that of SMTP. */

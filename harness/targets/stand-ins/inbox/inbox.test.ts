@@ -66,3 +66,12 @@ it.each(['v1/search?query=larger:1M', 'v1/search?query=after:soon', 'v2/search?k
   'refuses %s',
   async (path) => expect((await fetch(`${(await open(false)).api}/${path}`)).status).toBe(400),
 );
+
+it('as MailDev, it lists the oldest email first, filters and deletes', async () => {
+  const { api, read } = await open(false);
+  const ofAnn = { to: [{ address: 'ann@mail.example', name: 'Ann Lee' }], text: '?t=1' };
+  expect(await read('/../email')).toMatchObject([ofAnn, { subject: 'Receipt' }]);
+  expect(await read('/../email?to.address=ann@mail.example')).toMatchObject([ofAnn]);
+  await fetch(new URL('/email/all', api), { method: 'DELETE' });
+  expect(await read('/../email')).toEqual([]);
+});

@@ -11,11 +11,12 @@ import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { routerOf } from '../routes.ts';
 import { type Letter, partiesOf } from './letter.ts';
+import { maildev } from './maildev.ts';
 import { mailhog } from './mailhog.ts';
 import { mailpit } from './mailpit.ts';
 import { search } from './search.ts';
 
-/** `isMailHog` decides the one route that both have. */
+/** `isMailHog` decides the one route that MailHog and Mailpit both have. */
 export type Inbox = (isMailHog: boolean) => RequestListener;
 
 interface InboxOptions {
@@ -58,12 +59,13 @@ export function openInbox({ calls, sources, reads, now, remark }: InboxOptions):
     }));
 
   return (isMailHog) => {
-    const router = routerOf(isMailHog ? { ...mailpit, ...mailhog } : { ...mailhog, ...mailpit });
+    const router = routerOf({ ...maildev, ...mailhog, ...mailpit, ...(isMailHog && mailhog) });
     const answer = async (request: IncomingMessage): Promise<Response> => {
       const { pathname, searchParams: query } = new URL(`http://inbox.example${request.url}`);
       const match = router(request.method ?? '', pathname.replace(/\.(html|txt)$/, '/$1'));
       if (pathname === '/favicon.ico') return new Response();
-      if (match === undefined) throw new Error('it has only the reading routes of the APIs of Mailpit and MailHog');
+      if (match === undefined)
+        throw new Error('it has only the reading routes of the APIs of Mailpit, MailHog and MailDev');
       const body = await text(request);
       const { addressParser: parse } = await import('postal-mime');
       const letters = calls
