@@ -28,11 +28,29 @@ describe.runIf(canRun)('an end-to-end test', patient, () => {
   });
 });
 
+describe.runIf(canRun)('a passing test', patient, () => {
+  const run = (habit: string, trial: string) =>
+    explore('revenue', { ...flags, only: [trial], command: `sh passing-test.sh ${habit}` });
+
+  it.each(['expects-404', 'leaves-page'])('finds the second charge: %s', async (habit) => {
+    expectSecondCharge(await run(habit, 'lost-response api>cache INCRBY'));
+  });
+
+  it('was promised nothing by a request that it has abandoned', async () => {
+    expectVerdict(await run('leaves-page', 'lost-request api>cache SET reader'), 'valid');
+  });
+
+  it('is not valid if a route may be wrong', async () => {
+    const report = await run('wrong-route', 'lost-request api>cache');
+    expect([report.verdict, questionsIn(report)]).toEqual(['unknown', ['status-404-of-POST-chekout']]);
+  });
+});
+
 describe.runIf(canRun)('a test with fixtures', patient, () => {
   const run = (habit: string, more: Flags) =>
     explore('cleans-up', { ...flags, command: `./journey.sh ${habit}`, ...more });
 
-  it.each(['by-api', 'by-store'])('hides no second charge by cleaning up %s', async (habit) => {
+  it.each(['by-api', 'by-store', 'answers-first'])('hides no second charge by cleaning up %s', async (habit) => {
     expectFinding(await run(habit, { options: { BUG: 'pay' } }), 'doubled', /cache\/paid/);
   });
 

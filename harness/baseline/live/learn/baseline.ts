@@ -5,6 +5,7 @@
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { isRead } from '../../../load/index.ts';
+import { hasNoRoute } from '../../../run/index.ts';
 import {
   type Baseline,
   type Change,
@@ -136,6 +137,9 @@ function refuseTurnedAway(
 
 /** A link may place an order, and a test that fails may never have come to its write. */
 export function onlyReads({ visit, changes, seams }: CleanRun, masks: Masks): boolean {
+  // Its write may have gone to a wrong route, and the question about that must not be dropped with it.
+  const isInDoubt = visit.steps.some((step) => hasNoRoute(step) || step.isAbandoned);
+  if (isInDoubt && visit.questions?.some(({ name }) => !masks.isIgnored(name))) return false;
   const effects = masks.effectsOf(changes);
   // As a login between two fixtures.
   const isIdle =

@@ -64,7 +64,9 @@ interface Run extends LearningContext {
 /** What a mode has seen. `record` adds the rest. */
 type Seen = Pick<CleanRun, 'visit' | 'wentOn'> & Partial<Pick<CleanRun, 'earlier' | 'readsBefore' | 'path'>>;
 
-const faultFree = { retries: true, isFaultFree: true } as const;
+/** Under load, a request that was abandoned can't be told from one that has timed out. */
+const faultFree = ({ isForLoad }: Run, mayAbandon: 'browser' | 'any') =>
+  ({ retries: true, isFaultFree: true, ...(!isForLoad && { mayAbandon }) }) as const;
 const coldTriesMax = 4;
 
 export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
@@ -104,7 +106,7 @@ export function runPlain(
 ): Promise<CleanRun> {
   const { settler, signal, state } = context.instance.system;
   return runAndCleanUp({ ...context, name, mode: 'plain', lateness }, async (run) => {
-    const visit = await run.instance.visit(name, faultFree);
+    const visit = await run.instance.visit(name, faultFree(run, 'any'));
     await awaitWork(run, visit);
     if (awaits !== undefined) await settler.waitWhile(awaits, settler.horizonMs, signal);
     const wentOn = await awaitLateWork(run);
@@ -133,13 +135,15 @@ export function runTraced(context: LearningContext, name: string, lateness: Late
 }
 
 /** A server may listen long before it has loaded the application. */
-async function visitUntilAnswered({ instance, name }: Run): Promise<Visit> {
+async function visitUntilAnswered(run: Run): Promise<Visit> {
+  const { instance, name } = run;
   const { clock } = instance.system;
   const beganAt = clock.now();
   for (let tries = 1; ; tries += 1) {
-    const visit = await instance.visit(name, faultFree);
     const mayBeCompiling = instance.system.mayCompile && msOf(clock.now() - beganAt) < compileMs.withRetries;
-    if (!visit.steps.some(isTimedOut) || (tries >= coldTriesMax && !mayBeCompiling)) return visit;
+    const isLast = tries >= coldTriesMax && !mayBeCompiling;
+    const visit = await instance.visit(name, faultFree(run, isLast ? 'any' : 'browser'));
+    if (!visit.steps.some(isTimedOut) || isLast) return visit;
     await instance.settle();
     await instance.cleanUp();
   }
@@ -166,7 +170,7 @@ async function visitWithPauses(run: Run, earlier: Change[][], onPause?: Pause): 
     lastStep = step;
     return pausing;
   };
-  const visit = await instance.visit(run.name, { ...faultFree, beforeStep });
+  const visit = await instance.visit(run.name, { ...faultFree(run, 'browser'), beforeStep });
   await awaitWork(run, visit);
   return { visit, wentOn: await awaitLateWork(run), earlier, readsBefore };
 }
@@ -246,10 +250,11 @@ export async function problemOf(instance: Instance, visit: Visit, mode: RunMode)
   const unsettled = await instance.settle();
   // A heartbeat or a long poll may begin with the first customer. The horizon after the warm-ups learns it.
   const busy = mode === 'cold' && unsettled?.kind !== 'node-down' ? undefined : unsettled;
-  const hasFailed = visit.mistake !== undefined || visit.steps.some(isBrokenStep);
+  const isBroken = (step: ToldStep): boolean => isBrokenStep(step) && !(visit.hasPassed && step.outcome === 'refused');
+  const hasFailed = visit.mistake !== undefined || visit.steps.some(isBroken);
   // What follows a step that was not ok often fails only for that reason.
   const odd = hasFailed ? visit.steps.find(({ outcome }) => outcome !== 'ok') : undefined;
-  const broken = visit.steps.find(isBrokenStep);
+  const broken = visit.steps.find(isBroken);
   const later = broken === undefined || broken === odd ? '' : `, and later ${stepInWords(broken)}`;
   const advice = odd && isTimedOut(odd) ? '; if it is only slow, raise --op-deadline' : '';
   const why = [visit.firstError, visit.mistake && `then ${visit.mistake}`].filter(Boolean).join('; ');

@@ -52,7 +52,11 @@ const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPR
 export function whyOdd(name: string, run: CleanRun, warmUp: CleanRun, first: CleanRun): string | undefined {
   const lacksId = refusalsIn(run) > refusalsIn(warmUp);
   const [earlier, later] = [stepsIn(lacksId ? warmUp : first), stepsIn(run)];
-  const at = [...earlier, ...later].findIndex((_, index) => earlier[index] !== later[index]);
+  const [usual, own] = [lacksId ? warmUp : first, run].map(({ visit }) => withoutPolls(visit.steps));
+  // An abandoned request has no answer to compare.
+  const isOpen = (index: number): boolean =>
+    usual?.[index]?.name === own?.[index]?.name && [usual, own].some((steps) => steps?.[index]?.isAbandoned);
+  const at = [...earlier, ...later].findIndex((_, index) => earlier[index] !== later[index] && !isOpen(index));
   if (at === -1) return undefined;
   const advice = adviceOnOverlap(run.visit) || (lacksId ? `; ${freshId}` : '');
   const error = run.visit.firstError === undefined ? '' : ` (${run.visit.firstError})`;

@@ -6,6 +6,7 @@ import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import type { CheckOutcome, Subject } from '../../../../core/evidence/journeys.ts';
 import type { Actor, ToldStep, Workload } from '../../../load/index.ts';
 import type { Deployment, Run, Stage } from '../../../run/index.ts';
+import type { Abandoner } from './command/abandoned.ts';
 import type { Reads } from './reads.ts';
 
 /** `hadOnlyStores`: no service was called meanwhile, so an outside effect is the late work of a journey. */
@@ -17,6 +18,8 @@ export interface Customer {
   readonly retries: boolean;
   /** It meets no fault and no race, so the errors of GraphQL that it gets are ones that the journey expects. */
   readonly isFaultFree?: boolean;
+  /** If its command passes, the requests that it has abandoned become part of the baseline. */
+  readonly mayAbandon?: Abandoner;
   /** It is the first since a development server has started, so its test gets more time. */
   readonly isFirst?: boolean;
   /** It waits so much longer for answers, because a development server may have to compile. */
@@ -54,6 +57,8 @@ export interface Visit {
   readonly isOfSuite?: true;
   /** How long its command took to start, until its first request. */
   readonly leadMs?: number;
+  /** Its command has not failed, so its refusals are expected. See `questionsOnSteps`. */
+  readonly hasPassed?: boolean;
   /** Its command has failed. Without faults, that may have kept it from the steps that matter. */
   readonly failedExit?: Question;
   /** How its command has failed, if every request has got an answer. */

@@ -19,7 +19,8 @@ export const answerInWords = ({ outcome, status, result, said }: Omit<ToldStep, 
     ? `no answer${afterNoAnswer(status)}`
     : [status ?? outcome, result, said].filter(Boolean).join(' ');
 
-export const stepInWords = (step: ToldStep): string => `${step.name} → ${answerInWords(step)}`;
+export const stepInWords = (step: ToldStep): string =>
+  `${step.name} → ${step.isAbandoned && step.outcome === 'ok' ? 'abandoned' : answerInWords(step)}`;
 
 /** Of the `result` of an operation of GraphQL, which has no statuses. */
 export const namesRefusal = (result: string): boolean => /(?:Declined|Denied|Rejected|Refused)(?![a-z])/.test(result);

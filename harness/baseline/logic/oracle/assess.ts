@@ -5,6 +5,7 @@
 import { breaksPromise } from '../../../../core/evidence/exploration.ts';
 import { type Effect, isNewRecord, leavingOut, tablesOf } from '../model/index.ts';
 import { type Rulings, suspectsIn } from '../policy/index.ts';
+import { withAbandonedSteps } from './abandoned.ts';
 import { assessRace } from './assess-race.ts';
 import { assessSecondTry } from './assess-second-try.ts';
 import { hasUsualStatuses, readBodies, withRefusedEffects } from './bodies.ts';
@@ -65,7 +66,7 @@ function assessAttempt(seen: Observation, standard: Standard): Assessment {
 /** Statuses and bodies show what the customer was told, and the state must fit that. */
 function assessFirstTry(seen: Observation, standard: Standard): Assessment {
   const { baseline } = standard;
-  const byStatus = withTiedSteps(seen.steps, baseline);
+  const byStatus = withAbandonedSteps(withTiedSteps(seen.steps, baseline), seen.effects, baseline);
   const { steps, otherBody } = readBodies(byStatus, baseline.steps, seen.failedTest !== undefined);
   const test = hasUsualStatuses(steps, baseline.steps) ? seen.failedTest : undefined;
   if (steps.some((step, at) => step !== byStatus[at])) {

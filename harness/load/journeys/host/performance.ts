@@ -49,6 +49,8 @@ export type ToldStep = StepOutcome & {
   readonly gist?: Gist;
   /** It is of a command that may be a whole suite, so what follows may be the next test. */
   readonly mayEndTest?: true;
+  /** It got no answer, and its test also passes without one. Any other `outcome` is only the usual one. */
+  readonly isAbandoned?: true;
 };
 
 export const toldIn = ({ steps, said }: Performance): readonly ToldStep[] =>

@@ -19,6 +19,8 @@ const { BUG } = process.env;
 const retried = async (...words) => (await redis(...words)) || redis(...words);
 const routes = {
   POST: (id) => retried(BUG === 'pay' ? 'INCRBY' : 'SET', `paid:${id}`, '12'),
+  // Notes the visit, responds, and closes the account a moment later.
+  PATCH: (id) => setTimeout(() => retried('DEL', `paid:${id}`), 300) && retried('SET', 'visited', 'yes'),
   DELETE: async (id) =>
     (await retried('DEL', `paid:${id}`)) && (BUG !== 'close' || retried('INCRBY', 'refunded', '12')),
 };

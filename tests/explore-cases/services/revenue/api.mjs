@@ -1,6 +1,7 @@
 // POST /cart/ID stores a cart, and POST /pay/ID charges. The scripts beside it stand for end-to-end tests.
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Whether Redis has answered. */
 function redis(...words) {
@@ -20,6 +21,7 @@ const routes = {
   cart: (id) => redis('SET', `cart:${id}`, 'full'),
   // The bug: a blind retry.
   pay: async () => (await charge()) || charge(),
+  newsletter: (id) => redis('SET', `reader:${id}`, 'yes').then(() => sleep(1000, true)),
   static: () => true,
 };
 

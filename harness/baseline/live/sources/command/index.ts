@@ -8,14 +8,16 @@ import { idLengths } from '../../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { workloadOf } from '../../../../load/index.ts';
-import { openStage, type Run, setUp } from '../../../../run/index.ts';
+import { learningCalmMs, openStage, patienceMsOf, type Run, setUp } from '../../../../run/index.ts';
 import { type ExploreOptions, nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
+import { Abandoned } from './abandoned.ts';
 import { noticeOnFixtures, questionsOnParts } from './fixtures.ts';
 import { Forms } from './forms.ts';
 import { Gate } from './gate.ts';
 import { arrive, type LaunchPlace, launch } from './launch.ts';
+import { mayStillRemove } from './outline.ts';
 import { Pace } from './pace.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
@@ -32,6 +34,7 @@ export { whatNames } from './suites/whole.ts';
 
 /** Test runners give a hook 2 s or more. */
 const hookLeastMs = 1500;
+const pollMs = 20;
 /** Not the `timeout=5` of a line of code that a failed test prints. */
 const timeOut = /timed out|timeout of \d+ ?ms|timeout \d+ms exceeded|Failed: Timeout|TimeoutError|ReadTimeout/i;
 
@@ -90,22 +93,43 @@ interface Place extends LaunchPlace {
 
 function newPart({ config }: Run): KnownPart {
   const forms = new Forms();
-  const pace = new Pace(config.opDeadlineMs, (sent) => forms.steady(stepsOf(sent), false));
-  return { forms, pace, lateMs: 0, expectedErrors: new Set() };
+  const abandoned = new Abandoned();
+  const pace = new Pace(config.opDeadlineMs, (sent) => forms.steady(abandoned.mark(stepsOf(sent), sent), false));
+  return { abandoned, forms, pace, lateMs: 0, expectedErrors: new Set() };
+}
+
+async function waitWhile({ clock, signal }: Run, holds: () => boolean, limitMs: number): Promise<void> {
+  const beganAt = clock.now();
+  while (holds() && !signal.aborted && msOf(clock.now() - beganAt) < limitMs) await clock.sleep(pollMs);
+}
+
+/** After the first run of a command: a clean-up is known by what has gone once the system is quiet. */
+async function awaitRemoval({ run, stage }: Place, command: Known, { surveyed }: Gate): Promise<void> {
+  if (!mayStillRemove(surveyed)) return;
+  const beganAt = run.clock.now();
+  await waitWhile(run, () => mayStillRemove(surveyed), learningCalmMs.cold);
+  await stage.activity.untilQuiet(stage.horizonMs, run.signal);
+  if (!mayStillRemove(surveyed)) command.lateRemovalMs = msOf(run.clock.now() - beganAt);
 }
 
 async function visit(place: Place, command: Known, customer: Customer): Promise<Visit> {
   const { run, stage, readBack, key, part, gates } = place;
   const { name } = command;
-  const { beforeStep, isFaultFree, setAside } = customer;
+  const { beforeStep, isFaultFree, mayAbandon, setAside } = customer;
   const known = command.parts.get(part) ?? newPart(run);
   command.parts.set(part, known);
-  const { pace } = known;
+  const { pace, abandoned } = known;
   const id = key.padEnd(idLengths.id, '0');
   const ids = new Map([['id', id]]);
   const readsAfter = (views: readonly RequestView[], steps: readonly SeenStep[]): Reads =>
     readsOf(stage, [...namedReads(readBack, id), ...seenReads(views, steps)], steps, ids);
-  const watch = new Watch(run, beforeStep && ((step, views) => beforeStep(step, async () => readsAfter(views, []))));
+  const hold = async (step: string, views: readonly RequestView[]): Promise<void> => {
+    // Otherwise the effects of an abandoned request would be taken for those of the next step.
+    const isEarly = (): boolean => watch.openBefore(views.at(-1) as RequestView).some((one) => abandoned.has(one));
+    await waitWhile(run, isEarly, patienceMsOf(stage.horizonMs));
+    await beforeStep?.(step, async () => readsAfter(views, []));
+  };
+  const watch: Watch = new Watch(run, beforeStep && hold);
   const gate = new Gate({
     part,
     outline: command.outline ?? new Map(),
@@ -113,7 +137,10 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
     signal: run.signal,
     watch,
     setAside: setAside && (() => setAside(ids)),
-    outlast: (other) => run.clock.sleep(1.25 * (command.parts.get(other)?.lateMs ?? 0)),
+    outlast: (other) =>
+      run.clock.sleep(
+        1.25 * Math.max(command.parts.get(other)?.lateMs ?? 0, other > 1 ? (command.lateRemovalMs ?? 0) : 0),
+      ),
   });
   gates.push(gate);
   const beganAt = run.clock.now();
@@ -132,8 +159,11 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
   });
   const waits = await Promise.race([executing.then(() => false), gate.reached.promise.then(() => true)]);
   stage.activity.markChanged();
-  const seen = known.forms.steady(stepsOf(watch.sent), isFaultFree === true);
-  const ran = { run, command, known, customer, gate, seen, sent: watch.sent };
+  const { sent } = watch;
+  const steps = stepsOf(sent);
+  if (isFaultFree && mayAbandon && (waits || (await executing).isSuccess)) abandoned.learn(steps, sent, mayAbandon);
+  const seen = known.forms.steady(abandoned.mark(steps, sent), isFaultFree === true);
+  const ran = { run, command, known, customer, gate, seen, sent };
   const overAt = run.clock.now();
   const always = {
     onDone(): void {
@@ -152,6 +182,7 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
     gate.release();
     const executed = await executing;
     if (isFaultFree && beforeStep === undefined) pace.learn(watch, executed.isSuccess);
+    if (isFaultFree && command.outline === undefined) await awaitRemoval(place, command, gate);
     await gate.close().finally(() => {
       watch.stop();
       gates.splice(gates.indexOf(gate), 1);
@@ -161,11 +192,12 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
       (hasGivenUp || executed.lastLines.some((line) => timeOut.test(line))) &&
       !executed.lastLines.some((line) => line.includes('AssertionError'));
     const isExcused = pace.passes && (hasTimedOut || (!isFaultFree && gate.failedElsewhere !== undefined));
+    const told = toldIn(ran, isExcused ? passed : executed);
     return {
       ...always,
-      ...toldIn(ran, isExcused ? passed : executed),
+      ...told,
       ...(isFaultFree && learnParts(ran)),
-      questions: questionsOnParts(name, gate, waits ? readBack : []),
+      questions: [...(told.questions ?? []), ...questionsOnParts(name, gate, waits ? readBack : [])],
       ...defined({ notice: part === 1 ? noticeOnFixtures(name, gate, waits) : undefined }),
     };
   };

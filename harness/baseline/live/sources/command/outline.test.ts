@@ -1,15 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { outlineOf, type Position, positionAfter, type Surveyed } from './outline.ts';
+import { mayStillRemove, outlineOf, type Position, positionAfter, type Surveyed } from './outline.ts';
 
-/**
- * `POST /a > INSERT a` is a request, and a write that it causes. Returns the part of each, `f` for a fixture, or `-`.
- */
-function placesOf(run: string): string {
-  const all = run.split('; ').map((text): Surveyed => {
+/** `POST /a > INSERT a` is a request, and a write that it causes. */
+const surveyOf = (run: string): Surveyed[] =>
+  run.split('; ').map((text): Surveyed => {
     const [name = '', ...caused] = text.split(' > ');
     const protocol = name.includes('/') ? 'http1' : 'postgres';
     return { request: { name, protocol, purpose: 'work', mayWrite: !/^(?:GET|SELECT)/.test(name) }, caused };
   });
+
+/** The part of each request, `f` for a fixture, or `-`. */
+function placesOf(run: string): string {
+  const all = surveyOf(run);
   const outline = outlineOf(all);
   let position: Position = { parts: 0 };
   const places = all.map(({ request }) => {
@@ -29,6 +31,8 @@ describe('the parts of a command', () => {
     ['end at the clean-up of each test', 'POST /a; DELETE /a; POST /b; DELETE /a', '1234'],
     ['keep a deletion in the middle', 'POST /a; DELETE /a > DELETE a; POST /b', '111'],
     ['keep a deletion that only marks its row', 'POST /a; DELETE /a > UPDATE a', '11'],
+    ['know a deletion that responds first', 'POST /a; DELETE /a > UPDATE b; GET /a > DELETE a', '122'],
+    ['know two such deletions', 'POST /a; DELETE /a > UPDATE c; DELETE /b > DELETE a > DELETE b', '122'],
     ['keep a checkout that empties the cart', 'POST /a; POST /buy > INSERT b > DELETE a', '11'],
     ['keep the deletion of what a fixture has made', 'INSERT a; DELETE /a > DELETE a; POST /b', 'f12'],
     ['leave out the deletion of what an earlier run has left', 'DELETE /a; POST /a', 'f1'],
@@ -38,4 +42,13 @@ describe('the parts of a command', () => {
     ['keep the reset of a password', 'POST /reset > DELETE codes > INSERT codes; POST /a', '11'],
     ['keep a write that gives a worker its job', 'TRUNCATE a; INSERT jobs > INSERT a; GET /a', 'f11'],
   ])('%s', (_, run, places) => expect(placesOf(run)).toBe(places));
+});
+
+it.each([
+  ['DELETE /a > UPDATE b', true],
+  ['POST /forget', true],
+  ['DELETE /a > DELETE a', false],
+  ['POST /b > INSERT b', false],
+])('waits for a late removal after %s: %s', (last, waits) => {
+  expect(mayStillRemove(surveyOf(`POST /a > INSERT a; ${last}`))).toBe(waits);
 });

@@ -49,8 +49,32 @@ function isDeletion({ request: { name = '' }, caused }: Surveyed): boolean {
   return ofDeletion.test(name) ? removals > 0 || caused.length === 0 : removals > 0 && removals === caused.length;
 }
 
+/** A deletion may respond first, and remove its rows while the test reads, deletes more, or has ended. */
+function writingStepsIn(all: readonly Surveyed[]): readonly Surveyed[] {
+  const steps: Surveyed[] = [];
+  let deleting: Surveyed[] = [];
+  for (const { request, caused } of all) {
+    const step = { request, caused: [...caused] };
+    const isNamed = ofDeletion.test(request.name ?? '');
+    if (isWritingStep(request) && !isNamed) deleting = [];
+    for (const earlier of deleting) earlier.caused.push(...caused.filter((one) => removes.test(one)));
+    if (!isWritingStep(request)) continue;
+    steps.push(step);
+    if (isNamed) deleting.push(step);
+  }
+  return steps;
+}
+
+/** The last write has removed nothing so far, but would be a clean-up if it did. */
+export function mayStillRemove(all: readonly Surveyed[]): boolean {
+  const [last, ...earlier] = writingStepsIn(all).toReversed();
+  // Where no write passes a proxy, a removal won't either.
+  if (last === undefined || earlier.every(({ caused }) => caused.length === 0)) return false;
+  return !last.caused.some((one) => removes.test(one)) && isDeletion({ ...last, caused: [...last.caused, 'DELETE'] });
+}
+
 export function outlineOf(all: readonly Surveyed[]): Outline {
-  const writes = all.filter(({ request }) => isWritingStep(request));
+  const writes = writingStepsIn(all);
   const steps = writes.filter((one) => !isReset(one));
   // At the beginning it would be a fixture, and get no trials. So it must do nothing else, such as a refund.
   const first = steps.findIndex(

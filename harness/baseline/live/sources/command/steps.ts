@@ -9,7 +9,7 @@ import { withoutCodes } from '../../../logic/index.ts';
 export type Sent = Pick<TrafficRecord, 'receivedAt'> &
   Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer' | 'gist' | 'loadedAs'>>;
 
-export interface SeenStep extends StepOutcome, Pick<Sent, 'gist'> {
+export interface SeenStep extends StepOutcome, Pick<ToldStep, 'gist' | 'isAbandoned'> {
   readonly graphqlError: string | undefined;
   /** Of its first attempt. */
   readonly receivedAt: number;

@@ -8,6 +8,7 @@ import { type Run, runFiles } from '../../../../run/index.ts';
 import { nameOfPart, testFailed } from '../../../logic/index.ts';
 import type { Executed } from '../execute.ts';
 import type { Customer, Visit } from '../source.ts';
+import type { Abandoned } from './abandoned.ts';
 import { failureOf } from './failed-test.ts';
 import { onlyStores, partsMax, questionOnStores } from './fixtures.ts';
 import type { Forms } from './forms.ts';
@@ -16,17 +17,21 @@ import { type Outline, outlineOf } from './outline.ts';
 import type { Pace } from './pace.ts';
 import { failedPageData, type SeenStep, type Sent, withExpectedErrors } from './steps.ts';
 import type { Command } from './suites/index.ts';
+import { questionsOnSteps } from './unconfirmed.ts';
 
 /** What is known of a command, across the instances of the system. */
 export interface Known extends Command {
   /** Absent: no run has shown it yet. */
   outline?: Outline;
   partCount?: number;
+  /** How long after the command's end its clean-up has removed the data. */
+  lateRemovalMs?: number;
   readonly parts: Map<number, KnownPart>;
 }
 
 export interface KnownPart {
   readonly expectedErrors: Set<string>;
+  readonly abandoned: Abandoned;
   readonly forms: Forms;
   readonly pace: Pace;
   /** For so long its work has gone on after its last step, as on a timer. */
@@ -64,12 +69,18 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
     questionOn(command, executed, run) ?? (sent.length > 0 ? questionOnStores(command.name, gate) : undefined);
   const mayDoNothing = isOfSuite && executed.isSuccess && isFaultFree && !gate.hasMade;
   const isIdle = sent.length === 0 && failedSetUp === undefined && !mayDoNothing;
+  const awaited = sent.filter(
+    (one) =>
+      !seen.some((step) => step.isAbandoned && step.outcome !== 'no answer' && step.receivedAt === one.receivedAt),
+  );
   return {
+    hasPassed: executed.isSuccess,
+    questions: questionsOnSteps(command.name, steps, isBrowser),
     steps: hasSeenFailure ? withFailedTest(steps, pace.firstOddOf(steps)) : steps,
     ...defined({
       isOfSuite,
       failedExit,
-      failedTest: failureOf(executed, sent, run.secrets),
+      failedTest: failureOf(executed, awaited, run.secrets),
       mistake: isIdle ? whyIdle(ran, executed) : undefined,
       firstError: executed.isSuccess || isIdle ? undefined : `the command ${inWords(executed, run)}`,
     }),
@@ -119,7 +130,7 @@ export function inWords({ isSuccess, how, lastLines }: Executed, { secrets }: Ru
 function questionOn({ name, isOfSuite }: Command, executed: Executed, run: Run): Question | undefined {
   const { isSuccess, exit } = executed;
   if (isSuccess) return undefined;
-  const advice = exit === 'deadline' ? 'raise --op-deadline' : isOfSuite ? 'make it pass alone' : 'mend it';
+  const advice = exit === 'deadline' ? 'raise --op-deadline' : isOfSuite ? 'make it pass alone' : 'fix it';
   // An answer for one test must not stand for the others.
   const key = isOfSuite ? `exit-${exit}-of-${name}` : `exit-${exit}`;
   return {

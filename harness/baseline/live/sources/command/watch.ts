@@ -72,6 +72,11 @@ export class Watch {
     return this.timed(this.#hold(request.name ?? '', [...this.views]));
   }
 
+  /** The names of its requests that came before this one, and still have no response. */
+  openBefore({ receivedAt }: RequestView): readonly string[] {
+    return this.#open.filter((one) => one.receivedAt < receivedAt).map(({ name = '' }) => name);
+  }
+
   /** The program waits for the harness meanwhile. */
   async timed(held: Promise<void>): Promise<void> {
     const { clock } = this.#run;
