@@ -1,5 +1,5 @@
 /**
- * Measures the seconds from the command to the first finding of `harness explore`, and to its verdict, and where they
+ * Measures the seconds from the command to the first trial of `harness explore`, its first finding and its verdict, and where they
  * go. By default it explores the order service, sound and with each of its mistakes, beside one run of `random-pair` on
  * each: a pair counts as a trial, and findings come only when the load has ended. It needs what that example needs.
  *
@@ -23,6 +23,7 @@ interface Measured {
   /** Of all trials, in all lanes. */
   readonly trialsMs: number;
   readonly foundAfterMs: number | undefined;
+  readonly beforeTrialsMs?: number;
   readonly lanes?: number;
 }
 
@@ -80,6 +81,7 @@ async function byExploring(options: ExploreOptions): Promise<Measured> {
   return {
     verdict,
     lanes,
+    beforeTrialsMs,
     trials: made.length,
     trialsMs: msOf(made),
     foundAfterMs: found[0] && beforeTrialsMs + found[0].foundAfterMs,
@@ -128,10 +130,11 @@ try {
   for (const [name, measure] of [...cases].filter(([one]) => isChosen(one))) {
     console.log(`${name} …`);
     const began = performance.now();
-    const { verdict, trials, trialsMs, foundAfterMs, lanes = 1 } = await measure();
+    const { verdict, trials, trialsMs, beforeTrialsMs, foundAfterMs, lanes = 1 } = await measure();
     trialMs.set(name, trialsMs / trials);
     rows[name] = {
       verdict,
+      ...(beforeTrialsMs !== undefined && { 'first trial, s': seconds(beforeTrialsMs) }),
       'first finding, s': foundAfterMs === undefined ? 'none' : seconds(foundAfterMs),
       'verdict, s': seconds(performance.now() - began),
       trials,
