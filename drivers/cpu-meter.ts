@@ -74,10 +74,10 @@ function readCounters(pids: readonly number[]): Counters {
 }
 
 /** The rows of /proc/stat for the CPUs that the run may use: a job of CI may be confined to two of many. */
-function allowedCpus(): readonly (readonly string[])[] {
-  const mask = /^Cpus_allowed:\s*([0-9a-f,]+)/m.exec(readIfThere('/proc/self/status') ?? '')?.[1] ?? '0';
+export function allowedCpus(read = readIfThere): readonly (readonly string[])[] {
+  const mask = /^Cpus_allowed:\s*([0-9a-f,]+)/m.exec(read('/proc/self/status') ?? '')?.[1] ?? '0';
   const allowed = BigInt(`0x${mask.replaceAll(',', '')}`);
-  return [...(readIfThere('/proc/stat') ?? '').matchAll(/^cpu(\d+) (.*)$/gm)].flatMap(([, cpu = '', fields = '']) =>
+  return [...(read('/proc/stat') ?? '').matchAll(/^cpu(\d+) (.*)$/gm)].flatMap(([, cpu = '', fields = '']) =>
     ((allowed >> BigInt(cpu)) & 1n) === 1n ? [fields.split(' ')] : [],
   );
 }

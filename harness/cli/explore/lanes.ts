@@ -175,7 +175,7 @@ class Lanes implements OtherLanes {
       if (!work.isGuess) this.#whyNoRoom ??= fit.why;
       if (fit.lanes > 1 && !this.haveStarted)
         this.#first.note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
-      this.#growTo(fit.lanes);
+      this.#growTo(Math.min(fit.lanes, this.#countMax));
     }
   }
 

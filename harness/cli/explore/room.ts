@@ -1,5 +1,6 @@
 /** How many further copies of a system this machine can carry, judged by what it is doing. */
-import { availableParallelism, cpus, freemem } from 'node:os';
+import { freemem } from 'node:os';
+import { type CpuLimit, cpuLimits } from './cpu-limits.ts';
 
 /** Trials mostly wait, and seldom at the same time, so it takes several to fill a core. */
 export const lanesMaxOf = (cores: number): number => Math.min(32, 4 * cores);
@@ -12,11 +13,16 @@ const idleShareLeast = 0.15;
 const returnLeast = 2;
 /** A lane that starts beside the runs of the baseline must not slow them down. */
 const coresOfStart = 0.9;
+/**
+ * The load is sampled again and again, and a lane is never taken back. So each lull would add one, as when a trial waits
+ * for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
+ */
+const averagedMs = 60_000;
 
 /** Cores count all that the machine has used, also for other programs. */
 export interface Load {
   readonly cores: number;
-  /** Of late, and during the first runs of the journeys. */
+  /** Recently, and during the first runs of the journeys. */
   readonly busyCores: number;
   readonly busyCoresOfOne: number;
   /** With the first, and with those that are starting. */
@@ -40,12 +46,17 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
   const { cores, busyCores, lanes, isLearning, bootCoreMs, readyWithinMs, freeBytes, usedBytes, startMs, leftMs } =
     load;
   const idleCores = Math.max(0, cores - busyCores);
-  // The lanes that wait for the baseline show no load yet.
-  const whileLearning = Math.min(lanes + idleCores / coresOfStart, 2 * cores, (1.5 * cores) / load.busyCoresOfOne);
+  // The lanes that wait for the baseline show no load yet, so their share of the idle cores is reserved.
+  const unreservedCores = idleCores - (lanes - 1) * Math.min(coresOfStart, load.busyCoresOfOne / 2);
+  const whileLearning = Math.min(
+    lanes + unreservedCores / coresOfStart,
+    2 * cores,
+    (1.5 * cores) / load.busyCoresOfOne,
+  );
   // A start costs CPU time, which the idle time that is left must pay back.
   const worthwhile = lanes + (idleCores * leftMs) / lanes / (returnLeast * load.startCoreMs);
   const filling = idleCores < idleShareLeast * cores ? lanes : Math.ceil((lanes * cores) / busyCores);
-  const duringTrials = Math.min(filling, worthwhile);
+  const duringTrials = Math.min(filling, worthwhile, lanes + Math.ceil(idleCores));
   const limits: readonly (readonly [number, string])[] = [
     [leftMs < workLeastMs ? 1 : leftMs / startMs, 'the trials are over before another would have started'],
     [1 + (usableShare * freeBytes) / usedBytes, 'the memory has no room for another copy of the system'],
@@ -59,48 +70,62 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
 
 interface Moment {
   readonly at: number;
-  readonly busyMs: number;
+  readonly limits: readonly CpuLimit[];
   readonly freeBytes: number;
 }
 
-const now = (): Moment => ({
+const measure = (): Moment => ({
   at: performance.now(),
-  busyMs: cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0),
+  limits: cpuLimits(),
   freeBytes: Math.min(freemem(), process.availableMemory()),
 });
 
-const busyCoresIn = (from: Moment, to: Moment): number => (to.busyMs - from.busyMs) / Math.max(1, to.at - from.at);
+const coresAt = ({ limits }: Moment): number => Math.min(...limits.map(({ cores }) => cores));
+
+/** A core is idle only if every limit leaves it. */
+function busyCoresIn(from: Moment, to: Moment): number {
+  const ms = Math.max(1, to.at - from.at);
+  const idle = to.limits.map(({ cores, busyMs }, at) => cores - (busyMs - (from.limits[at]?.busyMs ?? 0)) / ms);
+  return coresAt(to) - Math.min(...idle);
+}
 
 /** Measures from the moment at which it is made, which is before the system starts. */
 export class Room {
-  readonly #before = now();
-  #started = this.#before;
-  #alone: Moment | undefined;
-  #watched = this.#before;
+  readonly #now: () => Moment;
+  readonly #before: Moment;
+  #started: Moment;
+  readonly #watched: Moment[] = [];
 
-  markStarted(): void {
-    this.#started = now();
+  constructor(now = measure) {
+    this.#now = now;
+    this.#before = this.#started = now();
   }
 
-  /** Begins to watch the load anew. The first call must come while there is one lane. */
+  markStarted(): void {
+    this.#started = this.#now();
+  }
+
+  /** Begins a new sample of the load. The first call must come while there is one lane. */
   watch(): void {
-    this.#watched = now();
-    this.#alone ??= this.#watched;
+    this.#watched.push(this.#now());
   }
 
   /** `runsMs`: what a further lane does between its start and its first trial. */
   loadOf(runsMs: number): Omit<Load, 'lanes' | 'isLearning' | 'leftMs' | 'readyWithinMs'> {
-    const [before, started, alone = started] = [this.#before, this.#started, this.#alone];
+    const [now, before, started, alone = started] = [this.#now(), this.#before, this.#started, this.#watched[0]];
+    const longAgo = this.#watched.findLast(({ at }) => now.at - at >= averagedMs) ?? started;
+    const bootMs = started.at - before.at;
+    const bootCoreMs = bootMs * busyCoresIn(before, started);
     return {
-      cores: availableParallelism(),
-      busyCores: busyCoresIn(this.#watched, now()),
+      cores: coresAt(now),
+      busyCores: Math.max(busyCoresIn(this.#watched.at(-1) ?? started, now), busyCoresIn(longAgo, now)),
       busyCoresOfOne: busyCoresIn(started, alone),
-      bootCoreMs: started.busyMs - before.busyMs,
+      bootCoreMs,
       freeBytes: alone.freeBytes,
       // A browser has ended by then, and a lane has a harness of its own.
       usedBytes: Math.max(before.freeBytes - alone.freeBytes, 256e6) + process.memoryUsage.rss() + 256e6,
-      startMs: started.at - before.at + runsMs,
-      startCoreMs: started.busyMs - before.busyMs + runsMs * busyCoresIn(started, alone),
+      startMs: bootMs + runsMs,
+      startCoreMs: bootCoreMs + runsMs * busyCoresIn(started, alone),
     };
   }
 }
