@@ -1,7 +1,8 @@
 /**
- * Measures the seconds from the command to the first trial of `harness explore`, its first finding and its verdict, and where they
- * go. By default it explores the order service, sound and with each of its mistakes, beside one run of `random-pair` on
- * each: a pair counts as a trial, and findings come only when the load has ended. It needs what that example needs.
+ * Measures the seconds from the command to the first trial of `harness explore`, its first finding and its verdict, and
+ * where they go. By default it explores the order service, sound and with each of its mistakes, beside one run of
+ * `random-pair` on each: a pair counts as a trial, and findings come only when the load has ended. It needs what that
+ * example needs.
  *
  * The rows `seeded` compare a trial beside a million rows in 300 tables with one on the same tables without rows, and
  * `planted races` compares their schedules with `Promise.all`.

@@ -118,12 +118,12 @@ describe('explore', () => {
     expect([inLanes.verdict, inLanes.lanes, lost.length > 3], inLanes.summary).toEqual(['valid', 2, true]);
     expect(inLanes.phasesMs).toHaveProperty(['other lanes']);
     const stopped = startHarness(directory.path, `explore --target ${target} --only ${only} --horizon 300ms --verbose`);
-    await stopped.seen(/(: held.*){3}/s);
+    await stopped.seen(/(: passed.*){3}/s);
     stopped.child.kill('SIGINT');
     expect((await stopped.finished).code).toBe(130);
     const resumed = await runHarness(directory.path, 'explore --resume runs/latest --json --verbose');
     expect([resumed.code, madeIn(stored(resumed.report().runDirectory))]).toEqual([0, lost]);
-    expect(resumed.stderr.split(': held').length - 1).toBeLessThan(lost.length);
+    expect(resumed.stderr.split(': passed').length - 1).toBeLessThan(lost.length);
   });
 
   it('is not valid while the command fails without faults, and shows how', async () => {
@@ -211,7 +211,7 @@ if (deep)
 
     it('is not valid if a lane dies', async () => {
       const run = startHarness(directory.path, `explore --target ${target} --lanes 2 --horizon 300ms --verbose`);
-      await run.seen(/lane 2: .*: held/);
+      await run.seen(/lane 2: .*: passed/);
       const { stdout } = await execa('pgrep', ['--newest', '--full', `explore --resume ${directory.path}/.*/lane-2$`]);
       process.kill(Number(stdout), 'SIGKILL');
       expect(await run.finished).toMatchObject({

@@ -21,6 +21,7 @@ export function createObserver(
   let activeFaults: ReadonlySet<string> = new Set();
   let loadBeganMs: number | undefined;
   let violations: number | undefined;
+  let describePhase: typeof describe;
   const progress = createProgress(io, {
     quiet,
     verbose,
@@ -39,12 +40,13 @@ export function createObserver(
         elapsedMs,
         ...counts,
         activeFaults: [...activeFaults],
-        ...defined({ load, violations, parts: describe?.() }),
+        ...defined({ load, violations, parts: (describePhase ?? describe)?.() }),
       };
     },
   });
   return {
-    phase: (name) => {
+    phase: (name, own) => {
+      describePhase = own;
       loadBeganMs = loadPhases.test(name) ? (loadBeganMs ?? nowNs() / 1e6) : undefined;
       progress.phase(name);
     },

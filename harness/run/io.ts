@@ -5,7 +5,8 @@ import type { Secrets } from '../../core/secrets/index.ts';
 
 /** Shows the user what the run is doing. */
 export interface RunObserver {
-  phase(name: string): void;
+  /** `describe`: the parts of the progress line during this phase, in place of the operations. */
+  phase(name: string, describe?: () => readonly string[]): void;
   note(text: string): void;
   /** Passes the operations and faults that the live progress line counts. */
   watch(sources: { readonly operations: readonly Operation[]; readonly activeFaults: ReadonlySet<string> }): void;

@@ -54,5 +54,5 @@ export async function exerciseControl(run: Run): Promise<void> {
 
 /** Its phases have the names of the first run's, so the progress line says which run it is. */
 function observerOfControl(observer: RunObserver): RunObserver {
-  return { ...observer, phase: (name) => observer.phase(`control ${name}`) };
+  return { ...observer, phase: (name, describe) => observer.phase(`control ${name}`, describe) };
 }

@@ -14,8 +14,8 @@ const returnLeast = 2;
 /** A lane that starts beside the runs of the baseline must not slow them down. */
 const coresOfStart = 0.9;
 /**
- * The load is sampled again and again, and a lane is never taken back. So each lull would add one, as when a trial waits
- * for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
+ * The load is sampled again and again, and a lane is never taken back. So each lull would add one, as when a trial
+ * waits for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
  */
 const averagedMs = 60_000;
 

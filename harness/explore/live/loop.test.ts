@@ -45,7 +45,7 @@ describe('the log refuses', () => {
   });
 });
 
-it('says in the progress line that it probes, and that it starts the system anew', async () => {
+it('says in the progress line which run it learns from, that it probes, and that it restarts the system', async () => {
   const shown = new Set<string>();
   const system = (simulated: RunningSystem, progress: () => readonly string[]): RunningSystem => ({
     ...simulated,
@@ -55,5 +55,8 @@ it('says in the progress line that it probes, and that it starts the system anew
     },
   });
   await exploreSimulated({ ...plainShop, mistake: 'broken for good' }, { only: [lostCharge], system });
-  expect([...shown]).toEqual(expect.arrayContaining(['trial: journey', 'probe: journey', 'starting the system anew']));
+  expect([...shown]).toEqual(expect.arrayContaining(['trial: journey', 'probe: journey', 'restarting the system']));
+  expect([...shown].filter((part) => part.startsWith('run '))).toEqual(
+    [1, 2, 3, 4, 5, 6].map((run) => `run ${run} of 6`),
+  );
 });

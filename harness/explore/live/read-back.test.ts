@@ -100,6 +100,23 @@ function rulingsIn(text: string) {
 const judgedAgain = ({ log }: Explored, acceptFile: string): Promise<Explored> =>
   exploredIn(rejudge(JSON.parse(JSON.stringify(log)), rulingsIn(acceptFile), ''));
 
+it.each<[string, Page, number]>([
+  ['one customer if it is the same in the end', () => ({ token: crypto.randomUUID(), title: 'Shop' }), 8],
+  ['two customers if it differs', ({ state, customers }) => (state ? { state } : { draft: customers }), 9],
+])('learns a read in an earlier state from %s', async (_, page, runs) => {
+  let visits = 0;
+  const counting: Page = (moment) => {
+    if (moment.failures === 0) visits = moment.customers;
+    return page(moment);
+  };
+  expect([kindsIn(await explore(counting)), visits]).toEqual([['valid'], runs]);
+});
+
+it('still sees a wrong read in a state that one customer has shown', async () => {
+  const page: Page = ({ hasFailed, state }) => (hasFailed && state === undefined ? 500 : { title: 'Shop' });
+  expect((await explore(page, 'order: lost-request client>api POST /orders')).verdict).toBe('invalid');
+});
+
 it('says what is cached if nothing reads it', async () => {
   const notCompared = () => [{ name: 'cache/order:*', why: 'it expires soon', isCache: true as const }];
   const withCache = (one: RunningSystem): RunningSystem => ({ ...one, state: { ...one.state, notCompared } });

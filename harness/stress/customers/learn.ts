@@ -12,6 +12,7 @@ import {
   type JourneySource,
   type Learned,
   type LearningContext,
+  LearningProgress,
   learnSource,
   Masks,
   Noise,
@@ -91,13 +92,18 @@ async function learn(run: Run, context: LearningContext, source: JourneySource):
   const { instance, changeLog, masks, rulings } = context;
   const notice = (text: string): void => run.remarks.add({ text, preventsValid: false });
   for (const text of source.notices ?? []) notice(text);
-  run.observer.phase('learn');
+  const progress = new LearningProgress();
+  run.observer.phase('learn', () => progress.parts);
   const runs: (CleanRun & { readonly name: string })[] = [];
   const onRun: LearningContext['onRun'] = (name, one, mode) => {
     refuseUnfit(name, one.visit, mode === 'cold', rulings);
     if (mode !== 'cold') runs.push({ ...one, name });
   };
-  const { journeys, doubts, questions } = await learnSource({ ...context, onRun, isForLoad: true }, source, notice);
+  const { journeys, doubts, questions } = await learnSource(
+    { ...context, onRun, progress, isForLoad: true },
+    source,
+    notice,
+  );
   instance.system.requireProxied?.();
 
   const writing = journeys.filter(({ states }) => states.flat().length > 0);

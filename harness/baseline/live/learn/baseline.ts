@@ -73,6 +73,9 @@ export interface JourneyRuns extends FaultFreeRuns {
 /** A run that begins just after a slow poller has come waits longest, and those of `learn` begin a little later. */
 export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 : 1.25 * pauseMs + 1000);
 
+/** After the warm-up: three plain runs and two traced ones. */
+export const baselineRuns = 5;
+
 export async function runWithoutFaults(
   context: LearningContext,
   { name, warmUp }: Pick<FaultFreeRuns, 'name' | 'warmUp'>,
@@ -90,6 +93,7 @@ export async function runWithoutFaults(
     if (problem !== undefined) throw new Unrepeatable(problem);
     return run;
   };
+  context.progress?.expect(name, baselineRuns);
   const first = await runAlike();
   if (onlyReads(first, masks)) return undefined;
   refuseTurnedAway(name, first, masks);

@@ -16,6 +16,7 @@ import type { JourneySource, Reads, Visit } from '../sources/index.ts';
 import { type ChangeLog, type Instance, Unrepeatable } from '../system/index.ts';
 import type { Lateness } from './lateness.ts';
 import { type LookAfterWrite, lookAfterEachWrite } from './path.ts';
+import type { LearningProgress } from './progress.ts';
 import type { Scope } from './scope.ts';
 import { awaitCalm, awaitCheck } from './waits.ts';
 
@@ -26,6 +27,7 @@ export interface LearningContext {
   readonly rulings: Rulings;
   readonly source?: Pick<JourneySource, 'checksEverything'>;
   readonly scope?: Scope | undefined;
+  readonly progress?: LearningProgress;
   /** Gets each visit, as soon as that has ended. */
   onVisit?(visit: Visit, mode: RunMode): void;
   /** Gets each whole run. It may throw `Unrepeatable`. */
@@ -45,15 +47,20 @@ export interface CleanRun {
   /** Those that a declined payment has caused. Absent: none was declined. */
   readonly ofDecline?: readonly SeenSeam[];
   readonly changes: readonly Change[];
-  /** Before each step, if it was paced. */
+  /** Before each step, if it was paced to its end. */
   readonly earlier: readonly (readonly Change[])[];
   readonly readsBefore: readonly (Reads | undefined)[];
   /** After each write, if it was traced. */
   readonly path: readonly LookAfterWrite[];
 }
 
-/** Is awaited before the step with this position, once the system is quiet. `changes`: of the run so far. */
-export type Pause = (at: number, reads: Reads, changes: readonly Change[]) => Promise<void>;
+/** The last pause of a run, which then goes on at the customer's own pace. */
+interface LastPause {
+  /** The position of the step that follows it. */
+  readonly at: number;
+  /** Is awaited once the system is quiet. `changes`: of the run so far. */
+  read(reads: Reads, changes: readonly Change[]): Promise<void>;
+}
 
 interface Run extends LearningContext {
   readonly name: string;
@@ -120,9 +127,9 @@ export function runPaced(
   context: LearningContext,
   name: string,
   lateness: Lateness,
-  onPause?: Pause,
+  last?: LastPause,
 ): Promise<CleanRun> {
-  return runAndCleanUp({ ...context, name, mode: 'paced', lateness }, (run) => visitWithPauses(run, [], onPause));
+  return runAndCleanUp({ ...context, name, mode: 'paced', lateness }, (run) => visitWithPauses(run, [], last));
 }
 
 /** Paced, and with a look after each write. */
@@ -150,17 +157,18 @@ async function visitUntilAnswered(run: Run): Promise<Visit> {
 }
 
 /** Adds the state before each step to `earlier`. */
-async function visitWithPauses(run: Run, earlier: Change[][], onPause?: Pause): Promise<Seen> {
+async function visitWithPauses(run: Run, earlier: Change[][], last?: LastPause): Promise<Seen> {
   const { instance, changeLog } = run;
   const { settler, signal } = instance.system;
   let lastStep = '';
   let pausing = Promise.resolve();
   const readsBefore: (Reads | undefined)[] = [];
   const pause = async (readsSoFar?: () => Promise<Reads>): Promise<void> => {
-    await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
+    if (last !== undefined && earlier.length > last.at) return;
+    await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true, mayBeReadOnly: true });
     const changes = await changeLog.read();
     const reads = await readsSoFar?.();
-    if (reads !== undefined) await onPause?.(earlier.length, reads, changes);
+    if (reads !== undefined && earlier.length === last?.at) await last.read(reads, changes);
     const by = instance.sent.author(true);
     earlier.push(changes.map((change) => ({ ...change, by })));
     readsBefore.push(reads);
@@ -172,7 +180,7 @@ async function visitWithPauses(run: Run, earlier: Change[][], onPause?: Pause): 
   };
   const visit = await instance.visit(run.name, { ...faultFree(run, 'browser'), beforeStep });
   await awaitWork(run, visit);
-  return { visit, wentOn: await awaitLateWork(run), earlier, readsBefore };
+  return { visit, wentOn: await awaitLateWork(run), ...(last === undefined && { earlier, readsBefore }) };
 }
 
 /** Until the state resembles a final one. Throws `Unrepeatable` if the visit has failed. */
@@ -201,6 +209,7 @@ async function awaitLateWork({ instance, lateness }: Run): Promise<boolean> {
 
 async function runAndCleanUp(run: Run, play: (run: Run) => Promise<Seen>): Promise<CleanRun> {
   const { instance, name, mode } = run;
+  run.progress?.beginRun(name);
   const made = await record(run, play).catch(async (error: unknown) => {
     await instance.cleanUp();
     throw error;

@@ -17,7 +17,7 @@ import {
   takesMoney,
   withColumns,
 } from '../../logic/index.ts';
-import { type JourneyRuns, runWithoutFaults } from './baseline.ts';
+import { baselineRuns, type JourneyRuns, runWithoutFaults } from './baseline.ts';
 import { type CleanRun, type LearningContext, runPlain } from './clean-run.ts';
 import { recoverFrom } from './recovery.ts';
 import { type FaultFreeRuns, toldIn } from './variation.ts';
@@ -47,6 +47,7 @@ export async function learnDeclined(
   const name = nameOfDeclined(plainName);
   declines.payments.set(name, payment);
   const lead = `${plainName} is not tried with a declined card`;
+  context.progress?.expect(name, 1 + baselineRuns);
   try {
     const warmUp = await runPlain(context, name);
     if (warmUp.ofDecline === undefined) return undefined;
@@ -73,6 +74,6 @@ export function questionsOnDeclined(
     (namesState(column) || namesQuantity(column)) && usual.some((one) => one.table === table && one.cells.has(column));
   const [got, wanted] = [essenceOf(own), essenceOf(usual)];
   const [missing] = briefly(minus(wanted, got), minus(got, wanted));
-  const text = `a customer who pays after a declined card is left without ${missing}; mend that, or ignore ${name}`;
+  const text = `a customer who pays after a declined card is left without ${missing}; fix that, or ignore ${name}`;
   return missing === undefined ? [] : [{ name, text }];
 }

@@ -50,7 +50,7 @@ export function watchFlushes(context: LearningContext): (runs: readonly CleanRun
     masks.leaveOut(names);
     return [...new Set(names)].map((name) => ({
       name,
-      text: `${name} moves late and for no customer in particular, as a count does that is flushed from memory, so it is not compared`,
+      text: `${name} changes in the background, like a counter that is flushed from memory, so it is not compared`,
     }));
   };
 }

@@ -6,6 +6,7 @@ export { type CleanRun, type LearningContext, problemOf } from './clean-run.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
 export { notComparedIn } from './not-compared.ts';
+export { LearningProgress } from './progress.ts';
 export { namesOf } from './read-effects.ts';
 export { type Recalled, recall } from './recall.ts';
 export { forgetLastRun } from './recovery.ts';

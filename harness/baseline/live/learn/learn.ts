@@ -6,7 +6,7 @@ import type { LeftOutTest, Question } from '../../../../core/evidence/exploratio
 import type { BackgroundLessons } from '../../../load/index.ts';
 import { type Masks, nameOfDeclined, type Race, type RequestNames, tablesOfCalls } from '../../logic/index.ts';
 import { type Noise, Unrepeatable } from '../system/index.ts';
-import { type Learned, learnedFrom, onlyReads, runWithoutFaults } from './baseline.ts';
+import { baselineRuns, type Learned, learnedFrom, onlyReads, runWithoutFaults } from './baseline.ts';
 import { Choice } from './choice.ts';
 import { type LearningContext, runCold } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
@@ -62,6 +62,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const doubts: string[] = [];
   const leaveOutFlushes = watchFlushes(context);
   if (context.scope?.change && instance.system.lines) instance.system.lines.modules = new Set();
+  for (const name of names) context.progress?.expect(name, 1 + baselineRuns);
   const warm = await survey(context, names, doubts);
   if (warm.length === 0) throw new Unrepeatable(doubts.join('; '));
   context.scope?.onSurveyed?.(warm);

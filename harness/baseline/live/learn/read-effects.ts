@@ -17,14 +17,15 @@ export const namesOf = ({ table, is, cells }: Form): readonly string[] =>
 
 /** Resolves with what `read` has changed. The system must be calm. */
 export async function changesBy(
-  { instance, changeLog }: LearningContext,
+  { instance, changeLog, progress }: LearningContext,
   read: () => Promise<unknown>,
 ): Promise<readonly Change[]> {
   const { activity } = instance.system.settler;
+  progress?.show("repeating the journey's reads");
   await activity.learnEchoes(async () => {
     await instance.seams.without(read);
     activity.markChanged();
-    await awaitCalm(instance, learningCalmMs.warm);
+    await awaitCalm(instance, learningCalmMs.warm, { mayBeReadOnly: true });
   });
   return changeLog.take();
 }
@@ -85,8 +86,14 @@ export async function learnReadEffects(
  * Comes after a read. A service may count in memory what only a repeated read does, such as a hit of its cache, and
  * write that during the next trial. Resolves with the columns that no journey writes and that change within a horizon.
  */
-export async function learnLateCounts({ instance, changeLog, masks }: LearningContext): Promise<readonly string[]> {
+export async function learnLateCounts({
+  instance,
+  changeLog,
+  masks,
+  progress,
+}: LearningContext): Promise<readonly string[]> {
   const { settler, clock, signal } = instance.system;
+  progress?.show('watching for delayed effects of reads (--horizon)');
   await settler.outlastTimers(clock.now(), signal);
   await instance.settle();
   const changes = masks.compared(await changeLog.take()).filter(({ is }) => is === 'changed');

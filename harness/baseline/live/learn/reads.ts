@@ -8,7 +8,7 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { isRead } from '../../../load/index.ts';
 import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
-import { type LearningContext, type Pause, runPaced, runPlain } from './clean-run.ts';
+import { type LearningContext, runPaced, runPlain } from './clean-run.ts';
 import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
 import { recoverFrom } from './recovery.ts';
 import { UsualReads } from './usual-reads.ts';
@@ -31,7 +31,7 @@ export interface LearnedReads {
   readonly questions?: readonly Question[];
 }
 
-/** Each costs two runs. */
+/** Each costs one or two runs. */
 const earlierStatesMax = 4;
 
 /** `undefined`: the journey has no reads that could be sent again, or nothing else. */
@@ -63,17 +63,24 @@ export async function learnReads(context: LearningContext, runs: FaultFreeRuns):
     for (const reads of all) usual.learn(await usual.read(reads));
   });
   const forgetFailed = (error: unknown): Promise<undefined> => recoverFrom(context, error).then(() => undefined);
-  for (const write of writes.slice(-earlierStatesMax).reverse()) {
+  const latest = writes.slice(-earlierStatesMax).reverse();
+  const unread = latest.findIndex((write) => {
+    const soFar = paced[0]?.readsBefore[write];
+    return soFar !== undefined && usual.requestsOf(soFar).size === 0;
+  });
+  const pauses = unread === -1 ? latest : latest.slice(0, unread);
+  for (const [done, write] of pauses.entries()) {
     // A step that only reads leaves the state as it is.
     const first = (writes.findLast((at) => at < write) ?? -1) + 1;
     const states = Array.from({ length: write - first + 1 }, (_, at) => first + at);
-    const soFar = paced[0]?.readsBefore[write];
-    if (soFar !== undefined && usual.requestsOf(soFar).size === 0) break;
-    const onPause: Pause = async (at, reads, before) => {
-      if (at === write) await readInPause(context, usual, reads, states, before);
+    let isFamiliar = false;
+    const read = async (reads: Reads, before: readonly Change[]): Promise<void> => {
+      isFamiliar = await readInPause(context, usual, reads, states, before);
     };
-    await runPaced(context, name, lateness, onPause).catch(forgetFailed);
-    await runPaced(context, name, lateness, onPause).catch(forgetFailed);
+    for (let customers = 0; customers < 2 && !isFamiliar && usual.names.length > 0; customers += 1) {
+      context.progress?.expect(name, pauses.length - done + 1);
+      await runPaced(context, name, lateness, { at: write, read }).catch(forgetFailed);
+    }
   }
   // The others were read at one moment, and so have all seen the same of what customers share.
   const last = (await runPlain(context, name, lateness).catch(forgetFailed))?.visit.reads;
@@ -88,24 +95,30 @@ function questionsOn(usual: UsualReads, customers: readonly Reads[]): readonly Q
     const name = tableOfRead(read);
     return why === undefined
       ? []
-      : { name, text: `${read} is to be read back, but ${why}, so it shows nothing; mend it, or ignore ${name}` };
+      : { name, text: `${read} is to be read back, but ${why}, so it shows nothing; fix it, or ignore ${name}` };
   });
 }
 
+/**
+ * Resolves with whether other customers have read the same in a later state. Then nothing in it is this customer's own,
+ * so a second customer would add no mask, and these readings count for both.
+ */
 async function readInPause(
   { instance, changeLog }: LearningContext,
   usual: UsualReads,
   reads: Reads,
   states: readonly number[],
   before: readonly Change[],
-): Promise<void> {
+): Promise<boolean> {
   const { settler, signal } = instance.system;
   const readings = await instance.seams.without(() => usual.read(reads));
-  for (const state of states) usual.learn(readings, state);
+  const isFamiliar = usual.compare(readings).every(({ unlike }) => unlike.some((fields) => fields?.length === 0));
+  for (const state of isFamiliar ? [...states, ...states] : states) usual.learn(readings, state);
   settler.activity.markChanged();
-  await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true });
+  await settler.activity.untilQuiet(settler.horizonMs, signal, { clientsMayWait: true, mayBeReadOnly: true });
   const textOf = ({ table, key, cells }: Change): string => JSON.stringify([table, key, ...cells]);
   const known = new Set(before.map(textOf));
   const changes = (await changeLog.read()).filter((change) => !known.has(textOf(change)));
   for (const name of changes.flatMap(namesOf)) usual.changed.add(name);
+  return isFamiliar;
 }

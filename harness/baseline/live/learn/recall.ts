@@ -45,6 +45,7 @@ export async function recall(context: LearningContext, recalled: Recalled): Prom
 
 async function agreeing(context: LearningContext, recalled: Recalled): Promise<readonly Learned[] | string> {
   const { lessons, isSpare } = recalled;
+  for (const { learned } of lessons.journeys) context.progress?.expect(learned.name, 2);
   for (const name of lessons.racing.keys()) await runCold(context, name);
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {

@@ -97,7 +97,7 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
     })),
     ...(runs.reads?.late ?? []).map((what) => ({
       name: what,
-      text: `${what} changes some time after the reads of ${name}, as a count does that is flushed from memory, so it is not compared`,
+      text: `${what} changes some time after the reads of ${name}, like a counter that is flushed from memory, so it is not compared`,
     })),
     ...(plain[0].visit.questions ?? []).filter((question) => !masks.isIgnored(question.name)),
     ...sentByTwo(plain[0], masks)

@@ -1,6 +1,7 @@
 /** Waits for the work that may go on after the system has become quiet. */
 
 import { msOf } from '../../../../core/util/nanoseconds.ts';
+import type { Waiting } from '../../../load/index.ts';
 import { learningCalmMs } from '../../../run/index.ts';
 import type { Visit } from '../sources/index.ts';
 import type { Instance } from '../system/index.ts';
@@ -18,14 +19,14 @@ export async function awaitCheck(instance: Instance, visit: Visit): Promise<stri
 }
 
 /** Resolves with whether anything has changed meanwhile. */
-export async function awaitCalm(instance: Instance, calmMs: number): Promise<boolean> {
+export async function awaitCalm(instance: Instance, calmMs: number, waiting?: Waiting): Promise<boolean> {
   const { clock, settler } = instance.system;
   const { changedAt } = settler.activity;
   let seen = -1;
   for (let left = learningCalmMs.rounds; left > 0 && seen !== settler.activity.changedAt; left -= 1) {
     seen = settler.activity.changedAt;
     await clock.sleep(calmMs - msOf(clock.now() - seen));
-    if ((await instance.settle()) !== undefined) break;
+    if ((await instance.settle(waiting)) !== undefined) break;
   }
   return settler.activity.changedAt !== changedAt;
 }

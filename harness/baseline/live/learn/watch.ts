@@ -65,6 +65,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   };
   const leftMs = (): number => horizonMs - msOf(clock.now() - workAt);
   while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
+    context.progress?.show(`watching for background jobs, about ${Math.ceil(leftMs() / 1000)} s left (--horizon)`);
     await clock.sleep(Math.min(leftMs(), horizonMs / looksInHorizon), signal);
     const at = clock.now();
     const changes = await changeLog.take();

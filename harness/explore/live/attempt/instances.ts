@@ -92,7 +92,7 @@ export class Instances {
   /** Starts an instance if there is none. */
   async open(): Promise<AttemptContext> {
     const { timesheet } = this.options.recorder;
-    return this.#context ?? timesheet.during('boot', () => this.#start(), 'starting the system anew');
+    return this.#context ?? timesheet.during('boot', () => this.#start(), 'restarting the system');
   }
 
   async #start(): Promise<AttemptContext> {
@@ -132,8 +132,14 @@ export class Instances {
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
         context.recorder.announce(failedExit);
     };
-    this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope })
-      .then((learning) => withRaces(context, learning, isWanted, this.orders))
+    const progress = context.recorder.learning;
+    this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope, progress })
+      .then((learning) => {
+        progress.show(
+          learning.racing.size > 0 ? 'running the actors of each race one after the other' : 'planning the trials',
+        );
+        return withRaces(context, learning, isWanted, this.orders);
+      })
       .finally(() => doubtCrashes(context, this.#doubted));
     this.#context = { ...context, journeys: this.journeys, oracle: oracleOf(this.journeys, context.rulings) };
     return this.#learning;

@@ -15,7 +15,7 @@ import type { Recorder } from './recorder.ts';
 
 export function progressOf(recorder: Recorder, { budgetMs }: ExploreOptions, lanes: number): readonly string[] {
   const { log, nowMs, timesheet } = recorder;
-  if (entriesOf(log, 'planned').length === 0) return [];
+  if (entriesOf(log, 'planned').length === 0) return recorder.learning.parts;
   const { total, done, more, leftMs } = estimateIn(log);
   const isOver = entriesOf(log, 'end of trials').length > 0;
   const ownMs = budgetMs === undefined ? leftMs / lanes : budgetMs - nowMs;
@@ -35,7 +35,7 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
   const isOwn = entry.is === 'tried' || (entry.is === 'untried' && entry.as.status === 'not reached');
   if (!isOwn || waitingIn(log).includes(entry.trial)) return undefined;
   const trial = explorationOf(log).trials.find(({ name }) => name === entry.trial);
-  return trial && `${trial.name}: ${trial.why ?? (trial.endings.join(', ') || 'held')}`;
+  return trial && `${trial.name}: ${trial.why ?? (trial.endings.join(', ') || 'passed')}`;
 }
 
 /** `undefined`: this entry has confirmed no finding. */

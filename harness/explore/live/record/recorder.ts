@@ -1,7 +1,7 @@
 /** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
 import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
-import { type Crash, digestOf, type Finding, type PlannedTrial } from '../../../baseline/index.ts';
+import { type Crash, digestOf, type Finding, LearningProgress, type PlannedTrial } from '../../../baseline/index.ts';
 import type { Remark } from '../../../run/index.ts';
 import { assertFollows, type Entry, entriesOf, type Fact, type Log } from '../../verdict/index.ts';
 import { stackIn } from './stack.ts';
@@ -16,6 +16,7 @@ export interface RecorderOptions {
 
 export class Recorder {
   readonly timesheet: Timesheet;
+  readonly learning = new LearningProgress();
   readonly #options: RecorderOptions;
   readonly #log: Entry[] = [];
   readonly #announced = new Set<string>();

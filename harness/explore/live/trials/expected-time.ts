@@ -42,7 +42,7 @@ export function planInWords(
   { budgetMs, changed }: ExploreOptions,
 ): readonly string[] {
   if (total - done < 2) return [];
-  const plan = `${total - done} trials, about ${roughly(leftMs)} in one lane if all hold, and longer for each finding`;
+  const plan = `${total - done} trials, about ${roughly(leftMs)} in one lane if all pass, and longer for each finding`;
   const advice =
     'the most harmful come first, so --budget 10m finds most, and Ctrl-C keeps what is confirmed; --resume goes on from there, and --lanes or --shard share the work';
   return leftMs > longMs && (budgetMs ?? changed) === undefined ? [plan, advice] : [plan];

@@ -42,7 +42,7 @@ async function* checkAgain(lane: Lane, { heldChecks }: AttemptContext): Task {
     const again = trial && (yield* makeAndProbe(lane, { ...attempt, trial, mode: 'watched' }));
     if (again?.finding?.hasFailedCheck !== true)
       lane.recorder.doubt(
-        `the check of ${trial?.name ?? attempt.learned.name} held at first, but not in the end: ${check.message}`,
+        `the check of ${trial?.name ?? attempt.learned.name} passed at first, but not in the end: ${check.message}`,
         trial ? [trial.name] : 'any trial',
       );
     return;

@@ -28,6 +28,8 @@ export interface Waiting {
   readonly clientsMayWait?: boolean;
   /** Default: `all`. */
   readonly pollers?: WhichPollers;
+  /** If nothing was written since all pollers last came round, those that poll a store are not waited for again. */
+  readonly mayBeReadOnly?: boolean;
   /** Is called while the traffic is quiet, and work is pending all the same. */
   readonly whilePending?: (() => Promise<unknown>) | undefined;
 }
@@ -63,6 +65,8 @@ export class Activity {
   readonly #unfinished: Unfinished;
   #workAt = 0;
   #changedAt = 0;
+  /** Unlike `#changedAt`, this counts echoes, writes during the harness's own reads, and unreadable requests. */
+  #writtenAt = 0;
   #lastChange: TrafficRecord | undefined;
   #ownReads = 0;
   #readAt: number | undefined;
@@ -74,7 +78,7 @@ export class Activity {
   #learnsEchoes = false;
   #learnsOwnReads = false;
   /** When the pollers were first found to have come round after the last work. */
-  readonly #polledAt: Record<WhichPollers, number> = { all: -1, fed: -1 };
+  readonly #polledAt: Record<WhichPollers, number> = { all: -1, fed: -1, opaque: -1 };
 
   constructor(options: ActivityOptions) {
     this.#options = options;
@@ -157,13 +161,15 @@ export class Activity {
   async untilQuiet(
     limitMs: number,
     signal: AbortSignal,
-    { clientsMayWait = false, pollers = 'all', whilePending }: Waiting = {},
+    { clientsMayWait = false, pollers = 'all', mayBeReadOnly = false, whilePending }: Waiting = {},
   ): Promise<Busy | undefined> {
     const { now, sleep, pendingWork } = this.#options;
     const until = now() + limitMs * 1e6;
+    const polledAt = this.#polledAt.all;
+    const awaited = (): WhichPollers => (mayBeReadOnly && polledAt > this.#writtenAt ? 'opaque' : pollers);
     for (;;) {
-      const seen = this.#busyWith(clientsMayWait, pollers);
-      const busy = seen ?? work(await pendingWork()) ?? this.#busyWith(clientsMayWait, pollers);
+      const seen = this.#busyWith(clientsMayWait, awaited());
+      const busy = seen ?? work(await pendingWork()) ?? this.#busyWith(clientsMayWait, awaited());
       if (busy === undefined || signal.aborted || now() >= until) return busy;
       if (seen === undefined) await whilePending?.();
       await sleep(seen === undefined ? pendingPollMs : pollMs);
@@ -200,6 +206,7 @@ export class Activity {
     const isWork = !this.background.includes(record);
     this.#unfinished.add(record, isWork);
     if (!isWork) return;
+    if (isChange(record) || record.effect === undefined) this.#writtenAt = record.endedAt;
     // What changes after the next customer's request is that customer's work.
     if (record.from === clients && this.#readAt !== undefined) this.#readAt = Number.NEGATIVE_INFINITY;
     const isEcho = isChange(record) && this.#isEcho(record);

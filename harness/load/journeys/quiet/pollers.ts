@@ -1,8 +1,11 @@
 /** The requests that an idle system repeats, and that find nothing. Quiet needs each to come round once more. */
 import { isStatement, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
 
-/** `fed`: only those whose table or key the traffic has touched since they last came. */
-export type WhichPollers = 'all' | 'fed';
+/**
+ * `opaque`: only those whose table or key is unknown. `fed`: also those whose table or key the traffic has touched
+ * since they last came.
+ */
+export type WhichPollers = 'all' | 'fed' | 'opaque';
 
 interface Poller {
   /** Nanoseconds. */
@@ -63,7 +66,8 @@ export class Pollers {
   /** Has one not come round empty since the last work? One that is long overdue has stopped. */
   awaitsOne(which: WhichPollers, workAt: number, now: number): boolean {
     const due = [...this.all.values()].filter(
-      ({ lastAt, fedAt, hasStopped, source }) => !hasStopped && lastAt < (which === 'fed' && source ? fedAt : workAt),
+      ({ lastAt, fedAt, hasStopped, source }) =>
+        !hasStopped && lastAt < (source ? { all: workAt, fed: fedAt, opaque: 0 }[which] : workAt),
     );
     for (const poller of due) poller.hasStopped = now - workAt >= 3 * poller.periodNs + 1e9;
     return due.some(({ hasStopped }) => !hasStopped);

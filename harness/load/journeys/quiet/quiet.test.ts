@@ -96,6 +96,15 @@ describe('a system is quiet', () => {
     expect(await (await watching({ 10: sent }, { 1000: idle }))({ pollers: 'fed' })).toBe(ms),
   );
 
+  it.each<[string, Sent, Sent, number]>([
+    ['has only read', { name: 'SELECT outbox' }, poll, 1450],
+    ['has written after all', write, poll, 2150],
+    ['has read, beside a poll of a service', { name: 'SELECT outbox' }, { name: 'GET /jobs', protocol: 'http1' }, 2150],
+  ])('again, if a step that may be read-only %s', async (_, sent, idle, ms) => {
+    const wait = await watching({ 10: write, 1300: sent }, { 1000: idle });
+    expect([await wait({ mayBeReadOnly: true }), await wait({ mayBeReadOnly: true }, 1300)]).toEqual([1150, ms]);
+  });
+
   it('without a poller that has stopped, until that comes again', async () => {
     const idle: Record<number, Sent> = { 1000: poll };
     const wait = await watching({ 10: write, 6000: write, 7000: poll, 8000: write }, idle);
