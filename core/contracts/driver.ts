@@ -344,6 +344,8 @@ export interface OwnAddresses {
   readonly inView?: (file: string) => string;
   /** Where the node listens for TCP. Present only if each node has a network of its own. */
   listenersOf?(node: string): readonly NodeAddress[];
+  /** The ports of localhost that have refused a process of an application. Without a node: a test command. */
+  refusedPortsOf?(node?: string): Promise<readonly number[]>;
   /** The node that has opened this connection, given as the harness sees it; `undefined` if it is gone already. */
   callerAt(connection: AcceptedConnection): Promise<string | undefined>;
 }

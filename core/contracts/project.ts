@@ -23,6 +23,20 @@ export interface Application {
   readonly immovable: string | undefined;
   /** See `ApplicationOptions`. */
   readonly mayReach: readonly string[];
+  /** Nothing names the port that customers call, so it is the usual one of the framework. */
+  readonly isPortGuessed?: boolean;
+  readonly absent?: readonly AbsentService[];
+}
+
+/** A service of the compose file that the run doesn't start. */
+export interface AbsentService {
+  readonly name: string;
+  /** Those that it publishes. */
+  readonly ports: readonly number[];
+  /** The profiles with which it would start, its own last. Empty: it is left out. */
+  readonly profiles: readonly string[];
+  /** It is a store or the like, and no part of the application. */
+  readonly isBacking: boolean;
 }
 
 export interface AddedStore {

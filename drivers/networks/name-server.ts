@@ -39,7 +39,8 @@ export async function serveNames({
   const socket = createSocket('udp4', (query, caller) => {
     const question = questionIn(query);
     if (question === undefined) return;
-    const addresses = namesFor(caller.address)?.get(question.name);
+    // Some resolvers skip the hosts file. A name server must know this name too (RFC 6761, 6.3).
+    const addresses = question.name === 'localhost' ? ['127.0.0.1'] : namesFor(caller.address)?.get(question.name);
     if (addresses === undefined && question.type === typeA) onUnknown(caller.address, question.name);
     const records = question.type === typeA ? (addresses ?? []) : [];
     const response = Buffer.concat([

@@ -16,6 +16,7 @@ import { listenersBeside } from './listeners.ts';
 import { shareLoopback } from './loopback.ts';
 import { addressesOf, harnessAddress, nodesMax, standInAddresses, type Wire, wireOf } from './names.ts';
 import type { NamespaceHolders } from './namespace-holders.ts';
+import { recordRefusals, refusedPorts } from './refusals.ts';
 import { createResolver, type Resolver } from './resolver.ts';
 import { redirectRules, table } from './rules.ts';
 import { composeServices, type Services } from './services.ts';
@@ -76,13 +77,9 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
         `route add default via ${harnessAddress} src ${address}`,
       ].join('\n'),
     );
-    if (host?.loopback !== undefined)
-      await shareLoopback(
-        node,
-        host.loopback,
-        new Map([...standInAddresses(standIns), ...addressesOf(wires)]),
-        into(node),
-      );
+    if (host?.loopback === undefined) return;
+    const addresses = new Map([...standInAddresses(standIns), ...addressesOf(wires)]);
+    await Promise.all([shareLoopback(node, host.loopback, addresses, into(node)), recordRefusals(into(node))]);
   };
 
   return {
@@ -114,7 +111,7 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
       const failure = wired.find((one) => one.status === 'rejected');
       if (failure !== undefined) throw failure.reason;
       await resolver.serve();
-      await services?.open();
+      if (services !== undefined) await Promise.all([services.open(), recordRefusals([])]);
       return new Map(
         nodes.map(({ name, ports = {} }): [string, NodeBinding] => [
           name,
@@ -139,6 +136,7 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
         nameOf: (node) => node,
         calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
         listenersOf: (node) => listenersBeside(insiders.get(node) ?? 0),
+        refusedPortsOf: (node) => refusedPorts(node === undefined ? [] : into(node)),
         redirect: async (routes, toStandIns = []) =>
           void (await runTool(
             ['nft', '-f', '-'],

@@ -1,4 +1,5 @@
 /** Runs a command line, from its arguments to its exit code, and handles signals and crashes. */
+
 import { exitCodes } from '../config/index.ts';
 import type { RunIo } from '../run/index.ts';
 import type { CommandAgain } from './command.ts';
@@ -7,6 +8,7 @@ import { dispatch } from './dispatch.ts';
 import { describeFailure } from './failure.ts';
 import { watchForInterruption } from './interruption.ts';
 import { createObserver } from './observer.ts';
+import type { SecondTry } from './system/second-try.ts';
 import { openTerminal } from './terminal.ts';
 
 /** How long a run may take to heal its faults after an uncaught exception. */
@@ -20,6 +22,7 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
   const terminal = openTerminal(host.stdout, host.stderr, host.env);
   const verbose = words.includes('--verbose') || ['1', 'true'].includes(host.env['SEAMPROOF_VERBOSE'] ?? '');
   let ownsNodes = false;
+  let isDiscovered = false;
   let runDirectory: string | undefined;
 
   const reportError = (error: unknown): number => {
@@ -51,8 +54,27 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
     exit: (exitCode) => host.exit(exitCode),
   });
 
+  const secondTry = async (error: unknown): Promise<SecondTry> => {
+    if (!isDiscovered || interruption.signal.aborted) return { text: '' };
+    return (
+      import('./system/second-try.ts')
+        .then(({ secondTryAfter }) => secondTryAfter(error, words, host.env, host.cwd()))
+        // Advice that can't be worked out must not hide the error.
+        .catch(() => ({ text: '' }))
+    );
+  };
+  const endAfter = async (error: unknown): Promise<number> => {
+    const { text, restart } = await secondTry(error);
+    const exitCode = restart === undefined ? reportError(error) : exitCodes.deploy.code;
+    terminal.stderr(text);
+    if (restart !== undefined)
+      await new Promise((sent) => host.send?.({ restartHarness: restart }, undefined, {}, sent) ?? sent(undefined));
+    return exitCode;
+  };
+
   const io: RunIo = {
     ...terminal,
+    restartsAfter: async (error) => (await secondTry(error)).restart !== undefined,
     signal: interruption.signal,
     announceRunDirectory: (directory) => {
       runDirectory = directory;
@@ -66,6 +88,9 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
     onCommand: (command: { readonly ownsNodes?: true }) => {
       ownsNodes = command.ownsNodes === true;
     },
+    onDiscovery: () => {
+      isDiscovered = true;
+    },
     runAgain: async (how: CommandAgain) => {
       const { runAgain } = await import('./run-again.ts');
       crashes.stop();
@@ -73,7 +98,7 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
       return runAgain(host, how);
     },
   };
-  const exitCode = await dispatch(words, context).catch(reportError);
+  const exitCode = await dispatch(words, context).catch(endAfter);
   crashes.stop();
   interruption.stop();
   await terminal.drain();

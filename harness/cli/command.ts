@@ -52,6 +52,8 @@ export interface LightContext {
 }
 
 export interface RegistryContext extends LightContext {
+  /** Called if the flags describe the system, and no target file does. */
+  readonly onDiscovery?: () => void;
   readonly registry: Registry;
 }
 

@@ -24,7 +24,8 @@ const examples: readonly Example[] = [
   },
 ];
 
-export interface DispatchContext extends Pick<CommandContext, 'io' | 'environment' | 'workingDirectory' | 'runAgain'> {
+export interface DispatchContext
+  extends Pick<CommandContext, 'io' | 'environment' | 'workingDirectory' | 'runAgain' | 'onDiscovery'> {
   /** Called with the command before it runs. */
   readonly onCommand: (command: CommandDescription) => void;
 }

@@ -21,6 +21,7 @@ const reservedEnvironmentNames: readonly string[] = [
   'SEAMPROOF_CONFIG',
   'SEAMPROOF_RUN_ID',
   'SEAMPROOF_OWN_NETWORKS',
+  'SEAMPROOF_CORRECTED',
   'SEAMPROOF_BEGAN_AT',
   'SEAMPROOF_CORPORA',
 ];

@@ -4,6 +4,7 @@
  */
 
 export { openClient, runOnce } from './clients/client.ts';
+export { type Contact, watchFirstContact } from './deploy/first-contact.ts';
 export type { Deployment } from './deploy/index.ts';
 export { collectLog, followLog, lastLogLines } from './deploy/logs.ts';
 export { withTwinsAsReplicas } from './deploy/twins.ts';

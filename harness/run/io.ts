@@ -47,6 +47,8 @@ export interface RunIo {
   readonly announceRunDirectory: (directory: string) => void;
   /** Called before a run prints anything. From then on, `stdout` and `stderr` mask its secrets too. */
   readonly maskWith?: (secrets: Secrets) => void;
+  /** Will a corrected command follow this error? Then that one reports, and not this run. */
+  readonly restartsAfter?: (error: unknown) => Promise<boolean>;
   /** Called once for each run. */
   readonly observe: (settings: ObserverSettings, nowNs: () => number) => RunObserver;
 }

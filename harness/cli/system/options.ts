@@ -67,6 +67,7 @@ export async function discoverSystem(
       advice: "in a target, write: stripeStandIn({ webhooks: { role: 'api', path: '/webhooks/stripe' } })",
     });
   if (!hasNoTargetFile) return {};
+  context.onDiscovery?.();
   const options = { ...ofCompose, ...ofStart };
   return {
     target: writeTarget(context.workingDirectory, runsDirectory, options, listOf(args['command']), {

@@ -3,14 +3,14 @@ import path from 'node:path';
 import { inspect } from 'node:util';
 import { adviceOnTime } from '../../../core/util/advice-on-time.ts';
 import { withDeadline } from '../../../core/util/deadline.ts';
-import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { isInside } from '../../../drivers/index.ts';
-import type { TargetNode } from '../../targets/index.ts';
+import { type Correction, FailedStart, type TargetNode } from '../../targets/index.ts';
 import { watchCrashLoops } from './crash-loops.ts';
+import { diagnose, untilStuck } from './diagnosis.ts';
 import { wrongPlaceOf } from './listeners.ts';
 import { collectLog, errorInLog } from './logs.ts';
-import { nextStepFor, nextStepForStore } from './next-step.ts';
+import { lacksTables, nextStepFor } from './next-step.ts';
 import type { DeployOptions } from './options.ts';
 import { overtimeFactor, untilIdle } from './overtime.ts';
 import type { Readiness } from './readiness.ts';
@@ -104,9 +104,21 @@ export async function awaitHealth(
       timeoutMs,
       AbortSignal.any([waited.signal, options.signal]),
     ).then(giveUp, giveUp);
+  const stuck: TargetNode[] = [];
+  const watched = ends.isBeforeLoad ? (options.target.project?.application?.roles ?? []) : [];
+  for (const node of nodes.filter(({ role }) => watched.includes(role) && options.target.ports?.[role] !== undefined))
+    void untilStuck(options, node, timeoutMs, waited.signal).then(
+      () => {
+        if (!waiting.has(node.name)) return;
+        stuck.push(node);
+        giveUp();
+      },
+      () => undefined,
+    );
   const longestMs = hasOvertime ? overtimeFactor * timeoutMs : timeoutMs;
   await withDeadline(AbortSignal.any([signal, waited.signal]), longestMs, ask).finally(giveUp);
   signal.throwIfAborted();
+  if (stuck.length > 0) throw await failure('the application did not start as planned', stuck, [], options);
   // Nodes that were ready early may have ended by themselves since then. One that the next fault has stopped is not at
   // fault.
   if (dead.size === 0) await Promise.all(nodes.map(isRunning));
@@ -135,8 +147,12 @@ async function failure(
   message: string,
   failed: readonly TargetNode[],
   advice: readonly string[],
-  { driver, runDirectory, lives, target }: DeployOptions,
-): Promise<InfrastructureError> {
+  { driver, runDirectory, lives, target, ends }: DeployOptions,
+): Promise<FailedStart> {
+  const diagnoses = await Promise.all(
+    ends.isBeforeLoad ? failed.map((node) => diagnose({ driver, target }, node)) : [],
+  );
+  const found = diagnoses.find((one) => one?.correction) ?? diagnoses.find(Boolean);
   await Promise.all(failed.map(({ name }) => collectLog(driver, name)));
   const errors = failed.map((node) => ({ ...node, error: errorInLog(runDirectory, node.name) }));
   const steps = errors.flatMap(({ role, error }) => {
@@ -146,14 +162,23 @@ async function failure(
     const dockerfile = 'prepare' in driver ? lives.get(role)?.dockerfile : undefined;
     if (dockerfile?.givesCommand === true)
       return `${role} runs the command of its Dockerfile, but not its RUN steps: build it here, add --driver docker, or give \`compose\` the option \`commands: { ${inspect(role)}: 'exec …' }\``;
-    const forStore = target.project?.application && nextStepForStore(error.join('\n'));
-    return forStore ?? nextStepFor(role, error.join('\n'), dockerfile !== undefined) ?? [];
+    return nextStepFor(role, error.join('\n'), dockerfile !== undefined) ?? [];
   });
-  const logs = [...advice, ...new Set(steps), `their output is in ${path.join(runDirectory, 'logs')}`].join('; ');
+  const logs = [
+    ...(found?.advice ? [found.advice] : advice),
+    ...new Set(steps),
+    `their output is in ${path.join(runDirectory, 'logs')}`,
+  ].join('; ');
   const lines = errors.flatMap(({ name, error }) => error.map((line) => `\n  ${name.padEnd(9)} ${line}`));
-  return new InfrastructureError(
-    'deploy',
-    message,
+  const areProcesses = 'prepare' in driver && driver.containers === undefined;
+  const otherwise: Correction = lacksTables(lines.join(''))
+    ? { lacks: 'migrations' }
+    : areProcesses
+      ? { lacks: 'commands' }
+      : {};
+  return new FailedStart(
+    found === undefined ? message : `${message}; ${found.reason}`,
     lines.length === 0 ? logs : `${logs}; the last lines:${lines.join('')}`,
+    found?.correction ?? otherwise,
   );
 }

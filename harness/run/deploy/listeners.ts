@@ -14,7 +14,7 @@ interface WrongPlace {
 }
 
 /** In the network of an application, the harness itself listens at the ports of other nodes. */
-export function listenersOf({ driver, target }: Options, node: string): readonly NodeAddress[] {
+export function listenersOf({ driver, target }: Omit<Options, 'lives'>, node: string): readonly NodeAddress[] {
   const all = ('prepare' in driver && driver.addresses?.listenersOf?.(node)) || [];
   if (target.project?.application === undefined) return all;
   const { loopback = [] } = target.project.hostsOf?.({}).get(node) ?? {};

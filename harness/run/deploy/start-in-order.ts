@@ -1,10 +1,13 @@
 /** Prepares and starts nodes, each after those that it needs. */
+
 import { once } from 'node:events';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { DeploymentOptions, ServiceLife, StartCommand, Target, TargetNode } from '../../targets/index.ts';
+import { FailedStart } from '../../targets/index.ts';
+import { missingServerOf } from './diagnosis.ts';
 import { errorInLog } from './logs.ts';
-import { nextStepFor, nextStepForStore } from './next-step.ts';
+import { nextStepFor } from './next-step.ts';
 import type { AwaitReady } from './site.ts';
 
 export interface Starting {
@@ -71,11 +74,15 @@ export async function startNode(
     if (preparation !== undefined) await untilAborted(driver.run?.(preparation), ending);
   } catch (cause) {
     const lines = errorInLog(runDirectory, node.name).map((line) => `\n  ${line}`);
-    if (!(cause instanceof InfrastructureError) || lines.length === 0) throw cause;
-    const output = target.project?.application ? lines.join('') : '';
-    const step = nextStepForStore(output) ?? nextStepFor(node.role, output, false);
-    const advice = [step ?? [], cause.advice ?? [], `the last lines:${lines.join('')}`].flat().join('; ');
-    throw new InfrastructureError(cause.failure, cause.message, advice, { cause });
+    if (!(cause instanceof InfrastructureError)) throw cause;
+    const found = await missingServerOf({ driver, target }, node);
+    if (found === undefined && lines.length === 0) throw cause;
+    const step = found?.advice ?? nextStepFor(node.role, target.project?.application ? lines.join('') : '', false);
+    const advice = [step, cause.advice, lines.length > 0 && `the last lines:${lines.join('')}`]
+      .filter(Boolean)
+      .join('; ');
+    const message = found === undefined ? cause.message : `${cause.message}; ${found.reason}`;
+    throw new FailedStart(message, advice, found?.correction ?? {}, { cause });
   }
   await driver.start(specOf(node, (placement) => target.start(node, placement, deployment)) as NodeSpec);
 }

@@ -79,7 +79,7 @@ export async function writeReports(
 export async function reportError(
   run: Identity & Pick<Run, 'observer'>,
   thrown: unknown,
-  { colour, stdout, stderr }: RunIo,
+  { colour, stdout, stderr, restartsAfter }: RunIo,
 ): Promise<void> {
   const { config, registry, directory: runDirectory, observer, secrets = secretsOf(config) } = run;
   const advice = thrown instanceof InfrastructureError && thrown.advice !== undefined ? `\nTry: ${thrown.advice}` : '';
@@ -87,5 +87,6 @@ export async function reportError(
   const aborted = secrets.shown({ ...identify(run), error: `${messageOf(thrown)}${advice}` });
   // The error that ended the run must not be replaced, and it may be that of a full disk.
   await maskProgramLogs(runDirectory, secrets).catch(() => undefined);
+  if (await restartsAfter?.(thrown)) return;
   await reportAborted(registry.reporters, config.reporters, aborted, { runDirectory, colour, stdout, stderr });
 }

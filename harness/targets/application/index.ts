@@ -129,7 +129,7 @@ function loopbackOf(node: TargetNode, services: readonly Service[]): NonNullable
 }
 
 function described(
-  { project, processes, prepare, stores, hosted, lines }: Plan,
+  { project, processes, prepare, stores, hosted, lines, web, absent }: Plan,
   { mayReach = [] }: ApplicationOptions,
 ): Application {
   const { directory } = project;
@@ -137,7 +137,7 @@ function described(
   const wholeOf = (one: Command): string => withScripts(one.command, one.directory);
   const all = [...processes, prepare ?? []].flat();
   const commands = all.map(wholeOf).join('\n');
-  const assigned = [...commands.matchAll(/\b([A-Z_]+)=["']?([^\s"']+)/g)].map(([, name = '', value = '']) => ({
+  const assigned = [...commands.matchAll(/\b([A-Z_]+)=["']?([^\s"';]+)/g)].map(([, name = '', value = '']) => ({
     [name]: value,
   }));
   const immovable = processes.find(
@@ -162,6 +162,8 @@ function described(
     commands,
     immovable: immovable && wholeOf(immovable),
     mayReach,
+    absent,
+    isPortGuessed: web.isPortGuessed === true,
   };
 }
 

@@ -1,13 +1,18 @@
 /** Adds an application's processes and fresh stores to the services of its compose file, and says so in a few lines. */
+
 import path from 'node:path';
+import type { AbsentService } from '../../../core/contracts/project.ts';
 import type { PublishedPort } from '../../../core/contracts/service-host.ts';
 import { serverOf } from '../compose/images/index.ts';
 import { catchesMail } from '../compose/outside-hosts.ts';
 import { openProject, type Project } from '../compose/project.ts';
 import { type Service, servicesIn } from '../compose/services.ts';
 import { dotenvsOf } from './dotenv.ts';
+import { canBeFenced } from './fence.ts';
+import { absentFrom } from './missing.ts';
 import { foldersOf, type Process, type Variables, withScripts } from './process.ts';
 import { type ApplicationOptions, type Processes, processesOf } from './processes.ts';
+import { nodeNameOf } from './procfile.ts';
 import { databasesFile, hostOfRails } from './rails.ts';
 import { networksFor, publishedBy, remaining, replacedAmong } from './replaced.ts';
 import { mailPortsIn, serversOf } from './servers.ts';
@@ -22,6 +27,7 @@ export interface Plan extends Processes {
   readonly mail: readonly (PublishedPort & { readonly to: string; readonly source: string })[];
   /** The URLs of hosted stores that a file names, and no variable. */
   readonly hosted: readonly Variables[];
+  readonly absent: readonly AbsentService[];
   readonly lines: readonly string[];
 }
 
@@ -35,7 +41,7 @@ const noProject: Omit<Project, 'directory'> = {
 
 /** As in `DATABASE_URL=postgres://… node api.js`. */
 function assignedIn({ command, directory }: Process): Variables {
-  const found = withScripts(command, directory).matchAll(/\b([A-Z_]+)=["']?([^\s"']+)/g);
+  const found = withScripts(command, directory).matchAll(/\b([A-Z_]+)=["']?([^\s"';]+)/g);
   return Object.fromEntries([...found].map(([, name = '', value = '']) => [name, value]));
 }
 
@@ -63,16 +69,40 @@ function refuseClashes(services: readonly Service[], processes: readonly Process
 }
 
 /**
- * Without a host, clients of PostgreSQL call a Unix socket, and so do those of MySQL for `localhost`. The servers of a
- * run have none, so `hosts` lead them to TCP.
+ * `--start 'api: npm start'` gets the variables of the service `api` that nothing else sets, except for paths in its
+ * image. They name other services as hosts, which only works in network namespaces.
  */
-function overTcp({ processes, web, prepare, leftOut }: Processes, hosts: Process['variables']): Processes {
-  const changed = <One extends Pick<Process, 'variables'>>(one: One): One => ({
+function inheritedBy(
+  one: Process,
+  services: readonly Service[],
+  directory: string,
+  { start = [] }: ApplicationOptions,
+): Variables {
+  const service = services.find(({ name }) => nodeNameOf(name) === one.name);
+  if (service === undefined || ![start].flat().some((line) => line.startsWith(`${one.name}:`))) return {};
+  const sets = [process.env, ...setsIn(directory, one)];
+  const unset = Object.entries(service.environment).filter(
+    ([name, value]) => !value.startsWith('/') && !sets.some((set) => name in set),
+  );
+  return unset.length > 0 && canBeFenced() ? Object.fromEntries(unset) : {};
+}
+
+/** The preparation gets those of the process that customers call. */
+function withVariables(
+  { processes, web, prepare, leftOut }: Processes,
+  variablesOf: (one: Process) => Variables,
+): Processes {
+  const changed = <One extends Pick<Process, 'variables'>>(one: One, owner: Process): One => ({
     ...one,
-    variables: { ...one.variables, ...hosts },
+    variables: { ...one.variables, ...variablesOf(owner) },
   });
-  const all = processes.map(changed);
-  return { processes: all, web: all[processes.indexOf(web)] ?? web, prepare: prepare && changed(prepare), leftOut };
+  const all = processes.map((one) => changed(one, one));
+  return {
+    processes: all,
+    web: all[processes.indexOf(web)] ?? web,
+    prepare: prepare && changed(prepare, web),
+    leftOut,
+  };
 }
 
 /** `undefined`: nothing names a command. Throws if a file can't be used. */
@@ -81,7 +111,11 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
   if (found === undefined) return undefined;
   const { processes, prepare, leftOut } = found;
   const { compose, without = [] } = options;
-  const base = compose === undefined ? noProject : openProject(path.resolve(directory, compose));
+  const profiles = processes.flatMap((one) => assignedIn(one)['COMPOSE_PROFILES']?.split(',') ?? []);
+  const base =
+    compose === undefined
+      ? noProject
+      : openProject(path.resolve(directory, compose), profiles.length > 0 ? profiles : undefined);
   const isKept = ({ name }: { readonly name: string }): boolean => !without.includes(name);
   const given = base.read({}).started;
   const replaced = replacedAmong(given.filter(isKept), processes);
@@ -90,7 +124,8 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
   const names = [...ofCompose, ...processes].map(({ name }) => name);
   const ports = [...ofCompose.flatMap(publishedBy), ...processes.flatMap(({ port }) => port ?? [])];
 
-  const setsOf = (one: Process): readonly Variables[] => setsIn(directory, one);
+  const inherited = new Map(processes.map((one) => [one, inheritedBy(one, given, directory, options)]));
+  const setsOf = (one: Process): readonly Variables[] => [inherited.get(one) ?? {}, ...setsIn(directory, one)];
   const sets = [process.env as Variables, ...processes.flatMap((one) => setsOf(one).toReversed())];
   const folders = [...new Set([directory, ...processes.flatMap(foldersOf)])];
   const images = ofCompose.flatMap((one) => one.given.image ?? []);
@@ -142,16 +177,19 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
       (one) => `out of reach: the store of ${one}; set its host to 127.0.0.1 for a fresh one`,
     ),
   ];
+  // Without a host, clients of PostgreSQL call a Unix socket, and so do those of MySQL for `localhost`. The servers of
+  // a run have none, so `hosts` lead them to TCP.
   const needsHost =
     [...ofCompose, ...added.started].some((one) => serverOf(one)?.port.protocol === 'postgres') &&
     !sets.some(({ PGHOST }) => PGHOST && !PGHOST.startsWith('/'));
   const hosts = { ...(needsHost && { PGHOST: '127.0.0.1' }), ...hostOfRails(directory, servers, sets) };
   return {
-    ...overTcp(found, hosts),
+    ...withVariables(found, (one) => ({ ...hosts, ...inherited.get(one) })),
     stores,
     mail,
     hosted: servers.filter((set) => storesElsewhere([set], names).includes(databasesFile)),
     replaced: [...replaced.keys()],
+    absent: absentFrom(base, without),
     lines,
     project: { ...base, directory, read },
   };

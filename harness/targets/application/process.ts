@@ -14,6 +14,8 @@ export interface Process {
   /** What it gets beyond the environment of the harness. */
   readonly variables: Variables;
   readonly port?: number | undefined;
+  /** Nothing names the port, so it is the usual one of its framework. */
+  readonly isPortGuessed?: boolean;
   /** It is ready once this path responds. Absent: once its port is open. */
   readonly readyPath?: string | undefined;
   /** Without a port, it is ready once a line of its log matches. */
@@ -35,7 +37,7 @@ export function textOf(file: string): string {
   }
 }
 
-function scriptsIn(directory: string): ReadonlyMap<string, string> {
+export function scriptsIn(directory: string): ReadonlyMap<string, string> {
   try {
     const { scripts = {} } = JSON.parse(textOf(path.join(directory, 'package.json'))) as { scripts?: Variables };
     return new Map(Object.entries(scripts));

@@ -84,6 +84,7 @@ export function processesOf(directory: string, options: ApplicationOptions): Pro
   const web = {
     ...called,
     port,
+    isPortGuessed: (called.port ?? wanted ?? ofVariable) === undefined,
     variables: { ...variablesOfRails(called), ...called.variables, ...(!isOfPlaywright && { PORT: String(port) }) },
   };
   const command = options.prepare ?? release?.command;

@@ -9,7 +9,7 @@ import type { Process } from './process.ts';
 const ofBackingService =
   /(?:^|\/)(?:minio|mc|localstack|azurite|elasticsearch|opensearch|meilisearch|typesense|clickhouse-server|(?:cp-)?zookeeper|pgbouncer|flyway|liquibase|migrate|dbmate|inbucket|mailcatcher|stripe-cli)(?:[:@]|$)/;
 const ofGateway = /(?:^|\/)(traefik|nginx|caddy|haproxy)(?:[:@]|$)/;
-const ofTests = /^(?:playwright|cypress|e2e|k6|(?:e2e[_-])?tests?)$/;
+export const ofTests = /^(?:playwright|cypress|e2e|k6|(?:e2e[_-])?tests?)$/;
 
 export const isBacking = (service: Service): boolean =>
   (isStore(service) && !service.given.build) ||

@@ -1,6 +1,6 @@
 /** How far processes of this machine are the system that a compose file describes. */
 import { inspect } from 'node:util';
-import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { FailedStart } from '../failed-start.ts';
 import { startInComposeFile, startInDockerfile } from './from-dockerfile.ts';
 import { imageOf, isOfficial, isVariant, serverOf, usualCommandOf } from './images/index.ts';
 import { obstacleToScript } from './images/script.ts';
@@ -29,11 +29,9 @@ export function refuseOtherSystem(services: readonly Service[]): void {
           `say how each starts here, in a target such as \`harness init\` writes: compose(file, ${inspect({ commands }, { breakLength: Infinity })})`,
         ]),
   ];
-  throw new InfrastructureError(
-    'deploy',
-    `these services can't run as processes: ${obstacles.join('; ')}`,
-    ways.join('; or '),
-  );
+  throw new FailedStart(`these services can't run as processes: ${obstacles.join('; ')}`, ways.join('; or '), {
+    lacks: 'commands',
+  });
 }
 
 export const hasNoCommand = (service: Service): boolean =>

@@ -21,5 +21,7 @@ export function failureOf(
   const lines = secrets.shown(lastLines.filter((line) => !/^at |^Node\.js v/.test(line)));
   const at = lines.findIndex((line) => assertion.test(line));
   const telling = at === -1 ? lines.slice(-shownLines) : lines.slice(at, at + shownLines);
-  return telling.length === 0 ? `it ${how}` : `it ${how} ("${telling.join(' ⏎ ').slice(0, shownLengthMax)}")`;
+  return telling.length === 0
+    ? `it ${how}`
+    : `it ${how} ("${telling.join(' ⏎ ').replaceAll('\t', ' ').slice(0, shownLengthMax)}")`;
 }

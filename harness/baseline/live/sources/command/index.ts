@@ -8,7 +8,7 @@ import { idLengths } from '../../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { workloadOf } from '../../../../load/index.ts';
-import { learningCalmMs, openStage, patienceMsOf, type Run, setUp } from '../../../../run/index.ts';
+import { learningCalmMs, openStage, patienceMsOf, type Run, setUp, watchFirstContact } from '../../../../run/index.ts';
 import { type ExploreOptions, nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
@@ -24,7 +24,7 @@ import { type SeenStep, stepsOf } from './steps.ts';
 import { fittingFor, setUpSuite, withOwnFiles } from './suites/in-run.ts';
 import type { Command } from './suites/index.ts';
 import { withTimeOuts } from './suites/playwright-wrapper.ts';
-import { type Known, type KnownPart, learnParts, passed, toldIn } from './told.ts';
+import { contactIn, type Known, type KnownPart, learnParts, passed, toldIn } from './told.ts';
 import { Watch } from './watch.ts';
 
 export { kindOfForm } from './forms.ts';
@@ -46,6 +46,7 @@ export function commandSource(
 ): JourneySource {
   const known = new Map(commands.map((one): [string, Known] => [one.name, { ...one, parts: new Map() }]));
   const name = commands.length > 1 ? 'suite' : (commands[0]?.name ?? '');
+  const checkContact = watchFirstContact(commands.length);
   const ofSuite = commands[0]?.setUp;
   return {
     workload: workloadOf(name, 'A command as the journey.', []),
@@ -76,7 +77,7 @@ export function commandSource(
         arrive: (journey, signal) =>
           arrive({ run, stage, fitting, key: nextKey() }, known.get(journey) as Known, signal),
         visit(journey, customer) {
-          const place = { run, stage, readBack, key: nextKey(), gates, fitting, part: partOf(journey) };
+          const place = { run, stage, readBack, key: nextKey(), gates, fitting, checkContact, part: partOf(journey) };
           return visit(place, known.get(withoutPart(journey)) as Known, customer);
         },
       };
@@ -87,6 +88,7 @@ export function commandSource(
 interface Place extends LaunchPlace {
   readonly readBack: readonly string[];
   readonly part: number;
+  readonly checkContact: ReturnType<typeof watchFirstContact>;
   /** Of the commands that have not ended. All but the last wait before their clean-up. */
   readonly gates: Gate[];
 }
@@ -187,6 +189,7 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
       watch.stop();
       gates.splice(gates.indexOf(gate), 1);
     });
+    if (isFaultFree && !run.signal.aborted) await place.checkContact(run, contactIn(ran, executed));
     const hasTimedOut =
       hasWaitedLong &&
       (hasGivenUp || executed.lastLines.some((line) => timeOut.test(line))) &&

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Question } from '../../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import type { ToldStep } from '../../../../load/index.ts';
-import { type Run, runFiles } from '../../../../run/index.ts';
+import { type Contact, type Run, runFiles } from '../../../../run/index.ts';
 import { nameOfPart, testFailed } from '../../../logic/index.ts';
 import type { Executed } from '../execute.ts';
 import type { Customer, Visit } from '../source.ts';
@@ -13,7 +13,7 @@ import { failureOf } from './failed-test.ts';
 import { onlyStores, partsMax, questionOnStores } from './fixtures.ts';
 import type { Forms } from './forms.ts';
 import type { Gate } from './gate.ts';
-import { type Outline, outlineOf } from './outline.ts';
+import { isToStore, type Outline, outlineOf } from './outline.ts';
 import type { Pace } from './pace.ts';
 import { failedPageData, type SeenStep, type Sent, withExpectedErrors } from './steps.ts';
 import type { Command } from './suites/index.ts';
@@ -87,6 +87,19 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
   };
 }
 
+export function contactIn({ run, command, gate, seen }: Ran, executed: Executed): Contact {
+  const requests = gate.surveyed.map(({ request }) => request);
+  const toStores = requests.filter((one) => isToStore(one) || one.protocol === 'smtp').length;
+  return {
+    name: command.name,
+    argv: command.argv,
+    failure: executed.isSuccess ? undefined : inWords(executed, run),
+    toServices: requests.length - toStores,
+    toStores,
+    hasServerError: seen.some(({ outcome, status }) => outcome === 'no answer' || Number(status) >= 500),
+  };
+}
+
 function whyIdle({ run, gate, customer }: Ran, executed: Executed): string {
   if (customer.isFaultFree && executed.isSuccess && gate.parts === 0 && gate.fixtures.size > 0)
     return `it ${onlyStores}`;
@@ -123,7 +136,7 @@ const shownLengthMax = 300;
 export function inWords({ isSuccess, how, lastLines }: Executed, { secrets }: Run): string {
   // The error stands above the frames of its stack.
   const telling = lastLines.filter((line) => !/^at |^Node\.js v/.test(line)).slice(-shownLines);
-  const output = isSuccess ? '' : secrets.shown(telling).join(' ⏎ ').slice(-shownLengthMax);
+  const output = isSuccess ? '' : secrets.shown(telling).join(' ⏎ ').replaceAll('\t', ' ').slice(-shownLengthMax);
   return `${how}${output && ` ("${output}")`}`;
 }
 

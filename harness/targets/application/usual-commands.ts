@@ -1,0 +1,111 @@
+/** Guesses from a project's files how it is started and migrated. The harness only suggests these commands. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { entriesOf } from '../../../drivers/volumes/entries.ts';
+import { quoted } from '../../config/index.ts';
+import { scriptsIn, textOf } from './process.ts';
+
+export interface UsualCommands {
+  readonly start: string | undefined;
+  readonly prepare: string | undefined;
+  /** What must be done once before, since a run can download nothing. */
+  readonly before: readonly string[];
+}
+
+interface Folder {
+  readonly directory: string;
+  has(name: string): boolean;
+  text(name: string): string;
+  list(name: string): readonly string[];
+}
+
+type Guess = (folder: Folder) => Partial<UsualCommands> | undefined;
+
+const inOrder = (...commands: readonly (string | false | undefined)[]): string | undefined =>
+  commands.filter(Boolean).join(' && ') || undefined;
+
+const ofNode: Guess = ({ directory, has }) => {
+  const scripts = [...scriptsIn(directory).keys()];
+  const run = (...patterns: readonly RegExp[]): string | undefined =>
+    patterns.flatMap((one) => scripts.filter((name) => one.test(name))).map((name) => `npm run ${quoted(name)}`)[0];
+  const prisma = `npx prisma ${has('prisma/migrations') ? 'migrate deploy' : 'db push'}`;
+  const migrate = has('prisma/schema.prisma')
+    ? prisma
+    : run(/^(?:db:)?migrat(?:e|ions?)(?::(?:run|up|latest|deploy))?$/, /^db:push$/);
+  const manager = has('pnpm-lock.yaml') ? 'pnpm' : has('yarn.lock') ? 'yarn' : 'npm';
+  return {
+    start: run(/^dev$/, /^start$/, /^(?:start:dev|develop|serve|server)$/),
+    prepare: inOrder(migrate, run(/^(?:db:|prisma:)?seed(?::run)?$/, /^seed:run:/)),
+    before: has('node_modules') || has('../node_modules') ? [] : [`${manager} install`],
+  };
+};
+
+const ofPython: Guess = ({ has, text }) => {
+  const python = ['.venv', 'venv', '../.venv'].map((one) => `${one}/bin/python`).find(has) ?? 'python3';
+  if (has('manage.py'))
+    return { start: `${python} manage.py runserver --noreload`, prepare: `${python} manage.py migrate` };
+  const files = ['', 'app/', 'src/'].flatMap((at) => ['main', 'app', 'wsgi', '__init__'].map((name) => at + name));
+  const prepare = inOrder(has('alembic.ini') && `${python} -m alembic upgrade head`);
+  for (const file of files) {
+    const module = file.replace('/__init__', '').replace('/', '.');
+    const [flask, source] = [`${python} -m flask --app ${module}`, text(`${file}.py`)];
+    if (/\bFastAPI\(/.test(source)) return { start: `${python} -m uvicorn ${module}:app`, prepare };
+    if (/\bFlask\(/.test(source))
+      return { start: `${flask} run`, prepare: has('migrations/alembic.ini') ? `${flask} db upgrade` : prepare };
+  }
+  return undefined;
+};
+
+const ofJava: Guess = ({ has, list }) => {
+  if (!['pom.xml', 'build.gradle', 'build.gradle.kts'].some(has)) return undefined;
+  const [folder, build] = has('pom.xml')
+    ? ['target', `${has('mvnw') ? './mvnw' : 'mvn'} package -DskipTests`]
+    : ['build/libs', `${has('gradlew') ? './gradlew' : 'gradle'} bootJar`];
+  const jar = list(folder).find((name) => /^(?!original-).*(?<!-plain|-sources|-javadoc|-tests)\.jar$/.test(name));
+  return { start: `java -jar ${folder}/${jar ? quoted(jar) : '*.jar'}`, before: jar ? [] : [build] };
+};
+
+const ofGo: Guess = ({ has, list }) => {
+  if (!has('go.mod')) return undefined;
+  const programs = has('main.go') ? [] : list('cmd');
+  const program = programs.find((name) => /serve|api|web|app/.test(name)) ?? programs[0];
+  const source = program === undefined ? '.' : program.endsWith('.go') ? './cmd' : quoted(`./cmd/${program}`);
+  return { start: 'bin/server', before: [`go build -o bin/server ${source}`] };
+};
+
+const ofRust: Guess = ({ text }) => {
+  const name = /^name = "([\w-]+)"/m.exec(text('Cargo.toml'))?.[1];
+  return { start: name && `target/debug/${name}`, before: ['cargo build'] };
+};
+
+const byFile =
+  (file: string, start: string, prepare: string): Guess =>
+  ({ has }) =>
+    has(file) ? { start, prepare } : undefined;
+
+/** Node.js comes last, because projects in other languages have a package.json for their assets. */
+const guesses: readonly Guess[] = [
+  byFile('bin/rails', 'bin/rails server', 'bin/rails db:prepare'),
+  byFile('artisan', 'php artisan serve', 'php artisan migrate --force --seed'),
+  byFile('mix.exs', 'mix phx.server', 'mix ecto.setup'),
+  ...[ofPython, ofJava, ofGo, ofRust, ofNode],
+];
+
+/** The commands are for `root`, also where the application is in a folder below. */
+export function usualCommandsIn(root: string, directory: string): UsualCommands {
+  const folder: Folder = {
+    directory,
+    has: (name) => existsSync(path.join(directory, name)),
+    text: (name) => textOf(path.join(directory, name)),
+    list: (name) => entriesOf(path.join(directory, name)).map((entry) => entry.name),
+  };
+  const { start, prepare, before = [] } = guesses.map((guess) => guess(folder)).find((one) => one?.start) ?? {};
+  const example = folder.list('.').find((name) => /^\.?env[.-](?:example|sample|template|dist)$/.test(name));
+  const copy = example === undefined || folder.has('.env') ? [] : [`cp ${example} .env`];
+  const enter = directory === root ? '' : `cd ${quoted(path.relative(root, directory))} && `;
+  return {
+    start: start && enter + start,
+    prepare: prepare && enter + prepare,
+    before: [...copy, ...before].map((command) => (enter === '' ? command : `(${enter}${command})`)),
+  };
+}
