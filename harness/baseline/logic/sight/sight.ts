@@ -116,7 +116,9 @@ function oracleFor(
     const key = [row.kind, row.table, row.is, is, rows.length, ...columns].join(' ');
     if (!answers.has(key)) {
       const effects = masks.effectsOf([...final.filter((change) => change !== usual), ...rows]);
-      const { finding, suspects } = oracle.assess({ journey, steps: baseline.steps, effects });
+      // An abandoned request may rightly lose its write, which is no blind spot.
+      const steps = baseline.steps.map(({ isAbandoned: _, ...step }) => step);
+      const { finding, suspects } = oracle.assess({ journey, steps, effects });
       answers.set(key, finding !== undefined || suspects.length > 0);
     }
     return answers.get(key) === true;
