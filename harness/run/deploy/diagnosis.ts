@@ -16,7 +16,13 @@ export const mayBeOfServer = (port: number): boolean => port < firstEphemeral &&
 export async function calledInVain({ driver, target }: Options, node?: string): Promise<readonly number[]> {
   const refused = ('prepare' in driver && (await driver.addresses?.refusedPortsOf?.(node))) || [];
   const hosts = [...(target.project?.hostsOf?.({}).values() ?? [])];
-  const known = hosts.flatMap(({ published, loopback = [] }) => [...published, ...loopback]);
+  // Stand-ins and inboxes answer only at 127.0.0.1, and a client may try ::1 first.
+  const ofStandIns = hosts.flatMap(({ loopback = [] }) => loopback).filter(({ to }) => target.standIns?.[to]);
+  const known = [
+    ...hosts.flatMap(({ published }) => published),
+    ...ofStandIns,
+    ...(target.project?.inboxesOf?.({}) ?? []),
+  ];
   const open = node === undefined ? [] : listenersOf({ driver, target }, node);
   return refused.filter((port) => ![...known, ...open].some((one) => one.port === port));
 }

@@ -40,7 +40,15 @@ describe('a service that is called at port 80', () => {
 
 describe('an application outside a compose file', () => {
   it("is not taken to listen at the harness's ports in its network", () => {
-    const hostsOf = () => new Map([['listed', { loopback: [{ port: 5432, to: 'db' }] }]]);
+    const loopback = [
+      { port: 5432, to: 'db' },
+      { port: 8000, to: 'left-out' },
+    ];
+    const hostsOf = () =>
+      new Map([
+        ['listed', { loopback }],
+        ['db', { loopback: [] }],
+      ]);
     const reasonFor = (...addresses: readonly string[]): string | undefined => {
       const { options } = optionsOf('127.0.0.1:5432', ...addresses);
       const target = { ...options.target, project: { hostsOf, application: {} } as never };

@@ -17,8 +17,10 @@ interface WrongPlace {
 export function listenersOf({ driver, target }: Omit<Options, 'lives'>, node: string): readonly NodeAddress[] {
   const all = ('prepare' in driver && driver.addresses?.listenersOf?.(node)) || [];
   if (target.project?.application === undefined) return all;
-  const { loopback = [] } = target.project.hostsOf?.({}).get(node) ?? {};
-  return all.filter((one) => !loopback.some(({ port, to }) => port === one.port && to !== node));
+  const hosts = target.project.hostsOf?.({});
+  const { loopback = [] } = hosts?.get(node) ?? {};
+  const lent = loopback.filter(({ to }) => to !== node && hosts?.has(to));
+  return all.filter((one) => !lent.some(({ port }) => port === one.port));
 }
 
 const isOpen = ({ host }: NodeAddress): boolean => host !== '127.0.0.1';

@@ -26,7 +26,7 @@ export function refuseOtherSystem(services: readonly Service[]): void {
     ...(Object.keys(commands).length === 0
       ? []
       : [
-          `say how each starts here, in a target such as \`harness init\` writes: compose(file, ${inspect({ commands }, { breakLength: Infinity })})`,
+          `say how each starts here, with --start or in a target such as \`harness init\` writes: compose(file, ${inspect({ commands }, { breakLength: Infinity })})`,
         ]),
   ];
   throw new FailedStart(`these services can't run as processes: ${obstacles.join('; ')}`, ways.join('; or '), {
