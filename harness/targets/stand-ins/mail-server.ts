@@ -40,7 +40,8 @@ export async function serveMail({ name, identity, mistake, now, accept }: MailSe
       name,
       secure,
       logger: false,
-      disabledCommands: identity === undefined ? ['STARTTLS'] : [],
+      // By default MailDev offers no login. Nodemailer fails with empty credentials if the server does.
+      disabledCommands: [...(identity === undefined ? ['STARTTLS'] : []), ...(name === 'maildev' ? ['AUTH'] : [])],
       disableReverseLookup: true,
       lenientAddressParsing: true,
       // Closing an idle connection would be a fault that the run has not planned.

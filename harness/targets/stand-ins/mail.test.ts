@@ -120,3 +120,10 @@ it('a wrong definition is refused with the right one', () => {
   expect(() => Reflect.apply(mailStandIn, undefined, [{ port: 25 }])).toThrow(/expected no options.*mailStandIn\(\)/);
   expect(standInsSchema.safeParse({ [name]: mailStandIn }).error?.message).toContain('or mailStandIn()');
 });
+
+it('in place of MailDev, it takes an email from a client with empty credentials', async () => {
+  const options = { now: () => 0, onCall: ignore, onMistake: ignore, atEnd: onTestFinished, urlsOf: async () => [] };
+  const { addresses, calls } = await startStandIns({ maildev: mailStandIn() }, { ...options, identity: undefined });
+  await createTransport({ ...addresses.get('maildev'), auth: { user: '', pass: '' } }).sendMail(letter);
+  expect(calls).toHaveLength(1);
+});
