@@ -28,7 +28,7 @@ export const ofNoEffect =
 export function catchesMail({ name, given }: Service): boolean {
   // A project may build its own image of MailDev, which is a package of npm.
   if (given.build) return name === 'maildev';
-  return isOutsideName(name) && /(?:^|\/)(?:mailpit|mailhog|maildev)(?:[:@]|$)/.test(given.image ?? '');
+  return isOutsideName(name) && /(?:^|\/)(?:mailpit|mailhog|maildev|mailcatcher)(?:[:@]|$)/.test(given.image ?? '');
 }
 
 /** The published ports of a service that catches mail, except that of SMTP. */

@@ -75,3 +75,16 @@ it('as MailDev, it lists the oldest email first, filters and deletes', async () 
   await fetch(new URL('/email/all', api), { method: 'DELETE' });
   expect(await read('/../email')).toEqual([]);
 });
+
+it('as MailCatcher, it lists the oldest email first, and keeps its numbers after a deletion', async () => {
+  const { api, read, calls } = await open(false);
+  const ask = (path: string, method = 'GET') => fetch(new URL(path, api), { method });
+  expect((await ask('/')).status).toBe(200);
+  expect(await read('/../messages')).toMatchObject([{ id: 1, sender: '<shop@shop.example>' }, { id: 2 }]);
+  expect(await (await ask('/messages/1.plain')).text()).toBe('?t=1\r\n');
+  for (const path of ['1.html', '3.json']) expect((await ask(`/messages/${path}`)).status).toBe(404);
+  await ask('/messages/1', 'DELETE');
+  expect(await read('/../messages/2.json')).toMatchObject({ id: 2, subject: 'Receipt' });
+  await ask('/messages', 'DELETE');
+  expect([await read('/../messages'), calls.length]).toEqual([[], 2]);
+});

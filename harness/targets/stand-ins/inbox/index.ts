@@ -11,6 +11,7 @@ import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { routerOf } from '../routes.ts';
 import { type Letter, partiesOf } from './letter.ts';
+import { mailcatcher } from './mailcatcher.ts';
 import { maildev } from './maildev.ts';
 import { mailhog } from './mailhog.ts';
 import { mailpit } from './mailpit.ts';
@@ -48,7 +49,7 @@ export function openInbox({ calls, sources, reads, now, remark }: InboxOptions):
   };
   const read = new Set<string>();
   const markRead = ({ id }: Letter): void => void read.add(id);
-  const lettersOf = (call: StandInCall, parse: typeof addressParser): readonly Letter[] =>
+  const lettersOf = (call: StandInCall, parse: typeof addressParser): readonly Omit<Letter, 'number'>[] =>
     mailsOf(call).map((mail, at) => ({
       ...mail,
       id: `${call.id}${at}`,
@@ -59,22 +60,26 @@ export function openInbox({ calls, sources, reads, now, remark }: InboxOptions):
     }));
 
   return (isMailHog) => {
-    const router = routerOf({ ...maildev, ...mailhog, ...mailpit, ...(isMailHog && mailhog) });
+    const router = routerOf({ ...mailcatcher, ...maildev, ...mailhog, ...mailpit, ...(isMailHog && mailhog) });
     const answer = async (request: IncomingMessage): Promise<Response> => {
       const { pathname, searchParams: query } = new URL(`http://inbox.example${request.url}`);
-      const match = router(request.method ?? '', pathname.replace(/\.(html|txt)$/, '/$1'));
+      const match = router(request.method ?? '', pathname.replace(/\.(html|txt|plain|json|source)$/, '/$1'));
       if (pathname === '/favicon.ico') return new Response();
       if (match === undefined)
-        throw new Error('it has only the reading routes of the APIs of Mailpit, MailHog and MailDev');
+        throw new Error('it has only the reading routes of the APIs of Mailpit, MailHog, MailDev and MailCatcher');
       const body = await text(request);
       const { addressParser: parse } = await import('postal-mime');
       const letters = calls
         .flatMap((call) => lettersOf(call, parse))
+        .map((one, at) => ({ ...one, number: at + 1 }))
         .filter(({ id }) => !removed.has(id))
         .reverse();
       if (request.method === 'GET') reads?.push(now());
       const { id } = match.params;
-      const letter = id === 'latest' ? search({ letters, query })[0] : letters.find((one) => id === one.id);
+      const letter =
+        id === 'latest'
+          ? search({ letters, query })[0]
+          : letters.find((one) => id === one.id || id === String(one.number));
       if (id !== undefined && letter === undefined) return new Response('no such message', { status: 404 });
       const result = match.handler({ letters, query, body, remove, markRead, letter: letter as Letter });
       if (result instanceof Response) return result;

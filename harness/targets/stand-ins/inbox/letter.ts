@@ -13,6 +13,8 @@ export interface Letter extends Mail {
   readonly parties: () => Parties;
   readonly isRead: boolean;
   readonly id: string;
+  /** Counts the emails of the run from 1. */
+  readonly number: number;
   readonly date: Date;
   /** With its headers, and not decoded. */
   readonly source: string;
