@@ -25,13 +25,18 @@ export function startOptionsIn(args: Arguments): { start?: string[]; prepare?: s
   return defined({ start, prepare: prepare?.join(' && '), mayReach: named.length === 0 ? undefined : named });
 }
 
+/** `--start 'COMPOSE_FILE=infra/compose.yaml next dev'` names a file that is not in the usual place. */
+export const composeFileOf = (directory: string, { start = [] }: ApplicationOptions): string | undefined =>
+  /\bCOMPOSE_FILE=["']?([^\s"';]+)/.exec([start].flat().join('\n'))?.[1] ??
+  composeFiles.find((name) => existsSync(path.join(directory, name)));
+
 /** `argv`: the test command. */
 export function findApplication(
   directory: string,
   given: ApplicationOptions,
   argv?: readonly string[],
 ): ApplicationSurvey | undefined {
-  const compose = composeFiles.find((name) => existsSync(path.join(directory, name)));
+  const compose = composeFileOf(directory, given);
   try {
     const found = surveyApplication(directory, { ...given, ...defined({ compose }) }, argv);
     if (found !== undefined || (given.prepare ?? given.mayReach) === undefined) return found;

@@ -9,6 +9,8 @@ export interface Correction {
   readonly variables?: Readonly<Record<string, string>>;
   /** Services to take out of `--without`. */
   readonly needed?: readonly string[];
+  /** Services that didn't start with the command of their Dockerfile, which may need the rest of its image. */
+  readonly failed?: readonly string[];
   /** What was observed allows no other answer, so the run may use it without asking. */
   readonly isSure?: boolean;
   /** `commands`: for services of the compose file. `script`: one that calls the application over HTTP. */

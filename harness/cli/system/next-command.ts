@@ -1,10 +1,14 @@
 /** After a failed start: the user's own command line, plus what it lacks. */
-import { existsSync } from 'node:fs';
-import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
-import { type Correction, linesOfStart, mayRunInProcess, proposalFor } from '../../targets/index.ts';
-import { composeFiles } from '../compose-files.ts';
-import { findApplication } from '../find-application.ts';
+import {
+  type Correction,
+  firstTestFileFor,
+  linesOfStart,
+  mayRunInProcess,
+  proposalFor,
+  runnerIn,
+} from '../../targets/index.ts';
+import { composeFileOf, findApplication } from '../find-application.ts';
 import { lineOf, type TypedCommand, valuesOf, withAssignments, withValues } from './typed-command.ts';
 
 const leftOutBy = (command: TypedCommand): readonly string[] =>
@@ -56,8 +60,13 @@ export function describeNextCommand(command: TypedCommand, correction: Correctio
   const [starts, leftOut] = [valuesOf(command, '--start'), leftOutBy(command)];
   const given = { without: leftOut, ...(starts.length > 0 && { start: starts }) };
   const found = findApplication(directory, given, command.test);
-  const compose = composeFiles.find((name) => existsSync(path.join(directory, name)));
-  const proposal = proposalFor(directory, found?.options ?? { ...given, ...defined({ compose }) }, found !== undefined);
+  const compose = composeFileOf(directory, given);
+  const proposal = proposalFor(
+    directory,
+    found?.options ?? { ...given, ...defined({ compose }) },
+    found !== undefined,
+    correction.failed,
+  );
   const prepare = valuesOf(command, '--prepare').length === 0 ? proposal.prepare : undefined;
   const prepared = (one: TypedCommand): TypedCommand => (prepare ? withValues(one, '--prepare', [prepare]) : one);
   if (lacks === 'migrations') return found && prepare ? labelled('run', [lineOf(prepared(command))]) : '';
@@ -65,9 +74,13 @@ export function describeNextCommand(command: TypedCommand, correction: Correctio
     const next = { ...withValues(found ? prepared(command) : command, '--test', []), test: ['sh', 'journey.sh'] };
     return labelled('script', script) + labelled('run', [lineOf(next)]);
   }
-  const { start, without, before, remedies } = proposal;
+  const { variables, without, before, remedies } = proposal;
+  const start = proposal.start.map((one) => withAssignments(one, variables));
   if (start.length + without.length + remedies.length === 0) return '';
   const next = leavingOut(prepared(withValues(command, '--start', [...starts, ...start])), [...leftOut, ...without]);
+  const runner = runnerIn(command.test, directory);
+  const file = runner && firstTestFileFor(runner, directory);
+  const test = [runner ?? command.test, file ?? []].flat();
   const inProcess = [
     "if your tests run inside the application's process (supertest, Django's client, TestClient, MockMvc),",
     "the harness can't see their requests. Then end the command below with `-- sh journey.sh`, and",
@@ -78,8 +91,12 @@ export function describeNextCommand(command: TypedCommand, correction: Correctio
     labelled('tests', mayRunInProcess(command.test) ? inProcess : []),
     labelled('check', [
       ...(start.length > 0 || prepare ? ["the commands below are guessed from your project's files"] : []),
+      ...(runner
+        ? ['your test script also starts services, which the harness does itself, so only its runner is left']
+        : []),
+      ...(file ? ['each trial runs the whole test command, so this one begins with a single file'] : []),
       ...without.map((name) => `${name} is left out; if your tests need it, give its command as a further --start`),
     ]),
-    labelled('run', [...before, lineOf(next)]),
+    labelled('run', [...before, lineOf({ ...next, test })]),
   ].join('');
 }

@@ -1,12 +1,16 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Correction, diagnoseRefusals, FailedStart } from '../../targets/index.ts';
+import { findApplication } from '../find-application.ts';
 import { type SecondTry, secondTryAfter } from './second-try.ts';
 
 let shop = '';
-const write = (name: string, text = ''): void => writeFileSync(path.join(shop, name), text);
+const write = (name: string, text = ''): void => {
+  mkdirSync(path.dirname(path.join(shop, name)), { recursive: true });
+  writeFileSync(path.join(shop, name), text, { mode: 0o755 });
+};
 beforeEach(() => {
   shop = mkdtempSync(path.join(tmpdir(), 'seamproof-second-try-'));
 });
@@ -77,4 +81,36 @@ it.each([
 ])('suggests commands for a project with %s', (file, wanted) => {
   write(file);
   expect(after({ lacks: 'commands' }, []).text).toContain(wanted);
+});
+
+it('replaces the command of a Dockerfile that has failed, and applies SQL migrations', () => {
+  write('compose.yaml', 'services: { api: { build: ., ports: ["81:81"], environment: { DSN: "postgres://db/a" } } }');
+  write('Dockerfile', 'FROM alpine\nWORKDIR /app\nCOPY . .\nCMD ["./enter.sh"]');
+  for (const name of ['enter.sh', 'go.mod', 'migrations/1_init.up.sql']) write(name);
+  expect(after({ lacks: 'commands' }, []).text).toBe('');
+  expect(after({ lacks: 'commands', failed: ['api'] }, []).text).toMatch(
+    /--start 'api: PORT=81 bin\/server' --prepare '.*migrations\/\*\.up\.sql .* psql "\$DSN"/,
+  );
+});
+
+it.each([
+  ['npm run up && concurrently -n web,jest "node ." "jest -i"', 'npx jest -i tests/buy.test.js'],
+  ['start-server-and-test dev 3000 e2e', 'npx cypress run'],
+  ['npm run up && jest tests/api', 'npx jest tests/api'],
+  ['npm run up && ./check', 'npm test'],
+  ['jest', 'npm test'],
+])('leaves Docker and the server out of the script %s', (test, wanted) => {
+  const up = 'docker compose -f ./ops/dev.yaml up -d';
+  write('package.json', JSON.stringify({ scripts: { up, test, dev: 'npm run up && node .', e2e: 'cypress run' } }));
+  write('ops/dev.yaml', 'services: { mail: { image: sj26/mailcatcher } }');
+  write('tests/add.test.js', 'api.post()');
+  write('tests/buy.test.js', 'api.post(); fetch(url, { method: "PUT" })');
+  expect(after({ lacks: 'commands' }, []).text).toContain(`--start 'COMPOSE_FILE=ops/dev.yaml node .' -- ${wanted}\n`);
+});
+
+it('reads the compose file that --start names, and refuses a missing one', () => {
+  const given = { start: 'COMPOSE_FILE=ops/dev.yaml node .' };
+  expect(() => findApplication(shop, given)).toThrow('ops/dev.yaml');
+  write('ops/dev.yaml', 'services: { cache: { image: redis } }');
+  expect(findApplication(shop, given)?.plan.join()).toContain('a fresh redis');
 });

@@ -174,7 +174,10 @@ async function failure(
   const otherwise: Correction = lacksTables(lines.join(''))
     ? { lacks: 'migrations' }
     : areProcesses
-      ? { lacks: 'commands' }
+      ? {
+          lacks: 'commands',
+          failed: failed.map(({ role }) => role).filter((role) => lives.get(role)?.dockerfile?.givesCommand),
+        }
       : {};
   return new FailedStart(
     found === undefined ? message : `${message}; ${found.reason}`,

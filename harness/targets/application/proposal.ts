@@ -3,16 +3,19 @@ import path from 'node:path';
 import { obstaclesIn } from '../compose/obstacles.ts';
 import type { Service } from '../compose/services.ts';
 import { surveyProject } from '../compose/survey.ts';
+import { composeFileOfScripts } from './npm-scripts.ts';
 import { type ApplicationOptions, processesOf } from './processes.ts';
 import { nodeNameOf } from './procfile.ts';
 import { isBacking, ofTests, publishedBy, replacedAmong } from './replaced.ts';
-import { type UsualCommands, usualCommandsIn } from './usual-commands.ts';
+import { sqlMigrationsIn, type UsualCommands, usualCommandsIn } from './usual-commands.ts';
 
 export interface Proposal {
   /** Values to add to these flags. */
   readonly start: readonly string[];
   readonly prepare: string | undefined;
   readonly without: readonly string[];
+  /** For the commands of `start`. */
+  readonly variables: Readonly<Record<string, string>>;
   /** Shell commands to run first. */
   readonly before: readonly string[];
   /** What stores need on this machine, in words. */
@@ -32,12 +35,23 @@ const foldersOf = ({ directory, given }: Service): readonly string[] => [
   directory,
 ];
 
-/** `isStarted`: flags or files name the application's commands already. Throws if a file can't be used. */
-export function proposalFor(root: string, options: ApplicationOptions, isStarted: boolean): Proposal {
-  const survey = options.compose === undefined ? undefined : surveyProject(path.resolve(root, options.compose));
+/**
+ * `isStarted`: flags or files name the application's commands already. `failed`: see `Correction`. Throws if a file
+ * can't be used.
+ */
+export function proposalFor(
+  root: string,
+  options: ApplicationOptions,
+  isStarted: boolean,
+  failed: readonly string[] = [],
+): Proposal {
+  const ofScripts = isStarted || options.compose !== undefined ? undefined : composeFileOfScripts(root);
+  const compose = options.compose ?? ofScripts;
+  const survey = compose === undefined ? undefined : surveyProject(path.resolve(root, compose));
   const services = (survey?.services ?? []).filter(({ name }) => !options.without?.includes(name));
   const obstacles = obstaclesIn(services);
-  const isStuck = ({ name }: Service): boolean => obstacles.some(({ service }) => service === name);
+  const isStuck = ({ name }: Service): boolean =>
+    ofScripts !== undefined || failed.includes(name) || obstacles.some(({ service }) => service === name);
   const own = services.filter((one) => !isBacking(one) && !ofTests.test(one.name));
   const servers = (survey?.callable ?? []).flatMap(({ name }) => own.filter((one) => one.name === name));
   const built = servers.filter(({ given }) => given.build);
@@ -47,7 +61,11 @@ export function proposalFor(root: string, options: ApplicationOptions, isStarted
     const found = commandsAmong(root, foldersOf(service));
     const port = publishedBy(service)[0];
     const words = [`${nodeNameOf(service.name)}:`, port && `PORT=${port}`, found.start ?? unknownCommand];
-    return { ...found, start: words.filter(Boolean).join(' ') };
+    return {
+      ...found,
+      prepare: found.prepare ?? sqlMigrationsIn(root, service),
+      start: words.filter(Boolean).join(' '),
+    };
   });
   if (!isStarted && servers.length === 0) commands.push({ ...usual, start: usual.start ?? unknownCommand });
   const start = commands.map((one) => one.start);
@@ -58,6 +76,7 @@ export function proposalFor(root: string, options: ApplicationOptions, isStarted
   );
   return {
     start,
+    variables: ofScripts === undefined ? {} : { COMPOSE_FILE: ofScripts },
     prepare: isStarted ? usual.prepare : commands.find(({ prepare }) => prepare)?.prepare,
     without: rest.filter((one) => !ofStores.includes(one)).map(({ service }) => service),
     before: [...new Set(commands.flatMap(({ before }) => before))],
@@ -66,7 +85,7 @@ export function proposalFor(root: string, options: ApplicationOptions, isStarted
 }
 
 const ofUnitRunner =
-  /\b(?:jest|vitest|mocha|pytest|rspec|phpunit|(?:manage\.py|rails|artisan|go|mvnw?|gradlew?|mix|cargo|npm|yarn|pnpm)(?: run)? test)\b/;
+  /\b(?:jest|vitest|mocha|pytest|rspec|phpunit|(?:manage\.py|rails|artisan|go|mvnw?|gradlew?|mix|make|cargo|npm|yarn|pnpm)(?: run)? test)\b/;
 
 /** Only a hint for the first message. A run observes whether the tests call the application. */
 export const mayRunInProcess = (argv: readonly string[]): boolean => ofUnitRunner.test(argv.join(' '));

@@ -3,6 +3,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { entriesOf } from '../../../drivers/volumes/entries.ts';
 import { quoted } from '../../config/index.ts';
+import type { Service } from '../compose/services.ts';
+import { serverIn } from './npm-scripts.ts';
 import { scriptsIn, textOf } from './process.ts';
 
 export interface UsualCommands {
@@ -33,8 +35,9 @@ const ofNode: Guess = ({ directory, has }) => {
     ? prisma
     : run(/^(?:db:)?migrat(?:e|ions?)(?::(?:run|up|latest|deploy))?$/, /^db:push$/);
   const manager = has('pnpm-lock.yaml') ? 'pnpm' : has('yarn.lock') ? 'yarn' : 'npm';
+  const start = run(/^dev$/, /^start$/, /^(?:start:dev|develop|serve|server)$/);
   return {
-    start: run(/^dev$/, /^start$/, /^(?:start:dev|develop|serve|server)$/),
+    start: start && serverIn(start, directory),
     prepare: inOrder(migrate, run(/^(?:db:|prisma:)?seed(?::run)?$/, /^seed:run:/)),
     before: has('node_modules') || has('../node_modules') ? [] : [`${manager} install`],
   };
@@ -90,6 +93,17 @@ const guesses: readonly Guess[] = [
   byFile('mix.exs', 'mix phx.server', 'mix ecto.setup'),
   ...[ofPython, ofJava, ofGo, ofRust, ofNode],
 ];
+
+/** Plain SQL files, as for golang-migrate. That tool is often only in the image, but psql comes with the server. */
+export function sqlMigrationsIn(root: string, { directory, environment }: Service): string | undefined {
+  const [variable] =
+    Object.entries(environment).find(([name, url]) => /^\w+$/.test(name) && /^postgres(?:ql)?:\/\//.test(url)) ?? [];
+  const folder = ['migrations', 'db/migrations', 'db/migration', 'database/migrations']
+    .map((name) => path.join(directory, name))
+    .find((one) => entriesOf(one).some(({ name }) => name.endsWith('.up.sql')));
+  if (variable === undefined || folder === undefined) return undefined;
+  return `ls -v ${quoted(path.relative(root, folder))}/*.up.sql | xargs -n1 psql "$${variable}" -v ON_ERROR_STOP=1 -f`;
+}
 
 /** The commands are for `root`, also where the application is in a folder below. */
 export function usualCommandsIn(root: string, directory: string): UsualCommands {
