@@ -40,8 +40,11 @@ export async function serveMail({ name, identity, mistake, now, accept }: MailSe
       name,
       secure,
       logger: false,
-      // By default MailDev offers no login. Nodemailer fails with empty credentials if the server does.
-      disabledCommands: [...(identity === undefined ? ['STARTTLS'] : []), ...(name === 'maildev' ? ['AUTH'] : [])],
+      // By default MailDev and MailCatcher offer no login. Nodemailer fails with empty credentials if the server does.
+      disabledCommands: [
+        ...(identity === undefined ? ['STARTTLS'] : []),
+        ...(/^mail(?:dev|catcher)$/.test(name) ? ['AUTH'] : []),
+      ],
       disableReverseLookup: true,
       lenientAddressParsing: true,
       // Closing an idle connection would be a fault that the run has not planned.

@@ -121,9 +121,12 @@ it('a wrong definition is refused with the right one', () => {
   expect(standInsSchema.safeParse({ [name]: mailStandIn }).error?.message).toContain('or mailStandIn()');
 });
 
-it('in place of MailDev, it takes an email from a client with empty credentials', async () => {
-  const options = { now: () => 0, onCall: ignore, onMistake: ignore, atEnd: onTestFinished, urlsOf: async () => [] };
-  const { addresses, calls } = await startStandIns({ maildev: mailStandIn() }, { ...options, identity: undefined });
-  await createTransport({ ...addresses.get('maildev'), auth: { user: '', pass: '' } }).sendMail(letter);
-  expect(calls).toHaveLength(1);
-});
+it.each(['maildev', 'mailcatcher'])(
+  'in place of %s, it takes an email from a client with empty credentials',
+  async (server) => {
+    const options = { now: () => 0, onCall: ignore, onMistake: ignore, atEnd: onTestFinished, urlsOf: async () => [] };
+    const { addresses, calls } = await startStandIns({ [server]: mailStandIn() }, { ...options, identity: undefined });
+    await createTransport({ ...addresses.get(server), auth: { user: '', pass: '' } }).sendMail(letter);
+    expect(calls).toHaveLength(1);
+  },
+);
