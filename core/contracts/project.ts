@@ -65,6 +65,8 @@ export interface ComposeProject {
   inboxesOf?(
     options: Readonly<Record<string, string | number | boolean>>,
   ): readonly (PublishedPort & { readonly isMailHog: boolean })[];
+  /** The mail servers of the compose file that offer no login. Their stand-ins must not offer one either. */
+  withoutSmtpLogin?(options: Readonly<Record<string, string | number | boolean>>): readonly string[];
   /** By node. Only for nodes that are processes: with an engine, compose reads this itself. */
   hostsOf?(
     options: Readonly<Record<string, string | number | boolean>>,

@@ -57,6 +57,7 @@ export async function deployStandIns(options: DeployOptions, around: Surrounding
   const standIns = await startStandIns(target.standIns ?? {}, {
     identity,
     urlsOf: webhookLinks(options, around),
+    withoutSmtpLogin: target.project?.withoutSmtpLogin?.(options.deployment.targetOptions ?? {}) ?? [],
     compileMs: target.project?.application === undefined ? 0 : firstWebhookMs,
     heldFrom: (name) => plane.inFlight().filter((one) => one.edge.from === name && plane.isHeld(one)).length,
     now,

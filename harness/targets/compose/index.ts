@@ -20,7 +20,7 @@ import { startByScript } from './images/script.ts';
 import { lifeOf } from './life.ts';
 import { withLoginFiles } from './login-files.ts';
 import { reasonsForContainers } from './obstacles.ts';
-import { inboxesOf } from './outside-hosts.ts';
+import { inboxesOf, offersNoLogin } from './outside-hosts.ts';
 import { type Location, openProject, type Project } from './project.ts';
 import { hostsOf, nodesOf, twinOf, withReplicas } from './replicas.ts';
 import { type Service, wordsRun } from './services.ts';
@@ -127,6 +127,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
         read(values)
           .started.filter(({ name }) => without.includes(name))
           .flatMap(inboxesOf),
+      withoutSmtpLogin: (values) => read(values).started.flatMap((one) => (offersNoLogin(one) ? one.name : [])),
       hostsOf: (values, scale) => new Map(servicesWith(values).flatMap((one) => hostsOf(withReplicas(one, scale)))),
       filesOf: (values) => ({ ...filesOf(servicesWith(values)), arePrivate: privateFiles, asIs: mountAsIs }),
     },

@@ -31,6 +31,10 @@ export function catchesMail({ name, given }: Service): boolean {
   return isOutsideName(name) && /(?:^|\/)(?:mailpit|mailhog|maildev|mailcatcher)(?:[:@]|$)/.test(given.image ?? '');
 }
 
+/** MailCatcher has no SMTP login, and MailDev has one only if it is given a user. */
+export const offersNoLogin = ({ name, given, environment }: Service): boolean =>
+  /maildev|mailcatcher/.test(given.image ?? name) && !/incoming.user/i.test(JSON.stringify([given, environment]));
+
 /** The published ports of a service that catches mail, except that of SMTP. */
 export function inboxesOf(service: Service): readonly (PublishedPort & { readonly isMailHog: boolean })[] {
   const isMailHog = service.given.image?.includes('mailhog') === true;

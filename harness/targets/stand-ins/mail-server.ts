@@ -10,6 +10,8 @@ import type { Served, ServerOptions } from './server.ts';
 
 export interface MailServerOptions extends Pick<ServerOptions, 'identity' | 'mistake'> {
   readonly name: string;
+  /** If a server offers a login, Nodemailer fails with empty credentials. */
+  readonly hasLogin: boolean;
   now(): number;
   /** The reply waits for it. Never rejects. */
   accept(mail: SentMail): Promise<void>;
@@ -22,7 +24,8 @@ const host = '127.0.0.1';
 const handshakeMs = 1000;
 const tlsHandshake = 0x16;
 
-export async function serveMail({ name, identity, mistake, now, accept }: MailServerOptions): Promise<Served> {
+export async function serveMail(options: MailServerOptions): Promise<Served> {
+  const { name, identity, hasLogin, mistake, now, accept } = options;
   /** With the time at which each connected. */
   const sockets = new Map<Socket, number>();
   const servers: SMTPServer[] = [];
@@ -40,11 +43,7 @@ export async function serveMail({ name, identity, mistake, now, accept }: MailSe
       name,
       secure,
       logger: false,
-      // By default MailDev and MailCatcher offer no login. Nodemailer fails with empty credentials if the server does.
-      disabledCommands: [
-        ...(identity === undefined ? ['STARTTLS'] : []),
-        ...(/^mail(?:dev|catcher)$/.test(name) ? ['AUTH'] : []),
-      ],
+      disabledCommands: [...(identity === undefined ? ['STARTTLS'] : []), ...(hasLogin ? [] : ['AUTH'])],
       disableReverseLookup: true,
       lenientAddressParsing: true,
       // Closing an idle connection would be a fault that the run has not planned.

@@ -121,12 +121,15 @@ it('a wrong definition is refused with the right one', () => {
   expect(standInsSchema.safeParse({ [name]: mailStandIn }).error?.message).toContain('or mailStandIn()');
 });
 
-it.each(['maildev', 'mailcatcher'])(
-  'in place of %s, it takes an email from a client with empty credentials',
-  async (server) => {
-    const options = { now: () => 0, onCall: ignore, onMistake: ignore, atEnd: onTestFinished, urlsOf: async () => [] };
-    const { addresses, calls } = await startStandIns({ [server]: mailStandIn() }, { ...options, identity: undefined });
-    await createTransport({ ...addresses.get(server), auth: { user: '', pass: '' } }).sendMail(letter);
-    expect(calls).toHaveLength(1);
-  },
-);
+it('offers no login in place of a server that has none, so that empty credentials work', async () => {
+  const options = { now: () => 0, onCall: ignore, onMistake: ignore, atEnd: onTestFinished, urlsOf: async () => [] };
+  const { addresses, calls } = await startStandIns(
+    { catcher: mailStandIn(), maildev: mailStandIn() },
+    { ...options, identity: undefined, withoutSmtpLogin: ['catcher'] },
+  );
+  const sendTo = (server: string) =>
+    createTransport({ ...addresses.get(server), auth: { user: '', pass: '' } }).sendMail(letter);
+  await sendTo('catcher');
+  await expect(sendTo('maildev')).rejects.toThrow('Missing credentials');
+  expect(calls).toHaveLength(1);
+});

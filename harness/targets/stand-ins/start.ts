@@ -24,6 +24,7 @@ export interface StandInsOptions {
   urlsOf(standIn: string, role: string): Promise<readonly string[]>;
   readonly heldFrom?: (standIn: string) => number;
   readonly compileMs?: number;
+  readonly withoutSmtpLogin?: readonly string[];
   now(): number;
   onCall(call: StandInCall): void;
   onMistake(text: string): void;
@@ -49,6 +50,7 @@ export async function startStandIns(
   definitions: Readonly<Record<string, StandIn>>,
   {
     identity,
+    withoutSmtpLogin,
     urlsOf,
     heldFrom,
     compileMs = 0,
@@ -110,7 +112,7 @@ export async function startStandIns(
   const serveSmtp = async (name: string, mistake: (what: string) => void): Promise<Served> => {
     const { serveMail } = await import('./mail-server.ts');
     const accept = (mail: SentMail): Promise<void> => addMail(mail, { standIn: name, status: 250, at: now() });
-    return serveMail({ name, identity, mistake, now, accept });
+    return serveMail({ name, identity, mistake, now, accept, hasLogin: !withoutSmtpLogin?.includes(name) });
   };
   const serveHttp = async (name: string, mistake: (what: string) => void, definition: StandIn): Promise<Served> => {
     const onStray = (error: unknown): void => mistake(`threw in a timer or an unawaited promise: ${messageOf(error)}`);
