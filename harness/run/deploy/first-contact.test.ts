@@ -34,3 +34,9 @@ it('names a store that the application has missed only if the test fails', async
   await watchFirstContact(1)(run, { ...passed, ...served });
   await expect(watchFirstContact(1)(run, { ...failed, ...served })).rejects.toThrow('the usual port of Redis');
 });
+
+it('lets a script call only stores if the accept file says so', async () => {
+  const enqueuing = { ...passed, toStores: 200 };
+  await expect(watchFirstContact(1)(runWith([]), enqueuing)).rejects.toThrow('only stores');
+  await expect(watchFirstContact(1, () => true)(runWith([]), enqueuing)).resolves.toBeUndefined();
+});

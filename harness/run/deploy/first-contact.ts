@@ -23,7 +23,10 @@ type Place = Pick<Run, 'driver' | 'target' | 'directory' | 'deploymentOptions'>;
 const toStoresMax = 50;
 
 /** `tests`: how many the command has. The function throws `FailedStart`, until one test has been served. */
-export function watchFirstContact(tests: number): (run: Place, contact: Contact) => Promise<void> {
+export function watchFirstContact(
+  tests: number,
+  mayCallOnlyStores = (_name: string): boolean => false,
+): (run: Place, contact: Contact) => Promise<void> {
   const apart = new Set<string>();
   let wasServed = false;
   return async (run, contact) => {
@@ -34,7 +37,7 @@ export function watchFirstContact(tests: number): (run: Place, contact: Contact)
       wasServed = true;
       return;
     }
-    if (toStores === 0 || toStores > toStoresMax) apart.add(name);
+    if (toStores === 0 || (toStores > toStoresMax && !mayCallOnlyStores(name))) apart.add(name);
     const isLast = apart.size === tests;
     if (failure !== undefined) await refuseWrongPort(run, contact, isLast);
     // The caller explains a script that is simply broken.
@@ -45,6 +48,9 @@ export function watchFirstContact(tests: number): (run: Place, contact: Contact)
       [
         ...(failure === undefined ? [] : [`see why it failed in ${path.join(run.directory, runFiles.clientLog)}`]),
         "tests that run inside the application's process (supertest, Django's client, TestClient, MockMvc) send no requests that the harness can see, so use a test or script that calls $SEAMPROOF_URL",
+        ...(toStores > 0
+          ? [`if it only hands jobs to a worker, ignore only-stores-of-${name} in the accept file`]
+          : []),
       ].join('; '),
       { lacks: 'script' },
     );

@@ -3,9 +3,16 @@ import { defined } from '../../../../core/util/defined.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { UsageError } from '../../../config/index.ts';
 import { allJourneys } from '../../../load/index.ts';
-import { type PreparedRun, prepare, type Registry, scriptedWorkloadOf, withDefinitions } from '../../../run/index.ts';
+import {
+  type PreparedRun,
+  prepare,
+  type Registry,
+  scriptedWorkloadOf,
+  watchFirstContact,
+  withDefinitions,
+} from '../../../run/index.ts';
 import { findTarget, refuseUnfenced, type Target } from '../../../targets/index.ts';
-import { digestOf, type ExploreOptions, type ExploreSettings, withoutPart } from '../../logic/index.ts';
+import { digestOf, type ExploreOptions, type ExploreSettings, readRulings, withoutPart } from '../../logic/index.ts';
 import { codeSource } from './code.ts';
 import { commandSource, commandsIn, whatNames } from './command/index.ts';
 import { scriptSource } from './script.ts';
@@ -71,8 +78,10 @@ export async function sourceOfCommand(
   const suite = commands[0]?.suite;
   const all = suite?.mayBeWhole ? [...commands, { name: suite.name, argv }] : commands;
   const journeys = commands.map(({ name }) => name);
+  const { isIgnored } = readRulings(options.acceptFile);
+  const checkContact = watchFirstContact(commands.length, (name) => isIgnored(`only-stores-of-${name}`));
   return {
-    ...commandSource(all, readBack, options.lane),
+    ...commandSource(all, readBack, checkContact, options.lane),
     ...defined({ suite }),
     journeys,
     areTests: commands.length > 1,

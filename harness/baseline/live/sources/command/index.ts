@@ -8,7 +8,14 @@ import { idLengths } from '../../../../../core/evidence/journeys.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { workloadOf } from '../../../../load/index.ts';
-import { learningCalmMs, openStage, patienceMsOf, type Run, setUp, watchFirstContact } from '../../../../run/index.ts';
+import {
+  learningCalmMs,
+  openStage,
+  patienceMsOf,
+  type Run,
+  setUp,
+  type watchFirstContact,
+} from '../../../../run/index.ts';
 import { type ExploreOptions, nameOfPart, partOf, withoutPart } from '../../../logic/index.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
@@ -42,11 +49,12 @@ const timeOut = /timed out|timeout of \d+ ?ms|timeout \d+ms exceeded|Failed: Tim
 export function commandSource(
   commands: readonly Command[],
   readBack: readonly string[],
+  checkContact: Place['checkContact'],
   lane?: ExploreOptions['lane'],
 ): JourneySource {
   const known = new Map(commands.map((one): [string, Known] => [one.name, { ...one, parts: new Map() }]));
   const name = commands.length > 1 ? 'suite' : (commands[0]?.name ?? '');
-  const checkContact = watchFirstContact(commands.length);
+
   const ofSuite = commands[0]?.setUp;
   return {
     workload: workloadOf(name, 'A command as the journey.', []),
