@@ -135,7 +135,10 @@ const shownLengthMax = 300;
 
 export function inWords({ isSuccess, how, lastLines }: Executed, { secrets }: Run): string {
   // The error stands above the frames of its stack.
-  const telling = lastLines.filter((line) => !/^at |^Node\.js v/.test(line)).slice(-shownLines);
+  const lines = lastLines.filter((line) => !/^at |^Node\.js v/.test(line));
+  // Jest ends with its totals, which don't say what has failed.
+  const at = lines.findIndex((line) => line.startsWith('expect(received)'));
+  const telling = at === -1 ? lines.slice(-shownLines) : lines.slice(at, at + shownLines);
   const output = isSuccess ? '' : secrets.shown(telling).join(' ⏎ ').replaceAll('\t', ' ').slice(-shownLengthMax);
   return `${how}${output && ` ("${output}")`}`;
 }
