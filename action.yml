@@ -9,7 +9,7 @@ inputs:
     description: "With `explore`: try only what has changed since this revision of git, such as origin/main"
     default: ""
   shard:
-    description: "With `explore`: the part of the trials that this job makes, such as 2/4"
+    description: "With `explore`: the part of the trials that this job runs, such as 2/4"
     default: ""
   merge:
     description: "`true`: judge the shards that earlier jobs have made under this `name` as one exploration"

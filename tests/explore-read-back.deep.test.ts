@@ -28,7 +28,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a service with a cache', () => {
     const only = ['INSERT', 'UPDATE', 'SELECT'].map((verb) => `pay: lost-re* api>db ${verb} orders`);
     const { verdict, summary, notCompared } = await explored({ target, ...source, only });
     expect(verdict, summary).toBe('valid');
-    expect(notCompared).toContainEqual({ name: 'access_log', why: 'a mere read changes it' });
+    expect(notCompared).toContainEqual({ name: 'access_log', why: 'a plain read changes it' });
   });
 
   it('comes to rest although each request of a failing check is logged', async () => {

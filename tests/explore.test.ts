@@ -157,7 +157,7 @@ if (deep)
     });
 
     it('says before any trial that a command needs a fresh id', async () => {
-      const summary = expect.stringContaining('the second run of node has other effects than its first');
+      const summary = expect.stringContaining('the second run of node has different effects from its first');
       expect(await explored({ command: buying('', "'ann'") })).toMatchObject({
         verdict: 'unknown',
         summary,
@@ -175,7 +175,7 @@ if (deep)
     });
 
     it('is not valid if no trial has the name', async () => {
-      expect((await explored({ only: 'POST /refunds' })).summary).toContain('no trial is named like');
+      expect((await explored({ only: 'POST /refunds' })).summary).toContain('no trial name contains');
     });
 
     it('tries a customer who retries', async () => {

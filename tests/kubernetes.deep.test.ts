@@ -130,7 +130,7 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
         directory.path,
         `report ${shards.map(({ report }) => report().runDirectory).join(' ')}`,
       );
-      expect([code, stdout]).toEqual([0, expect.stringContaining('5 trials held')]);
+      expect([code, stdout]).toEqual([0, expect.stringContaining('5 trials passed')]);
     });
 
     it('is killed at a request when asked', async () => {
@@ -138,7 +138,7 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
         'valid',
         `explore ${journey} ${flags()} --crash-points --only kill-caller*invoices>db`,
       );
-      expect(stdout).toContain('1 trial held');
+      expect(stdout).toContain('1 trial passed');
     });
   });
 
@@ -154,14 +154,14 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
     it('is invalid when explored, which ends at the first violation', async () => {
       const { stdout } = await expectRun('invalid', `explore ${shop} ${flags()} --horizon 5`);
       // Which reason ends it depends on whether a check fails in the trial, or only the stores differ.
-      expect(stdout.replace(/\s+/g, ' ')).toMatch(/no --reset renews it|without --reset, .* no further trial is made/);
+      expect(stdout.replace(/\s+/g, ' ')).toMatch(/no --reset renews it|without --reset, .* no further trial is run/);
     });
 
     it('is explored further with --reset', async () => {
       sh(reset);
       const only = '--only place:*lost-*invoices>db';
       const { stdout } = await expectRun('invalid', `explore ${shop} ${flags()} --horizon 4 ${only} --reset ${reset}`);
-      expect(stdout).toContain('2 trials held');
+      expect(stdout).toContain('2 trials passed');
     });
 
     it('is invalid under load', async () => {

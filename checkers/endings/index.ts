@@ -1,5 +1,5 @@
 /**
- * Endings: the verdict of an exploration. It is valid only if every required trial was made, reached its seam, and had
+ * Endings: the verdict of an exploration. It is valid only if every required trial was run, reached its seam, and had
  * an ending that was expected or accepted.
  */
 import {
@@ -68,7 +68,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   if (made === 0)
     return part !== undefined && (shards?.byTests || trials.some(({ leftOutBy }) => leftOutBy === 'shard'))
       ? result('valid', `No trial was due here; ${part}.`)
-      : result('unknown', 'No trial was made.');
+      : result('unknown', 'No trial was run.');
   const [leftOut = 0, alike = 0] = ['flag', 'sample'].map(
     (by) => trials.filter(({ leftOutBy }) => leftOutBy === by).length,
   );
@@ -80,9 +80,9 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   const parts = [
     counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
     ...coverageOf(exploration),
-    ...(unmade > 0 ? [counted`${unmade} optional trial[s] [was|were] not made`] : []),
+    ...(unmade > 0 ? [counted`${unmade} optional trial[s] [was|were] not run`] : []),
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
-    ...(alike > 0 ? [counted`${alike} [was|were] taken to be like [another|others]`] : []),
+    ...(alike > 0 ? [counted`${alike} [was|were] skipped as similar to others`] : []),
     ...(tests > 0 ? [counted`${tests} test[s] [has|have] only steps that others have too`] : []),
     ...(part === undefined ? [] : [part]),
   ];

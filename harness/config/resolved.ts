@@ -41,7 +41,7 @@ export const resolvedConfigSchema = z
     command: z.array(z.string()).min(1).readonly().exactOptional(),
     /** Each of these names is one journey of the command. */
     test: z.array(z.string()).readonly().exactOptional(),
-    /** The endings that are accepted, and the tables that are ignored. Absent: the usual file. */
+    /** File that lists accepted endings and ignored tables. Absent: the usual file. */
     acceptFile: name.exactOptional(),
     /** Present if `target` was generated from the working directory, with these flags. */
     discovery: discoverySchema.exactOptional(),

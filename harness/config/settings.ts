@@ -204,7 +204,7 @@ export const settings = {
     group: 'Load',
     ...duration,
     description:
-      "The system's longest timer: a check of a journey must fail for so long without work to be a violation",
+      "Your system's longest timeout or retry delay; a check counts as failed if it still fails after this much idle time",
     defaultText: "the target's, or 25",
   },
   failFast: {

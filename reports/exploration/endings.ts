@@ -106,9 +106,12 @@ function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { s
       ? { status, standing }
       : { status: `rejected, ${status}`, standing: `Rejected ${reason} ${standing}` };
   if (isConfirmed === undefined)
-    return told('unconfirmed', `It counts only if it recurs and is still so after ${horizon}. That was not tried.`);
+    return told('unconfirmed', `It counts only if it recurs and persists for ${horizon}. That was not tried.`);
   return isConfirmed
-    ? told('confirmed', `Repeated, and still so after ${horizon}. If the system repairs it later, raise --horizon.`)
+    ? told(
+        'confirmed',
+        `Reproduced, and still there after ${horizon}. If the system repairs it later, raise --horizon.`,
+      )
     : told('did not recur', `Repeating the trial and watching it for ${horizon} did not confirm it.`);
 }
 
@@ -118,7 +121,7 @@ function excusesOf({ excuses = [] }: Ending, acceptFile: string): string | undef
   const label = endingKinds[first.kind].label ?? first.kind;
   const reasons = excuses.map(({ because }) => because).join(', and ');
   const keys = excuses.map(({ id }) => `${id}: why`).join(', ');
-  return `This would be ${label.toUpperCase()}, but ${reasons}. If that is no excuse, add "overrule: { ${keys} }" to ${acceptFile}.`;
+  return `This would be ${label.toUpperCase()}, but ${reasons}. If that doesn't apply, add "overrule: { ${keys} }" to ${acceptFile}.`;
 }
 
 function importsOf(test: string): string {

@@ -27,7 +27,7 @@ describe('an exploration in the terminal', () => {
   it('shows the table, then the findings with the worst first, and ends with what broke', () => {
     expect(terminal(input)).toMatchInlineSnapshot(`
       "
-        place: 3 seams, 5 of 6 trials made
+        place: 3 seams, 5 of 6 trials run
 
         lost-response: it fails
         │  error: it fails
@@ -42,7 +42,7 @@ describe('an exploration in the terminal', () => {
         ✗A 2 trials broken; the letter names the ending
         ?B 1 trial to review; the letter names the ending
         ✓C 1 trial accepted; the letter names the ending
-        ✓  1 trial held
+        ✓  1 trial passed
         !  1 trial not reached: it never came
         -  2 trials skipped: only with --budget
 
@@ -50,7 +50,7 @@ describe('an exploration in the terminal', () => {
              When POST /charges meets lost-response, and the customer retries, payments kind=capture is
              there twice.
              Confirmed, in 2 trials of place (A). After a fix: npx harness explore --recheck 1373e8
-             Repeated, and still so after 25 s. If the system repairs it later, raise --horizon.
+             Reproduced, and still there after 25 s. If the system repairs it later, raise --horizon.
              Told: POST /orders → 201
              Compared with a run without faults (+ more, - missing):
                orders state=paid
@@ -111,7 +111,7 @@ describe('an exploration in the terminal', () => {
     expect(terminal(ended(rest))).not.toMatch(/✗|✓|broken/);
   });
 
-  it('never calls a trial held that has an ending, even one that is not described', () => {
+  it('never calls a trial passed that has an ending, even one that is not described', () => {
     expect(terminal(explored('unknown', explorationOf([struck])))).not.toContain('✓');
   });
 
@@ -313,7 +313,7 @@ describe('the other reports of an exploration', () => {
   it('say why there was no trial, and nothing of a load', async () => {
     const early = explored('unknown', explorationOf([], { doubts: ['place fails without faults'] }));
     for (const text of [terminal(early), markdownReport(early, {}), await page(early)]) {
-      expect(text).toContain('No trial was made: place fails without faults');
+      expect(text).toContain('No trial was run: place fails without faults');
       expect(text).not.toMatch(/operations|held|Load/);
     }
     expect(junitXml(early)).toContain('<error type="unknown" message="place fails without faults"');

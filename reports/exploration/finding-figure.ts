@@ -66,5 +66,5 @@ ${schedule && html`<details${isWorst ? html` open` : undefined}><summary>How it 
 ${story && html`<details${isWorst && !schedule ? html` open` : undefined}><summary>${schedule ? 'The same, with the set-up and the logs' : 'How it happened'}</summary>${storyFigure(story)}</details>`}
 <details><summary>Repeat this trial, or keep it as a Vitest test</summary>${command(ending.command)}${snippet(ending.test)}</details>
 ${rulings.length === 0 ? undefined : html`<details><summary>Accept it</summary>${rulings.map(({ title, code }) => html`<p class="small under">${title}:</p>${snippet(code)}`)}</details>`}
-${trials.length < 2 ? undefined : html`<details><summary>${plural(trials.length, 'trial')} end so</summary><ul class="small">${trials.map((trial) => html`<li>${whenOf(trial)}</li>`)}</ul></details>`}`;
+${trials.length < 2 ? undefined : html`<details><summary>${plural(trials.length, 'trial')} with this ending</summary><ul class="small">${trials.map((trial) => html`<li>${whenOf(trial)}</li>`)}</ul></details>`}`;
 }

@@ -1,5 +1,5 @@
 /**
- * `findings.md`: all that is needed to mend each finding, for a person or a coding agent. What comes from the system
+ * `findings.md`: all that is needed to fix each finding, for a person or a coding agent. What comes from the system
  * stands in indented blocks, because no text can end those.
  */
 import { writeFile } from 'node:fs/promises';
@@ -38,7 +38,7 @@ function titled(title: string, lines: readonly string[], most = lines.length): r
 }
 
 const introduction = `Seamproof has made requests between your services fail, and compared what was left with a run without faults. Each
-finding below is one cause, the worst first. Mend the application, and then run the finding's \`--recheck\` command. It
+finding below is one cause, the worst first. Fix the application, and then run the finding's \`--recheck\` command. It
 says *fixed* (exit code 0), *still there* (1) or *could not tell* (2). When all are fixed, explore once more, since a fix
 can open another gap. \`node_modules/seamproof/docs/guides/fixes.md\` shows each usual fix before and after.
 
@@ -63,7 +63,7 @@ export function findingsMarkdown(input: ReportInput): string | undefined {
       '## Accepted or known',
       settled.map(({ id, headline }) => escapeLine(`${id}  ${headline}`)),
     ),
-    ...titled('## What keeps the verdict from being valid besides', view.doubts.map(escapeLine)),
+    ...titled('## Other reasons why the verdict is not valid', view.doubts.map(escapeLine)),
     ...titled('## Explore again', [escapeLine(input.run.replayCommand)]),
   ];
   return `${paragraphs.join('\n\n')}\n`;
@@ -74,7 +74,7 @@ function sectionOf(finding: ShownFinding, exploration: Exploration): readonly st
   const code = sites.flatMap((site, at) => [
     ...(at === 0 ? [] : ['']),
     ...[site, ...site.callers].flatMap((one) => [
-      escapeLine(one === site ? `${placeOfSite(site)} sends ${site.request}` : `by way of ${placeOfSite(one)}`),
+      escapeLine(one === site ? `${placeOfSite(site)} sends ${site.request}` : `called from ${placeOfSite(one)}`),
       ...excerptOf(one).map(({ text }) => escapeLine(text)),
     ]),
   ]);

@@ -89,7 +89,7 @@ export const headlineWithStatus = ({ verdict, headline, endings: [lead] }: Shown
 export const placeOfSite = ({ file, line }: CallSite): string => `${file}:${line}`;
 
 export const callersOf = ({ callers }: SeamSite): string =>
-  callers.length === 0 ? '' : `, by way of ${callers.map(placeOfSite).join(' and ')}`;
+  callers.length === 0 ? '' : `, called from ${callers.map(placeOfSite).join(' and ')}`;
 
 /** The lines around a site, each with its number. */
 export function excerptOf({ excerpt, line }: CallSite): readonly { readonly text: string; readonly isOwn: boolean }[] {

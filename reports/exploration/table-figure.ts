@@ -19,7 +19,7 @@ function journeyFigure(whole: Table): Markup {
   return html`<h3 class="apart">${journey} <span class="small quiet">${figures}</span></h3>
 ${grid(short)}${pairList(short)}
 ${short.omitted === '' ? undefined : html`<details><summary>The whole table, with ${short.omitted}</summary>${grid(whole)}${pairList(whole)}</details>`}
-${effectList(`What ${journey} leaves without faults`, effects)}${effectList('What exists only in passing', passing)}`;
+${effectList(`What ${journey} leaves without faults`, effects)}${effectList('Intermediate states', passing)}`;
 }
 
 function effectList(title: string, effects: readonly string[]): Markup | undefined {

@@ -1,4 +1,4 @@
-/** The table seam × failure of each journey. A cell has held only if its trial was made. */
+/** The table seam × failure of each journey. A cell has passed only if its trial was run. */
 import type { Exploration, Seam, Trial } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { groupBy } from '../../core/util/group-by.ts';
@@ -8,12 +8,12 @@ import type { ShownEnding } from './endings.ts';
 
 export interface Cell {
   readonly trial: Trial;
-  readonly state: 'broken' | 'to review' | 'accepted' | 'held' | 'not reached' | 'skipped';
+  readonly state: 'broken' | 'to review' | 'accepted' | 'passed' | 'not reached' | 'skipped';
   /** `undefined`: it was not made, and the verdict doesn't need it. */
   readonly verdict: Verdict | undefined;
   /** `✗A`. The key explains it. */
   readonly sign: string;
-  /** The state, and why the trial was not made. */
+  /** The state, and why the trial was not run. */
   readonly meaning: string;
   /** The worst first. */
   readonly endings: readonly ShownEnding[];
@@ -30,7 +30,7 @@ export interface Table {
   /** Without faults. */
   readonly effects: readonly string[];
   readonly passing: readonly string[];
-  /** `18 seams, 31 trials made`, or `29 of 31` if required ones were not. */
+  /** `18 seams, 31 trials run`, or `29 of 31` if required ones were not. */
   readonly figures: string;
   readonly columns: Exploration['failures'];
   readonly rows: readonly Row[];
@@ -48,11 +48,11 @@ const marks: readonly { applies(trial: Trial): unknown; readonly cell: Pick<Cell
     },
     {
       applies: ({ crashes }) => crashes?.length,
-      cell: { sign: `${verdictMark.valid}†`, verdict: 'valid', meaning: 'held, but a service crashed' },
+      cell: { sign: `${verdictMark.valid}†`, verdict: 'valid', meaning: 'passed, but a service crashed' },
     },
     {
       applies: ({ isAged }) => isAged,
-      cell: { sign: `${verdictMark.valid}~`, verdict: 'valid', meaning: 'held after ageing' },
+      cell: { sign: `${verdictMark.valid}~`, verdict: 'valid', meaning: 'passed after ageing' },
     },
   ];
 
@@ -70,8 +70,8 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
       const open = trial.isRequired ? 'unknown' : undefined;
       return { trial, endings, state: trial.status, verdict: open, meaning, sign: notes.get(meaning) ?? '' };
     }
-    const state = trial.endings.length === 0 ? 'held' : states[verdict];
-    const mark = state === 'held' ? marks.find(({ applies }) => applies(trial)) : undefined;
+    const state = trial.endings.length === 0 ? 'passed' : states[verdict];
+    const mark = state === 'passed' ? marks.find(({ applies }) => applies(trial)) : undefined;
     if (mark !== undefined) return { trial, endings, state, ...mark.cell };
     const letters = endings.filter((ending) => ending.verdict === verdict).map(({ letter }) => letter);
     return { trial, endings, state, verdict, meaning: state, sign: verdictMark[verdict] + letters.join(',') };
@@ -79,7 +79,7 @@ export function cellsOf({ trials }: Exploration, all: readonly ShownEnding[]): r
 }
 
 function whyNotMade({ status, why, isRequired, leftOutBy }: Trial): string {
-  if (leftOutBy === 'sample') return `not made, but ${why}`;
+  if (leftOutBy === 'sample') return `not run: ${why}`;
   if (leftOutBy === 'reduction') return `outside the plan: ${why}`;
   return `${status}${isRequired && status === 'skipped' ? ', though required' : ''}${why === undefined ? '' : `: ${why}`}`;
 }
@@ -119,7 +119,7 @@ export function tablesOf({ journeys, failures }: Exploration, cells: readonly Ce
       journey: name,
       effects,
       passing,
-      figures: `${plural(seams.length, 'seam')}, ${made < due ? `${formatCount(made)} of ` : ''}${plural(due, 'trial')} made`,
+      figures: `${plural(seams.length, 'seam')}, ${made < due ? `${formatCount(made)} of ` : ''}${plural(due, 'trial')} run`,
       columns: failures.filter((failure) => [...rows.values()].some((row) => row.cells.has(failure.name))),
       rows: [...rows.values()],
       pairs: own.filter(({ trial }) => trial.failures.length > 1),
@@ -161,17 +161,17 @@ const heldPairsMax = 5;
 /** Without what was never tried, and in a long table also without what held. `omitted` counts that, in words. */
 export function shortened(table: Table): Table & { readonly omitted: string } {
   const isNotable = (cell: Cell): boolean =>
-    isTried(cell) && (cell.state !== 'held' || cell.verdict !== 'valid' || cell.trial.crashes !== undefined);
+    isTried(cell) && (cell.state !== 'passed' || cell.verdict !== 'valid' || cell.trial.crashes !== undefined);
   const tried = table.rows.filter(({ cells }) => [...cells.values()].some(isTried));
   const rows = tried.length <= rowsMax ? tried : tried.filter(({ cells }) => [...cells.values()].some(isNotable));
   const columns = table.columns.filter(({ name }) => tried.some(({ cells }) => isTried(cells.get(name))));
   const pairs = table.pairs.filter(
-    ({ state, verdict }) => table.pairs.length <= heldPairsMax || state !== 'held' || verdict !== 'valid',
+    ({ state, verdict }) => table.pairs.length <= heldPairsMax || state !== 'passed' || verdict !== 'valid',
   );
   const omitted = (
     [
-      [tried.length - rows.length, 'seam', 'where all that was tried held'],
-      [table.pairs.length - pairs.length, 'pair', 'of failures that held'],
+      [tried.length - rows.length, 'seam', 'where all trials passed'],
+      [table.pairs.length - pairs.length, 'pair', 'of failures that passed'],
       [table.rows.length - tried.length, 'seam', 'not tried'],
       [table.columns.length - columns.length, 'kind', 'of failure not tried'],
     ] as const
@@ -179,7 +179,7 @@ export function shortened(table: Table): Table & { readonly omitted: string } {
   return { ...table, rows: byTransaction(rows), columns, pairs, omitted: omitted.join(', ') };
 }
 
-const keyOrder: readonly Cell['state'][] = ['broken', 'to review', 'accepted', 'held', 'not reached', 'skipped'];
+const keyOrder: readonly Cell['state'][] = ['broken', 'to review', 'accepted', 'passed', 'not reached', 'skipped'];
 
 /** What the signs mean, with the number of trials that have each. */
 export function keyOf(cells: readonly Cell[]): readonly Pick<Cell, 'sign' | 'verdict' | 'meaning'>[] {

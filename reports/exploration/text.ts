@@ -28,7 +28,7 @@ const roomy: Layout = { hasGrid: true, details: [], rest: 'head', findingsMax: 2
 const tight: Layout = { ...roomy, hasGrid: false, noteLinesMax: 1 };
 const heads = (length: number): readonly Detail[] => Array.from({ length }, () => 'head');
 
-/** The first that fits is taken. The table goes before the findings' rows do, since those tell what to mend. */
+/** The first that fits is taken. The table goes before the findings' rows do, since those tell what to fix. */
 const layouts: readonly Layout[] = [
   { ...roomy, details: ['full'], rest: 'difference', noteLinesMax: 12 },
   { ...roomy, details: ['full'] },

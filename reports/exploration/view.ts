@@ -77,7 +77,7 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
     verdict.verdict === 'valid'
       ? (verdict.checkers['endings'] ?? verdict).summary.replace(/\.$/, '')
       : made === 0
-        ? ['No trial was made', ...doubts.slice(0, 1)].join(': ')
+        ? ['No trial was run', ...doubts.slice(0, 1)].join(': ')
         : [`${plural(made, 'trial')} found nothing${hasKnown ? ' new' : ''}`, ...doubts.slice(0, 1)].join(', but ');
   const aged = trials.filter(({ isAged }) => isAged).length;
   const leftOut = [...notCompared, ...masks.map((name) => ({ name, why: 'different in every run' }))];
@@ -94,14 +94,14 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
     tables: tablesOf(exploration, cells),
     doubts,
     notices: [
-      ...gone.map((text) => `gone, so take it out of ${file}: ${text}`),
+      ...gone.map((text) => `no longer occurs, so remove it from ${file}: ${text}`),
       ...(knownQuestions.length === 0 ? [] : [`known questions: ${knownQuestions.join(', ')}`]),
       ...(isPart ? [`this is only shard ${shards.made.join(', ')} of ${shards.of}`] : []),
       ...testsLeftOutOf(exploration),
       ...(aged === 0
         ? []
-        : [`${plural(aged, 'trial')} held only after ageing, so a customer would wait for a recovery job`]),
-      ...(exploration.withdrawn ?? []).map((text) => `withdrawn, because its trial did not end so: ${text}`),
+        : [`${plural(aged, 'trial')} passed only after ageing, so a customer would wait for a recovery job`]),
+      ...(exploration.withdrawn ?? []).map((text) => `withdrawn, because its trial ended differently: ${text}`),
       ...(exploration.unused ?? []),
       ...new Set([...exploration.notices, ...run.remarks]),
     ],
@@ -150,17 +150,19 @@ function planOf({ trials }: Exploration): string {
   const beyond = trials.filter(({ status }) => status === 'made').length - made;
   if (planned.length === 0 || (made === planned.length && beyond === 0)) return '';
   const counts = [
-    [alike, 'like others'],
-    [planned.length - made - alike, 'not made'],
-    [beyond, 'more made'],
+    [alike, 'skipped as similar'],
+    [planned.length - made - alike, 'not run'],
+    [beyond, 'added'],
   ] as const;
   const parts = counts.flatMap(([count, what]) => (count === 0 ? [] : `${formatCount(count)} ${what}`));
-  return ` Plan of ${formatCount(planned.length)}: ${parts.join(', ')}.`;
+  return ` ${formatCount(planned.length)} planned, ${parts.join(', ')}.`;
 }
 
 function sightOf({ journeys }: Exploration): string {
   const total = (of: 'writes' | 'seen'): number => journeys.reduce((sum, { sight }) => sum + (sight?.[of] ?? 0), 0);
-  return total('writes') === 0 ? '' : ` Sees ${formatCount(total('seen'))} of ${plural(total('writes'), 'write')}.`;
+  return total('writes') === 0
+    ? ''
+    : ` ${formatCount(total('seen'))} of ${plural(total('writes'), 'write is', 'writes are')} checked.`;
 }
 
 function figuresOf({ trials }: Exploration, findings: readonly ShownFinding[], durationMs: number): string {

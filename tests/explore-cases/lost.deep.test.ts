@@ -1,4 +1,4 @@
-/** Effects that are missing, although the customer was told of success. */
+/** Effects that are missing, although the customer saw success. */
 import { describe, expect, it } from 'vitest';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { explore, type Flags, patient } from './support/project.ts';

@@ -36,7 +36,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a correct service is valid', patient,
 });
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a column', patient, () => {
-  it('that depends on the connection is named, and trials are made', async () => {
+  it('that depends on the connection is named, and trials are run', async () => {
     const report = await explore('pooled-column', { target: 'retrying.ts', horizon: '1s' });
     expectVerdict(report, 'valid', 'unknown');
     const leftOut = (report.exploration.notCompared ?? []).map(({ name }) => name);

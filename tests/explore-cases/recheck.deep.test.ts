@@ -1,4 +1,4 @@
-/** Fixes that mend only the trial at which `--fail-fast` has stopped. */
+/** Fixes that repair only the trial at which `--fail-fast` has stopped. */
 import { writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';

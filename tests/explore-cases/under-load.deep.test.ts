@@ -16,7 +16,14 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a command under load', patient, () =>
       0,
       /exactly once/,
     ],
-    ['is not blamed on the system if it shares a jar', 'on', atPayments, 'sh journey.sh jar', 2, /beside itself/],
+    [
+      'is not blamed on the system if it shares a jar',
+      'on',
+      atPayments,
+      'sh journey.sh jar',
+      2,
+      /can't run concurrently/,
+    ],
     ['is not blamed on the system if it fails', 'on', atPayments, 'sh missing.sh', 2, /fails without faults/],
   ])('%s', async (_, fix, nemesis, command, expected, text) => {
     const project = await projectOf('cookie-jar');

@@ -23,7 +23,7 @@ const clause = (kind: Ending['kind'], summary: string): GoldenClause => ({
 export const endingsGolden: Golden = {
   clauses: {
     doubled: clause('doubled', 'payments kind=capture is there twice instead of once'),
-    lost: clause('lost', `the customer was told of success, but ${missing}`),
+    lost: clause('lost', `the customer saw success, but ${missing}`),
     'refused but done': clause(
       'refused but done',
       'pay.example/charges took effect, but the customer was refused: POST /orders → 402',
@@ -42,7 +42,9 @@ export const endingsGolden: Golden = {
     stuck: clause('stuck', 'the system never comes to rest'),
     check: {
       broken: ended({ kind: 'check', summary: 'the customer was charged 2 times', isConfirmed: true }),
-      legal: { 'a trial that held, beside one that is not required': beside({ status: 'skipped', isRequired: false }) },
+      legal: {
+        'a trial that passed, beside one that is not required': beside({ status: 'skipped', isRequired: false }),
+      },
     },
     rejected: {
       ...clause('half done', missing),
@@ -50,7 +52,7 @@ export const endingsGolden: Golden = {
     },
   },
   vacuous: {
-    'No trial was made': of([]),
+    'No trial was run': of([]),
     '1 ending is to review': ended({ kind: 'half done', isConfirmed: true }),
     '3 endings are to review': ended({}, { id: 'b', isConfirmed: false }, { id: 'c', ruling: rejected }),
     '1 trial was not reached': beside({ status: 'not reached' }),

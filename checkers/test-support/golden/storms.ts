@@ -13,7 +13,7 @@ export const stormsGolden: Golden = {
         'one layer of four tries': stormOver([linkOf('api', 'pricing', 1), rates(4)]),
         'a higher limit': stormOver([rates(16)], { max: 20 }),
         'a backlog that drains': stormOver([{ ...rates(1), requests: phases(4, 4, 100) }]),
-        'a poller that goes on as ever': stormOver([{ ...rates(25), requests: phases(100, 100, 100) }]),
+        'a poller that keeps its usual pace': stormOver([{ ...rates(25), requests: phases(100, 100, 100) }]),
         'a command that polls': stormOver([linkOf('client', 'pricing', 20), rates(20)]),
         'a pool of twenty that reconnects with back-off': stormOver([
           { ...rates(1), broken: phases(0, 0, 0).with(10, 20), failedConnects: phases(0, 40, 0) },

@@ -89,7 +89,7 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly budget?: Duration;
   /** Only trials with this in their name; `*` stands for any text. */
   readonly only?: string | readonly string[];
-  /** No trials with this in their name. */
+  /** Skip trials with this in their name. */
   readonly skip?: string | readonly string[];
   /** Whole copies of the system that run side by side. Default: as many as fill the cores. */
   readonly lanes?: number;
@@ -105,7 +105,7 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly lines?: boolean;
   /** Sets timestamps back also in databases that the run didn't start, as with `attach`. */
   readonly allowWrites?: boolean;
-  /** With `attach`: a shell command that gives the system fresh data, after a trial has spoilt it. */
+  /** With `attach`: a shell command that gives the system fresh data, after a trial has corrupted its data. */
   readonly reset?: string;
   /** Also kills stores and brokers that the run didn't start, which may lose their data. */
   readonly killStores?: boolean;

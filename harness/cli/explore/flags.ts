@@ -12,8 +12,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'budget',
     kind: 'value',
     placeholder: 'duration',
-    description:
-      'End after this time and two horizons. What the plan leaves of it goes to further failures, then to pairs',
+    description: 'Time limit; shutting down may add two horizons. Spare time is used to test more faults',
     defaultText: 'the whole plan',
   },
   {
@@ -26,14 +25,14 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'skip',
     kind: 'list',
     placeholder: 'text',
-    description: 'No trials with this in their name, such as kill-broker',
+    description: 'Skip trials with this in their name, such as kill-broker',
   },
-  { name: 'fail-fast', kind: 'switch', description: 'Begin no trial after the first confirmed finding' },
+  { name: 'fail-fast', kind: 'switch', description: 'Stop after the first confirmed finding' },
   {
     name: 'lanes',
     kind: 'value',
     placeholder: 'count',
-    description: 'Whole copies of the system, side by side',
+    description: 'Number of parallel workers, each with its own copy of the system',
     defaultText: 'as many as fill the cores',
   },
   {
@@ -58,20 +57,20 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'resume',
     kind: 'value',
     placeholder: 'run',
-    description: 'Go on with an exploration, without the trials that have held',
+    description: 'Continue an exploration, skipping the trials that passed',
   },
   {
     name: 'op-deadline',
     kind: 'value',
     placeholder: 'duration',
     description: 'How long a customer waits for one answer, or a command may take',
-    defaultText: 'by the runs without faults, and at least 5',
+    defaultText: 'measured without faults; at least 5',
   },
   {
     name: 'horizon',
     kind: 'value',
     placeholder: 'duration',
-    description: "The system's longest timer: an ending must last so long to count",
+    description: "Your system's longest timeout or retry delay; the harness waits this long for late effects",
     defaultText: "the target's, or 25",
   },
   {
@@ -106,7 +105,8 @@ const own: readonly Omit<Flag, 'group'>[] = [
     name: 'reset',
     kind: 'value',
     placeholder: 'command',
-    description: 'With --attach: a shell command that gives the system fresh data, after a trial has spoilt it',
+    description:
+      'With --attach: a shell command that gives the system fresh data, after a trial has corrupted its data',
   },
   {
     name: 'kill-stores',
@@ -116,7 +116,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
   {
     name: 'crash-points',
     kind: 'switch',
-    description: 'On Kubernetes: also the trials that kill, although the kubelet delays each restart more',
+    description: 'On Kubernetes: also run the trials that kill pods; they are slow, because the kubelet backs off',
   },
   {
     name: 'review',
@@ -132,7 +132,7 @@ const own: readonly Omit<Flag, 'group'>[] = [
   {
     name: 'rejudge',
     kind: 'switch',
-    description: 'Judge the last exploration again by the accept file, with no new trials',
+    description: 'Apply the accept file to the last exploration, without running trials',
   },
   {
     name: 'record-known',

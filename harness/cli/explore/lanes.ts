@@ -203,7 +203,7 @@ class Lanes implements OtherLanes {
       const options = { ...settings.options, lane, claims: this.#claims };
       const folder = path.resolve(directory, `lane-${index}`);
       mkdirSync(folder);
-      // The first entry has the trials that have held earlier.
+      // The first entry has the trials that have passed earlier.
       openJournal(folder, { config, options }, prepared.secrets)(recorder.log.slice(0, 1));
       const process = this.#shells.shift() ?? new LaneProcess(environment, this.#hasNamespaces);
       process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`));

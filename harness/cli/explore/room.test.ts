@@ -36,7 +36,7 @@ it.each([
 
 it.each([
   [{ busyCores: 1.9 }, 'the cores are busy'],
-  [{ freeBytes: 5e8 }, 'the memory has no room'],
+  [{ freeBytes: 5e8 }, 'not enough memory'],
   [{ bootCoreMs: 80_000 }, 'would not be ready in time'],
   [{ startMs: 5000, leftMs: 20_000 }, 'the trials are over before'],
 ])('says why %o leaves one lane', (load, why) => {

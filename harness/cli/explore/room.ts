@@ -34,7 +34,7 @@ export interface Load {
   /** While there was one lane. */
   readonly freeBytes: number;
   readonly usedBytes: number;
-  /** Until a further lane makes its first trial. */
+  /** Until a further lane runs its first trial. */
   readonly startMs: number;
   readonly startCoreMs: number;
   /** Of the trials, in one lane. */
@@ -59,7 +59,7 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
   const duringTrials = Math.min(filling, worthwhile, lanes + Math.ceil(idleCores));
   const limits: readonly (readonly [number, string])[] = [
     [leftMs < workLeastMs ? 1 : leftMs / startMs, 'the trials are over before another would have started'],
-    [1 + (usableShare * freeBytes) / usedBytes, 'the memory has no room for another copy of the system'],
+    [1 + (usableShare * freeBytes) / usedBytes, 'there is not enough memory for another copy of the system'],
     // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
     [(usableShare * cores * readyWithinMs) / bootCoreMs, 'two copies of the system would not be ready in time'],
     [Math.min(isLearning ? whileLearning : duringTrials, lanes + cores, lanesMaxOf(cores)), 'the cores are busy'],

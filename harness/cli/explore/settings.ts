@@ -30,7 +30,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
   const { target, discovery } = await discoverSystem(args, context);
   const given = await configOf({ ...settings, ...defined({ target }) }, context);
   if (args['resume'] !== undefined) {
-    refuseFlagsBut(['budget'], args, '--resume goes on with the settings of its run');
+    refuseFlagsBut(['budget'], args, '--resume uses the settings of its run');
     const directory = path.resolve(context.workingDirectory, String(args['resume']));
     const { config, options, log } = await readJournal(directory, 'resumed');
     if (options.claims !== undefined && !existsSync(options.claims))

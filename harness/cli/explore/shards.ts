@@ -62,7 +62,7 @@ function planOf({ config, options }: Journal): unknown {
 const noShards = (why: string, expected: string): UsageError =>
   new UsageError({
     code: 'conflicting-settings',
-    happened: `these runs are no shards of one exploration: ${why}`,
+    happened: `these runs are not shards of one exploration: ${why}`,
     expected,
   });
 
@@ -75,7 +75,7 @@ function gapsIn(journals: readonly Journal[]): readonly string[] {
   });
 }
 
-/** Stores a log as a new run that makes no trial. `earlier` has made them. Resolves with the exit code. */
+/** Stores a log as a new run that runs no trial. `earlier` has made them. Resolves with the exit code. */
 export async function publishAgain(
   { config, options, log }: Journal,
   earlier: { readonly durationMs: number; readonly workload: string; readonly settingsFrom?: string },

@@ -59,10 +59,7 @@ export async function draftForCompose(
       ...(viewers.length === 0 ? [] : [`Dashboards are left out: ${viewers.join(', ')} (\`without\`).`]),
       ...standInsFor(outside),
       ...(inContainers && isLinux
-        ? [
-            'With --driver docker, services run in containers. To run them as processes instead, mend these:',
-            ...mending,
-          ]
+        ? ['With --driver docker, services run in containers. To run them as processes instead, fix these:', ...mending]
         : []),
       ...(inContainers
         ? []
@@ -72,9 +69,7 @@ export async function draftForCompose(
       ...(inContainers || mending.length === 0
         ? []
         : [
-            [`Mend these, or ${hasDocker ? 'start' : 'install'} Docker and add --driver docker:`, ...mending].join(
-              '\n',
-            ),
+            [`Fix these, or ${hasDocker ? 'start' : 'install'} Docker and add --driver docker:`, ...mending].join('\n'),
           ]),
       ...lastSteps(outside),
     ],

@@ -30,6 +30,6 @@ it('lists an exploration as under way while a copy in one of its lanes writes, a
   write('lane-1/latest/trials.jsonl', `{}\n${lines}\n{"na`, 1);
   write('lane-1/latest/copy-2/traffic.jsonl', '', 100);
   expect(await stateAt(110)).toEqual({ kind: 'running' });
-  expect((await followRun(run).state()).text).toBe('Exploring: 1 trial made, 1 unexpected ending so far');
+  expect((await followRun(run).state()).text).toBe('Exploring: 1 trial run, 1 unexpected ending so far');
   expect(await stateAt(200)).toEqual({ kind: 'incomplete', reason: expect.stringContaining('--resume') as string });
 });

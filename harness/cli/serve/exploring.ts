@@ -32,5 +32,5 @@ export async function progressOf(directory: string): Promise<string> {
     all.flatMap(({ trials }) => trials.flatMap(({ name, status }) => (status === 'made' ? name : []))),
   ).size;
   const endings = new Set(all.flatMap((one) => one.endings.map(({ id }) => id))).size;
-  return `Exploring: ${plural(made, 'trial')} made, ${plural(endings, 'unexpected ending')} so far`;
+  return `Exploring: ${plural(made, 'trial')} run, ${plural(endings, 'unexpected ending')} so far`;
 }

@@ -8,14 +8,14 @@ export const startFlags: readonly Omit<Flag, 'group'>[] = [
     name: 'start',
     kind: 'list',
     placeholder: 'command',
-    description: "Starts your application; once for each process, as in --start 'worker: bin/jobs'",
+    description: "Command that starts your application; repeat it for each process, as in --start 'worker: bin/jobs'",
     defaultText: "Playwright's webServer, and the Procfile",
   },
   {
     name: 'prepare',
     kind: 'list',
     placeholder: 'command',
-    description: 'Runs once for fresh stores, before that application starts: migrations, seeds, a build',
+    description: 'Command to run before your application starts on fresh stores: migrations, seeds, a build',
   },
 ];
 
@@ -25,7 +25,8 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
     name: 'test',
     kind: 'list',
     placeholder: 'name',
-    description: 'One journey of the command, which gets the name as {test}. Can be given several times',
+    description:
+      'Run this test as a journey of its own; its name replaces {test} in the command. Can be given several times',
     defaultText: 'those of Playwright or pytest',
   },
   {
@@ -44,7 +45,8 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
     name: 'mount-as-is',
     kind: 'list',
     placeholder: 'path',
-    description: 'Without --target: services get this bind mount itself, and may change it. Can be given several times',
+    description:
+      'Without --target: let services write to this path itself, not to a private copy. Can be given several times',
   },
   {
     name: 'may-reach',
@@ -57,7 +59,7 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
     name: 'accept-file',
     kind: 'value',
     placeholder: 'path',
-    description: 'The endings that are accepted, and the tables that are ignored',
+    description: 'File that lists accepted endings and ignored tables',
     defaultText: usualAcceptFile,
   },
 ];

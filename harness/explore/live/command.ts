@@ -182,7 +182,7 @@ export async function runExploration(
   const adviseToResume = (): void => {
     const whole = options.claims === undefined ? directory : path.dirname(options.claims);
     if (!io.signal.aborted) recorder.add({ is: 'overdue' });
-    const advice = changed === undefined ? `; go on with: harness explore --resume ${whole}` : '';
+    const advice = changed === undefined ? `; continue with: harness explore --resume ${whole}` : '';
     recorder.doubt(`${io.signal.aborted ? 'it was stopped' : 'the budget was used up'}${advice}`);
   };
   const run = { ...prepared, clock, directory, observer, again: commandFor(config, options) };

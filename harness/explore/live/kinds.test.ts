@@ -51,7 +51,11 @@ it('asks about a mail that each replica sends, also without faults', async () =>
 });
 
 describe.each([
-  ['edit with an unknown call', 'race PUT /title and PUT /body', "its orders can't be learned"],
+  [
+    'edit with an unknown call',
+    'race PUT /title and PUT /body',
+    'the two requests give no stable result even without concurrency',
+  ],
   ['webhook with an unknown call', 'race-webhooks', 'has no route'],
 ] as const)('the %s', (name, trial, why) => {
   const shop = { ...plainShop, race: { name, isRepaired: true } };

@@ -205,7 +205,7 @@ describe('a gate', () => {
 
   it('does not pass without a trial', async () => {
     const { verdict, summary } = await exploreSimulated(shop, { ...gate('2.sql'), budgetMs: 1000 });
-    expect([verdict, summary]).toEqual(['unknown', 'No trial was made.']);
+    expect([verdict, summary]).toEqual(['unknown', 'No trial was run.']);
   });
 
   it('does not pass if a race of the change was not made', async () => {

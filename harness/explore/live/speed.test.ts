@@ -141,7 +141,7 @@ describe('an exploration', () => {
       system: (one) => ({ ...one, state: { ...one.state, survives: new Map([['db', 'nothing']]) } }),
     });
     expect(madeIn(explored).filter((name) => name.includes('restart'))).toEqual([]);
-    expect(explored.notices).toContain('db is not restarted, since it was not told to keep its data');
+    expect(explored.notices).toContain('db is not restarted, since it has persistence disabled');
     expect(madeIn(await exploreSimulated(plainShop))).toContain('order: restart api>db INSERT orders');
   });
 

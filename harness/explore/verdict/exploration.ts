@@ -68,7 +68,7 @@ export function explorationOf(log: Log): Exploration {
   const isShort = lanes.some(isCutShort);
   const isUnexplained = isShort && doubts.length === 0 && !endings.some(wouldBeInvalid);
   if (isUnexplained)
-    needs.push('the exploration was cut short by an ending that no longer counts, so go on with --resume');
+    needs.push('the exploration was cut short by an ending that no longer counts, so continue with --resume');
   const observed = new Set(entriesOf(log, 'observed').map(({ ending }) => ending?.id));
   const shards = [...new Set(beginnings.flatMap((one) => one.shards?.made ?? []))].sort((a, b) => a - b);
   return {
@@ -144,7 +144,7 @@ function joinedScope(learned: readonly Entry<'learned'>[]): Pick<Exploration, 't
   };
 }
 
-/** A trial that no lane or shard has made keeps the whole from being valid. */
+/** A trial that no lane or shard has run keeps the whole from being valid. */
 function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): readonly Trial[] {
   const chosen = withPartsOfNames(choice, all);
   return [...groupBy(all, ({ name }) => name).values()].map((same): Trial => {
@@ -161,7 +161,7 @@ function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): reado
       ...one,
       endings: [...new Set(same.flatMap(({ endings }) => endings))],
       ...(isOrphan
-        ? { isRequired: true, why: 'the shard or lane that it belongs to did not make it' }
+        ? { isRequired: true, why: 'the shard or lane that it belongs to did not run it' }
         : defined({ leftOutBy })),
     };
   });

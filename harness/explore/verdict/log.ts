@@ -46,7 +46,7 @@ interface Kinds {
       Exploration,
       'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected' | 'commit' | 'lanes'
     >;
-    /** The trials that have held in the run which this one resumes. */
+    /** The trials that have passed in the run which this one resumes. */
     readonly held: readonly Trial[];
   };
   learned: Pick<Exploration, 'journeys' | 'masks' | 'testsLeftOut' | 'change'>;
@@ -127,7 +127,7 @@ interface Kinds {
   };
   /** A service has ended, for whatever reason, and its timers with it. */
   'timers ended': { readonly endedMs: number };
-  /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is made. */
+  /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is run. */
   spoilt: { readonly why: string };
   /** `why` some are left. `isLast`: no checks follow either. */
   'end of trials': { readonly why?: string; readonly isLast?: true };

@@ -24,7 +24,7 @@ it.each<[string, Met[], string, Partial<Exploration>?]>([
   ['the fix breaks another promise', [[gap], [commit, doubled]], 'still there'],
   ['the fix has an ending to review', [[gap, { ...doubled, kind: 'review' }]], 'could not tell'],
   ['its trial is not reached', [[gap, undefined, { status: 'not reached' }], [commit]], 'could not tell'],
-  ['no trial is made', [], 'could not tell'],
+  ['no trial is run', [], 'could not tell'],
   ['its table is ignored now', [[gap]], 'could not tell', { ignored: ['members'] }],
   ['its table is a question now', [[gap, undefined, { suspects: ['members'] }]], 'could not tell'],
   ['the write is gone altogether', [[gap]], 'could not tell', withoutMembers],

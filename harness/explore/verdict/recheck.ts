@@ -28,7 +28,7 @@ const stepOf = (trial: Aimed, journeys: Journeys): string | undefined =>
   trial.failures[0] && stepAt(trial.failures[0].seam, seamsIn(journeys, trial))?.request;
 
 /**
- * A fix may mend only the trial that showed the finding, or move the gap to another request. So all of its step is
+ * A fix may repair only the trial that showed the finding, or move the gap to another request. So all of its step is
  * tried. If the step is gone, all of its journey is.
  */
 function isInStep(trial: Aimed, { trials }: Finding, before: Journeys, now: Journeys): boolean {
@@ -43,7 +43,7 @@ function isInStep(trial: Aimed, { trials }: Finding, before: Journeys, now: Jour
 const chosenIn = ({ earlier, ids }: Recheck): readonly Finding[] =>
   findingsOf(earlier).filter(({ id }) => ids.includes(id));
 
-/** Whether a trial is made besides those of the findings themselves. `now`: what this run has learned. */
+/** Whether a trial is run besides those of the findings themselves. `now`: what this run has learned. */
 export function widening(recheck: Recheck, now: Journeys): (trial: Aimed) => boolean {
   const findings = chosenIn(recheck);
   return (trial) => findings.some((finding) => isInStep(trial, finding, recheck.earlier.journeys, now));
@@ -82,7 +82,7 @@ export function recheckedIn(now: Exploration, recheck: Recheck, lane: Log = []):
     const doubt = doubtOn(finding, recheck.earlier, now, harmless) ?? whyUntried(made, unmade);
     const fixed = {
       result: 'fixed',
-      why: counted`it did not come in ${made.length} trial[s] of its step${beside}`,
+      why: counted`it did not occur in ${made.length} trial[s] of its step${beside}`,
     } as const;
     const result =
       resultOf(same, others, recheck.earlier) ??
@@ -100,7 +100,7 @@ function resultOf(
 ): Pick<Rechecked, 'result' | 'why'> | undefined {
   if (same !== undefined) {
     const accepted = isAccepted(same) ? ', and the accept file now accepts it' : '';
-    return { result: 'still there', why: counted`it came in ${same.trials.length} trial[s]${accepted}` };
+    return { result: 'still there', why: counted`it occurred in ${same.trials.length} trial[s]${accepted}` };
   }
   const wasUnmade = ({ name }: Trial): boolean =>
     earlier.trials.some((one) => one.name === name && one.status !== 'made');
@@ -112,7 +112,7 @@ function resultOf(
   if (unseen !== undefined)
     return {
       result: 'could not tell',
-      why: `its step has ${unseen.id}, which may come from the fix or be older, since its trials were not made before. ${unseen.headline}`,
+      why: `its step has ${unseen.id}, which may come from the fix or be older, since its trials were not run before. ${unseen.headline}`,
     };
   const open = others.find((other) => !isAccepted(other));
   return (
@@ -125,7 +125,7 @@ function resultOf(
 
 function whyUntried(made: readonly Trial[], [unmade]: readonly Trial[]): string | undefined {
   if (unmade !== undefined) return `${unmade.name} was ${unmade.status}${unmade.why ? `: ${unmade.why}` : ''}`;
-  return made.length === 0 ? 'no trial was made' : undefined;
+  return made.length === 0 ? 'no trial was run' : undefined;
 }
 
 /** A finding also goes if the harness can no longer see it. */
@@ -155,7 +155,7 @@ function doubtOn(
   });
   const isErratic = endings.length > 0 && endings.every(({ isConfirmed }) => isConfirmed === false);
   return [
-    ...(isErratic ? ['it did not come each time before the fix either'] : []),
+    ...(isErratic ? ['it was intermittent even before the fix'] : []),
     ...now.doubts.filter((text) => !harmless.includes(text)),
     ...hidden(now).flatMap((name) =>
       isAbout(name) && !hidden(earlier).includes(name) ? `${name} is no longer compared` : [],

@@ -1,4 +1,4 @@
-/** Judges what a log has observed again, by what the accept file says now. No trial is made. */
+/** Judges what a log has observed again, by what the accept file says now. No trial is run. */
 import {
   type Ending,
   type Exploration,
@@ -22,7 +22,7 @@ import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
 /** Older runs have not stored what their judge was given. */
 export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
 
-/** Why the trials that have held in this exploration say nothing under these rulings. */
+/** Why the trials that have passed in this exploration say nothing under these rulings. */
 export function whyOutdated(stored: Exploration, rulings: Rulings): readonly string[] {
   const { ignored = [], rejected = [], journeys, endings, notCompared = [] } = stored;
   const shown = endings.flatMap((ending) => [...ending.with, ...ending.without]).map((line) => parseLine(line).table);
@@ -52,7 +52,7 @@ export function rejudge(log: Log, rulings: Rulings, acceptFile: string): Log {
     ...stored.journeys.flatMap((journey) =>
       isBlind(journey, rulings) ? `all that ${journey.name} changes is ignored now, so explore again` : [],
     ),
-    ...reasonsToResume(explorationOf(judged), rulings).map((why) => `${why}, so go on with --resume`),
+    ...reasonsToResume(explorationOf(judged), rulings).map((why) => `${why}, so continue with --resume`),
   ];
   // Only now has each entry of the file had its chance to match.
   const withUnused = judged.map((entry) =>

@@ -117,7 +117,7 @@ function withSamples(states: readonly TrialState[]): readonly TrialState[] {
     const sampled = samples.get(state.sample?.group);
     if (sampled === undefined || state.nextTry === undefined || state.tries.length > 0) return state;
     if (!sampled.alike.includes(state)) return { ...state, waitsForSample: sampled.due !== state };
-    const why = 'like those before and after, which end alike; --budget makes all';
+    const why = 'the trials before and after end alike; --budget runs all';
     const trial = { ...state.trial, isRequired: false, leftOutBy: 'sample', why } as const;
     return { ...state, trial, nextTry: undefined, spareTry: state.fillsBudget && state.nextTry };
   });

@@ -89,9 +89,9 @@ function problemIn(
   if (customer === undefined) return undefined;
   const failure = arrivals.find((one) => one.failure !== undefined)?.failure;
   const odd = customer.answers.length === 1 ? customer.answers[0]?.find(({ outcome }) => outcome !== 'ok') : undefined;
-  const what = broken?.summary ?? (odd && stepInWords(odd)) ?? failure ?? 'a request gets another response than usual';
+  const what = broken?.summary ?? (odd && stepInWords(odd)) ?? failure ?? 'a request gets an unexpected response';
   return (
-    `${customer.journey} can't run beside itself: without faults, but with several customers at once, ${what}. ` +
+    `${customer.journey} can't run concurrently: without faults, but with several customers at once, ${what}. ` +
     'Give each customer files and names of its own, as with $SEAMPROOF_ID or t.id(). If it has those, the system has a race or a limit, which `harness explore` can show'
   );
 }

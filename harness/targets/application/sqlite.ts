@@ -15,7 +15,7 @@ export function sqliteRisks(
   for (const folder of folders) {
     for (const file of findSqlite(folder, [path.relative(folder, runsDirectory)])) {
       const name = path.relative(directory, path.join(folder, file));
-      risks.set(name, `${name} is a database of SQLite (move it away)`);
+      risks.set(name, `${name} is an SQLite database (move it away)`);
     }
   }
   const isOutside = (file: string): boolean => ![...folders, ...asIs].some((one) => isWithin(file, real(one)));

@@ -1,4 +1,4 @@
-/** What keeps each service from running as a process of this machine, and what would mend it. */
+/** What keeps each service from running as a process of this machine, and what would fix it. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';

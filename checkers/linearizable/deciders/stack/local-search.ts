@@ -115,7 +115,7 @@ export class LocalSearch {
     return added + this.#nesting.penalty - penaltyOfMisfits < -2 * TEMPERATURE;
   }
 
-  /** Returns the misfit that the change is meant to mend, or `UNPAIRED`. */
+  /** Returns the misfit that the change is meant to fix, or `UNPAIRED`. */
   #change(): number {
     const { firstPush, popOf, pushes, pops } = this.#pairs;
     const xorshift = this.#xorshift;

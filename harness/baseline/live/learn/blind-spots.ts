@@ -42,13 +42,16 @@ export async function describeBlindSpots(
   );
   const outside = (await instance.system.calledOutside())
     .filter(({ to }) => !rulings.isIgnored(to))
-    .map(({ from, to }) => ({ name: to, reason: `${from} calls it, but it is no node, so these calls never fail` }));
+    .map(({ from, to }) => ({
+      name: to,
+      reason: `${from} calls it, but it is outside the system, so these calls get no faults`,
+    }));
   const hidden = [
     ...unread,
     ...outside,
     ...keepers.map((name) => ({
       name,
-      reason: 'it is no store that the harness knows, and no provider under `outside` of the accept file',
+      reason: 'it is neither a supported store nor a provider under `outside` of the accept file',
     })),
   ];
   const { remarks, questions } = describeUnread(hidden, journeys);

@@ -56,7 +56,7 @@ describe('learning', () => {
     expect(await exploreSimulated({ ...plainShop, noise: ['statistics'] }, { rulings })).toMatchObject({
       verdict: 'unknown',
       endings: [],
-      questions: [{ text: expect.stringMatching(/^statistics changes with no customer/) }],
+      questions: [{ text: expect.stringMatching(/^statistics changes even when idle/) }],
     });
   });
 

@@ -21,9 +21,9 @@ export function notComparedIn(
     ...[...reasons].flatMap(([name, why]) => (rulings.isIgnored(name) || masks.isOfLibrary(name) ? [] : { name, why })),
     ...journeys.flatMap(({ reads, filledOnce = [] }) => [
       ...filledOnce.map((name) => ({ name: `the first rows of ${name}`, why: 'only the first customer adds them' })),
-      ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a mere read changes it' })),
+      ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a plain read changes it' })),
       ...(reads?.usual.notCompared ?? []),
     ]),
-    ...[...noise.durations].map((name) => ({ name, why: 'a mere delay makes it grow, as a duration does' })),
+    ...[...noise.durations].map((name) => ({ name, why: 'it grows with any delay, like a duration' })),
   ];
 }

@@ -1,4 +1,4 @@
-/** What a mere read changes, such as a log of requests or the time when a session was last seen. */
+/** What a plain read changes, such as a log of requests or the time when a session was last seen. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isRead } from '../../../load/index.ts';
 import { learningCalmMs } from '../../../run/index.ts';

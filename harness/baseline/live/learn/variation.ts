@@ -68,7 +68,7 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
   const { name, plain } = runs;
   const once = madeOnce(runs, masks);
   if (once.length > 0 && !masks.effectsOf(plain[0].changes).some(isRecord))
-    return `the second run of ${name} has other effects than its first: it changes nothing in ${once.join(', ')}; ${freshId}`;
+    return `the second run of ${name} has different effects from its first: it changes nothing in ${once.join(', ')}; ${freshId}`;
   const called = outside.find((table) =>
     masks.differ(plain.map(({ changes }) => changes.filter((change) => change.table === table))),
   );

@@ -119,12 +119,12 @@ function learnIdleChanges(
     const isSteady = first.is === 'changed' && same.length >= idleChangesLeast;
     if (!isSteady && same.some((piece) => touched.has(rowOf(piece)) && piece.is !== 'added')) return [];
     if (first.is !== 'changed' && masks.isNamed(first.table) && !masks.isOfLibrary(first.table)) return [];
-    const names = same.flatMap((piece) => changeLog.noise.learn(piece, 'it changes with no customer'));
+    const names = same.flatMap((piece) => changeLog.noise.learn(piece, 'it changes even when idle'));
     return isSteady || !masks.effectsOf([first]).some(isRecord) ? [] : names;
   });
   return [...new Set(asked)].map((name) => ({
     name,
-    text: `${name} changes with no customer, so only rows with a journey's id are compared there`,
+    text: `${name} changes even when idle, so only rows with a journey's id are compared there`,
   }));
 }
 

@@ -23,7 +23,7 @@ export function handlingOf(
 ): Handling {
   if (config.attach === undefined) {
     if (reset === undefined) return { ages, renew: () => Promise.resolve(), notices: [] };
-    const happened = '--reset is for --attach; a system that the run has started is started anew';
+    const happened = '--reset is for --attach; the run restarts a system that it has started itself';
     throw new UsageError({ code: 'conflicting-settings', happened, advice: 'leave out --reset' });
   }
   // Only a repetition without ageing shows that a violation is not due to it, and that needs fresh data.

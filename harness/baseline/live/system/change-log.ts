@@ -82,7 +82,7 @@ export class ChangeLog<Owner> {
     if (stores.length === 0 && !sqlite?.names().length) return this.#before.unread;
     await this.#instance.system.clock.sleep(idleMs);
     for (const change of await this.take())
-      if (change.is === 'changed') this.noise.learn(change, 'it changes with no customer');
+      if (change.is === 'changed') this.noise.learn(change, 'it changes even when idle');
     return this.#before.unread;
   }
 

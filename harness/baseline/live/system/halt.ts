@@ -6,7 +6,7 @@ export class Unrepeatable extends Halt {}
 
 export const isUnrepeatable = (error: unknown): error is Unrepeatable => error instanceof Unrepeatable;
 
-export const withoutReset = 'a trial has spoilt the system, and no --reset renews it';
+export const withoutReset = 'a trial has corrupted the data, and there is no --reset to restore it';
 
 /** A lane that the user has not asked for ends before its first trial. The message says why. */
 export class Withdrawal extends Error {}

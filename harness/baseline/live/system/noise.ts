@@ -1,5 +1,5 @@
 /**
- * The record of what varies without faults: what changes with no customer, such as a heartbeat or the registration of a
+ * The record of what varies without faults: what changes even when idle, such as a heartbeat or the registration of a
  * worker, and what controls have found since. The columns that differ from run to run are in `Masks`.
  */
 import { idLengths } from '../../../../core/evidence/journeys.ts';
@@ -42,7 +42,7 @@ export class Noise {
     forms: new Set<string>(),
   };
 
-  /** What changes with no customer, as plain data. */
+  /** What changes even when idle, as plain data. */
   get lessons(): IdleLessons {
     return structuredClone(this.#known);
   }

@@ -64,7 +64,7 @@ export function isPossibleAt(
     if (first?.kind.failure.name === 'lag') return isReplica(first.seam.to);
     if (first?.kind.failure.name !== 'restart') return true;
     const survival = survives.get(first.seam.to);
-    if (survival === 'nothing') notice(`${first.seam.to} is not restarted, since it was not told to keep its data`);
+    if (survival === 'nothing') notice(`${first.seam.to} is not restarted, since it has persistence disabled`);
     return survival !== undefined && survival !== 'nothing';
   };
 }

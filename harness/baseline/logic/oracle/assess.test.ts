@@ -177,7 +177,7 @@ describe('an ending', () => {
 
   it('names the outside effect first, and where the work stopped', () => {
     expect(assess(success, running).finding).toMatchObject({
-      summary: 'the customer was told of success, but nothing was sent to mail.example/send',
+      summary: 'the customer saw success, but nothing was sent to mail.example/send',
       isOutside: true,
       brief: { stoppedAt: ['jobs status=running'] },
     });
@@ -190,9 +190,7 @@ describe('an ending', () => {
     [{ order: placed.order }, 'orders.state is still new instead of paid'],
     [{ stock: undefined }, 'stock.left has not moved by -1'],
   ])('names the write that is lost', (state, words) =>
-    expect(assess(success, { ...done, ...state }).finding?.summary).toBe(
-      `the customer was told of success, but ${words}`,
-    ),
+    expect(assess(success, { ...done, ...state }).finding?.summary).toBe(`the customer saw success, but ${words}`),
   );
 
   it.each<[State, string, string]>([
@@ -285,7 +283,7 @@ describe('a form that gets another page', () => {
 
   it('names what stays', () =>
     expect(assess(page(testFailed), done).finding?.summary).toMatch(
-      /another answer.*"Sorry".*; but it has left mail.example\/send, users/,
+      /unexpected answer.*"Sorry".*; but it has left mail.example\/send, users/,
     ));
 });
 

@@ -96,7 +96,7 @@ describe('an ending', () => {
   it.each<[ToldStep[], string]>([
     [
       [step('place', 'refused'), step('pay')],
-      'the customer got another answer than without faults: place → refused; but it has left orders',
+      'the customer got an unexpected answer: place → refused; but it has left orders',
     ],
     [[step('place')], 'the journey ended after place → ok, and not as without faults'],
     [[step('place'), step('cancel')], 'the journey went on with cancel → ok instead of pay'],

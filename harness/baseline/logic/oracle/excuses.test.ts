@@ -78,7 +78,9 @@ describe('an excuse', () => {
   });
 
   it('that does not exist is refused in the accept file', () =>
-    expect(() => assess(success, done, {}, 'overrule: { rout: x }')).toThrow('overrules rout, which is no excuse'));
+    expect(() => assess(success, done, {}, 'overrule: { rout: x }')).toThrow(
+      'overrules rout, which is not a known excuse',
+    ));
 });
 
 it.each([

@@ -67,14 +67,14 @@ export const excuses: readonly Excuse[] = [
     id: 'waiting-message',
     rules: [...ofRaces, ...ofCustomers, 'lost-write', 'doubled-step', 'torn-transaction'],
     because: "a message or a job still waits, and a clock that the harness can't set may deliver it",
-    example: 'The mail is missing, and the broker has got no acknowledgement for its message.',
+    example: 'The email is missing, and the broker has got no acknowledgement for its message.',
     applies: (_, { extra, isJobStuck }) => !isJobStuck && extra.some(isWaiting),
   },
   {
     id: 'pending-retry',
     rules: ofStoppedWork,
     because: 'a name suggests that the work will be tried again',
-    example: 'The mail is missing, and its job has `attempts=1`.',
+    example: 'The email is missing, and its job has `attempts=1`.',
     applies: (_, { isRetrying }) => isRetrying === true,
   },
   {
@@ -89,7 +89,7 @@ export const excuses: readonly Excuse[] = [
     id: 'not-aged',
     rules: ofStoppedWork,
     because: "an unfinished row in SQLite can't be aged, so a job may still recover it",
-    example: 'The mail is missing, and its row in `outbox` has a `claimed_at`.',
+    example: 'The email is missing, and its row in `outbox` has a `claimed_at`.',
     applies: (_, { race, extra, unaged = [] }) =>
       race === undefined && extra.some(({ is, table }) => is === 'added' && unaged.includes(table)),
   },
@@ -97,7 +97,7 @@ export const excuses: readonly Excuse[] = [
     id: 'work-item',
     rules: ['lost-write'],
     because: 'the row may be only a job, since an idle worker polls its table',
-    example: 'The mail is sent, and its row in `jobs` stays `running`.',
+    example: 'The email is sent, and its row in `jobs` stays `running`.',
     applies: ({ effects = [] }, { polled = [] }) =>
       effects.every(({ is, table }) => is === 'added' && polled.includes(table)),
   },
@@ -180,8 +180,8 @@ export const excuses: readonly Excuse[] = [
   {
     id: 'mail-in-doubt',
     rules: ['doubled-row'],
-    because: "its sender can't know whether the first mail arrived",
-    example: "The server's reply to a mail is lost.",
+    because: "its sender can't know whether the first email arrived",
+    example: "The server's reply to an email is lost.",
     applies: ({ effects = [] }, { mayRepeatMail }) => mayRepeatMail === true && effects[0]?.kind === 'mail',
   },
   {
@@ -238,10 +238,10 @@ export const excuses: readonly Excuse[] = [
     id: 'volatile-store',
     // To lose data doubles nothing, and ends no service.
     rules: rules.flatMap(({ id, kind }) => (['doubled', 'crashed', 'died'].includes(kind) ? [] : id)),
-    because: 'the store that was killed was not told to keep its data',
+    because: 'the store that was killed has persistence disabled',
     example: 'A Redis without `appendonly yes` loses a job.',
     applies: (_, { forgetful }) => forgetful !== undefined,
     summaryOf: ({ summary }, { forgetful }) =>
-      `${summary}; but ${forgetful} was not told to keep its data (appendonly yes)`,
+      `${summary}; but ${forgetful} has persistence disabled (set appendonly yes)`,
   },
 ];

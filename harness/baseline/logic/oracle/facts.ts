@@ -32,7 +32,7 @@ export interface Circumstances {
   readonly hasOnlyCopyFailed?: true;
   /** The customer has left, and nothing has failed. */
   readonly hasLeft?: true;
-  /** A store that the trial has killed, and that was not told to keep its data. */
+  /** A store that the trial has killed, and that has persistence disabled. */
   readonly forgetful?: string | undefined;
   /** The tables of SQLite that have timestamps, which can't be set back. */
   readonly unaged?: readonly string[] | undefined;

@@ -74,7 +74,7 @@ export function lostRows(facts: FailureFacts): Found {
   const what = isOutside(worst)
     ? unsent(worstFirst(absent.filter(isOutside)), facts.effects)
     : differenceIn({ missing: absent, extra: [] });
-  const summary = facts.failedCheck ?? `the customer was told of success, but ${what}`;
+  const summary = facts.failedCheck ?? `the customer saw success, but ${what}`;
   // The work was stored, and a worker has dropped it.
   const hasJob = facts.extra.some((one) => isWaiting(one) || (isNewRecord(one) && facts.polled?.includes(one.table)));
   return { summary, effects: absent, mayCompensate: compensationIn(facts), ...(hasJob && { fix: 'lease' }) };
@@ -141,7 +141,7 @@ function otherAnswerIn({ oddStep, usualStep, steps }: FailureFacts): string {
   if (oddStep === undefined) return `${odd}, and not as without faults`;
   if (usualStep === undefined) return `the journey went on with ${odd}, unlike without faults`;
   return usualStep.name === oddStep.name
-    ? `the customer got another answer than without faults: ${odd}`
+    ? `the customer got an unexpected answer: ${odd}`
     : `the journey went on with ${odd} instead of ${usualStep.name}`;
 }
 

@@ -28,7 +28,7 @@ export interface Observation extends Circumstances {
   readonly leftOut?: readonly string[];
   /** As `table.column`: those that show a value here, and are masked in other rows or journeys. */
   readonly unmasked?: readonly string[];
-  /** Tables and columns that a mere read changes too. */
+  /** Tables and columns that a plain read changes too. */
   readonly changedByReads?: readonly string[];
   /** As `table.column`: numbers that a mere delay makes grow. They are not compared. */
   readonly durations?: readonly string[];

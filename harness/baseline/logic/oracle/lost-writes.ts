@@ -24,7 +24,7 @@ export function lostWrites(facts: FailureFacts): Found {
     if (first === undefined) return [];
     const columns = [...telling(first), ...first.columns].slice(0, 1);
     return {
-      summary: withCheck(facts, `the customer was told of success, but ${inWords(first, columns.join())}`),
+      summary: withCheck(facts, `the customer saw success, but ${inWords(first, columns.join())}`),
       effects: rows.map(({ usual }) => usual),
       columns,
       mayCompensate: compensationIn(facts).filter((effect) => !all.some(({ found }) => found === effect)),

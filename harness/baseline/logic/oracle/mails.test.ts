@@ -52,7 +52,7 @@ describe('after success, an ending', () => {
   it('asks about a repeated mail by its recipient and subject, and never suggests ignoring mails', () => {
     const line = 'smtp.example/mails subject=Welcome to=ann@shop.example';
     expect(endingOf([charge, welcome, welcome], true)).toMatchObject({
-      summary: `a mail is sent again, because its sender can't know that it arrived: ${line}`,
+      summary: `an email is sent again, because its sender can't know that it arrived: ${line}`,
       with: [line],
       ignorable: [],
     });

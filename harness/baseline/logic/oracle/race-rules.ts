@@ -160,7 +160,7 @@ export function stepsOfBoth(facts: RaceFacts): Found {
       const isBeyond = race.orders.every((order) => Math.abs(stepIn(order)) < Math.abs(step));
       if (!isBeyond || Math.abs(step - one - other) > 1e-6) return [];
       const values = `${row.cells.get(column)} instead of ${usual.cells.get(column)}`;
-      const summary = `${row.table}.${column} ${row.is === 'changed' ? 'has moved by' : 'is'} ${values}, so both have made that step`;
+      const summary = `${row.table}.${column} ${row.is === 'changed' ? 'has moved by' : 'is'} ${values}, so both have applied that change`;
       return violation(facts, summary, { effects: [row], columns: [column] });
     });
   });
@@ -185,7 +185,7 @@ export function staleKeys(facts: RaceFacts): Found {
 
 export function unlikeAnyOrder({ missing, extra, race }: RaceFacts): Found {
   if (missing.length + extra.length === 0)
-    return `they were told ${race.told.map(lastAnswer).join(' and ')}, which no order with this state has`;
+    return `they were told ${race.told.map(lastAnswer).join(' and ')}, which no serial order with this state gives`;
   const isStale = missing.length === 0 && extra.every(({ kind }) => kind === 'cache');
   const summary = isStale
     ? `${listed(tablesOf(extra))} keeps a value that no order leaves, so it is stale`

@@ -70,7 +70,7 @@ export const rules: readonly Rule[] = [
     kind: 'repaired',
     fix: 'lease',
     means: 'It was broken for longer than the horizon, and then came right.',
-    example: 'The horizon is 5 s, and a sweeper sends the missing mail after 20 s.',
+    example: 'The horizon is 5 s, and a sweeper sends the missing email after 20 s.',
     always: (facts) =>
       facts.repairedAfterMs !== undefined &&
       `${facts.failedCheck ?? differenceIn(facts)}, until it is repaired after ${Math.ceil(facts.repairedAfterMs / 1000)} s; raise --horizon`,
@@ -155,7 +155,7 @@ export const rules: readonly Rule[] = [
     id: 'lost-row',
     kind: 'lost',
     fix: 'outbox',
-    means: 'A row or an outside effect is missing, although the customer was told of success.',
+    means: 'A row or an outside effect is missing, although the customer saw success.',
     example: 'The API answers 201, and is killed before it publishes the event for the invoice.',
     afterFailure: lostRows,
     afterRace: rowsLostInRace,
@@ -189,7 +189,7 @@ export const rules: readonly Rule[] = [
     id: 'lost-write',
     kind: 'lost',
     fix: 'one-transaction',
-    means: 'A row stays in an earlier state of its path, although the customer was told of success.',
+    means: 'A row stays in an earlier state of its path, although the customer saw success.',
     example: 'The order is stored, the error of the debit is swallowed, and the balance has not moved.',
     afterFailure: lostWrites,
   },
@@ -221,7 +221,7 @@ export const rules: readonly Rule[] = [
     id: 'locked-out',
     kind: 'locked out',
     fix: 'one-transaction',
-    means: 'A row that the failed step makes, or a mail that the journey uses, is still missing after a second try.',
+    means: 'A row that the failed step makes, or an email that the journey uses, is still missing after a second try.',
     example: 'A team is stored without its owner, and each further try gets 409.',
     afterSecondTry: lockedOut,
   },
@@ -294,20 +294,20 @@ export const rules: readonly Rule[] = [
     id: 'repeated-mail',
     kind: 'review',
     fix: 'idempotency-key',
-    means: 'Nothing differs but a repeated mail, which has an excuse.',
-    example: 'A worker is killed between sending a mail and noting that.',
+    means: 'Nothing differs but a repeated email, which has an excuse.',
+    example: 'A worker is killed between sending an email and noting that.',
     afterFailure: ({ doubled, extra, missing }) =>
       doubled.length > 0 &&
       doubled.every(({ kind }) => kind === 'mail') &&
       doubled.length === extra.length + missing.length &&
-      `a mail is sent again, because its sender can't know that it arrived: ${linesOf(doubled)[0]}`,
+      `an email is sent again, because its sender can't know that it arrived: ${linesOf(doubled)[0]}`,
   },
   {
     id: 'unfinished',
     kind: 'unfinished',
     fix: 'lease',
     means: 'The effects are there, but a job or a passing row is left.',
-    example: 'The mail is sent, and its job stays `running`.',
+    example: 'The email is sent, and its job stays `running`.',
     afterFailure: unfinished,
   },
   {
@@ -343,7 +343,7 @@ export const rules: readonly Rule[] = [
     example: 'The seat is booked, and the response is 200 with `"booked": false`.',
     afterFailure: ({ objections, effects }) =>
       objections?.body &&
-      `the customer got another answer than without faults: ${objections.body}${effects.length > 0 ? `; but it has left ${listed(tablesOf(worstFirst(effects)))}` : ''}`,
+      `the customer got an unexpected answer: ${objections.body}${effects.length > 0 ? `; but it has left ${listed(tablesOf(worstFirst(effects)))}` : ''}`,
   },
   {
     id: 'failed-test',

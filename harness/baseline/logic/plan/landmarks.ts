@@ -7,7 +7,7 @@ import { pausePointsIn } from './jobs.ts';
 import { bringsWork, isDurableWork, type SeenSeam } from './seams.ts';
 
 /**
- * - `after-answer`: a service's first write after the customer was told of success, unless a job has caused it.
+ * - `after-answer`: a service's first write after the customer saw success, unless a job has caused it.
  * - `in-work`: the last write of the journey's last step, and the first of each job.
  * - `in-job`: each point at which a node can be paused in a job that another node could take over.
  * - `stale-check`: the two most telling of those in each job, but no COMMIT, before which row locks are held.

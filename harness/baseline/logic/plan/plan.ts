@@ -15,7 +15,7 @@ export interface PlannedFailure {
 }
 
 /**
- * When a trial is made, unless a flag names it.
+ * When a trial is run, unless a flag names it.
  * - `reduced`: always.
  * - `untouched`: if a gate has time left, since the change doesn't touch it.
  * - `shared`: with a budget, since another test's trial at the same place stands for it.

@@ -1,6 +1,6 @@
 /**
  * Which trials come first: those that have done most harm elsewhere, across the whole journey, and breadth before
- * depth. These are guesses, but they decide only when a trial is made.
+ * depth. These are guesses, but they decide only when a trial is run.
  */
 import { clients } from '../../../../nemesis/index.ts';
 import { endsNode, type FailureKind, failureKinds, pausesNode } from './failures.ts';

@@ -1,4 +1,4 @@
-/** Which of the possible trials are made, and which of them a `valid` needs. */
+/** Which of the possible trials are run, and which of them a `valid` needs. */
 import type { Trial } from '../../../../core/evidence/exploration.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';

@@ -93,7 +93,7 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
   const overruled = Object.keys(overrule ?? {});
   const unknown = overruled.find((id) => !excuses.includes(id));
   if (unknown !== undefined) {
-    const happened = `${file} overrules ${unknown}, which is no excuse`;
+    const happened = `${file} overrules ${unknown}, which is not a known excuse`;
     throw new UsageError({ code: 'unknown-name', happened, expected: `one of ${excuses.join(', ')}` });
   }
   const idle = new Set(overruled);

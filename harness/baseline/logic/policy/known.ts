@@ -1,5 +1,5 @@
 /**
- * Tells the endings that a team knows of, and doesn't mend today, from new ones. Unlike the accept file, this changes
+ * Tells the endings that a team knows of, and doesn't fix today, from new ones. Unlike the accept file, this changes
  * no verdict, only the exit code. An entry names trials without their numbers, and columns without their values, so it
  * outlasts a change of either.
  */

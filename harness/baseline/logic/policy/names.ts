@@ -85,7 +85,7 @@ export function isSuspectedTable(table: string): boolean {
 export const isSuspectedColumn = (column: string): boolean =>
   hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'lease') && !namesValue(column);
 
-/** Of a table or a `table.column`: a mere read may write it. */
+/** Of a table or a `table.column`: a plain read may write it. */
 export const namesTrace = (name: string): boolean => hasWord(name, 'trace');
 
 /** Its rows only tell of other work, or are made again at the next sign-in. */

@@ -20,10 +20,13 @@ export interface Drop {
 }
 
 export const drops = {
-  'masked-value': { guard: 'sight', because: 'its value differs in every run, and follows nothing that was sent' },
+  'masked-value': {
+    guard: 'sight',
+    because: 'its value differs in every run, and cannot be derived from the requests',
+  },
   'fresh-id': { guard: 'sight', because: 'it replaces one UUID or digest by another, and all of those count as equal' },
   'removed-later': { guard: 'sight', because: 'a later step removes the row, and leaves nothing in its place' },
-  idle: { guard: 'sight', because: 'the same changes with no customer, or at each start of a service' },
+  idle: { guard: 'sight', because: 'the same changes even when idle, or at each start of a service' },
   'unread-write': { guard: 'sight', because: 'no table that is read has that name, and nothing else changes with it' },
   'removed-key': { guard: 'sight', because: 'a key of a cache that has gone may have expired' },
   'file-content': { guard: 'sight', because: 'only files count that every run adds, and only by path and size' },
@@ -56,7 +59,7 @@ export const drops = {
   },
   duration: { guard: 'limit', because: 'a mere delay makes the number grow, as it does a measured duration' },
   'first-use': { guard: 'limit', because: 'only the first customer writes the shared row, and later ones read it' },
-  'changed-by-reads': { guard: 'limit', because: 'a mere read changes it too, and its name suggests bookkeeping' },
+  'changed-by-reads': { guard: 'limit', because: 'a plain read changes it too, and its name suggests bookkeeping' },
   'shared-id': { guard: 'limit', because: 'a script goes on after a failed step, and only moves a total with its id' },
   'slow-clean-up': { guard: 'limit', because: 'a test times out after the harness has made its clean-up wait' },
   'two-amounts': { guard: 'limit', because: 'two customers of a race have each moved a number by a random amount' },
@@ -65,7 +68,7 @@ export const drops = {
   time: { guard: 'limit', because: 'a time is rounded, and one that follows the clock is no change' },
   'which-id': { guard: 'limit', because: 'ids are masked, so a row may refer to the wrong one' },
   'failure-text': { guard: 'limit', because: 'it is an id or a long text in a column that only failures write' },
-  'message-content': { guard: 'limit', because: 'messages are counted, and mails go by recipient and subject' },
+  'message-content': { guard: 'limit', because: 'messages are counted, and emails go by recipient and subject' },
   'transient-folder': { guard: 'limit', because: 'the file is a log, or lies in a folder such as `cache` or `tmp`' },
   memory: { guard: 'limit', because: 'a service keeps it in memory, or in a file outside its volumes' },
 } as const satisfies Record<string, Drop>;

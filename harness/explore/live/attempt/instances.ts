@@ -189,7 +189,7 @@ export class Instances {
     this.unread.push(...changeLog.unread.filter(({ isTooLarge }) => isTooLarge));
     for (const name of instance.system.state.sqlite?.names() ?? [])
       recorder.notice(
-        `${name} is a database of SQLite: its rows are compared, but its statements pass no proxy and get no faults, and it is neither aged nor restored`,
+        `${name} is an SQLite database: its rows are compared, but its statements pass no proxy and get no faults, and it is neither aged nor restored`,
       );
     for (const table of instance.system.state.unaged?.() ?? [])
       recorder.notice(

@@ -35,7 +35,7 @@ export async function publish(
   const isIdle = !trials.some(({ status }) => status === 'made') && shards?.made.length === shards?.of;
   if (isIdle && run.config.allowUnknown)
     io.stderr(
-      'warning: no trial was made, so nothing was checked; the exit code is 0 only because of --allow-unknown\n',
+      'warning: no trial was run, so nothing was checked; the exit code is 0 only because of --allow-unknown\n',
     );
   return writeReports(run, await resultsOf(run, exploration, leftovers), io, leftovers);
 }
@@ -43,7 +43,7 @@ export async function publish(
 /** For people and `--since`. The run doesn't count as finished. */
 export async function publishSoFar(run: Identity, exploration: Exploration, io: RunIo): Promise<void> {
   const { config, registry, directory: runDirectory, secrets = secretsOf(config) } = run;
-  const doubt = `it is under way, or was killed; then go on with: harness explore --resume ${runDirectory}`;
+  const doubt = `it is under way, or was killed; then continue with: harness explore --resume ${runDirectory}`;
   const soFar = { ...exploration, doubts: [doubt, ...exploration.doubts], needs: [] };
   const input = maskedResults(await resultsOf(run, soFar, []), secrets);
   await writeFile(path.join(runDirectory, runFiles.exploration), `${JSON.stringify(input.evidence.exploration)}\n`);

@@ -33,7 +33,7 @@ export async function* resetAfter({ instances, recorder }: Lane, { trial }: Tria
   else if (entriesOf(recorder.log, 'spoilt').length === 0) {
     recorder.add({ is: 'spoilt', why: withoutReset });
     recorder.doubt(
-      `a check failed during ${trial.name}; without --reset, an earlier trial can't be ruled out as its cause, and no further trial is made`,
+      `a check failed during ${trial.name}; without --reset, an earlier trial can't be ruled out as its cause, so no further trial runs`,
     );
   }
 }

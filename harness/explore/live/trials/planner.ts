@@ -169,7 +169,7 @@ export class Planner {
       (isLast || (!fillsBudget(this.#options) && !pattern.includes(' + '))) &&
       ![...this.planned.values()].some((trial) => isNamed(trial, pattern));
     for (const pattern of given.only.filter((_, at) => isIdle(only[at] ?? '')))
-      this.#recorder.doubtAtOnce(`no trial is named like "${pattern}"; the request may have another name now`);
+      this.#recorder.doubtAtOnce(`no trial name contains "${pattern}"; the request may have another name now`);
     for (const pattern of given.skip.filter((text, at) => isLast && text !== 'race' && isIdle(skip[at] ?? '')))
       this.#recorder.notice(`--skip "${pattern}" matches no trial`);
   }

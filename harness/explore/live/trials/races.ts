@@ -37,7 +37,11 @@ export class Races {
     const { instances } = this.#lane;
     if (instances.orders.has(race) || this.#refused.has(race)) return this.#refused.get(race);
     if (instances.options.source.checksEverything && !instances.options.canReset)
-      return this.#refuse(race, 'it might make a check fail for good, and no --reset renews the system', false);
+      return this.#refuse(
+        race,
+        'it might make a check fail for good, and there is no --reset to restore the system',
+        false,
+      );
     const context = await instances.open();
     try {
       await context.sameStart.forget(false);
@@ -74,7 +78,7 @@ export class Races {
   }
 
   #refuse(race: Race, why: string, isQuestion = true): string {
-    this.#refused.set(race, `its orders can't be learned`);
+    this.#refused.set(race, 'the two requests give no stable result even without concurrency');
     const text = `${raceInWords(race)} can't be judged: ${why}`;
     if (race.repeated === undefined) this.#recorder.doubt(text);
     else if (isQuestion) this.askAbout(race, why);

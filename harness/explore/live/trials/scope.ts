@@ -50,7 +50,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
 }
 
 export function obstacleToLanes({ state }: RunningSystem): string | undefined {
-  if (state.sqlite?.isShared()) return 'all copies would write to one file of SQLite';
+  if (state.sqlite?.isShared()) return 'all copies would write to one SQLite file';
   const [foreign] = state.foreign.keys();
   return foreign && `${foreign} may not be the run's own, and all copies would write to it`;
 }

@@ -1,6 +1,6 @@
 /**
  * Trials share one instance, and one that breaks it would make every later ending wrong. So trials are *suspects* until
- * a customer is served as usual. Mostly the next trial that holds shows that. If none does, a *probe* is sent: a
+ * a customer is served as usual. Mostly the next trial that passes shows that. If none does, a *probe* is sent: a
  * customer without faults. If that fails too, the system is reset, and each suspect is made again alone.
  */
 import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
@@ -13,7 +13,7 @@ import { isDisturbed, keep, resetAfter } from './keep.ts';
 import type { Lane } from './lane.ts';
 import { withoutFaults } from './noise-controls.ts';
 
-/** So many endings in a row may wait for a trial that holds. If the system is broken, all are made again. */
+/** So many endings in a row may wait for a trial that passes. If the system is broken, all are made again. */
 const unprobedMax = 4;
 
 const isServed = ({ compared, finding }: Outcome): boolean => compared.told === 'success' && !isOpen(finding);

@@ -72,7 +72,7 @@ export class Activity {
   #readAt: number | undefined;
   #changesWhileReading = 0;
   /**
-   * By `Background.keyOf`: the changes that follow a mere read, such as a line in a log of requests, with their delay.
+   * By `Background.keyOf`: the changes that follow a plain read, such as a line in a log of requests, with their delay.
    */
   readonly #echoes = new Map<string, number>();
   #learnsEchoes = false;

@@ -1,4 +1,4 @@
-/** The fixed answers of language models. An answer is no effect, so a repeated call is no finding. */
+/** The fixed answers of language models. An answer is not an effect, so a repeated call is not a finding. */
 import { z } from 'zod';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { exampleOf, type JsonSchema, sentence } from './schema-example.ts';

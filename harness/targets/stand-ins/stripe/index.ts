@@ -74,7 +74,7 @@ const dialect: Dialect = {
   guess: () => ({ id: freshId(), object: 'list', data: [], has_more: false, metadata: {} }),
   takesMoney: true,
   hasOneScope: true,
-  // A request that fails its validation has not begun, and may be mended under the same key.
+  // A request that fails its validation has not begun, and may be fixed under the same key.
   keeps: (status) => status !== 400 && status !== 404,
   reusedKey: {
     status: 400,

@@ -19,7 +19,7 @@ const triesMax = 10;
 /** Two writes within one tick of the file system's clock leave the same time. */
 const tickMs = { fine: 12, coarse: 1000 };
 
-/** An empty file counts as absent, because a mere reader makes an empty `-wal`. */
+/** An empty file counts as absent, because a plain reader makes an empty `-wal`. */
 export async function stampsOf(file: SqliteFile): Promise<Stamps> {
   const stamps = await Promise.all(sqliteParts.map((part) => file.stampOf(part)));
   return stamps.map((stamp) => (stamp?.size === 0 ? undefined : stamp));

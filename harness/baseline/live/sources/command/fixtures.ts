@@ -11,7 +11,7 @@ export const partsMax = 20;
 const backendProtocols: readonly string[] = ['smtp', 'amqp', 'kafka', 'nats'];
 
 export const onlyStores =
-  'calls only stores, so it is no customer; if it starts an application that is not in the compose file, give that command as --start, and let the test call $SEAMPROOF_URL';
+  'calls only stores, and never your application; if it starts an application that is not in the compose file, give that command as --start, and let the test call $SEAMPROOF_URL';
 
 /** It may be the application itself, and then no proxy sees what the real customer is told. */
 export function questionOnStores(name: string, { surveyed }: Gate): Question | undefined {

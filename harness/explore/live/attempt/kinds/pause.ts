@@ -27,7 +27,7 @@ async function visitWithPause({ instance }: AttemptContext, { learned, trial, re
   );
   instance.seams.begin();
   if (point === undefined || inject === undefined)
-    return { visit: await instance.visit(learned.name, { retries }), apart: 'it is no background work here' };
+    return { visit: await instance.visit(learned.name, { retries }), apart: 'it is not background work here' };
 
   const catchMs = requestWaitMs.inTrial(point.seam.atMs) + learned.pauseMs + horizonMs;
   const giveUpMs = horizonsUntilGivingUp * horizonMs;

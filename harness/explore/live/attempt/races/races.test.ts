@@ -107,7 +107,7 @@ describe('a race', () => {
       only: ['race', 'lost-response client'],
       rulings: { ...rulings, isIgnored: (name) => name === 'POST /orders sent twice' },
     });
-    expect([verdict, summary]).toEqual(['valid', expect.stringContaining('2 optional trials were not made')]);
+    expect([verdict, summary]).toEqual(['valid', expect.stringContaining('2 optional trials were not run')]);
   });
 
   it('is confirmed although its first repetition takes another course', async () => {

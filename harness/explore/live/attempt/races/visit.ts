@@ -48,8 +48,7 @@ export async function visitInRace(
     isOfJobs || (silentMs !== undefined && keptOutMs > 1.2 * silentMs) ? waitsForOther : apartForNoReason;
   // What a time-out leaves is for other trials to judge.
   const astray = played?.timedOutAfterMs === undefined ? played?.missed : whyApart;
-  const missed =
-    played === undefined ? `the journey did not come as far as ${repeated?.request ?? 'its race'}` : astray;
+  const missed = played === undefined ? `the journey never reached ${repeated?.request ?? 'its race'}` : astray;
   return {
     visit: { ...visit, mayRetry: false },
     ...defined({ played, story: played?.story, missed, silentMs: played?.silentMs }),
