@@ -164,3 +164,24 @@ describe('the tests of a suite', () => {
     expect([others, titles.map((title) => pattern.test(` ${title}`))]).toEqual([[], [true, false, false]]);
   });
 });
+
+it.each([
+  ['the next test', 'ab', 2, [1, 1]],
+  ['a retry with the same body', 'aa', 2, [2]],
+  ['a retry with a fresh body', 'ab', 1, [2]],
+  ['such a retry before the next test', 'abc', 2, [2, 1]],
+])('after a 500, recognises %s', (_, bodies, usualCount, attempts) => {
+  const name = 'POST /users';
+  const sent = bodies
+    .split('')
+    .map(
+      (requestDigest, at): Sent => ({
+        name,
+        requestDigest,
+        receivedAt: at,
+        outcome: 'completed',
+        status: at ? 201 : 500,
+      }),
+    );
+  expect(stepsOf(sent, Array(usualCount).fill(name)).map((step) => step.attempts)).toEqual(attempts);
+});

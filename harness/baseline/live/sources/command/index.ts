@@ -170,7 +170,8 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
   const waits = await Promise.race([executing.then(() => false), gate.reached.promise.then(() => true)]);
   stage.activity.markChanged();
   const { sent } = watch;
-  const steps = stepsOf(sent);
+  const steps = stepsOf(sent, known.usualSteps);
+  if (isFaultFree) known.usualSteps = steps.map((step) => step.name);
   if (isFaultFree && mayAbandon && (waits || (await executing).isSuccess)) abandoned.learn(steps, sent, mayAbandon);
   const seen = known.forms.steady(abandoned.mark(steps, sent), isFaultFree === true);
   const ran = { run, command, known, customer, gate, seen, sent };

@@ -7,7 +7,9 @@ import { withoutCodes } from '../../../logic/index.ts';
 
 /** One that has no response yet has only its head. */
 export type Sent = Pick<TrafficRecord, 'receivedAt'> &
-  Partial<Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer' | 'gist' | 'loadedAs'>>;
+  Partial<
+    Pick<TrafficRecord, 'name' | 'path' | 'status' | 'outcome' | 'answer' | 'gist' | 'loadedAs' | 'requestDigest'>
+  >;
 
 export interface SeenStep extends StepOutcome, Pick<ToldStep, 'gist' | 'isAbandoned'> {
   readonly graphqlError: string | undefined;
@@ -19,17 +21,26 @@ export interface SeenStep extends StepOutcome, Pick<ToldStep, 'gist' | 'isAbando
 export const isPageData = ({ loadedAs, name = '' }: Pick<Sent, 'loadedAs' | 'name'>): boolean =>
   loadedAs === 'data' && isRead(name);
 
-/** The same request after one without an answer is the program's own retry. `all`: in their order. */
-export function stepsOf(all: readonly Sent[]): readonly SeenStep[] {
+/** Two tests may call one route in a row. Then the second request has another body, and is not one too many. */
+function isNextTest(requests: readonly Sent[], at: number, usual: readonly string[]): boolean {
+  const [before, own] = [requests[at - 1]?.requestDigest, requests[at]?.requestDigest];
+  const countIn = (names: readonly unknown[]): number => names.filter((name) => name === usual[at]).length;
+  const isDue = requests[at]?.name === usual[at] && countIn(requests.map(({ name }) => name)) <= countIn(usual);
+  return isDue && before !== undefined && own !== undefined && before !== own;
+}
+
+/**
+ * The same request after one without an answer is the program's own retry. `all`: in their order. `usual`: the names of
+ * the steps without faults.
+ */
+export function stepsOf(all: readonly Sent[], usual: readonly string[] = []): readonly SeenStep[] {
   const requests = all.filter((one) => !isPageData(one));
   const steps: SeenStep[] = [];
   for (const [at, request] of requests.entries()) {
     const { name = '', path: sentTo } = request;
     const last = steps.at(-1);
-    const retried =
-      last?.outcome === 'no answer' && last.name === name && requests[at - 1]?.path === sentTo
-        ? steps.pop()
-        : undefined;
+    const isAgain = last?.outcome === 'no answer' && last.name === name && requests[at - 1]?.path === sentTo;
+    const retried = isAgain && !isNextTest(requests, at, usual) ? steps.pop() : undefined;
     const told = toldBy(request);
     const outcome = told.outcome === 'refused' && retried !== undefined ? 'no answer' : told.outcome;
     const graphqlError = request.outcome === 'completed' ? request.answer?.error : undefined;

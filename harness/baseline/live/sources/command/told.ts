@@ -34,6 +34,8 @@ export interface KnownPart {
   readonly abandoned: Abandoned;
   readonly forms: Forms;
   readonly pace: Pace;
+  /** The names of the steps in its last run without faults. */
+  usualSteps?: readonly string[];
   /** For so long its work has gone on after its last step, as on a timer. */
   lateMs: number;
 }
