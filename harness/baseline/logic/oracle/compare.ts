@@ -55,6 +55,8 @@ export interface Differences {
   readonly oddStep?: ToldStep | undefined;
   /** Only if later steps have written too: those of `sinceOddStep` that they don't account for. */
   readonly ofOddStep?: readonly Effect[];
+  /** Only if the journey went on after a step without an answer: what that step makes without faults. */
+  readonly dueOfOddStep?: readonly Effect[];
   /** Each step has all its effects or none, and one has them although an earlier one has none. */
   readonly skipping?: { readonly summary: string; readonly effects: readonly Effect[] };
   /** In its place, without faults. */

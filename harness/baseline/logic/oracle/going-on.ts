@@ -42,7 +42,7 @@ export function withTiedSteps(given: readonly ToldStep[], { steps: usual, states
   });
 }
 
-type GoingOn = Pick<Differences, 'ofOddStep' | 'skipping'>;
+type GoingOn = Pick<Differences, 'ofOddStep' | 'dueOfOddStep' | 'skipping'>;
 
 /** Gives each effect to the step that causes it without faults. */
 export function goingOnIn(given: readonly ToldStep[], effects: readonly Effect[], baseline: Baseline): GoingOn {
@@ -53,13 +53,14 @@ export function goingOnIn(given: readonly ToldStep[], effects: readonly Effect[]
   const writes = (at: number): boolean => !areSameState(states[at] ?? [], states[at + 1] ?? []);
   const failed = [...steps.keys()].filter((at) => !isAsEver(at));
   const [odd = -1] = failed;
-  if (steps[odd]?.outcome !== 'no answer') return {};
+  if (steps[odd]?.outcome !== 'no answer' || odd === steps.length - 1) return {};
+  const dueOfOddStep = madeBy(odd, states);
   const later = [...steps.keys()].filter((at) => at > odd && isAsEver(at) && writes(at));
-  if (later.length === 0) return {};
+  if (later.length === 0) return { dueOfOddStep };
 
   const ofLater = later.flatMap((at) => madeBy(at, states));
   const ofOddStep = minus(effects, [...(states[odd] ?? []), ...ofLater]).filter(
-    ({ table }) => tablesOf(madeBy(odd, states)).includes(table) || !tablesOf(ofLater).includes(table),
+    ({ table }) => tablesOf(dueOfOddStep).includes(table) || !tablesOf(ofLater).includes(table),
   );
   // The first failed step may have done all its work, and only its answer is lost.
   const done = [later, [odd, ...later]].find((some) =>
@@ -71,7 +72,7 @@ export function goingOnIn(given: readonly ToldStep[], effects: readonly Effect[]
   const skipped = done && failed.find((at) => !done.includes(at) && writes(at));
   const next = later.find((at) => at > (skipped ?? Infinity));
   if (skipped === undefined || next === undefined || failed.some((at) => steps[at]?.outcome === 'ok'))
-    return { ofOddStep };
+    return { ofOddStep, dueOfOddStep };
   const summary = `${usual[next]?.name} succeeds although ${usual[skipped]?.name} has failed without any effect`;
   return { ofOddStep, skipping: { summary, effects: [...madeBy(skipped, states), ...ofLater] } };
 }

@@ -1,7 +1,16 @@
 /** Picks the one effect that an ending is about. Endings that harm the same effect in the same way are one finding. */
 import { breaksPromise, type Harmed } from '../../../../core/evidence/exploration.ts';
 import { sortedByRanks } from '../../../../core/util/sorted-by-ranks.ts';
-import { columnsBetween, type Effect, type Form, isMasked, isOutside, isRecord, pairsOf } from '../model/index.ts';
+import {
+  columnsBetween,
+  type Effect,
+  type Form,
+  isAmong,
+  isMasked,
+  isOutside,
+  isRecord,
+  pairsOf,
+} from '../model/index.ts';
 import { namesNotice } from '../policy/index.ts';
 import type { Differences } from './compare.ts';
 import type { Judgement } from './judge.ts';
@@ -26,7 +35,12 @@ export function harmedIn({ kind, violation }: Judgement, differences: Difference
     kind === 'doubled'
       ? blamed.map((effect): Candidate => ({ effect, is: 'doubled', column }))
       : all.filter(({ effect }) => blamed.some(({ table }) => table === effect.table));
-  const [worst] = inOrder(own.length > 0 ? own : all, differences);
+  // What later steps lack may only follow from what the failed one has left out.
+  const ofStep = all.filter(
+    ({ effect, is, column }) => is === 'missing' && !column && isAmong(effect, differences.dueOfOddStep ?? []),
+  );
+  const money = ofStep.length === 0 ? [] : all.filter(({ effect }) => isMoney(effect));
+  const [worst] = inOrder([own, [...ofStep, ...money]].find(({ length }) => length > 0) ?? all, differences);
   if (worst === undefined) return undefined;
   const { effect, is } = worst;
   const standing = (differences.ofOddStep ?? differences.sinceOddStep).filter(

@@ -68,3 +68,18 @@ it('blames no step for what a later one has written', () => {
   expect(after('bikes')?.summary).toBe('b succeeds although a has failed without any effect');
   expect(after('riders', 'bikes')).toMatchObject({ kind: 'half done', harmed: { table: 'towns', left: 'riders' } });
 });
+
+it('names what the failed step has left out, and not what later steps lack for that reason', () => {
+  const mail: Effect = { table: 'smtp/mails', kind: 'mail', is: 'added', cells: new Map() };
+  const states = [
+    [],
+    [...rows('users'), mail],
+    [...rows('users', 'profiles'), mail],
+    [...rows('users', 'profiles', 'bikes'), mail],
+  ];
+  const baseline = { steps: [step('a'), step('b'), step('c')], states, path: [] };
+  const oracle = new Oracle(new Map([['j', baseline]]), rulingsOf(''));
+  const steps = [step('a', 500), step('b', 422), step('c')];
+  const { finding } = oracle.assess({ journey: 'j', steps, effects: rows('users', 'bikes') });
+  expect(finding?.harmed?.table).toBe('smtp/mails');
+});
