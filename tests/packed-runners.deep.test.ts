@@ -38,9 +38,10 @@ describe.runIf(hasOwnNetworksAnd('go', 'mariadbd', 'nats-server'))('the packed p
     const { stdout } = await execa('npm', ['pack', '--ignore-scripts', '--pack-destination', project.path], {
       cwd: root,
     });
-    const { vitest: runner } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')).devDependencies;
+    const { dependencies, devDependencies } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+    const tools = `vitest@${devDependencies.vitest} jiti@${dependencies.jiti}`;
     write('package.json', '{ "type": "module" }');
-    const installed = await sh(`npm install --no-audit ./${stdout.split('\n').at(-1)} vitest@${runner}`);
+    const installed = await sh(`npm install --no-audit ./${stdout.split('\n').at(-1)} ${tools}`);
     expect(installed.exitCode, installed.all).toBe(0);
     cpSync(path.join(project.path, 'node_modules/seamproof/examples/checkout'), project.path, { recursive: true });
     expect(await sh('go build -o installed/ .')).toMatchObject({ exitCode: 0 });
