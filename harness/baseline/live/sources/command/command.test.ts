@@ -172,16 +172,14 @@ it.each([
   ['such a retry before the next test', 'abc', 2, [2, 1]],
 ])('after a 500, recognises %s', (_, bodies, usualCount, attempts) => {
   const name = 'POST /users';
-  const sent = bodies
-    .split('')
-    .map(
-      (requestDigest, at): Sent => ({
-        name,
-        requestDigest,
-        receivedAt: at,
-        outcome: 'completed',
-        status: at ? 201 : 500,
-      }),
-    );
+  const sent = bodies.split('').map(
+    (requestDigest, at): Sent => ({
+      name,
+      requestDigest,
+      receivedAt: at,
+      outcome: 'completed',
+      status: at ? 201 : 500,
+    }),
+  );
   expect(stepsOf(sent, Array(usualCount).fill(name)).map((step) => step.attempts)).toEqual(attempts);
 });
