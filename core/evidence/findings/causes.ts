@@ -2,7 +2,15 @@
  * What endings with one cause have in common: the same harm to the same effect, or the same two actors. A cause has no
  * journey, failure, count or sentence in it, so that its finding keeps its id.
  */
-import { type Ending, type Exploration, endingKinds, type Harmed, type Seam, type Trial } from '../exploration.ts';
+import {
+  type Ending,
+  type Exploration,
+  endingKinds,
+  type Harmed,
+  type Seam,
+  type Trial,
+  wouldBeInvalid,
+} from '../exploration.ts';
 
 /** An ending with the place in its journey where it comes about. */
 export interface Placed {
@@ -84,4 +92,18 @@ export function causeOf(one: Placed): string {
   // Several steps may add rows to one table, each with code of its own. But one policy covers all mails.
   const isOfStep = harmed.of === 'row' && harmed.column === undefined && !harmed.isNotification;
   return `${harmed.is} ${nameOfHarmed(harmed)}${isOfStep ? ` ${step}` : ''}`;
+}
+
+/** By these, an ending lacks nothing but a time or a cursor. */
+const ofBookkeeping = ['only-a-stamp', 'only-a-cursor'];
+
+/** Is it the same work as in `whole`, which has stopped so late that only its last bookkeeping is missing? */
+export function isTailOf({ ending, step }: Placed, whole: Placed): boolean {
+  const { journey, without, with: more, harmed, isOfRace } = whole.ending;
+  const lacksRecord = harmed?.is === 'missing' && harmed.column === undefined && !isOfRace;
+  const isOfSameStep = journey === ending.journey && step !== undefined && step === whole.step;
+  const isExcused = ending.excuses?.some(({ id }) => ofBookkeeping.includes(id)) === true && !wouldBeInvalid(ending);
+  const isPart = (): boolean =>
+    ending.without.every((line) => without.includes(line)) && ending.with.every((line) => more.includes(line));
+  return lacksRecord && isOfSameStep && isExcused && ending.harmed?.column !== undefined && isPart();
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Ending } from '../exploration.ts';
-import { lostMail, type Met, member, teamExplored } from '../test-support/findings.ts';
+import { lostMail, lostMailAndStamp, lostStamp, type Met, member, teamExplored } from '../test-support/findings.ts';
 import { findingsOf } from './index.ts';
 
 const lockedOut = { kind: 'locked out', harmed: member } as const;
@@ -101,3 +101,19 @@ it('offers neither best-effort nor an outbox for a charge that a failed step has
     { fix: undefined, policy: undefined },
   ]);
 });
+
+it('files a missing time under the lost mail that lacks it too, and offers one policy for both', () => {
+  const found = findings(['api>db INSERT members', lostStamp], ['api>smtp DATA', lostMailAndStamp]);
+  expect(found).toMatchObject([
+    { endings: [{ id: '1' }, { id: '0' }], policy: { names: ['smtp/mails', 'teams.mailed'] } },
+  ]);
+});
+
+it.each<[string, Met, Partial<Ending>]>([
+  ['the mail is of another step', ['api>smtp DATA #2', lostMailAndStamp], {}],
+  ['the lost mail has the time', ['api>smtp DATA', mail], {}],
+  ['the lost mail is known', ['api>smtp DATA', { ...lostMailAndStamp, knownBecause: '' }], {}],
+  ['it has no excuse', ['api>smtp DATA', lostMailAndStamp], { excuses: [] }],
+])('keeps a missing time apart if %s', (_, other, own) =>
+  expect(findings(['api>db INSERT members', { ...lostStamp, ...own }], other)).toHaveLength(2),
+);

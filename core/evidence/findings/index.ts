@@ -10,7 +10,7 @@ import { sortedByRanks } from '../../util/sorted-by-ranks.ts';
 import { type Crash, type Ending, type Exploration, type Trial, verdictOfEnding } from '../exploration.ts';
 import type { FixName } from '../fixes.ts';
 import { fixOf } from './advice.ts';
-import { causeOf, causeOfCrash, harmedBy, type Placed, placed } from './causes.ts';
+import { causeOf, causeOfCrash, harmedBy, isTailOf, type Placed, placed } from './causes.ts';
 import { headlineOf } from './headline.ts';
 import { type FittingPolicy, policyFor } from './policy.ts';
 import { harmOrder, severityOf } from './severity.ts';
@@ -30,6 +30,8 @@ export interface Finding {
   readonly isSettled: boolean;
   /** The worst first. A crash may have none. */
   readonly endings: readonly Ending[];
+  /** Those of `endings` in which the same work lacks only its last bookkeeping. */
+  readonly tails: readonly Ending[];
   readonly crash: Crash | undefined;
   /** All that lead to it. The first is the simplest one of its worst ending. */
   readonly trials: readonly Trial[];
@@ -61,7 +63,9 @@ export function findingsOf(exploration: Exploration): readonly Finding[] {
     exploration.endings.map((ending) => placed(ending, exploration)),
     ranksOf,
   );
-  const byCause = groupBy(all, causeOf);
+  // Once the worse ending is settled, what is left is a finding of its own.
+  const open = all.filter(({ ending }) => !isSettled(ending));
+  const byCause = groupBy(all, (one) => causeOf(open.find((whole) => isTailOf(one, whole)) ?? one));
   const crashes = new Map((exploration.crashes ?? []).map((crash) => [causeOfCrash(crash.id), crash]));
   const findings = [...new Set([...byCause.keys(), ...crashes.keys()])].map((cause) => {
     const own = byCause.get(cause) ?? [];
@@ -73,12 +77,16 @@ export function findingsOf(exploration: Exploration): readonly Finding[] {
 }
 
 function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefined, exploration: Exploration): Finding {
+  const isTail = (one: Placed): boolean => causeOf(one) !== cause;
   // An excused loss of money comes first in the order of harm, but the verdict must be shown with its reason.
-  const sorted = sortedByRanks(own, ({ ending }) => [
-    Number(isSettled(ending)),
-    worstFirst.indexOf(verdictOfEnding(ending)),
+  const sorted = sortedByRanks(own, (one) => [
+    Number(isSettled(one.ending)),
+    worstFirst.indexOf(verdictOfEnding(one.ending)),
+    Number(isTail(one)),
   ]);
   const [lead] = sorted;
+  const endings = sorted.map(({ ending }) => ending);
+  const tails = sorted.filter(isTail).map(({ ending }) => ending);
   const ofCrash = exploration.trials.filter(({ crashes }) => crash !== undefined && crashes?.includes(crash.id));
   const trials = [...new Set([...sorted.flatMap((one) => one.trials), ...ofCrash])];
   return {
@@ -86,11 +94,15 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     headline: headlineOf(sorted, crash),
     verdict: lead === undefined ? 'valid' : verdictOfEnding(lead.ending),
     isSettled: lead !== undefined && isSettled(lead.ending),
-    endings: sorted.map(({ ending }) => ending),
+    endings,
+    tails,
     crash,
     trials,
     sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead && harmedBy(lead.ending), exploration),
-    policy: policyFor(sorted.map(({ ending }) => ending)),
+    policy: policyFor(
+      endings.filter((one) => !tails.includes(one)),
+      tails,
+    ),
     fix: lead === undefined ? 'error-handling' : fixOf(lead, exploration),
   };
 }

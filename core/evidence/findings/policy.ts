@@ -10,8 +10,8 @@ export interface FittingPolicy {
   readonly names: readonly string[];
 }
 
-/** `endings`: of one finding. None is offered for money, or for a customer who is locked out. */
-export function policyFor(endings: readonly Ending[]): FittingPolicy | undefined {
+/** `endings`: of one finding, without its `tails`. None is offered for money, or for a customer who is locked out. */
+export function policyFor(endings: readonly Ending[], tails: readonly Ending[]): FittingPolicy | undefined {
   const harmed = endings[0] && harmedBy(endings[0]);
   const isGrave = ({ harm, kind, acceptance }: Ending): boolean =>
     harm === 'money' || kind === 'locked out' || acceptance === undefined;
@@ -19,8 +19,9 @@ export function policyFor(endings: readonly Ending[]): FittingPolicy | undefined
   if (isPayment(harmed.table)) return undefined;
   // The journey uses its link.
   if (harmed.of === 'mail' && harmed.is === 'missing' && !harmed.isNotification) return undefined;
+  const names = [harmed, ...tails.flatMap((tail) => tail.harmed ?? [])].map(nameOfHarmed);
   if (harmed.is === 'missing')
-    return { is: 'best-effort', names: [nameOfHarmed(harmed), ...lostWith(harmed, endings)] };
+    return { is: 'best-effort', names: [...new Set([...names, ...lostWith(harmed, endings)])] };
   return harmed.column === undefined ? { is: 'at-least-once', names: [harmed.table] } : undefined;
 }
 

@@ -20,6 +20,14 @@ export const teamSeams = [
 export const member: Harmed = { table: 'members', is: 'missing', of: 'row', left: 'teams' };
 export const lostMail: Harmed = { table: 'smtp/mails', is: 'missing', of: 'mail', isNotification: true };
 
+/** The mail has gone out, and only the time of that is missing. */
+export const lostStamp: Partial<Ending> = {
+  kind: 'unfinished',
+  harmed: { table: 'teams', column: 'mailed', is: 'missing', of: 'row' },
+  excuses: [{ id: 'only-a-stamp', kind: 'lost', because: '' }],
+};
+export const lostMailAndStamp: Partial<Ending> = { kind: 'lost', harmed: lostMail, without: ['smtp/mails', 'teams'] };
+
 /** A seam such as `api>db INSERT teams`, and how its trial ends. Absent: it holds. */
 export type Met = readonly [seam: string, ending?: Partial<Ending> | undefined, trial?: Partial<Trial>];
 

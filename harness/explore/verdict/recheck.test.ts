@@ -1,7 +1,15 @@
 import { expect, it } from 'vitest';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
-import { lostMail, type Met, member, teamExplored, teamSeams } from '../../../core/evidence/test-support/findings.ts';
+import {
+  lostMail,
+  lostMailAndStamp,
+  lostStamp,
+  type Met,
+  member,
+  teamExplored,
+  teamSeams,
+} from '../../../core/evidence/test-support/findings.ts';
 import type { Log } from './log.ts';
 import { recheckedIn, widening } from './recheck.ts';
 
@@ -78,4 +86,17 @@ it.each([
   );
   const now = teamExplored([[gap], [commit, ending]], inTransaction);
   expect(recheckedIn(now, { ...recheck, earlier: stopped })[0]?.result).toBe(result);
+});
+
+it.each([
+  ['a lost mail is fixed although the time that was filed under it stays', lostMailAndStamp, undefined, 'fixed'],
+  ['a missing time is still there if it is now filed under a lost mail', undefined, lostMailAndStamp, 'still there'],
+])('%s', (_, before, now, result) => {
+  const explored = (ending: Met[1]) =>
+    teamExplored([
+      [gap, lostStamp],
+      ['api>smtp DATA', ending && { ...ending, kind: 'review' }],
+    ]);
+  const ids = findingsOf(explored(before)).map(({ id }) => id);
+  expect(recheckedIn(explored(now), { earlier: explored(before), ids })).toMatchObject([{ result }]);
 });

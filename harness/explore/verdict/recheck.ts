@@ -73,8 +73,15 @@ export function recheckedIn(now: Exploration, recheck: Recheck, lane: Log = []):
       before.some(
         ({ id, trials: had }) => id === other.id && (!isOwn(trial) || had.some(({ name }) => name === trial.name)),
       );
-    const others = after.filter((other) => other.trials.some((one) => trials.includes(one) && !wasThere(other, one)));
-    const same = after.find(({ id }) => id === finding.id);
+    // Nor does a missing time that was only filed under it.
+    const wasTail = ({ endings }: Finding): boolean =>
+      endings.length > 0 && endings.every(({ id }) => finding.tails.some((tail) => tail.id === id));
+    const others = after.filter(
+      (other) => !wasTail(other) && other.trials.some((one) => trials.includes(one) && !wasThere(other, one)),
+    );
+    const same = after.find(
+      ({ id, tails }) => id === finding.id || tails.some((tail) => tail.id === finding.endings[0]?.id),
+    );
     const unmade = trials.filter(
       ({ status, isRequired, leftOutBy }) => status !== 'made' && (isRequired || leftOutBy === 'shard'),
     );
