@@ -102,6 +102,21 @@ export class References {
       this.#keep(place, ({ name }) => passed.has(name));
   }
 
+  /** As `table.column`: those that follow new rows in each of their places. */
+  get followers(): readonly string[] {
+    const byName = groupBy([...this.followed], ([place]) => place.replace(/\n.*\n/s, '.'));
+    return [...byName].flatMap(([name, places]) => (places.every(([, { length }]) => length > 0) ? name : []));
+  }
+
+  /** As `table.column`: those that name a new row, and have jumped over other numbers to do so. No total does that. */
+  caughtUpIn(changes: readonly Change[]): readonly string[] {
+    return changes.flatMap((change) =>
+      [...this.withoutGaps(change, () => false)].flatMap(([column, counted]) =>
+        Number(change.cells.get(column)) > Number(counted) ? `${change.table}.${column}` : [],
+      ),
+    );
+  }
+
   #keep(place: string, isKept: (one: Followed) => boolean): void {
     const still = this.followed.get(place)?.filter(isKept);
     if (still !== undefined) this.followed.set(place, still);

@@ -23,6 +23,7 @@ import { isNumber } from './fit.ts';
 import { FrameworkData } from './framework-data.ts';
 import { IdKeys } from './id-keys.ts';
 import { PassingTokens } from './passing-tokens.ts';
+import { Pointers } from './pointers.ts';
 import { slotsIn, withSlots } from './slots.ts';
 import { SteadyCells, valuesBy } from './steady-cells.ts';
 
@@ -42,12 +43,13 @@ export class Masks {
   readonly #suspected = new Set<string>();
   /** The columns whose numbers only look like times. */
   readonly #quantities = new Set<string>();
-  readonly #references = new References();
+  readonly references = new References();
   readonly #files = new SteadyFiles();
   readonly #keys = new IdKeys();
   readonly #steady = new SteadyCells();
   readonly #echoes = new Echoes();
   readonly #tokens = new PassingTokens();
+  readonly #pointers = new Pointers();
   readonly #frameworks: FrameworkData;
   /** Why tables and columns were left out without a question. Forks add to the same. */
   readonly reasons: Map<string, string>;
@@ -59,7 +61,7 @@ export class Masks {
     touched: this.#touched,
     suspected: this.#suspected,
     quantities: this.#quantities,
-    followed: this.#references.followed,
+    followed: this.references.followed,
     layouts: this.#files.layouts,
     objects: this.#keys.objects,
     libraries: this.libraries,
@@ -67,6 +69,8 @@ export class Masks {
     steady: this.#steady.places,
     echoes: this.#echoes.known,
     tokens: this.#tokens.usual,
+    pointers: this.#pointers.places,
+    newest: this.#pointers.newest,
   };
   /** By the accept file, as a framework's bookkeeping, or because a person is asked about it. */
   readonly isIgnored: (name: string) => boolean;
@@ -110,9 +114,18 @@ export class Masks {
   /** A copy that learns on by itself, so that a race doesn't change how failures are judged. */
   fork(isOfOneCustomer: boolean): Masks {
     const copy = new Masks(this.isIgnored, this.#comparesLibraries, this.isNamed, this.reasons);
-    copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set() });
+    copy.adopt({ ...this.lessons, touched: new Set(), suspected: new Set(), libraries: new Set(), newest: new Map() });
     if (!isOfOneCustomer) copy.#echoes.maskAll();
     return copy;
+  }
+
+  /** Such a number is set, and never added to. */
+  isReference(row: Change, column: string): boolean {
+    return namesId(column) || this.#pointers.has(row, column);
+  }
+
+  followsNewest(row: Change, column: string): boolean {
+    return this.#pointers.followsNewest(row, column);
   }
 
   /** Does any fault-free run write this table? */
@@ -135,7 +148,7 @@ export class Masks {
   learn(runs: Runs): void {
     this.#frameworks.learn(runs);
     for (const name of quantitiesIn(runs)) this.#quantities.add(name);
-    this.#references.learn(runs);
+    this.references.learn(runs);
     this.#files.learn(runs);
     this.#keys.learn(runs);
     this.#learn(runs, (values) => values);
@@ -152,24 +165,20 @@ export class Masks {
     const compared = (runs: Runs): Runs => runs.map((changes) => this.compared(changes));
     this.#echoes.learn(compared(ends), compared(paths));
     this.#tokens.learn(compared(ends), compared(paths));
+    this.#pointers.learn(compared(ends), compared(paths));
     this.#steady.narrow(compared([...ends, warmUp]));
     this.#steady.narrow(compared(paths));
   }
 
   /** `runs`: all that it has changed at some moment. Two runs can differ by chance, so they overrule nothing. */
   learnPassing(runs: Runs): void {
-    this.#references.learnPassing(runs.flat());
+    this.references.learnPassing(runs.flat());
     const known = new Set(this.#written);
     const isNew = ({ table }: Change, column: string): boolean => !known.has(`${table}.${column}`);
     const news = runs.map((all) =>
       all.map((change) => withColumns(this.#withNumbersRead(change), (column) => isNew(change, column))),
     );
     this.#learn(news, (values) => [...new Set(values)]);
-  }
-
-  /** `changes`: of an attempt whose ending was expected. */
-  learnExpected(changes: readonly Change[]): void {
-    this.#references.learnExpected(changes);
   }
 
   #learn(runs: Runs, counted: (values: string[]) => string[]): void {
@@ -266,7 +275,7 @@ export class Masks {
   #withNumbersRead(change: Change): Change {
     if (change.cursors === undefined && change.epochs === undefined) return this.#keys.masked(change);
     const { cursors: _, epochs: __, ...plain } = change;
-    const cells = this.#references.withoutGaps(withQuantities(change, this.#quantities), this.isNamed);
+    const cells = this.references.withoutGaps(withQuantities(change, this.#quantities), this.isNamed);
     return this.#keys.masked({ ...plain, cells });
   }
 
@@ -283,10 +292,15 @@ export class Masks {
 
   keyedEffectsOf(changes: readonly Change[]): readonly (Effect & Pick<Change, 'key'>)[] {
     const newKeys = new Set(changes.flatMap(({ is, key }) => (is === 'added' ? simpleKeyIn(key) : [])));
-    const effects = this.compared(changes).map((change) => {
+    const compared = this.compared(changes);
+    const isOutdated = this.#pointers.outdatedIn(compared);
+    const effects = compared.map((change) => {
       const cells = [...change.cells]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([column, value]) => [column, this.#shown(change, column, value, newKeys)] as const);
+        .map(
+          ([column, value]) =>
+            [column, isOutdated(change, column) ? 'outdated' : this.#shown(change, column, value, newKeys)] as const,
+        );
       return { ...change, cells: new Map(cells) };
     });
     return effects.filter((effect, at) => effect.kind !== 'topic' || !isAmong(effect, effects.slice(0, at)));

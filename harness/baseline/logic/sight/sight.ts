@@ -57,7 +57,7 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
     const { table } = write.row;
     if (isWipedOut(write, all, trace.baseline))
       return [{ name: `${table} removed`, mishap: `a write to ${table} were made twice`, drop: 'removed-later' }];
-    for (const mutant of mutantsOf(write, upserted.includes(table))) {
+    for (const mutant of mutantsOf(write, upserted.includes(table), masks)) {
       const columns = mutant.columns.filter((column) => !rulings.isIgnored(`${table}.${column}`));
       if ((columns.length === 0 && mutant.columns.length > 0) || notices(write, mutant)) continue;
       const names = columns.map((column) => `${table}.${column}`);
@@ -110,7 +110,9 @@ function oracleFor(
       return row.is === 'changed' || trace.invalidations.some((one) => isOfKey(row, one));
     const shown = (forms: readonly Change[]): ReturnType<Masks['effectsOf']> =>
       masks.effectsOf(forms).map((effect) => withColumns(effect, (column) => columns.includes(column)));
-    const isMasked = columns.length > 0 && areSameState(shown(rows), shown(usual ? [usual] : []));
+    // Only the other rows tell whether such a column is outdated.
+    const followsNewest = columns.some((column) => masks.followsNewest(row, column));
+    const isMasked = columns.length > 0 && !followsNewest && areSameState(shown(rows), shown(usual ? [usual] : []));
     if (isMasked)
       return is === 'lost' && columns.some((column) => noticesRefusal(stepPresenting(write, column, all, looks)));
     const key = [row.kind, row.table, row.is, is, rows.length, ...columns].join(' ');

@@ -1,8 +1,7 @@
 /** The writes of a fault-free run, row by row, and how the run would end if one were lost or made twice. */
 import { groupBy } from '../../../../core/util/group-by.ts';
-import { differenceOf } from '../effects/index.ts';
+import { differenceOf, type Masks } from '../effects/index.ts';
 import { type Change, columnsBetween } from '../model/index.ts';
-import { namesId } from '../policy/index.ts';
 
 /** All that a run has changed so far, before any mask. */
 export interface Look {
@@ -64,17 +63,17 @@ function columnsOf({ row, before, after }: Write): readonly string[] {
  * None for what is harmless when it is repeated, or whose loss a later write makes good. `isUpserted`: a second write
  * would meet the row of the first, and may add to any of its numbers.
  */
-export function mutantsOf(write: Write, isUpserted: boolean): readonly Mutant[] {
+export function mutantsOf(write: Write, isUpserted: boolean, masks: Masks): readonly Mutant[] {
   const { row, before, after, final, later } = write;
   const lost = (...rows: Change[]): Mutant => ({ is: 'lost', rows, columns: [] });
   if (row.kind === 'topic') return [countIn(final) > 1 ? lost({ ...row, messages: countIn(final) - 1 }) : lost()];
   const isRemoval = after === undefined ? row.is === 'added' : after.is === 'removed';
   if (isRemoval) return later.length > 0 ? [] : [before === undefined ? lost() : lost(before)];
   if (row.is === 'removed' || final?.is === 'removed' || (final === undefined && row.is === 'added')) return [];
-  if (row.is === 'changed' || before !== undefined) return ofCells(write, final ?? { ...row, cells: new Map() });
+  if (row.is === 'changed' || before !== undefined) return ofCells(write, final ?? { ...row, cells: new Map() }, masks);
   if (row.kind === 'cache' || final === undefined) return [];
   const sums = [...final.cells].filter(
-    ([column, value]) => isUpserted && !namesId(column) && Math.abs(Number(value)) > 0,
+    ([column, value]) => isUpserted && !masks.isReference(row, column) && Math.abs(Number(value)) > 0,
   );
   const doubled = sums.map(([column, value]): Mutant => {
     const cells = new Map(final.cells).set(column, String(2 * Number(value)));
@@ -83,7 +82,7 @@ export function mutantsOf(write: Write, isUpserted: boolean): readonly Mutant[] 
   return [lost(), { is: 'made twice', rows: [final, final], columns: [] }, ...doubled];
 }
 
-function ofCells(write: Write, final: Change): readonly Mutant[] {
+function ofCells(write: Write, final: Change, masks: Masks): readonly Mutant[] {
   const { row, before, after, later } = write;
   // A row that was there before has differences, which begin at 0.
   const numberIn = (form: Change | undefined, column: string): string | undefined =>
@@ -108,9 +107,9 @@ function ofCells(write: Write, final: Change): readonly Mutant[] {
     const { cursors: _, epochs: __, ...plain } = final;
     return { is, columns, rows: [{ ...plain, cells }] };
   };
-  // An id is set, and so is all that a cache keeps. Any other number may have been added to.
+  // A reference is set, and so is all that a cache keeps. Any other number may have been added to.
   const moved = columnsOf(write).filter(
-    (column) => row.kind !== 'cache' && !namesId(column) && without(column, before, after) !== undefined,
+    (column) => row.kind !== 'cache' && !masks.isReference(row, column) && without(column, before, after) !== undefined,
   );
   const overwritten = new Set(later.flatMap(columnsOf));
   const lasting = columnsOf(write).filter((column) => moved.includes(column) || !overwritten.has(column));

@@ -95,7 +95,8 @@ function record(context: AttemptContext, { number, purpose, trial }: NumberedAtt
 async function conclude(context: AttemptContext, attempt: Attempt, kind: AttemptKind, outcome: Outcome): Promise<void> {
   const { finding, mistake, visit } = outcome;
   if (!kind.isRestored) await context.sameStart.forget(attempt.trial !== undefined);
-  if (finding === undefined && outcome.course?.isComplete !== false) context.masks.learnExpected(outcome.changes);
+  if (finding === undefined && outcome.course?.isComplete !== false)
+    context.masks.references.learnExpected(outcome.changes);
   if (attempt.trial !== undefined || kind.mayEndNodes) await recordEnds(context, attempt.trial?.name);
   else await recordLateEnds(context);
   const hasCheckHeld = finding?.hasFailedCheck !== true && mistake === undefined;
