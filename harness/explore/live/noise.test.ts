@@ -1,5 +1,7 @@
 /** Differences that a customer without faults shows too. */
+
 import { expect, it } from 'vitest';
+import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
@@ -32,4 +34,43 @@ it.each([
   const { questions, notCompared } = await explore('price on first use', isRead, 'lost-response api>db INSERT orders');
   expect(notCompared?.map(({ name }) => name)).toEqual(isRead ? ['the first rows of prices'] : []);
   expect(questions?.map(({ name }) => name)).toEqual(asked);
+});
+
+it.each<[RaceName, boolean, string[], string[]]>([
+  ['product on first use', true, [], ['the first rows of prices', 'the first rows of products']],
+  ['product on first use', false, ['products'], ['the first rows of prices']],
+  ['shared outcome', true, [], ['the first change of hooks.outcome']],
+  ['shared outcome', false, ['hooks.outcome'], []],
+  ['shared balance', true, ['hooks.balance'], []],
+  ['short backlog', true, [], []],
+  ['long backlog', true, ['migrations'], ['migrations']],
+  ['error log', true, [], ['logs']],
+  ['log without a stack', true, ['logs'], []],
+  ['log of a customer', true, ['logs'], []],
+  ['failed job', true, ['retries'], []],
+])('of the %s (%s), it asks about %j and lists %j', async (name, isRepaired, asked, listed) => {
+  const found = await explore(name, isRepaired, 'lost-request api>db INSERT orders');
+  expect(questionsOf(found).map((one) => one.name)).toEqual(asked);
+  expect(found.notCompared?.map((one) => one.name).sort()).toEqual(listed);
+  expect(found.verdict, found.summary).toBe(asked.length === 0 ? 'valid' : 'unknown');
+});
+
+it.each([
+  ['cursor', true, 'unknown', ['only-a-cursor']],
+  ['total', false, 'invalid', undefined],
+])('the next customer shows that a number which is left behind is a %s', async (_, isCursor, right, excuses) => {
+  const { verdict, endings } = await explore('cursor', isCursor, 'lost-request api>db UPDATE streams');
+  expect([verdict, endings.map((one) => one.excuses?.map(({ id }) => id))]).toEqual([right, [excuses]]);
+});
+
+it.each([
+  [true, 'valid', []],
+  [false, 'unknown', ['rooms id=$id newest=outdated']],
+])('sees whether a row names the newest message (%s), and asks nothing', async (isRepaired, right, lines) => {
+  const { verdict, endings, questions } = await explore(
+    'newest message',
+    isRepaired,
+    'lost-request api>db UPDATE rooms',
+  );
+  expect([verdict, endings.flatMap((one) => one.with), questions]).toEqual([right, lines, []]);
 });

@@ -2,6 +2,7 @@
  * The baseline of one journey. Three plain runs give the seams, the masks and the final state, and two traced ones the
  * states in between.
  */
+
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { isRead } from '../../../load/index.ts';
@@ -29,12 +30,13 @@ import {
 } from '../../logic/index.ts';
 import type { LineFinder } from '../lines/index.ts';
 import { Unrepeatable } from '../system/index.ts';
-import { type CleanRun, type LearningContext, runPaced, runPlain, runTraced } from './clean-run.ts';
+import { type CleanRun, type FaultFreeRuns, type LearningContext, runPaced, runPlain, runTraced } from './clean-run.ts';
+import type { FirstUse } from './first-use.ts';
 import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { recoverFrom } from './recovery.ts';
 import { doubtTurns } from './turns.ts';
-import { type FaultFreeRuns, toldIn, whyOdd } from './variation.ts';
+import { toldIn, whyOdd } from './variation.ts';
 import type { Watched } from './watch.ts';
 
 export interface Learned extends Baseline {
@@ -55,8 +57,7 @@ export interface Learned extends Baseline {
   /** The reads that have another constant here than on the instance where it was learned. */
   readonly readsOfCopy?: readonly string[];
   readonly sight?: Sight;
-  /** The shared tables that only the first customer has filled. */
-  readonly filledOnce?: readonly string[];
+  readonly firstUses?: readonly FirstUse[];
   readonly invalidations?: readonly Invalidation[];
   /** If its card is declined once: the names of the seams that this causes. Only they get trials. */
   readonly ofDecline?: readonly string[];

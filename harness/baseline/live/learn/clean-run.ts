@@ -54,6 +54,17 @@ export interface CleanRun {
   readonly path: readonly LookAfterWrite[];
 }
 
+export interface FaultFreeRuns {
+  readonly name: string;
+  readonly warmUp: CleanRun;
+  readonly plain: readonly [CleanRun, ...CleanRun[]];
+  readonly paced: readonly CleanRun[];
+  readonly lateness: Lateness;
+  /** Then the warm-up may have met the late work of another journey's. */
+  readonly hasLateWork: boolean;
+  readonly reads?: { readonly late?: readonly string[] } | undefined;
+}
+
 /** The last pause of a run, which then goes on at the customer's own pace. */
 interface LastPause {
   /** The position of the step that follows it. */

@@ -18,9 +18,9 @@ import {
   withColumns,
 } from '../../logic/index.ts';
 import { baselineRuns, type JourneyRuns, runWithoutFaults } from './baseline.ts';
-import { type CleanRun, type LearningContext, runPlain } from './clean-run.ts';
+import { type CleanRun, type FaultFreeRuns, type LearningContext, runPlain } from './clean-run.ts';
 import { recoverFrom } from './recovery.ts';
-import { type FaultFreeRuns, toldIn } from './variation.ts';
+import { toldIn } from './variation.ts';
 import type { Watched } from './watch.ts';
 
 /** The names of the customer's requests during which a provider has taken money. */

@@ -2,6 +2,7 @@
  * Describes the application by runs without faults. Each journey runs once to warm up. The system is then watched for
  * a horizon, and each chosen journey gets its baseline. Last come the customers whose reads are sent again.
  */
+
 import type { LeftOutTest, Question } from '../../../../core/evidence/exploration.ts';
 import type { BackgroundLessons } from '../../../load/index.ts';
 import { type Masks, nameOfDeclined, type Race, type RequestNames, tablesOfCalls } from '../../logic/index.ts';
@@ -10,6 +11,7 @@ import { baselineRuns, type Learned, learnedFrom, onlyReads, runWithoutFaults } 
 import { Choice } from './choice.ts';
 import { type LearningContext, runCold } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
+import { firstUsesIn } from './first-use.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
@@ -18,7 +20,7 @@ import { sightOf } from './sight.ts';
 import { survey } from './survey.ts';
 import { withUsedMails } from './used-mails.ts';
 import type { ReadsLesson } from './usual-reads.ts';
-import { filledOnFirstUse, questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
+import { questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
 import { watchHorizon } from './watch.ts';
 
 export interface Learning {
@@ -113,9 +115,9 @@ export async function learn(context: LearningContext, names: readonly string[]):
     throw new Unrepeatable(doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const unlocated = steady.map((runs): Learned => {
-    const filledOnce = filledOnFirstUse(runs, masks);
+    const firstUses = firstUsesIn(runs, masks);
     const usual = learnedFrom(runs, masks, paymentsIn(context, runs.plain[0]));
-    const learned = { ...withUsedMails(context, usual, runs.plain[0]), filledOnce };
+    const learned = { ...withUsedMails(context, usual, runs.plain[0]), firstUses };
     if (learned.ofDecline !== undefined) return learned;
     return { ...learned, sight: sightOf(context, learned, [...runs.paced, ...runs.plain]) };
   });

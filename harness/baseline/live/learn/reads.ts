@@ -8,11 +8,10 @@ import type { Question } from '../../../../core/evidence/exploration.ts';
 import { isRead } from '../../../load/index.ts';
 import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
-import { type LearningContext, runPaced, runPlain } from './clean-run.ts';
+import { type FaultFreeRuns, type LearningContext, runPaced, runPlain } from './clean-run.ts';
 import { changesBy, learnLateCounts, learnReadEffects, namesOf } from './read-effects.ts';
 import { recoverFrom } from './recovery.ts';
 import { UsualReads } from './usual-reads.ts';
-import type { FaultFreeRuns } from './variation.ts';
 import { writingReads } from './writing-reads.ts';
 
 export interface LearnedReads {

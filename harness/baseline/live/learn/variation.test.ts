@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Masks } from '../../logic/effects/masks.ts';
-import { type FaultFreeRuns, whyUnrepeatable } from './variation.ts';
+import type { FaultFreeRuns } from './clean-run.ts';
+import { whyUnrepeatable } from './variation.ts';
 
 it('says that a mail comes twice in only some fault-free runs', () => {
   const mail = { table: 'smtp/mails', kind: 'mail', is: 'added', key: '', cells: new Map([['to', 'ann']]) };

@@ -8,41 +8,22 @@ import { errorsResult } from '../../../load/index.ts';
 import {
   areSameState,
   briefly,
-  type Change,
   countOf,
   type Effect,
   isAmong,
-  isDifference,
   isOutside,
   isRecord,
-  isTableOf,
   type Masks,
   minus,
-  namesMoney,
-  namesPurchase,
-  objectsOf,
   tablesOf,
   times,
   withoutCodes,
   withoutPolls,
 } from '../../logic/index.ts';
 import { kindOfForm } from '../sources/index.ts';
-import { adviceOnOverlap, type CleanRun } from './clean-run.ts';
-import type { Lateness } from './lateness.ts';
+import { adviceOnOverlap, type CleanRun, type FaultFreeRuns } from './clean-run.ts';
+import { firstUsesIn, madeOnce } from './first-use.ts';
 
-export interface FaultFreeRuns {
-  readonly name: string;
-  readonly warmUp: CleanRun;
-  readonly plain: readonly [CleanRun, ...CleanRun[]];
-  readonly paced: readonly CleanRun[];
-  readonly lateness: Lateness;
-  /** Then the warm-up may have met the late work of another journey's. */
-  readonly hasLateWork: boolean;
-  readonly reads?: { readonly late?: readonly string[] } | undefined;
-}
-
-/** A shorter value, such as 1, is in a shared row by chance. */
-const tellingLength = 3;
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
 
 /**
@@ -90,6 +71,7 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
 export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Question[] {
   const { name, plain } = runs;
   const varying = masks.suspect(plain.map(({ changes }) => changes));
+  const firstUses = firstUsesIn(runs, masks).map(({ what }) => what);
   return [
     ...varying.map((what) => ({
       name: what,
@@ -107,17 +89,13 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
       }))
       .filter((question) => !masks.isIgnored(question.name)),
     ...madeOnce(runs, masks)
-      .filter((what) => !isFilledOnFirstUse(what, runs, masks))
+      .filter((what) => !firstUses.includes(what))
       .map((what) => ({
         name: what,
         text: `only the first run of ${name} changes ${what}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ignore it`,
       })),
   ];
 }
-
-/** The tables whose rows no trial writes, and so none can judge. */
-export const filledOnFirstUse = (runs: FaultFreeRuns, masks: Masks): readonly string[] =>
-  madeOnce(runs, masks).filter((what) => isFilledOnFirstUse(what, runs, masks));
 
 /** The equal outside effects that replicas have caused, as those do that all have the same timer. */
 function sentByTwo({ changes, seams }: CleanRun, masks: Masks): readonly { table: string; nodes: readonly string[] }[] {
@@ -133,41 +111,6 @@ function sentByTwo({ changes, seams }: CleanRun, masks: Masks): readonly { table
     );
     return senders.flatMap((nodes) => (nodes.length > 1 ? { table, nodes } : [])).slice(0, 1);
   });
-}
-
-/**
- * The tables in which only the first run has added or removed a row, and the numbers that only it has moved. It may
- * also create what later runs change, set a column to the value that it keeps, or fill a cache. None of that counts.
- */
-function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks: Masks): readonly string[] {
-  const later = new Set(first.changes.map(({ table }) => table));
-  const names = masks
-    .effectsOf(warmUp.changes)
-    .filter(isRecord)
-    .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
-    .flatMap(({ is, table, cells }) =>
-      is === 'changed'
-        ? [...cells].flatMap(([column, value]) => (isDifference(value) ? `${table}.${column}` : []))
-        : table,
-    );
-  return [...new Set(names)];
-}
-
-/**
- * The first customer has fetched shared data, such as a price, and the later ones read it. A script that lacks a fresh
- * id finds its own old rows in the same way, but those have what it has sent, or are its purchase.
- */
-function isFilledOnFirstUse(table: string, { warmUp, plain }: FaultFreeRuns, masks: Masks): boolean {
-  const rows = warmUp.changes.filter((change) => change.table === table);
-  const isSent = ({ cells, by }: Change): boolean => {
-    const sent = [...(by?.sent.values() ?? [])].filter((value) => value.length >= tellingLength);
-    return [...cells.values()].some((value) => value.includes('$') || sent.includes(value));
-  };
-  const isRead = ({ seams }: CleanRun): boolean =>
-    seams.some((seam) => seam.record?.effect === 'none' && objectsOf(seam).some((name) => isTableOf(name, table)));
-  const isShared = (row: Change): boolean => row.kind === 'rows' && row.is === 'added' && !isSent(row);
-  const isPurchase = namesPurchase(table) || namesMoney(table);
-  return masks.effectsOf(rows).length > 0 && rows.every(isShared) && !isPurchase && plain.every(isRead);
 }
 
 const stepsIn = ({ visit }: CleanRun): readonly string[] =>

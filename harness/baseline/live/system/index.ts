@@ -1,6 +1,7 @@
 /** One instance of the system under exploration: its nodes, its stores, and whose each change of them is. */
 
 export { handlingOf, mendPools } from './attached.ts';
+export { awaitBacklog } from './backlog.ts';
 export { ChangeLog, type LateChange } from './change-log.ts';
 export { connect, deploySystem } from './deployed.ts';
 export { Halt, isUnrepeatable, Unrepeatable, Withdrawal, withoutReset } from './halt.ts';
@@ -9,3 +10,4 @@ export { anyJourneyId, carriesId, columnOf, Noise, rowOf } from './noise.ts';
 export { isPossibleAt, killedBy, noticesOnForeignStores, precautionsFor } from './precautions.ts';
 export type { NodeEnd, RunningSystem } from './running-system.ts';
 export { fieldsIn, valuesSentIn } from './sent-values.ts';
+export { refersTo } from './serials.ts';

@@ -29,6 +29,10 @@ export class Noise {
   readonly drift = new Map<string, readonly Effect[]>();
   /** As `table.column`: numbers that a mere delay makes grow. */
   readonly durations = new Set<string>();
+  /** As `table.column`: numbers that were left behind once, and caught up with the next customer. */
+  readonly cursors = new Set<string>();
+  /** The tables in which rows with a stack trace were left out. */
+  readonly errorLogs = new Set<string>();
   readonly #known = {
     reasons: this.reasons,
     /** By row and column. */

@@ -12,7 +12,7 @@ const serialOf = ({ is, kind, key }: Change): string | undefined =>
   is === 'added' && kind === 'rows' ? /^\["?(\d{1,9})"?\]$/.exec(key)?.[1] : undefined;
 
 /** As `entry_id` does to `shop.entries`. */
-function refersTo(column: string, table: string): boolean {
+export function refersTo(column: string, table: string): boolean {
   const stem = column.toLowerCase().replace(/y?_?id$/, '');
   return stem !== '' && table.toLowerCase().includes(stem);
 }

@@ -33,6 +33,8 @@ export interface Baseline {
   readonly path: Path;
   /** See `unawaitedIn`. */
   readonly unawaited?: readonly string[];
+  /** Those of `unawaited` in which one transaction deletes rows and inserts others. */
+  readonly replaced?: readonly string[];
 }
 
 /** As it is stored and shown. */

@@ -5,7 +5,7 @@
  * `npm run docs` writes docs/reference/endings.md from this table.
  */
 
-import { isAmong, isBlob, isMasked, isNewRecord, isWaiting, stepInWords } from '../model/index.ts';
+import { type Effect, isAmong, isBlob, isMasked, isNewRecord, isWaiting, stepInWords } from '../model/index.ts';
 import {
   matters,
   namesAppointment,
@@ -45,6 +45,23 @@ export const isDispensable = ({ effects = [] }: Violation, { missing }: Facts): 
   effects.every(
     (one) => !(one.isUsed || matters(one)) || (one.kind === 'call' && missing.includes(one) && !isMoney(one)),
   );
+
+/** `names`: as `table.column`. It may note the time of that too. */
+const movesOnly = (effect: Effect, names: readonly string[] = []): boolean => {
+  const columns = [...effect.cells.keys()].filter((column) => !isMasked(effect, column));
+  return (
+    effect.is === 'changed' && columns.length > 0 && columns.every((one) => names.includes(`${effect.table}.${one}`))
+  );
+};
+
+/** A violation with `columns` is a lost write, and any other a lost row. */
+function isOnTheSide({ effects = [], columns }: Violation, facts: Facts): boolean {
+  if (facts.race !== undefined) return false;
+  const isAside = (one: Effect): boolean => !isMoney(one) && isAmong(one, facts.onTheSide ?? []);
+  // A cursor can't move on to a row that is missing.
+  const followers = facts.missing.some(isAside) ? facts.followers : [];
+  return effects.every((one) => (columns === undefined ? isAside(one) : movesOnly(one, followers)));
+}
 
 /** The first that applies decides whether later rules are asked. */
 export const excuses: readonly Excuse[] = [
@@ -110,6 +127,13 @@ export const excuses: readonly Excuse[] = [
       effect !== undefined && columns.every((column) => isMasked(effect, column)),
   },
   {
+    id: 'only-a-cursor',
+    rules: ['lost-write'],
+    because: 'the number only marks the newest row, and has caught up with the next customer',
+    example: 'The message is stored, and `streams.position` still names the one before it.',
+    applies: ({ effects = [] }, { cursors }) => effects.every((one) => movesOnly(one, cursors)),
+  },
+  {
     id: 'other-body',
     rules: ['lost-row', 'lost-write', 'lost-update'],
     because: 'a response said something unusual, which may be a refusal',
@@ -171,11 +195,11 @@ export const excuses: readonly Excuse[] = [
   },
   {
     id: 'on-the-side',
-    rules: ['locked-out', 'lost-row'],
-    because: 'the second try has succeeded, and the row is one about earlier work that no answer waits for',
+    rules: ['locked-out', 'lost-row', 'lost-write'],
+    because:
+      'no answer waits for the row, it is about earlier work, and either a second try has succeeded or it only replaces an older row',
     example: 'The message is stored once, but the presence of its sender is not.',
-    applies: ({ effects = [] }, facts) =>
-      facts.race === undefined && effects.every((one) => !isMoney(one) && isAmong(one, facts.onTheSide ?? [])),
+    applies: isOnTheSide,
   },
   {
     id: 'mail-in-doubt',

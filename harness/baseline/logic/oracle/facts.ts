@@ -40,6 +40,10 @@ export interface Circumstances {
   readonly polled?: readonly string[];
   /** Those in which no change has an id of this customer, or refers to one of their rows. */
   readonly untied?: readonly string[];
+  /** As `table.column`: shared numbers that have always equalled that of the newest row. A total may do so too. */
+  readonly followers?: readonly string[];
+  /** Those of `followers` that were left behind once, and caught up with the next customer. */
+  readonly cursors?: readonly string[];
   /** The columns in which two customers have got the same number, unlike one after the other. */
   readonly sameNumbers?: readonly string[];
   /** Repeated alone, the trial came right after this time, which is beyond the horizon. */

@@ -13,4 +13,4 @@ export { type FieldDifference, type OddRead, type ReadBack, statusField, tableOf
 export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.ts';
 export { judgementIn, loadBaseline, loadObservation, type Stored, storeBaseline, storeObservation } from './stored.ts';
 export { times } from './summary.ts';
-export { unawaitedIn } from './unawaited.ts';
+export { sideWorkIn } from './unawaited.ts';

@@ -4,6 +4,7 @@ import type { Effect } from '../model/index.ts';
 import { acceptanceOf } from '../policy/index.ts';
 import { Oracle } from './assess.ts';
 import { effectsOf, rulingsOf } from './test-support/order.ts';
+import { sideWorkIn } from './unawaited.ts';
 
 const rows = (...lines: string[]): Effect[] => lines.flatMap((line) => effectsOf({ line }));
 const step = (name: string, status = 200): ToldStep => {
@@ -51,6 +52,24 @@ it.each([
   const baseline = { steps: [step('a')], states, path: [], unawaited: ['presence'] };
   const oracle = new Oracle(new Map([['j', baseline]]), rulingsOf(''));
   expect(oracle.assess({ journey: 'j', steps: [{ ...step('a'), attempts }], effects }).finding?.kind).toBe(kind);
+});
+
+it.each([
+  ['replaces an older one', ['DELETE presence'], ['orders'], 'review'],
+  ['is only added', [], ['orders'], 'lost'],
+  ['is all that its step makes', ['DELETE presence'], [], 'lost'],
+])('without a row that comes after the answer and %s, and without its cursor', (_, before, others, kind) => {
+  const late = { from: 'api', to: 'db', during: 'after api has answered a', transaction: 1 };
+  const seams = [
+    { from: 'client', to: 'api', request: 'a' },
+    ...[...before, 'INSERT presence', 'COMMIT(INSERT presence)'].map((request) => ({ ...late, request })),
+  ];
+  const effects = rows('users name=$id', ...others);
+  const states = [effects.slice(0, 1), [...effects, ...rows('presence user=$id', 'streams changed n=+1')]];
+  const steps = [step('a')];
+  const oracle = new Oracle(new Map([['j', { steps, states, path: [], ...sideWorkIn(seams) }]]), rulingsOf(''));
+  expect(oracle.assess({ journey: 'j', steps, effects, followers: ['streams.n'] }).finding?.kind).toBe(kind);
+  expect(oracle.assess({ journey: 'j', steps, effects }).finding?.kind).toBe('lost');
 });
 
 it('accepts no doubled number with the entry for a race that was only to review', () => {

@@ -8,7 +8,7 @@ import { type Effect, type Form, lineOf, parseLine } from '../model/index.ts';
 import { acceptanceOf } from '../policy/index.ts';
 import type { Baseline } from './compare.ts';
 import type { Finding, Observation } from './finding.ts';
-import { unawaitedIn } from './unawaited.ts';
+import { sideWorkIn } from './unawaited.ts';
 
 interface StoredEffect extends Omit<Effect, 'cells'> {
   readonly text: string;
@@ -48,7 +48,7 @@ export function loadBaseline({ reference, seams }: ExploredJourney): Baseline {
     steps,
     states: states.map(loadEffects),
     path: path.map((row) => ({ ...row, forms: row.forms.map(parseLine) })),
-    unawaited: unawaitedIn(seams),
+    ...sideWorkIn(seams),
   };
 }
 

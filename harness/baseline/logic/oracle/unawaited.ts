@@ -1,10 +1,10 @@
 /** Work that a service does on the side: no answer waits for it, and no job stands for it. */
 import type { Seam } from '../../../../core/evidence/exploration.ts';
-import { type Effect, lineOf, minus } from '../model/index.ts';
+import { type Effect, isNewRecord, lineOf, minus } from '../model/index.ts';
 import type { Baseline } from './compare.ts';
 
 /** The tables into which a service commits rows only after it has answered the customer. */
-export function unawaitedIn(seams: readonly Seam[]): readonly string[] {
+function unawaitedIn(seams: readonly Seam[]): readonly string[] {
   const insertedBy = ({ request }: Seam): readonly string[] => request.match(/(?<=\bINSERT )[^\s,)]+/g) ?? [];
   const isLate = ({ from, during }: Seam): boolean =>
     seams.some((step) => step.from === 'client' && during === `after ${from} has answered ${step.request}`);
@@ -13,6 +13,15 @@ export function unawaitedIn(seams: readonly Seam[]): readonly string[] {
     const inserts = (seam: Seam): boolean => insertedBy(seam).includes(table);
     return (commits.some(inserts) ? commits : seams).filter(inserts).every(isLate);
   });
+}
+
+export function sideWorkIn(seams: readonly Seam[]): Pick<Baseline, 'unawaited' | 'replaced'> {
+  const unawaited = unawaitedIn(seams);
+  const transactionsOf = (statement: string): readonly unknown[] =>
+    seams.flatMap(({ request, transaction = [] }) => (request.replace(/ #\d+$/, '') === statement ? transaction : []));
+  const isReplaced = (table: string): boolean =>
+    transactionsOf(`INSERT ${table}`).some((one) => transactionsOf(`DELETE ${table}`).includes(one));
+  return { unawaited, replaced: unawaited.filter(isReplaced) };
 }
 
 const idsIn = (effect: Effect): readonly string[] => lineOf(effect).match(/\$\w+/g) ?? [];
@@ -37,4 +46,16 @@ export function onTheSideOf(at: number, { states, unawaited = [] }: Baseline): r
   const made = minus(after, before);
   const isAside = (row: Effect): boolean => isAboutEarlier(row, before, minus(made, [row]));
   return made.filter((row) => unawaited.includes(row.table) && isAside(row));
+}
+
+/** Those of all steps that only replace an older row, while the answer has waited for other records. */
+export function statusRowsIn(baseline: Baseline): readonly Effect[] {
+  const { steps, states, unawaited = [], replaced = [] } = baseline;
+  if (replaced.length === 0) return [];
+  const hasOtherWork = (at: number): boolean =>
+    minus(states[at + 1] ?? [], states[at] ?? []).some((one) => isNewRecord(one) && !unawaited.includes(one.table));
+  return [...steps.keys()]
+    .filter(hasOtherWork)
+    .flatMap((at) => onTheSideOf(at, baseline))
+    .filter(({ table }) => replaced.includes(table));
 }

@@ -11,7 +11,7 @@ import type { Assessment, Observation } from './finding.ts';
 import { goingOnIn } from './going-on.ts';
 import { formsOn, pathWithout } from './path.ts';
 import type { Tolerance } from './tolerance.ts';
-import { onTheSideOf } from './unawaited.ts';
+import { onTheSideOf, statusRowsIn } from './unawaited.ts';
 
 /** What an observation is measured against. */
 export interface Standard {
@@ -47,7 +47,10 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
     differences.extra.some((one) => hasIgnoredTries(one, differences, standard.rulings)) ||
     (differences.extra.length > 0 && hasCountedTry(seen.effects, differences, forms, names));
   const onTheSide = withoutSuspects(
-    retriedIn(seen).flatMap((at) => onTheSideOf(at, standard.baseline)),
+    [
+      ...retriedIn(seen).flatMap((at) => onTheSideOf(at, standard.baseline)),
+      ...(seen.secondTry ? [] : statusRowsIn(standard.baseline)),
+    ],
     standard.rulings,
   );
   const facts = { ...seen, ...compared, ...differences, isRetrying, onTheSide, race: undefined };

@@ -51,6 +51,10 @@ export const drops = {
   'missing-key': { guard: 'harmless', because: 'a cache may lose a key at any time' },
   'short-lived-key': { guard: 'harmless', because: 'the key expires within the horizon' },
   'sequence-gap': { guard: 'harmless', because: 'a reference counts by the rows that it has passed, without gaps' },
+  'error-log': {
+    guard: 'harmless',
+    because: 'it is a row with a stack trace in a log that only failures write, and refers to no customer',
+  },
   'reply-address': { guard: 'harmless', because: 'the message is the reply to a request' },
   fixture: { guard: 'harmless', because: 'the test has made it itself, in its set-up or its clean-up' },
   'other-response': {
@@ -58,7 +62,10 @@ export const drops = {
     because: 'a response only has further fields or other masked values, and all effects are there',
   },
   duration: { guard: 'limit', because: 'a mere delay makes the number grow, as it does a measured duration' },
-  'first-use': { guard: 'limit', because: 'only the first customer writes the shared row, and later ones read it' },
+  'first-use': {
+    guard: 'limit',
+    because: 'only the first customer changes the shared row, and later ones read it or write the same again',
+  },
   'changed-by-reads': { guard: 'limit', because: 'a plain read changes it too, and its name suggests bookkeeping' },
   'shared-id': { guard: 'limit', because: 'a script goes on after a failed step, and only moves a total with its id' },
   'slow-clean-up': { guard: 'limit', because: 'a test times out after the harness has made its clean-up wait' },

@@ -2,6 +2,7 @@
 
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import {
+  awaitBacklog,
   ChangeLog,
   Halt,
   type Instance,
@@ -17,7 +18,7 @@ import {
   type Rulings,
   recall,
   type Scope,
-  unawaitedIn,
+  sideWorkIn,
   Withdrawal,
   withoutReset,
 } from '../../../baseline/index.ts';
@@ -39,9 +40,7 @@ export interface InstancesOptions extends Pick<AttemptContext, 'rulings' | 'ages
 
 const oracleOf = (journeys: readonly Learned[], rulings: Rulings): Oracle =>
   new Oracle(
-    new Map(
-      journeys.map((learned) => [learned.name, { ...learned, unawaited: unawaitedIn(journeyOf(learned).seams) }]),
-    ),
+    new Map(journeys.map((learned) => [learned.name, { ...learned, ...sideWorkIn(journeyOf(learned).seams) }])),
     rulings,
   );
 
@@ -117,6 +116,7 @@ export class Instances {
       watched: this.watched,
       heldChecks: new Map(),
     };
+    await awaitBacklog(instance, (text) => this.options.recorder.announce({ name: text, text }));
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
     await doubtCrashes(this.#context, this.#doubted);

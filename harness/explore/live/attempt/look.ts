@@ -1,4 +1,5 @@
 /** One look at the state during an attempt, as the oracle takes it. */
+
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import {
@@ -19,6 +20,7 @@ import {
   type Visit,
 } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
+import { withoutErrorLogs } from './error-logs.ts';
 import type { Injected } from './inject.ts';
 import { sameNumbersIn } from './races/numbers.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
@@ -56,7 +58,7 @@ export async function readChanges(
     else if (oracle.withoutSuspects(effects).length > 0) late.push({ change, owner, at: instance.system.clock.now() });
     else lateSuspects.push(...oracle.suspectsIn(effects));
   }
-  return { changes, late, lateSuspects };
+  return { changes: withoutErrorLogs(context, attempt, changes), late, lateSuspects };
 }
 
 export function seenIn(
@@ -73,7 +75,8 @@ export function seenIn(
   const rolesThat = (ended: Crash['how']): readonly string[] => [
     ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
   ];
-  const { drift, durations } = context.changeLog.noise;
+  const { drift, durations, cursors } = context.changeLog.noise;
+  const { followers } = context.masks.references;
   const effects = minus((orders ?? context).masks.effectsOf(changes), drift.get(learned.name) ?? []);
   const webhooks = learned.seams.filter(({ from }) => from !== clients && instance.nodesOf(from) === 0).length;
   const staying = race ? [] : keysThatStay(learned, { steps: visit.steps, changes, effects }, context.changeLog.latest);
@@ -98,6 +101,7 @@ export function seenIn(
     unmasked: context.masks.unmaskedIn(learned.states.flat()),
     ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
     ...(durations.size > 0 && { durations: [...durations] }),
+    ...(followers.length > 0 && { followers, cursors: followers.filter((name) => cursors.has(name)) }),
     ...(webhooks > 0 && { webhooks }),
     unaged: instance.system.state.sqlite
       ?.tablesWithTimes()

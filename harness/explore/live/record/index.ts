@@ -20,4 +20,4 @@ export { confirmedBy, progressOf, reportsDue, resultAfter, roughly } from './pro
 export { publish, publishSoFar } from './publish.ts';
 export { Recorder, type RecorderOptions } from './recorder.ts';
 export { commandFor, testFor } from './repeat.ts';
-export { errorIn } from './stack.ts';
+export { errorIn, hasStack } from './stack.ts';

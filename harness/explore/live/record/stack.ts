@@ -27,3 +27,8 @@ export function stackIn(lines: readonly string[]): readonly string[] {
 /** The last error, or else the last line. */
 export const errorIn = (lines: readonly string[]): string | undefined =>
   (lines.findLast((line) => error.test(line)) ?? lines.at(-1))?.trim().slice(0, lineLengthMax);
+
+export function hasStack(text: string): boolean {
+  const lines = text.split('\n');
+  return lines.some((line) => error.test(line)) && lines.some((line) => frameBelow.test(line) || frameAbove.test(line));
+}

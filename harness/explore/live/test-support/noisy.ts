@@ -1,4 +1,4 @@
-/** Correct services whose data differ for reasons that have nothing to do with a failure. */
+/** Services whose data differ in ways that harm no customer, and lookalikes that may. */
 import type { Clients, Rows } from './backends.ts';
 import type { Racing } from './racing-service.ts';
 
@@ -6,6 +6,49 @@ type Row = NonNullable<ReturnType<Rows['get']>>;
 
 const put = (db: Clients, table: string, id: string, row: Row = {}, key = id): Promise<boolean> =>
   db.write(id, [`INSERT ${table}`, (rows) => Boolean(rows.set(key, { id, ...row }))]);
+
+const update = (db: Clients, table: string, id: string, key: string, next: (row: Row) => Row): Promise<boolean> =>
+  db.write(id, [`UPDATE ${table}`, (rows) => Boolean(rows.set(key, next(rows.get(key) ?? {})))]);
+
+/** Resolves with the serial number of the new row. */
+async function append(db: Clients, table: string, id: string): Promise<number> {
+  const serial = 1 + (await db.select(table, ({ size }) => size, id));
+  await put(db, table, id, { serial }, `["${serial}"]`);
+  return serial;
+}
+
+const stack = 'Error: connection reset\n    at save (/app/orders.js:7:3)';
+
+/** It notes a failed order in `table`. */
+const noting = (table: string, rowOf: (id: string) => Row): Racing => ({
+  serve: ({ db, fresh }, id) =>
+    put(db, 'orders', id).then(
+      () => 201,
+      () => put(db, table, '', rowOf(id), fresh()).then(() => 500),
+    ),
+});
+
+/** Unless it is repaired, only the first customer writes the number. */
+const setting = (column: string): Racing => ({
+  seed: (db) => put(db, 'hooks', '', { [column]: 0 }, 'ci'),
+  async serve({ db, isRepaired }, id) {
+    const isFirst = (await db.select('orders', ({ size }) => size)) === 0;
+    if (isFirst || isRepaired) await update(db, 'hooks', id, 'ci', (row) => ({ ...row, [column]: 1 }));
+    return put(db, 'orders', id).then(() => 201);
+  },
+});
+
+/** Its worker takes one row at a time. */
+const migrating = (count: number): Racing => ({
+  seed: (db) =>
+    db.write(undefined, [
+      'INSERT migrations',
+      (rows) => [...Array(count).keys()].every((at) => rows.set(String(at), {})),
+    ]),
+  poll: ({ db }) => db.write(undefined, ['DELETE migrations', (rows) => rows.delete([...rows.keys()][0] ?? '')]),
+  pollsAtMs: [0],
+  serve: ({ db }, id) => put(db, 'orders', id).then(() => 201),
+});
 
 export const noisy = {
   // More customers than learning needs pass before that begins.
@@ -32,6 +75,44 @@ export const noisy = {
       const table = isRepaired ? 'prices' : 'orders';
       if ((await db.select(table, ({ size }) => size)) === 0) await put(db, 'prices', '', { cents: 900 }, 'monthly');
       return put(db, 'orders', id).then(() => 201);
+    },
+  },
+  // Unless it is repaired, the price refers to another product.
+  'product on first use': {
+    async serve({ db, isRepaired }, id) {
+      if ((await db.select('prices', ({ size }) => size)) === 0) {
+        await put(db, 'products', '', { id: 'tea' }, 'tea');
+        await put(db, 'prices', '', { productId: isRepaired ? 'tea' : 'coffee' }, 'monthly');
+      }
+      return put(db, 'orders', id).then(() => 201);
+    },
+  },
+  'shared outcome': setting('outcome'),
+  'shared balance': setting('balance'),
+  'short backlog': migrating(100),
+  'long backlog': migrating(2000),
+  'error log': noting('logs', () => ({ text: stack })),
+  'log without a stack': noting('logs', () => ({ text: 'given up' })),
+  'log of a customer': noting('logs', (order) => ({ text: stack, order })),
+  'failed job': noting('retries', () => ({ text: stack })),
+  // Unless it is repaired, its number is a total, which equals the newest serial until a step is lost.
+  cursor: {
+    async serve({ db, isRepaired }, id) {
+      const serial = await append(db, 'messages', id);
+      await update(db, 'streams', id, 'all', ({ n = 0 }) => ({ n: isRepaired ? serial : Number(n) + 1 })).catch(
+        () => undefined,
+      );
+      return 201;
+    },
+  },
+  // Unless it is repaired, it gives the update up at the first error.
+  'newest message': {
+    async serve({ db, isRepaired }, id) {
+      await put(db, 'rooms', id, { newest: await append(db, 'messages', id) });
+      const newest = await append(db, 'messages', id);
+      const point = (): Promise<boolean> => update(db, 'rooms', id, id, (row) => ({ ...row, newest }));
+      await point().catch(() => isRepaired && point());
+      return 201;
     },
   },
 } as const satisfies Record<string, Racing>;

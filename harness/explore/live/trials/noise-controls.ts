@@ -47,6 +47,7 @@ export async function* withoutNoise(lane: Lane, attempt: Attempt, begin: () => T
     if (await learnRestarts(lane, outcome)) continue;
     if (lane.instances.needsResetAfter(outcome)) return outcome;
     const isComparable = (outcome.missed ?? outcome.mistake ?? outcome.seen.race ?? outcome.seen.busy) === undefined;
+    if (isComparable && (yield* learnCursors(lane, attempt, outcome))) continue;
     if (isComparable && (yield* learnDurations(lane, attempt, outcome))) continue;
     if (isComparable && (yield* learnDrift(lane, attempt, outcome))) continue;
     return yield* withoutCommonReadings(lane, attempt, outcome);
@@ -123,6 +124,19 @@ async function* learnDrift(lane: Lane, { learned }: Attempt, outcome: Outcome): 
     })),
   );
   return drift.length > 0;
+}
+
+/** A total that has lost a step stays short for good. A cursor jumps to the next customer's row. */
+async function* learnCursors(lane: Lane, { learned }: Attempt, { finding, seen }: Outcome): Task<boolean> {
+  if (!isOpen(finding) || finding.kind !== 'lost') return false;
+  const name = `${finding.harmed?.table}.${finding.harmed?.column}`;
+  if (!seen.followers?.includes(name) || !isUntried(lane, 'next customer', [finding.id])) return false;
+  const control = yield* outcomeOf({ purpose: 'control', learned, retries: false });
+  if (control.compared.told !== 'success' || control.finding !== undefined) return false;
+  const { masks, noise } = lane.instances;
+  const found = masks.references.caughtUpIn(control.changes).filter((one) => !noise.cursors.has(one));
+  for (const one of found) noise.cursors.add(one);
+  return found.length > 0;
 }
 
 /** As `table.column`: the numbers that are higher than without faults, and that count nothing by their names. */

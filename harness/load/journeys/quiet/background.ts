@@ -3,9 +3,11 @@
  * `DELETE outbox` is a poll until it deletes a row, and a script until it returns a job. What recurs and finds nothing
  * is a poller.
  */
+
 import type { RequestView } from '../../../../core/contracts/links.ts';
 import type { RequestFacts, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
 import { beginsLike, clients } from '../../../../nemesis/index.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { Pollers } from './pollers.ts';
@@ -51,6 +53,8 @@ export class Background {
   readonly #seen = new Map<string, Recurring>();
   readonly #signatures = new Set<string>();
   readonly #polls = new Set<string>();
+  /** The table of each request with which the idle system has deleted rows. */
+  readonly #deletions: string[] = [];
   #isLearning = true;
 
   /** `declared`: how the names of further background requests begin. */
@@ -68,6 +72,11 @@ export class Background {
   /** The names of the requests that the idle system sends, and that find nothing. */
   get polls(): readonly string[] {
     return [...this.#polls];
+  }
+
+  /** The tables from which the idle system has deleted rows more than once. */
+  get drained(): readonly string[] {
+    return [...groupBy(this.#deletions, (table) => table)].flatMap(([table, { length }]) => (length > 1 ? table : []));
   }
 
   /** `waiting`: what is in flight in the idle system. */
@@ -127,6 +136,7 @@ export class Background {
     const known = this.#seen.get(key);
     if (known === undefined || record.outcome !== 'completed') this.pollers.markFed(record);
     if (record.outcome !== 'completed') return;
+    if (this.#isLearning && isChange(record)) this.#deletions.push(...(name.match(/(?<=^DELETE )[^\s,]+/i) ?? []));
     if (known !== undefined) {
       this.pollers.markRound(key, record);
       if (this.#isLearning && receivedAt - known.lastAt > roundNs) {

@@ -1,0 +1,104 @@
+/** What only the first run of a journey changes. Either the journey lacks a fresh id, or all customers share that. */
+import {
+  type Change,
+  hasBalance,
+  isDifference,
+  isRecord,
+  isTableOf,
+  type Masks,
+  namesForeignKey,
+  namesMoney,
+  namesPurchase,
+  namesQuantity,
+  objectsOf,
+  type SeenSeam,
+} from '../../logic/index.ts';
+import { refersTo } from '../system/index.ts';
+import type { CleanRun, FaultFreeRuns } from './clean-run.ts';
+
+export interface FirstUse {
+  /** One of `madeOnce`. */
+  readonly what: string;
+  readonly is: 'filled' | 'set';
+}
+
+/** A shorter value, such as 1, is in a shared row by chance. */
+const tellingLength = 3;
+
+/**
+ * The tables in which only the first run has added or removed a row, and the numbers that only it has moved. It may
+ * also create what later runs change, set a column to the value that it keeps, or fill a cache. None of that counts.
+ */
+export function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns, masks: Masks): readonly string[] {
+  const later = new Set(first.changes.map(({ table }) => table));
+  const names = masks
+    .effectsOf(warmUp.changes)
+    .filter(isRecord)
+    .filter(({ table }) => !later.has(table) && !(hasLateWork && masks.isWritten(table)))
+    .flatMap(({ is, table, cells }) =>
+      is === 'changed'
+        ? [...cells].flatMap(([column, value]) => (isDifference(value) ? `${table}.${column}` : []))
+        : table,
+    );
+  return [...new Set(names)];
+}
+
+/** Those that are shared. No trial changes them, and so none can judge them. */
+export function firstUsesIn(runs: FaultFreeRuns, masks: Masks): readonly FirstUse[] {
+  const once = madeOnce(runs, masks);
+  const filled = usedAmong(
+    once.filter((what) => hasSharedRows(what, runs.warmUp)),
+    runs,
+  );
+  return once.flatMap((what): FirstUse | [] => {
+    if (filled.has(what)) return { what, is: 'filled' };
+    return isSetByAll(what, runs) ? { what, is: 'set' } : [];
+  });
+}
+
+const rowsOf = (table: string, { changes }: CleanRun): readonly Change[] =>
+  changes.filter((change) => change.table === table);
+
+const seamsAt = (table: string, { seams }: CleanRun): readonly SeenSeam[] =>
+  seams.filter((seam) => objectsOf(seam).some((name) => isTableOf(name, table)));
+
+/** A script that lacks a fresh id leaves rows only once too, but those have what it has sent, or are its purchase. */
+function hasSharedRows(table: string, warmUp: CleanRun): boolean {
+  const isSent = ({ cells, by }: Change): boolean => {
+    const sent = [...(by?.sent.values() ?? [])].filter((value) => value.length >= tellingLength);
+    return [...cells.values()].some((value) => value.includes('$') || sent.includes(value));
+  };
+  const isShared = (row: Change): boolean => row.kind === 'rows' && row.is === 'added' && !isSent(row);
+  const rows = rowsOf(table, warmUp);
+  return rows.length > 0 && rows.every(isShared) && !namesPurchase(table) && !namesMoney(table);
+}
+
+/** The tables that later customers read, such as that of a price, and those to which these refer, as to its product. */
+function usedAmong(tables: readonly string[], { warmUp, plain }: FaultFreeRuns): ReadonlySet<string> {
+  const isRead = (table: string): boolean =>
+    plain.every((run) => seamsAt(table, run).some(({ record }) => record?.effect === 'none'));
+  const used = new Set(tables.filter(isRead));
+  // The loop also visits what it adds.
+  for (const table of used) {
+    const keys = rowsOf(table, warmUp).flatMap(({ cells }) => [...cells].filter(([column]) => namesForeignKey(column)));
+    const isReferred = (row: Change): boolean =>
+      keys.some(([column, value]) => refersTo(column, row.table) && [...row.cells.values()].includes(value));
+    for (const other of tables) if (rowsOf(other, warmUp).every(isReferred)) used.add(other);
+  }
+  return used;
+}
+
+/**
+ * Each later run makes the same writes to its table, and the number stays. So they set it, as they would a status. But
+ * an ORM may write a whole row back, with a balance that only the first run has moved.
+ */
+function isSetByAll(name: string, { warmUp, plain }: FaultFreeRuns): boolean {
+  const row = warmUp.changes.find(({ table, cells }) => [...cells.keys()].some((one) => `${table}.${one}` === name));
+  if (row === undefined || namesQuantity(name) || namesMoney(row.table) || hasBalance(row)) return false;
+  const writesOf = (run: CleanRun): string =>
+    seamsAt(row.table, run)
+      .filter(({ record }) => record?.effect === 'applied' || record?.effect === 'pending')
+      .map(({ name: request, record }) => `${request} ${record?.shape}`)
+      .join();
+  return writesOf(warmUp) !== '' && plain.every((run) => writesOf(run) === writesOf(warmUp));
+}
