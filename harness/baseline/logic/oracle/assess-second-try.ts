@@ -1,8 +1,8 @@
 /** The rules judge the state after each of the two tries. This chooses which of them is the ending. */
 import { breaksPromise } from '../../../../core/evidence/exploration.ts';
-import { type Effect, leavingOut, minus, stepInWords, tablesOf } from '../model/index.ts';
+import { areSameState, type Effect, leavingOut, minus, stepInWords, tablesOf } from '../model/index.ts';
 import { hasBalance, isDebit, matters } from '../policy/index.ts';
-import type { Comparison } from './compare.ts';
+import type { Baseline, Comparison } from './compare.ts';
 import { isDispensable } from './excuses.ts';
 import type { SecondTry, SecondTryFacts } from './facts.ts';
 import { type Assessment, type Finding, findingOf, type Observation } from './finding.ts';
@@ -44,7 +44,8 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
   // 3. It completes the work. That settles nothing if money had moved, since a customer may never try again.
   const hasPaid = seen.effects.some(takesMoney) || [isMoney, hasBalance, isDebit].some((is) => again.left.some(is));
   const maySettle = seen.unanswered === undefined && !hasPaid;
-  const ofBoth = { ...first, course, suspects: [...new Set([...first.suspects, ...suspects])] };
+  const ofFirst = first.suspects.filter((name) => !wasNotReached(name, seen.effects, baseline.states.slice(second.at)));
+  const ofBoth = { ...first, course, suspects: [...new Set([...ofFirst, ...suspects])] };
   if (course.isComplete && maySettle) return { ...ofBoth, finding: undefined };
   // 4. It has made something that the first try had not, so the first ending is out of date.
   const excuses = first.finding.excuses ?? judgement?.excuses;
@@ -59,6 +60,17 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
   // 5. The first ending stands, and mentions the second try.
   const summary = `${first.finding.summary}; ${course.isComplete ? 'only a second try completes it' : secondAnswerIn(again)}`;
   return { ...first, course, finding: { ...first.finding, steps, summary, ...(excuses && { excuses }) } };
+}
+
+/** The first try has stopped before it wrote this table. Then only the state after the second one matters. */
+function wasNotReached(
+  table: string,
+  effects: readonly Effect[],
+  [before = [], after = []]: Baseline['states'],
+): boolean {
+  const rowsIn = (state: readonly Effect[]): readonly Effect[] =>
+    state.filter((one) => one.kind === 'rows' && one.table === table);
+  return rowsIn(after).length > 0 && areSameState(rowsIn(effects), rowsIn(before));
 }
 
 function restAfter(again: SecondTry, { differences }: Comparison, excuses: Judgement['excuses']): Judgement {

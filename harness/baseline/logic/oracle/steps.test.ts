@@ -26,6 +26,20 @@ it('describes what is left after a second try', () => {
   expect(finding).toMatchObject({ kind: 'review', without: [], with: ['orders'] });
 });
 
+it.each([
+  [['lines', 'audit_log'], []],
+  [['lines'], ['audit_log']],
+])('after a second try that adds %j, it asks about %j', (more, asked) => {
+  const effects = rows('orders');
+  const baseline = { steps: [step('a')], states: [[], rows('orders', 'lines', 'audit_log')], path: [] };
+  const secondTry = { at: 0, told: step('a'), effects: rows('orders', ...more) };
+  const oracle = new Oracle(new Map([['j', baseline]]), rulingsOf(''));
+  expect(oracle.assess({ journey: 'j', steps: [step('a', 500)], effects, secondTry })).toMatchObject({
+    finding: undefined,
+    suspects: asked,
+  });
+});
+
 it('locks a customer out by a missing mail only if the journey uses it', () => {
   const mail: Effect = { table: 'smtp/mails', kind: 'mail', is: 'added', cells: new Map() };
   expect(triedAgain([mail], 400)?.kind).toBe('half done');

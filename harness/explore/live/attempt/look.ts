@@ -25,9 +25,7 @@ import type { Injected } from './inject.ts';
 import { sameNumbersIn } from './races/numbers.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
 
-export interface Reading extends Pick<Outcome, 'changes' | 'late'> {
-  /** Suspected bookkeeping in which earlier trials have changed something since. That disturbs nothing. */
-  readonly lateSuspects: readonly string[];
+export interface Reading extends Pick<Outcome, 'changes' | 'late' | 'lateSuspects'> {
   readonly check: CheckOutcome | undefined;
 }
 

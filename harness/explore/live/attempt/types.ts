@@ -79,6 +79,8 @@ export interface Outcome extends Injected, Assessed {
   readonly ends: readonly NodeEnd[];
   readonly seams: readonly SeenSeam[];
   readonly late: readonly LateChange<Attempt>[];
+  /** Suspected bookkeeping in which earlier trials have changed something since. That disturbs nothing. */
+  readonly lateSuspects: readonly string[];
   readonly subject: Subject;
   /** Later customers were served, but left a state that is only to review. */
   readonly laterDifference?: string;

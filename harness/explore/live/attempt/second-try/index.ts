@@ -168,7 +168,7 @@ function judged({ context, first }: Retry, outcome: Outcome, secondTry: SecondTr
     finding,
     course,
     findingInStores: finding && first.findingInStores,
-    suspects: [...new Set([...first.suspects, ...suspects])],
+    suspects: [...new Set([...first.lateSuspects, ...suspects])],
     subject: isNews && alone ? { ...first.subject, alone } : first.subject,
   };
 }
