@@ -94,15 +94,15 @@ export function causeOf(one: Placed): string {
   return `${harmed.is} ${nameOfHarmed(harmed)}${isOfStep ? ` ${step}` : ''}`;
 }
 
-/** By these, an ending lacks nothing but a time or a cursor. */
-const ofBookkeeping = ['only-a-stamp', 'only-a-cursor'];
+/** By these, an ending lacks nothing but a masked value or a cursor. */
+const ofTails = ['only-a-stamp', 'only-a-cursor'];
 
-/** Is it the same work as in `whole`, which has stopped so late that only its last bookkeeping is missing? */
+/** Is it the same work as in `whole`, which has stopped so late that only its last update is missing? */
 export function isTailOf({ ending, step }: Placed, whole: Placed): boolean {
   const { journey, without, with: more, harmed, isOfRace } = whole.ending;
   const lacksRecord = harmed?.is === 'missing' && harmed.column === undefined && !isOfRace;
   const isOfSameStep = journey === ending.journey && step !== undefined && step === whole.step;
-  const isExcused = ending.excuses?.some(({ id }) => ofBookkeeping.includes(id)) === true && !wouldBeInvalid(ending);
+  const isExcused = ending.excuses?.some(({ id }) => ofTails.includes(id)) === true && !wouldBeInvalid(ending);
   const isPart = (): boolean =>
     ending.without.every((line) => without.includes(line)) && ending.with.every((line) => more.includes(line));
   return lacksRecord && isOfSameStep && isExcused && ending.harmed?.column !== undefined && isPart();

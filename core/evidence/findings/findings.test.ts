@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Ending } from '../exploration.ts';
 import { lostMail, lostMailAndStamp, lostStamp, type Met, member, teamExplored } from '../test-support/findings.ts';
-import { findingsOf } from './index.ts';
+import { findingsOf, findingsWithIds } from './index.ts';
 
 const lockedOut = { kind: 'locked out', harmed: member } as const;
 const mail = { kind: 'lost', harmed: lostMail, fix: 'outbox' } as const;
@@ -117,3 +117,11 @@ it.each<[string, Met, Partial<Ending>]>([
 ])('keeps a missing time apart if %s', (_, other, own) =>
   expect(findings(['api>db INSERT members', { ...lostStamp, ...own }], other)).toHaveLength(2),
 );
+
+it('still finds a missing time by its own id', () => {
+  const stamp: Met = ['api>db INSERT members', lostStamp];
+  const ids = findings(stamp).map(({ id }) => id);
+  expect(findingsWithIds(teamExplored([stamp, ['api>smtp DATA', lostMailAndStamp]]), ids)).toMatchObject([
+    { endings: [{ id: '0' }] },
+  ]);
+});

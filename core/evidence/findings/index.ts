@@ -30,8 +30,6 @@ export interface Finding {
   readonly isSettled: boolean;
   /** The worst first. A crash may have none. */
   readonly endings: readonly Ending[];
-  /** Those of `endings` in which the same work lacks only its last bookkeeping. */
-  readonly tails: readonly Ending[];
   readonly crash: Crash | undefined;
   /** All that lead to it. The first is the simplest one of its worst ending. */
   readonly trials: readonly Trial[];
@@ -58,13 +56,14 @@ const ranksOf = ({ ending }: Placed): readonly number[] => [
   ending.with.length + ending.without.length,
 ];
 
-export function findingsOf(exploration: Exploration): readonly Finding[] {
+/** `tails`: see `isTailOf`. */
+export function findingsOf(exploration: Exploration, tails: 'joined' | 'apart' = 'joined'): readonly Finding[] {
   const all = sortedByRanks(
     exploration.endings.map((ending) => placed(ending, exploration)),
     ranksOf,
   );
   // Once the worse ending is settled, what is left is a finding of its own.
-  const open = all.filter(({ ending }) => !isSettled(ending));
+  const open = all.filter(({ ending }) => tails === 'joined' && !isSettled(ending));
   const byCause = groupBy(all, (one) => causeOf(open.find((whole) => isTailOf(one, whole)) ?? one));
   const crashes = new Map((exploration.crashes ?? []).map((crash) => [causeOfCrash(crash.id), crash]));
   const findings = [...new Set([...byCause.keys(), ...crashes.keys()])].map((cause) => {
@@ -74,6 +73,12 @@ export function findingsOf(exploration: Exploration): readonly Finding[] {
     return { finding: findingOf(cause, own, crashes.get(cause), exploration), ranks };
   });
   return sortedByRanks(findings, ({ ranks }) => ranks).map(({ finding }) => finding);
+}
+
+/** A tail keeps its own id, which an earlier output may have shown. */
+export function findingsWithIds(exploration: Exploration, ids: readonly string[]): readonly Finding[] {
+  const all = [...findingsOf(exploration), ...findingsOf(exploration, 'apart')];
+  return all.filter((one) => ids.includes(one.id) && one === all.find(({ id }) => id === one.id));
 }
 
 function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefined, exploration: Exploration): Finding {
@@ -95,7 +100,6 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     verdict: lead === undefined ? 'valid' : verdictOfEnding(lead.ending),
     isSettled: lead !== undefined && isSettled(lead.ending),
     endings,
-    tails,
     crash,
     trials,
     sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead && harmedBy(lead.ending), exploration),

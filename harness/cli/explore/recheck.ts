@@ -1,7 +1,7 @@
 /** `--recheck`: finds the exploration that has the finding, and repeats its trials with the settings of that run. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { findingsOf } from '../../../core/evidence/findings/index.ts';
+import { findingsOf, findingsWithIds } from '../../../core/evidence/findings/index.ts';
 import type { ExploreSettings } from '../../baseline/index.ts';
 import { defaults, flagOf, UsageError } from '../../config/index.ts';
 import { readEarlier, readJournal } from '../../explore/index.ts';
@@ -70,9 +70,9 @@ async function runWith(
       const exploration = await readEarlier(run);
       if (exploration.rechecked !== undefined && !mayBeRecheck) continue;
       const all = findingsOf(exploration).filter(({ trials }) => trials.length > 0);
-      const findings = all.filter(({ id, verdict, crash }) =>
-        isAll ? verdict !== 'valid' || crash : wanted.includes(id),
-      );
+      const findings = isAll
+        ? all.filter(({ verdict, crash }) => verdict !== 'valid' || crash)
+        : findingsWithIds(exploration, wanted).filter(({ trials }) => trials.length > 0);
       if (isAll && findings.length === 0) throw notFound(`${run} has no finding to recheck`);
       if (isAll || findings.length === new Set(wanted).size) return { directory: realpathSync(run), findings };
       known ??= all.map(({ id }) => id);

@@ -39,9 +39,7 @@ it.each([
 it.each<[RaceName, boolean, string[], string[]]>([
   ['product on first use', true, [], ['the first rows of prices', 'the first rows of products']],
   ['product on first use', false, ['products'], ['the first rows of prices']],
-  ['shared outcome', true, [], ['the first change of hooks.outcome']],
-  ['shared outcome', false, ['hooks.outcome'], []],
-  ['shared balance', true, ['hooks.balance'], []],
+  ['seeded user', true, ['users.tier'], []],
   ['short backlog', true, [], []],
   ['long backlog', true, ['migrations'], ['migrations']],
   ['error log', true, [], ['logs']],
@@ -55,11 +53,12 @@ it.each<[RaceName, boolean, string[], string[]]>([
   expect(found.verdict, found.summary).toBe(asked.length === 0 ? 'valid' : 'unknown');
 });
 
-it.each([
-  ['cursor', true, 'unknown', ['only-a-cursor']],
-  ['total', false, 'invalid', undefined],
-])('the next customer shows that a number which is left behind is a %s', async (_, isCursor, right, excuses) => {
-  const { verdict, endings } = await explore('cursor', isCursor, 'lost-request api>db UPDATE streams');
+it.each<[string, RaceName, boolean, string, string[] | undefined]>([
+  ['cursor', 'cursor', true, 'unknown', ['only-a-cursor']],
+  ['total', 'cursor', false, 'invalid', undefined],
+  ['promise', 'live revision', true, 'invalid', undefined],
+])('tells that a number which is left behind is a %s', async (_, name, isSet, right, excuses) => {
+  const { verdict, endings } = await explore(name, isSet, 'lost-request api>db UPDATE streams');
   expect([verdict, endings.map((one) => one.excuses?.map(({ id }) => id))]).toEqual([right, [excuses]]);
 });
 

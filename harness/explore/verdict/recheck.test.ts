@@ -89,7 +89,12 @@ it.each([
 });
 
 it.each([
-  ['a lost mail is fixed although the time that was filed under it stays', lostMailAndStamp, undefined, 'fixed'],
+  [
+    'a lost mail is not fixed while an ending that was filed under it stays',
+    lostMailAndStamp,
+    undefined,
+    'could not tell',
+  ],
   ['a missing time is still there if it is now filed under a lost mail', undefined, lostMailAndStamp, 'still there'],
 ])('%s', (_, before, now, result) => {
   const explored = (ending: Met[1]) =>

@@ -7,7 +7,7 @@ import {
   type Seam,
   type Trial,
 } from '../../../core/evidence/exploration.ts';
-import { type Finding, findingsOf, harmedBy, stepAt } from '../../../core/evidence/findings/index.ts';
+import { type Finding, findingsOf, findingsWithIds, harmedBy, stepAt } from '../../../core/evidence/findings/index.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { beginsLike } from '../../../nemesis/index.ts';
 import { parseLine } from '../../baseline/index.ts';
@@ -40,8 +40,7 @@ function isInStep(trial: Aimed, { trials }: Finding, before: Journeys, now: Jour
   });
 }
 
-const chosenIn = ({ earlier, ids }: Recheck): readonly Finding[] =>
-  findingsOf(earlier).filter(({ id }) => ids.includes(id));
+const chosenIn = ({ earlier, ids }: Recheck): readonly Finding[] => findingsWithIds(earlier, ids);
 
 /** Whether a trial is run besides those of the findings themselves. `now`: what this run has learned. */
 export function widening(recheck: Recheck, now: Journeys): (trial: Aimed) => boolean {
@@ -62,26 +61,20 @@ export function recheckedIn(now: Exploration, recheck: Recheck, lane: Log = []):
   // The finding was seen in spite of these. But a crash or a late change in its trials may be the finding itself.
   const harmless = now.doubts.filter((text) => ofLearning.includes(text) && recheck.earlier.doubts.includes(text));
   const beside = harmless.length === 0 ? '' : `. As in the earlier run, ${harmless.join('; ')}`;
-  const [before, after] = [findingsOf(recheck.earlier), findingsOf(now)];
+  const [before, after] = [findingsOf(recheck.earlier, 'apart'), findingsOf(now, 'apart')];
   return chosenIn(recheck).map((finding) => {
     const isOwn = (trial: Trial): boolean => finding.trials.some(({ name }) => name === trial.name);
     const trials = now.trials.filter(
       (trial) => isOwn(trial) || isInStep(trial, finding, recheck.earlier.journeys, now.journeys),
     );
     // Another finding that these trials had before says nothing about this one.
+    const apart = before.filter(({ endings }) => !endings.some((one) => finding.endings.includes(one)));
     const wasThere = (other: Finding, trial: Trial): boolean =>
-      before.some(
+      apart.some(
         ({ id, trials: had }) => id === other.id && (!isOwn(trial) || had.some(({ name }) => name === trial.name)),
       );
-    // Nor does a missing time that was only filed under it.
-    const wasTail = ({ endings }: Finding): boolean =>
-      endings.length > 0 && endings.every(({ id }) => finding.tails.some((tail) => tail.id === id));
-    const others = after.filter(
-      (other) => !wasTail(other) && other.trials.some((one) => trials.includes(one) && !wasThere(other, one)),
-    );
-    const same = after.find(
-      ({ id, tails }) => id === finding.id || tails.some((tail) => tail.id === finding.endings[0]?.id),
-    );
+    const others = after.filter((other) => other.trials.some((one) => trials.includes(one) && !wasThere(other, one)));
+    const same = after.find(({ id }) => id === finding.id);
     const unmade = trials.filter(
       ({ status, isRequired, leftOutBy }) => status !== 'made' && (isRequired || leftOutBy === 'shard'),
     );

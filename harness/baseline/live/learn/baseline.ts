@@ -31,7 +31,6 @@ import {
 import type { LineFinder } from '../lines/index.ts';
 import { Unrepeatable } from '../system/index.ts';
 import { type CleanRun, type FaultFreeRuns, type LearningContext, runPaced, runPlain, runTraced } from './clean-run.ts';
-import type { FirstUse } from './first-use.ts';
 import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { recoverFrom } from './recovery.ts';
@@ -57,7 +56,8 @@ export interface Learned extends Baseline {
   /** The reads that have another constant here than on the instance where it was learned. */
   readonly readsOfCopy?: readonly string[];
   readonly sight?: Sight;
-  readonly firstUses?: readonly FirstUse[];
+  /** The shared tables that only the first customer has filled. */
+  readonly filledOnce?: readonly string[];
   readonly invalidations?: readonly Invalidation[];
   /** If its card is declined once: the names of the seams that this causes. Only they get trials. */
   readonly ofDecline?: readonly string[];
@@ -113,6 +113,7 @@ export async function runWithoutFaults(
     [...plain, ...paced].map(({ changes }) => changes),
     paths,
     warmUp.changes,
+    paced.flatMap(({ earlier }) => earlier),
   );
   const invalidations = invalidationsIn(traced, withoutPolls(first.visit.steps), context.changeLog.latest).filter(
     ({ table }) => !masks.isOfLibrary(table),

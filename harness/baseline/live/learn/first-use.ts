@@ -1,7 +1,6 @@
 /** What only the first run of a journey changes. Either the journey lacks a fresh id, or all customers share that. */
 import {
   type Change,
-  hasBalance,
   isDifference,
   isRecord,
   isTableOf,
@@ -9,18 +8,11 @@ import {
   namesForeignKey,
   namesMoney,
   namesPurchase,
-  namesQuantity,
   objectsOf,
   type SeenSeam,
 } from '../../logic/index.ts';
 import { refersTo } from '../system/index.ts';
 import type { CleanRun, FaultFreeRuns } from './clean-run.ts';
-
-export interface FirstUse {
-  /** One of `madeOnce`. */
-  readonly what: string;
-  readonly is: 'filled' | 'set';
-}
 
 /** A shorter value, such as 1, is in a shared row by chance. */
 const tellingLength = 3;
@@ -43,17 +35,12 @@ export function madeOnce({ warmUp, plain: [first], hasLateWork }: FaultFreeRuns,
   return [...new Set(names)];
 }
 
-/** Those that are shared. No trial changes them, and so none can judge them. */
-export function firstUsesIn(runs: FaultFreeRuns, masks: Masks): readonly FirstUse[] {
-  const once = madeOnce(runs, masks);
-  const filled = usedAmong(
-    once.filter((what) => hasSharedRows(what, runs.warmUp)),
-    runs,
-  );
-  return once.flatMap((what): FirstUse | [] => {
-    if (filled.has(what)) return { what, is: 'filled' };
-    return isSetByAll(what, runs) ? { what, is: 'set' } : [];
-  });
+/**
+ * The tables of shared data that the first customer has fetched. No trial writes their rows, so none can judge them.
+ */
+export function filledOnFirstUse(runs: FaultFreeRuns, masks: Masks): readonly string[] {
+  const shared = madeOnce(runs, masks).filter((what) => hasSharedRows(what, runs.warmUp));
+  return [...usedAmong(shared, runs)];
 }
 
 const rowsOf = (table: string, { changes }: CleanRun): readonly Change[] =>
@@ -86,19 +73,4 @@ function usedAmong(tables: readonly string[], { warmUp, plain }: FaultFreeRuns):
     for (const other of tables) if (rowsOf(other, warmUp).every(isReferred)) used.add(other);
   }
   return used;
-}
-
-/**
- * Each later run makes the same writes to its table, and the number stays. So they set it, as they would a status. But
- * an ORM may write a whole row back, with a balance that only the first run has moved.
- */
-function isSetByAll(name: string, { warmUp, plain }: FaultFreeRuns): boolean {
-  const row = warmUp.changes.find(({ table, cells }) => [...cells.keys()].some((one) => `${table}.${one}` === name));
-  if (row === undefined || namesQuantity(name) || namesMoney(row.table) || hasBalance(row)) return false;
-  const writesOf = (run: CleanRun): string =>
-    seamsAt(row.table, run)
-      .filter(({ record }) => record?.effect === 'applied' || record?.effect === 'pending')
-      .map(({ name: request, record }) => `${request} ${record?.shape}`)
-      .join();
-  return writesOf(warmUp) !== '' && plain.every((run) => writesOf(run) === writesOf(warmUp));
 }

@@ -11,7 +11,7 @@ import { baselineRuns, type Learned, learnedFrom, onlyReads, runWithoutFaults } 
 import { Choice } from './choice.ts';
 import { type LearningContext, runCold } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
-import { firstUsesIn } from './first-use.ts';
+import { filledOnFirstUse } from './first-use.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
@@ -115,9 +115,9 @@ export async function learn(context: LearningContext, names: readonly string[]):
     throw new Unrepeatable(doubts.join('; ') || `no test writes anything: ${reading.join(', ')}`);
   const questions = [...watched.questions, ...flushes, ...steady.flatMap((runs) => questionsAbout(runs, masks))];
   const unlocated = steady.map((runs): Learned => {
-    const firstUses = firstUsesIn(runs, masks);
+    const filledOnce = filledOnFirstUse(runs, masks);
     const usual = learnedFrom(runs, masks, paymentsIn(context, runs.plain[0]));
-    const learned = { ...withUsedMails(context, usual, runs.plain[0]), firstUses };
+    const learned = { ...withUsedMails(context, usual, runs.plain[0]), filledOnce };
     if (learned.ofDecline !== undefined) return learned;
     return { ...learned, sight: sightOf(context, learned, [...runs.paced, ...runs.plain]) };
   });

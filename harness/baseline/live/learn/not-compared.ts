@@ -3,17 +3,11 @@
 import type { Masks, Rulings } from '../../logic/index.ts';
 import type { Noise } from '../system/index.ts';
 import type { Learned } from './baseline.ts';
-import type { FirstUse } from './first-use.ts';
 
 interface LeftOut {
   readonly name: string;
   readonly why: string;
 }
-
-const ofFirstUse = ({ what, is }: FirstUse): LeftOut =>
-  is === 'filled'
-    ? { name: `the first rows of ${what}`, why: 'only the first customer adds them' }
-    : { name: `the first change of ${what}`, why: 'later customers write the same value again' };
 
 /** `unread`: what the readers of the stores have left out. */
 export function notComparedIn(
@@ -25,8 +19,8 @@ export function notComparedIn(
   return [
     ...[...masks.libraries].map((name) => ({ name: `the data of ${name}`, why: 'only the state of its jobs counts' })),
     ...[...reasons].flatMap(([name, why]) => (rulings.isIgnored(name) || masks.isOfLibrary(name) ? [] : { name, why })),
-    ...journeys.flatMap(({ reads, firstUses = [] }) => [
-      ...firstUses.map(ofFirstUse),
+    ...journeys.flatMap(({ reads, filledOnce = [] }) => [
+      ...filledOnce.map((name) => ({ name: `the first rows of ${name}`, why: 'only the first customer adds them' })),
       ...(reads?.bookkeeping ?? []).map((name) => ({ name, why: 'a plain read changes it' })),
       ...(reads?.usual.notCompared ?? []),
     ]),

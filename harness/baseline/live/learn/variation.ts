@@ -22,7 +22,7 @@ import {
 } from '../../logic/index.ts';
 import { kindOfForm } from '../sources/index.ts';
 import { adviceOnOverlap, type CleanRun, type FaultFreeRuns } from './clean-run.ts';
-import { firstUsesIn, madeOnce } from './first-use.ts';
+import { filledOnFirstUse, madeOnce } from './first-use.ts';
 
 const freshId = 'whatever must be unique needs a fresh id: t.id(…), or $SEAMPROOF_ID in a command';
 
@@ -71,7 +71,7 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
 export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Question[] {
   const { name, plain } = runs;
   const varying = masks.suspect(plain.map(({ changes }) => changes));
-  const firstUses = firstUsesIn(runs, masks).map(({ what }) => what);
+  const filledOnce = filledOnFirstUse(runs, masks);
   return [
     ...varying.map((what) => ({
       name: what,
@@ -89,7 +89,7 @@ export function questionsAbout(runs: FaultFreeRuns, masks: Masks): readonly Ques
       }))
       .filter((question) => !masks.isIgnored(question.name)),
     ...madeOnce(runs, masks)
-      .filter((what) => !firstUses.includes(what))
+      .filter((what) => !filledOnce.includes(what))
       .map((what) => ({
         name: what,
         text: `only the first run of ${name} changes ${what}; if each should, it lacks a fresh id; if not, do that in \`setup\`, or ignore it`,

@@ -5,10 +5,9 @@
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isTableOf } from '../../logic/index.ts';
 import type { Instance } from './instance.ts';
-import { rowOf } from './noise.ts';
 
 const lookMs = 1000;
-/** If no row goes for so long, the others are there to stay. */
+/** If the tables don't shrink for so long, their rows are there to stay. */
 const calmMs = 5000;
 const waitMsMax = 120_000;
 
@@ -16,25 +15,23 @@ export async function awaitBacklog(instance: Instance, notice: (text: string) =>
   const { clock, signal, settler, isAttached } = instance.system;
   const { drained } = settler.activity.background;
   if (drained.length === 0 || isAttached) return;
-  const rowsNow = async (): Promise<ReadonlySet<string>> => {
+  const rowsNow = async (): Promise<number> => {
     const { tables } = await instance.snapshot();
     const own = tables.filter(({ name, kind }) => kind === 'rows' && drained.some((one) => isTableOf(one, name)));
-    return new Set(own.flatMap(({ name, rows }) => [...rows.keys()].map((key) => rowOf({ table: name, key }))));
+    return own.reduce((sum, { rows }) => sum + rows.size, 0);
   };
-  // New rows don't count, since a periodic job adds them for ever.
-  const first = [...(await rowsNow())];
+  const first = await rowsNow();
   const beganAt = clock.now();
   let shrunkAt = beganAt;
-  let left = first.length;
+  let left = first;
   while (left > 0 && msOf(clock.now() - shrunkAt) < calmMs) {
     await clock.sleep(lookMs, signal);
     const rows = await rowsNow();
-    const { length } = first.filter((row) => rows.has(row));
-    if (length < left) shrunkAt = clock.now();
-    left = length;
+    if (rows < left) shrunkAt = clock.now();
+    left = Math.min(left, rows);
     const waitedMs = msOf(clock.now() - beganAt);
     if (waitedMs < 2 * calmMs) continue;
-    const wholeMs = (waitedMs * first.length) / (first.length - left);
+    const wholeMs = (waitedMs * first) / (first - left);
     if (wholeMs > waitMsMax) return;
     notice(`after each start, the first customer waits until the system has worked off ${drained.join(', ')}`);
   }

@@ -9,6 +9,7 @@ import {
   type Change,
   type Effect,
   isAmong,
+  outdated,
   type Runs,
   tablesOf,
   withColumns,
@@ -159,13 +160,13 @@ export class Masks {
 
   /**
    * `ends`: of all fault-free runs of a journey. `paths`: all that some have changed at any moment, the end last. Other
-   * journeys have run since `warmUp`, so it shows what depends on them.
+   * journeys have run since `warmUp`, so it shows what depends on them. `pauses`: the states between two steps.
    */
-  learnValues(ends: Runs, paths: Runs, warmUp: readonly Change[]): void {
+  learnValues(ends: Runs, paths: Runs, warmUp: readonly Change[], pauses: Runs = []): void {
     const compared = (runs: Runs): Runs => runs.map((changes) => this.compared(changes));
     this.#echoes.learn(compared(ends), compared(paths));
     this.#tokens.learn(compared(ends), compared(paths));
-    this.#pointers.learn(compared(ends), compared(paths));
+    this.#pointers.learn(compared(ends), compared(paths), compared(pauses));
     this.#steady.narrow(compared([...ends, warmUp]));
     this.#steady.narrow(compared(paths));
   }
@@ -299,7 +300,7 @@ export class Masks {
         .sort(([a], [b]) => (a < b ? -1 : 1))
         .map(
           ([column, value]) =>
-            [column, isOutdated(change, column) ? 'outdated' : this.#shown(change, column, value, newKeys)] as const,
+            [column, isOutdated(change, column) ? outdated : this.#shown(change, column, value, newKeys)] as const,
         );
       return { ...change, cells: new Map(cells) };
     });

@@ -12,11 +12,12 @@ const row = (table: string, n: number, key = table): Change => ({
 const entries = (numbers: number[]) => numbers.map((n) => row('entries', n, `entry ${n}`));
 
 /** In each run, an account takes the number of each of its entries in turn. */
-function learned(runs: number[][]) {
+function learned(runs: number[][], pauses: Change[][] = []) {
   const pointers = new Pointers();
   pointers.learn(
     runs.map((numbers) => [...entries(numbers), row('accounts', numbers.at(-1) ?? 0)]),
     runs.map((numbers) => [...entries(numbers), ...numbers.map((n) => row('accounts', n))]),
+    pauses,
   );
   return pointers;
 }
@@ -37,4 +38,9 @@ it.each([
   const accounts = numbers.map((n) => row('accounts', n));
   const isOutdated = learned(runsOf('1 2, 3 4')).outdatedIn([...entries([9, 10]), ...accounts]);
   expect(accounts.some((one) => isOutdated(one, 'n'))).toBe(is);
+});
+
+it('does not expect the newest row of a reference that skips one without faults', () => {
+  const account = row('accounts', 1);
+  expect(learned(runsOf('1 2, 3 4'), [[...entries([1, 2]), account]]).followsNewest(account, 'n')).toBe(false);
 });

@@ -55,10 +55,12 @@ export class Pointers {
 
   /**
    * `ends`: what runs of one journey have changed in the end, in their order. `paths`: what some have at any moment.
+   * `pauses`: between two steps.
    */
-  learn(ends: Runs, paths: Runs): void {
+  learn(ends: Runs, paths: Runs, pauses: Runs): void {
     const final = ends.map(wholeNumbersIn);
     const passing = paths.map(wholeNumbersIn);
+    const atRest = [...final, ...pauses.map(wholeNumbersIn)];
     const places = [...(final[0]?.keys() ?? [])].sort();
     const sequences = places.filter((place) => isSequence(place, final));
     for (const place of places) {
@@ -67,7 +69,7 @@ export class Pointers {
       );
       if (targets.length > 0) this.places.add(place);
       const followed = targets.find((target) =>
-        final.every((run) => minOf(valuesOf(run.get(place))) === maxOf(valuesOf(run.get(target)))),
+        atRest.every((run) => !run.has(place) || minOf(valuesOf(run.get(place))) === maxOf(valuesOf(run.get(target)))),
       );
       if (followed !== undefined && passing.some((run) => movesOn(run.get(place)))) this.newest.set(place, followed);
     }

@@ -112,6 +112,9 @@ export function leavingOut<One extends Form>(forms: readonly One[], isLeftOut: I
   });
 }
 
+/** In place of a masked reference that should have moved on to a newer row. */
+export const outdated = 'outdated';
+
 /** A time, or a value that differs in every run. */
 export const isMasked = ({ cells }: Form, column: string): boolean => cells.get(column)?.includes('*') === true;
 

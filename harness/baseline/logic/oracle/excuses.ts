@@ -16,12 +16,12 @@ import {
   namesState,
 } from '../policy/index.ts';
 import { mayBeCode } from './compensation.ts';
-
 import type { Facts, Violation } from './facts.ts';
 import { isMainWork, isStoredAsFailed } from './payments.ts';
 import { rules } from './rules.ts';
 import { hasFailed, hasSeveralWrites, hasUnknownAnswer, isAlone } from './serial-orders.ts';
 import { isMoney } from './summary.ts';
+import { movesOnly } from './unawaited.ts';
 
 export interface Excuse {
   readonly id: string;
@@ -45,14 +45,6 @@ export const isDispensable = ({ effects = [] }: Violation, { missing }: Facts): 
   effects.every(
     (one) => !(one.isUsed || matters(one)) || (one.kind === 'call' && missing.includes(one) && !isMoney(one)),
   );
-
-/** `names`: as `table.column`. It may note the time of that too. */
-const movesOnly = (effect: Effect, names: readonly string[] = []): boolean => {
-  const columns = [...effect.cells.keys()].filter((column) => !isMasked(effect, column));
-  return (
-    effect.is === 'changed' && columns.length > 0 && columns.every((one) => names.includes(`${effect.table}.${one}`))
-  );
-};
 
 /** A violation with `columns` is a lost write, and any other a lost row. */
 function isOnTheSide({ effects = [], columns }: Violation, facts: Facts): boolean {
@@ -129,7 +121,7 @@ export const excuses: readonly Excuse[] = [
   {
     id: 'only-a-cursor',
     rules: ['lost-write'],
-    because: 'the number only marks the newest row, and has caught up with the next customer',
+    because: 'the number may be only a cursor, since no answer waits for it and it caught up with the next customer',
     example: 'The message is stored, and `streams.position` still names the one before it.',
     applies: ({ effects = [] }, { cursors }) => effects.every((one) => movesOnly(one, cursors)),
   },
@@ -196,8 +188,7 @@ export const excuses: readonly Excuse[] = [
   {
     id: 'on-the-side',
     rules: ['locked-out', 'lost-row', 'lost-write'],
-    because:
-      'no answer waits for the row, it is about earlier work, and either a second try has succeeded or it only replaces an older row',
+    because: 'the row may be only a status, since it is about earlier work and no answer waits for it',
     example: 'The message is stored once, but the presence of its sender is not.',
     applies: isOnTheSide,
   },

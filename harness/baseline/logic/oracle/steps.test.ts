@@ -84,6 +84,10 @@ it.each([
   const oracle = new Oracle(new Map([['j', { steps, states, path: [], ...sideWorkIn(seams) }]]), rulingsOf(''));
   expect(oracle.assess({ journey: 'j', steps, effects, followers: ['streams.n'] }).finding?.kind).toBe(kind);
   expect(oracle.assess({ journey: 'j', steps, effects }).finding?.kind).toBe('lost');
+  const withCursor = [...effects, ...rows('streams changed n=+1')];
+  expect(oracle.assess({ journey: 'j', steps, effects: withCursor, followers: ['streams.n'] }).finding?.kind).toBe(
+    'lost',
+  );
 });
 
 it('accepts no doubled number with the entry for a race that was only to review', () => {

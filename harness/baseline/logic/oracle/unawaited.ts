@@ -1,6 +1,6 @@
 /** Work that a service does on the side: no answer waits for it, and no job stands for it. */
 import type { Seam } from '../../../../core/evidence/exploration.ts';
-import { type Effect, isNewRecord, lineOf, minus } from '../model/index.ts';
+import { type Effect, isMasked, isNewRecord, lineOf, minus } from '../model/index.ts';
 import type { Baseline } from './compare.ts';
 
 /** The tables into which a service commits rows only after it has answered the customer. */
@@ -48,10 +48,25 @@ export function onTheSideOf(at: number, { states, unawaited = [] }: Baseline): r
   return made.filter((row) => unawaited.includes(row.table) && isAside(row));
 }
 
-/** Those of all steps that only replace an older row, while the answer has waited for other records. */
-export function statusRowsIn(baseline: Baseline): readonly Effect[] {
+/** `names`: as `table.column`. It may note the time of that too. */
+export const movesOnly = (effect: Effect, names: readonly string[] = []): boolean => {
+  const columns = [...effect.cells.keys()].filter((column) => !isMasked(effect, column));
+  return (
+    effect.is === 'changed' && columns.length > 0 && columns.every((one) => names.includes(`${effect.table}.${one}`))
+  );
+};
+
+/**
+ * Those of all steps that belong to a stream of statuses: each replaces the older ones, and a cursor is `missing` with
+ * it. Roles and entitlements are often deleted and inserted anew too, but no cursor follows them.
+ */
+export function statusRowsIn(
+  baseline: Baseline,
+  missing: readonly Effect[],
+  followers?: readonly string[],
+): readonly Effect[] {
   const { steps, states, unawaited = [], replaced = [] } = baseline;
-  if (replaced.length === 0) return [];
+  if (replaced.length === 0 || !missing.some((one) => movesOnly(one, followers))) return [];
   const hasOtherWork = (at: number): boolean =>
     minus(states[at + 1] ?? [], states[at] ?? []).some((one) => isNewRecord(one) && !unawaited.includes(one.table));
   return [...steps.keys()]

@@ -49,7 +49,7 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
   const onTheSide = withoutSuspects(
     [
       ...retriedIn(seen).flatMap((at) => onTheSideOf(at, standard.baseline)),
-      ...(seen.secondTry ? [] : statusRowsIn(standard.baseline)),
+      ...(seen.secondTry ? [] : statusRowsIn(standard.baseline, differences.missing, seen.followers)),
     ],
     standard.rulings,
   );

@@ -5,7 +5,7 @@ export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
 export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 export { pausePointsIn } from './jobs.ts';
-export { writesAfterAnswers } from './landmarks.ts';
+export { unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { gating, seamFinder, sharing } from './narrowing.ts';
 export { Pairs } from './pairs.ts';

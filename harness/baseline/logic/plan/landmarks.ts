@@ -88,10 +88,18 @@ function isDuring({ record: step }: SeenSeam, { record }: SeenSeam): boolean {
 const isOfJob = (seam: SeenSeam, all: readonly SeenSeam[]): boolean =>
   all.some((one) => one.from === seam.from && one.atMs <= seam.atMs && bringsWork(one));
 
+/** No answer waits for them, and no job stands for them. */
+export function unawaitedWrites(all: readonly SeenSeam[]): readonly SeenSeam[] {
+  const steps = all.filter(({ from }) => from === clients);
+  const isLate = (seam: SeenSeam): boolean => !steps.some((step) => isDuring(step, seam)) && !isOfJob(seam, all);
+  return all.filter((seam) => seam.from !== clients && isDurableWork(seam) && isLate(seam));
+}
+
 /** The first write of each service after each answer. Only a run that pauses between its steps shows them all. */
 export function writesAfterAnswers(all: readonly SeenSeam[]): readonly SeenSeam[] {
   const steps = all.filter(({ from }) => from === clients);
-  const isLate = (seam: SeenSeam): boolean => !steps.some((step) => isDuring(step, seam)) && !isOfJob(seam, all);
-  const late = all.filter((seam) => seam.from !== clients && isDurableWork(seam) && isLate(seam));
-  return firstOfEach(late, ({ from, atMs }) => `${from} ${steps.findLastIndex((step) => step.atMs < atMs)}`);
+  return firstOfEach(
+    unawaitedWrites(all),
+    ({ from, atMs }) => `${from} ${steps.findLastIndex((step) => step.atMs < atMs)}`,
+  );
 }

@@ -1,6 +1,6 @@
 /** Where an ending differs, in words that outlast a change of its values. An entry of the known file has them. */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
-import { columnsBetween, type Form, pairsOf, parseLine } from '../model/index.ts';
+import { columnsBetween, type Form, outdated, pairsOf, parseLine } from '../model/index.ts';
 import { isAtPaymentProvider, isWordOf } from './names.ts';
 
 export const tablesIn = (ending: Ending): string[] => [
@@ -32,3 +32,10 @@ export function columnsIn(ending: Ending): string[] {
   ];
   return [...new Set(names)];
 }
+
+export const outdatedIn = (ending: Ending): readonly string[] =>
+  ending.with
+    .map(parseLine)
+    .flatMap(({ table, cells }) =>
+      [...cells].flatMap(([column, value]) => (value === outdated ? `${table}.${column}` : [])),
+    );

@@ -144,3 +144,18 @@ it.each([readKnown, (file: string) => readAcceptFile(file, [])])('refuses a huge
   writeFileSync(file, '#'.repeat(2 ** 19 + 1));
   expect(() => read(file)).toThrow(/has 513 KiB, and the limit is 512 KiB/);
 });
+
+it.each([
+  [['rooms.last'], 'valid'],
+  [[], 'invalid'],
+])(
+  'with the known questions %j, an ending that now shows an outdated reference leaves the rest %s',
+  async (suspects, rest) => {
+    const { verdictsOf } = recorded(doubling([lost('POST /charges', { suspects })], { with: ['inbox'], without: [] }));
+    const later = doubling([lost('POST /charges')], {
+      with: ['inbox', 'rooms last=outdated'],
+      without: ['rooms last=*'],
+    });
+    expect(await verdictsOf(later)).toEqual(['invalid', rest]);
+  },
+);

@@ -14,7 +14,7 @@ import {
   wouldBeInvalid,
 } from '../../../../core/evidence/exploration.ts';
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
-import { columnsIn, movesMoney, tablesIn } from './known-columns.ts';
+import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
 
 export const entrySchema = z.strictObject({
   what: z.string().optional(),
@@ -63,7 +63,9 @@ export class KnownEndings {
    */
   #entryNaming(ending: Ending, trial: string): Entry | undefined {
     const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
-    const columns = columnsIn(ending);
+    // Version 0.3.0 could only ask about a reference that is left behind, so its entries lack that column.
+    const unseen = outdatedIn(ending).filter((column) => this.#questions.includes(column));
+    const columns = columnsIn(ending).filter((column) => !unseen.includes(column));
     const hasTrial = (entry: Entry): boolean =>
       // Version 0.2.0 did not cut a test into parts.
       entry.trials

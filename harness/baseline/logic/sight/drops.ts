@@ -62,10 +62,7 @@ export const drops = {
     because: 'a response only has further fields or other masked values, and all effects are there',
   },
   duration: { guard: 'limit', because: 'a mere delay makes the number grow, as it does a measured duration' },
-  'first-use': {
-    guard: 'limit',
-    because: 'only the first customer changes the shared row, and later ones read it or write the same again',
-  },
+  'first-use': { guard: 'limit', because: 'only the first customer writes the shared row, and later ones use it' },
   'changed-by-reads': { guard: 'limit', because: 'a plain read changes it too, and its name suggests bookkeeping' },
   'shared-id': { guard: 'limit', because: 'a script goes on after a failed step, and only moves a total with its id' },
   'slow-clean-up': { guard: 'limit', because: 'a test times out after the harness has made its clean-up wait' },

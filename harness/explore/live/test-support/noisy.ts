@@ -28,13 +28,16 @@ const noting = (table: string, rowOf: (id: string) => Row): Racing => ({
     ),
 });
 
-/** Unless it is repaired, only the first customer writes the number. */
-const setting = (column: string): Racing => ({
-  seed: (db) => put(db, 'hooks', '', { [column]: 0 }, 'ci'),
-  async serve({ db, isRepaired }, id) {
-    const isFirst = (await db.select('orders', ({ size }) => size)) === 0;
-    if (isFirst || isRepaired) await update(db, 'hooks', id, 'ci', (row) => ({ ...row, [column]: 1 }));
-    return put(db, 'orders', id).then(() => 201);
+/** Unless it is repaired, its number is a total, which equals the newest serial until a step is lost. */
+const following = (isAwaited: boolean): Racing => ({
+  async serve({ db, process, isRepaired }, id) {
+    const serial = await append(db, 'messages', id);
+    const moved = process
+      .sleep(20)
+      .then(() => update(db, 'streams', id, 'all', ({ n = 0 }) => ({ n: isRepaired ? serial : Number(n) + 1 })))
+      .catch(() => undefined);
+    if (isAwaited) await moved;
+    return 201;
   },
 });
 
@@ -87,24 +90,22 @@ export const noisy = {
       return put(db, 'orders', id).then(() => 201);
     },
   },
-  'shared outcome': setting('outcome'),
-  'shared balance': setting('balance'),
+  // All customers are one seeded user, so a lost update would go unseen.
+  'seeded user': {
+    seed: (db) => put(db, 'users', '', { tier: 0 }, 'ann'),
+    async serve({ db }, id) {
+      await update(db, 'users', id, 'ann', (row) => ({ ...row, tier: 2 }));
+      return put(db, 'orders', id).then(() => 201);
+    },
+  },
   'short backlog': migrating(100),
   'long backlog': migrating(2000),
   'error log': noting('logs', () => ({ text: stack })),
   'log without a stack': noting('logs', () => ({ text: 'given up' })),
   'log of a customer': noting('logs', (order) => ({ text: stack, order })),
   'failed job': noting('retries', () => ({ text: stack })),
-  // Unless it is repaired, its number is a total, which equals the newest serial until a step is lost.
-  cursor: {
-    async serve({ db, isRepaired }, id) {
-      const serial = await append(db, 'messages', id);
-      await update(db, 'streams', id, 'all', ({ n = 0 }) => ({ n: isRepaired ? serial : Number(n) + 1 })).catch(
-        () => undefined,
-      );
-      return 201;
-    },
-  },
+  cursor: following(false),
+  'live revision': following(true),
   // Unless it is repaired, it gives the update up at the first error.
   'newest message': {
     async serve({ db, isRepaired }, id) {

@@ -13,6 +13,7 @@ import {
   isAmong,
   isOpen,
   isOutside,
+  isTableOf,
   type Learned,
   learnSideEffects,
   lineOf,
@@ -21,11 +22,13 @@ import {
   namesQuantity,
   namesState,
   type OddRead,
+  objectsOf,
   pairsOf,
   seamName,
   statusField,
   tableOfRead,
   tablesOf,
+  unawaitedWrites,
 } from '../../../baseline/index.ts';
 import {
   type Attempt,
@@ -134,7 +137,10 @@ async function* learnCursors(lane: Lane, { learned }: Attempt, { finding, seen }
   const control = yield* outcomeOf({ purpose: 'control', learned, retries: false });
   if (control.compared.told !== 'success' || control.finding !== undefined) return false;
   const { masks, noise } = lane.instances;
-  const found = masks.references.caughtUpIn(control.changes).filter((one) => !noise.cursors.has(one));
+  // The live revision of a page catches up too. But the answer waits for that write, and so has promised it.
+  const unawaited = [learned.seams, control.seams].flatMap(unawaitedWrites).flatMap(objectsOf);
+  const changes = control.changes.filter(({ table }) => unawaited.some((object) => isTableOf(object, table)));
+  const found = masks.references.caughtUpIn(changes).filter((one) => !noise.cursors.has(one));
   for (const one of found) noise.cursors.add(one);
   return found.length > 0;
 }

@@ -7,7 +7,7 @@
 import type { RequestView } from '../../../../core/contracts/links.ts';
 import type { RequestFacts, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
+
 import { beginsLike, clients } from '../../../../nemesis/index.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { Pollers } from './pollers.ts';
@@ -53,8 +53,8 @@ export class Background {
   readonly #seen = new Map<string, Recurring>();
   readonly #signatures = new Set<string>();
   readonly #polls = new Set<string>();
-  /** The table of each request with which the idle system has deleted rows. */
-  readonly #deletions: string[] = [];
+  /** By table: how many more requests of the idle system have deleted rows than have inserted some. */
+  readonly #deletions = new Map<string, number>();
   #isLearning = true;
 
   /** `declared`: how the names of further background requests begin. */
@@ -74,9 +74,9 @@ export class Background {
     return [...this.#polls];
   }
 
-  /** The tables from which the idle system has deleted rows more than once. */
+  /** The tables from which the idle system keeps deleting rows, and which it doesn't refill. */
   get drained(): readonly string[] {
-    return [...groupBy(this.#deletions, (table) => table)].flatMap(([table, { length }]) => (length > 1 ? table : []));
+    return [...this.#deletions].flatMap(([table, count]) => (count > 1 ? table : []));
   }
 
   /** `waiting`: what is in flight in the idle system. */
@@ -136,7 +136,7 @@ export class Background {
     const known = this.#seen.get(key);
     if (known === undefined || record.outcome !== 'completed') this.pollers.markFed(record);
     if (record.outcome !== 'completed') return;
-    if (this.#isLearning && isChange(record)) this.#deletions.push(...(name.match(/(?<=^DELETE )[^\s,]+/i) ?? []));
+    if (this.#isLearning && isChange(record)) this.#countDeletion(name);
     if (known !== undefined) {
       this.pollers.markRound(key, record);
       if (this.#isLearning && receivedAt - known.lastAt > roundNs) {
@@ -150,6 +150,11 @@ export class Background {
       this.#seen.set(key, { count: 1, lastAt: receivedAt, longestGap: 0, poll: isPoller ? record : undefined });
       this.#signatures.add(this.signatureOf(record));
     }
+  }
+
+  #countDeletion(name: string): void {
+    const [, deletes, table] = /^(?:(DELETE)|INSERT) ([^\s,]+)/i.exec(name) ?? [];
+    if (table !== undefined) this.#deletions.set(table, (this.#deletions.get(table) ?? 0) + (deletes ? 1 : -1));
   }
 
   /** Before its response: does the idle system send such a request too? */
