@@ -1,5 +1,7 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
+
 import { type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
+import { dueQuestionsOf } from '../../core/evidence/findings/index.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { groupBy } from '../../core/util/group-by.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';
@@ -60,7 +62,9 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
   const [worst] = ['invalid', 'unknown'].flatMap((kind) => open.filter((finding) => finding.verdict === kind));
   const isExplained = (why?: string): boolean => why === endedEarly && exploration.doubts.length > 0;
   const unmade = trials.filter(({ isRequired, status, why }) => isRequired && status !== 'made' && !isExplained(why));
-  const questions = questionsOf(exploration).filter(({ name }) => !knownQuestions.includes(name));
+  const questions = dueQuestionsOf(exploration).filter(({ name }) => !knownQuestions.includes(name));
+  const told = [...knownQuestions, ...questions.map(({ name }) => name)];
+  const explained = questionsOf(exploration).flatMap(({ name }) => (told.includes(name) ? [] : name));
   const hasKnown = news.length < endings.length || knownQuestions.length > 0;
   const doubts = [
     ...exploration.doubts,
@@ -94,6 +98,7 @@ export function explorationIn({ evidence: { exploration }, verdict, run }: Explo
     tables: tablesOf(exploration, cells),
     doubts,
     notices: [
+      ...(explained.length === 0 ? [] : [`the trials that fail the run also differ in ${explained.join(', ')}`]),
       ...gone.map((text) => `no longer occurs, so remove it from ${file}: ${text}`),
       ...(knownQuestions.length === 0 ? [] : [`known questions: ${knownQuestions.join(', ')}`]),
       ...(isPart ? [`this is only shard ${shards.made.join(', ')} of ${shards.of}`] : []),

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { endings } from '../../checkers/endings/index.ts';
 import { evidenceOf } from '../../checkers/test-support/evidence.ts';
-import { type Question, questionsOf, wouldBeInvalid } from '../../core/evidence/exploration.ts';
-import { type Finding, findingsOf } from '../../core/evidence/findings/index.ts';
+import { type Question, wouldBeInvalid } from '../../core/evidence/exploration.ts';
+import { dueQuestionsOf, type Finding, findingsOf } from '../../core/evidence/findings/index.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import {
   judgementIn,
@@ -38,7 +38,7 @@ export async function replay({ accepted, log }: Recording): Promise<Replayed> {
   return {
     verdict,
     findings: findingsOf(exploration).filter(({ isSettled }) => !isSettled),
-    questions: questionsOf(exploration),
+    questions: dueQuestionsOf(exploration),
   };
 }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Ending } from '../exploration.ts';
 import { lostMail, lostMailAndStamp, lostStamp, type Met, member, teamExplored } from '../test-support/findings.ts';
-import { findingsOf, findingsWithIds } from './index.ts';
+import { dueQuestionsOf, findingsOf, findingsWithIds } from './index.ts';
 
 const lockedOut = { kind: 'locked out', harmed: member } as const;
 const mail = { kind: 'lost', harmed: lostMail, fix: 'outbox' } as const;
@@ -124,4 +124,17 @@ it('still finds a missing time by its own id', () => {
   expect(findingsWithIds(teamExplored([stamp, ['api>smtp DATA', lostMailAndStamp]]), ids)).toMatchObject([
     { endings: [{ id: '0' }] },
   ]);
+});
+
+it.each<[string, Met[1][], string[]]>([
+  ['fails the run', [mail], []],
+  ['fails the run, and in one that passes', [mail, undefined], ['mail_log']],
+  ['is only to review', [{ ...mail, kind: 'review' }], ['mail_log']],
+  ['is known', [{ ...mail, knownBecause: '' }], ['mail_log']],
+  ['is accepted', [{ ...mail, ruling: { is: 'accepted', because: 'so' } }], ['mail_log']],
+])('of a log that differs in a trial that %s', (_, endings, due) => {
+  const met = endings.map(
+    (ending, at): Met => ['api>smtp DATA', ending, { name: `trial ${at}`, suspects: ['mail_log'] }],
+  );
+  expect(dueQuestionsOf(teamExplored(met)).map(({ name }) => name)).toEqual(due);
 });

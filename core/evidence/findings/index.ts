@@ -7,7 +7,15 @@ import { createHash } from 'node:crypto';
 import type { Verdict } from '../../history/index.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { sortedByRanks } from '../../util/sorted-by-ranks.ts';
-import { type Crash, type Ending, type Exploration, type Trial, verdictOfEnding } from '../exploration.ts';
+import {
+  type Crash,
+  type Ending,
+  type Exploration,
+  type Question,
+  questionsOf,
+  type Trial,
+  verdictOfEnding,
+} from '../exploration.ts';
 import type { FixName } from '../fixes.ts';
 import { fixOf } from './advice.ts';
 import { causeOf, causeOfCrash, harmedBy, isTailOf, type Placed, placed } from './causes.ts';
@@ -79,6 +87,18 @@ export function findingsOf(exploration: Exploration, tails: 'joined' | 'apart' =
 export function findingsWithIds(exploration: Exploration, ids: readonly string[]): readonly Finding[] {
   const all = [...findingsOf(exploration), ...findingsOf(exploration, 'apart')];
   return all.filter((one) => ids.includes(one.id) && one === all.find(({ id }) => id === one.id));
+}
+
+/**
+ * Without the bookkeeping that differs only in the trials of a finding that fails the run. Its fix may well end that,
+ * while an entry under `ignore` would blind all later runs. Once the finding is settled otherwise, these are due.
+ */
+export function dueQuestionsOf(exploration: Exploration): readonly Question[] {
+  const bugs = findingsOf(exploration).filter((one) => one.verdict === 'invalid' && !one.isSettled);
+  const explained = new Set(bugs.flatMap(({ trials }) => trials));
+  const others = exploration.trials.filter((trial) => !explained.has(trial));
+  const due = questionsOf({ ...exploration, trials: others }).map(({ name }) => name);
+  return questionsOf(exploration).filter(({ name }) => due.includes(name));
 }
 
 function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefined, exploration: Exploration): Finding {

@@ -1,6 +1,6 @@
 /** What `--review` asks about: first the questions, whose answers may dissolve findings, then these, worst first. */
-import { type Ending, type Exploration, type Question, questionsOf } from '../../../core/evidence/exploration.ts';
-import { type Finding, findingsOf } from '../../../core/evidence/findings/index.ts';
+import type { Ending, Exploration, Question } from '../../../core/evidence/exploration.ts';
+import { dueQuestionsOf, type Finding, findingsOf } from '../../../core/evidence/findings/index.ts';
 import type { addRuling } from '../../baseline/index.ts';
 
 type Ruling = Parameters<typeof addRuling>[1];
@@ -14,7 +14,7 @@ interface Matter {
 }
 
 export const mattersIn = (exploration: Exploration): readonly Matter[] => [
-  ...questionsOf(exploration).map(ofQuestion),
+  ...dueQuestionsOf(exploration).map(ofQuestion),
   ...findingsOf(exploration).flatMap(ofFinding),
 ];
 
