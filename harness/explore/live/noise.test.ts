@@ -73,3 +73,11 @@ it.each([
   );
   expect([verdict, endings.flatMap((one) => one.with), questions]).toEqual([right, lines, []]);
 });
+
+it.each([
+  ['row of each start', 'valid'],
+  ['row of each recovery', 'unknown'],
+] as const)("a %s in the customers' table is %s", async (name, right) => {
+  const { verdict, summary } = await explore(name, true, 'kill-callee client>api');
+  expect(verdict, summary).toBe(right);
+});

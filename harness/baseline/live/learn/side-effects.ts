@@ -3,7 +3,7 @@
  * control finds such changes: the same disturbance with no customer.
  */
 import type { Snapshot } from '../../../targets/index.ts';
-import { type Change, changesBetween } from '../../logic/index.ts';
+import { type Change, changesBetween, hasBalance, namesQuantity } from '../../logic/index.ts';
 import { carriesId, type Instance } from '../system/index.ts';
 import type { LearningContext } from './clean-run.ts';
 
@@ -15,11 +15,22 @@ export interface Disturbance {
 }
 
 /** What a customer writes, or what the user has ruled on, is always compared. */
-export const mayBeSideEffect = ({ masks, rulings }: LearningContext, change: Change): boolean =>
-  !masks.isWritten(change.table) &&
-  !rulings.isNamed(change.table) &&
-  !carriesId(change) &&
-  masks.effectsOf([change]).length > 0;
+export function mayBeSideEffect(context: LearningContext, change: Change): boolean {
+  const { masks, rulings } = context;
+  if (rulings.isNamed(change.table) || carriesId(change) || masks.effectsOf([change]).length === 0) return false;
+  return !masks.isWritten(change.table) || isLikeFirstStart(context, change);
+}
+
+/**
+ * Customers write no such row, and there was one before the first of them. A recovery job that repeats their work at
+ * each start had nothing to do then.
+ */
+function isLikeFirstStart({ masks, changeLog }: LearningContext, change: Change): boolean {
+  const words = change.is === 'added' && change.kind === 'rows' ? masks.unusualWordsIn(change) : [];
+  if (words.length === 0 || hasBalance(change) || [...change.cells.keys()].some(namesQuantity)) return false;
+  const rows = changeLog.first.tables.find(({ name }) => name === change.table)?.rows.values() ?? [];
+  return [...rows].some((row) => words.every(([column, value]) => row[column] === value));
+}
 
 /**
  * Resolves with whether the disturbance alone explains some of the changes in `seen`. From then on they are listed, and
@@ -34,7 +45,7 @@ export async function learnSideEffects(
   const { instance, changeLog } = context;
   const role = instance.roleOf(node);
   const tables = new Set(seen.map(({ table }) => table));
-  const why = `${does === 'kill' ? 'a start of' : 'a takeover in'} ${role} changes it`;
+  const cause = `${does === 'kill' ? 'a start of' : 'a takeover in'} ${role}`;
   // By now another node may lead.
   const nodes = does === 'kill' ? [node] : instance.system.nodes.flatMap((one) => (one.role === role ? one.name : []));
   let hasLearned = false;
@@ -49,7 +60,11 @@ export async function learnSideEffects(
     const changes = earlier.flatMap((before) => changesBetween(before, changeLog.latest));
     for (const change of changeLog.noise.without(changes)) {
       if (!tables.has(change.table) || !mayBeSideEffect(context, change)) continue;
-      changeLog.noise.learn(change, why, 'at a start');
+      changeLog.noise.learn(
+        change,
+        context.masks.isWritten(change.table) ? `only the rows that ${cause} adds` : `${cause} changes it`,
+        'at a start',
+      );
       hasLearned = true;
     }
   }

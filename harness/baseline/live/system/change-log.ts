@@ -40,6 +40,7 @@ export class ChangeLog<Owner> {
   readonly #ids = new Map<string, Owner>();
   #before: Snapshot = { tables: [], unread: [] };
   #latest = this.#before;
+  #first = this.#before;
   #latestFrom = 0;
   /** The changes since the last `close` that lie before a fixture. */
   #carried: readonly Change[] = [];
@@ -77,7 +78,7 @@ export class ChangeLog<Owner> {
 
   /** Watches the idle state. Resolves with what can't be read. */
   async open(): Promise<Snapshot['unread']> {
-    this.#before = this.#latest = await this.#instance.snapshot();
+    this.#first = this.#before = this.#latest = await this.#instance.snapshot();
     const { stores, sqlite } = this.#instance.system.state;
     if (stores.length === 0 && !sqlite?.names().length) return this.#before.unread;
     await this.#instance.system.clock.sleep(idleMs);
@@ -89,6 +90,11 @@ export class ChangeLog<Owner> {
   /** With large tables that have changed since `open`. */
   get unread(): Snapshot['unread'] {
     return this.#latest.unread;
+  }
+
+  /** From before the first customer. */
+  get first(): Snapshot {
+    return this.#first;
   }
 
   get latest(): Snapshot {

@@ -32,12 +32,16 @@ const valueLengthMax = 40;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
 
+const isWord = (value: string): boolean => /^[a-z_.-]+$/i.test(value);
+
 type MaskLessons = Collections<string>;
 
 export class Masks {
   /** By `table.column`. */
   readonly #masks = new Map<string, 'digits' | 'all'>();
   readonly #written = new Set<string>();
+  /** As `table.column=word`: those that fault-free runs have written. */
+  readonly #words = new Set<string>();
   /** The same with the tables of which nothing that a run changes is compared. */
   readonly #touched = new Set<string>();
   /** Tables and columns that vary without faults, or can't be tied to a customer. */
@@ -59,6 +63,7 @@ export class Masks {
   readonly #known: MaskLessons = {
     masks: this.#masks,
     written: this.#written,
+    words: this.#words,
     touched: this.#touched,
     suspected: this.#suspected,
     quantities: this.#quantities,
@@ -129,6 +134,14 @@ export class Masks {
     return this.#pointers.followsNewest(row, column);
   }
 
+  /** The cells that tell a row from all that customers write to its table, such as `kind=startup`. */
+  unusualWordsIn({ table, cells }: Change): readonly (readonly [string, string])[] {
+    return [...cells].filter(
+      ([column, value]) =>
+        isWord(value) && !this.#masks.has(`${table}.${column}`) && !this.#words.has(`${table}.${column}=${value}`),
+    );
+  }
+
   /** Does any fault-free run write this table? */
   isWritten(table: string): boolean {
     return this.#written.has(table);
@@ -166,6 +179,8 @@ export class Masks {
     const compared = (runs: Runs): Runs => runs.map((changes) => this.compared(changes));
     this.#echoes.learn(compared(ends), compared(paths));
     this.#tokens.learn(compared(ends), compared(paths));
+    for (const { table, cells } of [...ends, ...paths].flat())
+      for (const [column, value] of cells) if (isWord(value)) this.#words.add(`${table}.${column}=${value}`);
     this.#pointers.learn(compared(ends), compared(paths), compared(pauses));
     this.#steady.narrow(compared([...ends, warmUp]));
     this.#steady.narrow(compared(paths));

@@ -41,6 +41,15 @@ const following = (isAwaited: boolean): Racing => ({
   },
 });
 
+/** Each start adds a row beside those of the customers. One that `needsOrders` is work on theirs. */
+const starting = (needsOrders: boolean): Racing => ({
+  async seed(db) {
+    const count = await db.select('entries', ({ size }) => size);
+    if (count > 0 || !needsOrders) await put(db, 'entries', '', { kind: 'sweep' }, String(count));
+  },
+  serve: ({ db }, id) => put(db, 'entries', id, { kind: 'order' }).then(() => 201),
+});
+
 /** Its worker takes one row at a time. */
 const migrating = (count: number): Racing => ({
   seed: (db) =>
@@ -98,6 +107,8 @@ export const noisy = {
       return put(db, 'orders', id).then(() => 201);
     },
   },
+  'row of each start': starting(false),
+  'row of each recovery': starting(true),
   'short backlog': migrating(100),
   'long backlog': migrating(2000),
   'error log': noting('logs', () => ({ text: stack })),

@@ -24,7 +24,7 @@ export interface Racing {
   readonly hasTwoWorkers?: true;
   /** Its provider can decline a card. */
   readonly mayDecline?: true;
-  /** Is made once, before the first customer. */
+  /** Is made at each start of the API. */
   seed?(db: Clients): Promise<unknown>;
   /** Resolves with the status. */
   serve(setting: Setting, id: string, actor: string): Promise<number>;
