@@ -40,6 +40,8 @@ it.each<[RaceName, boolean, string[], string[]]>([
   ['product on first use', true, [], ['the first rows of prices', 'the first rows of products']],
   ['product on first use', false, ['products'], ['the first rows of prices']],
   ['seeded user', true, ['users.tier'], []],
+  ['late position', true, [], []],
+  ['late count', true, ['readers.n'], []],
   ['short backlog', true, [], []],
   ['long backlog', true, ['migrations'], ['migrations']],
   ['error log', true, [], ['logs']],

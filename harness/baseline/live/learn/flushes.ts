@@ -39,7 +39,11 @@ export function watchFlushes(context: LearningContext): (runs: readonly CleanRun
   return (runs) => {
     stop();
     changeLog.onInterval = undefined;
-    const shared = new Set(runs.flatMap(({ changes }) => changes.filter(movesNumbers).map(rowOf)));
+    // The cursor of a slow reader comes late too, but it names the customer's own row in each run.
+    const isCursor = (change: Change): boolean =>
+      [...change.cells.keys()].some((column) => masks.references.followsPosition(change, column));
+    const counts = runs.flatMap(({ changes }) => changes).filter((change) => movesNumbers(change) && !isCursor(change));
+    const shared = new Set(counts.map(rowOf));
     // Keys of a cache come and go by themselves.
     const lasting = (changes: readonly Change[]): readonly Change[] =>
       masks.compared(changeLog.noise.without(changes)).filter(({ kind }) => kind !== 'cache');

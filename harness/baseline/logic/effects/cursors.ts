@@ -54,6 +54,7 @@ interface Followed {
   readonly name: string;
   /** How far the cursor moves for each new row. */
   readonly stride: number;
+  readonly isKey: boolean;
 }
 
 interface Sighting {
@@ -67,7 +68,7 @@ function sightingsIn({ cursors, cells }: Change): readonly Sighting[] {
     place,
     follows: [...passed].flatMap(([name, { count, isKey }]) => {
       const stride = Number(cells.get(column)) / count;
-      return stride === 1 || (isKey && Number.isInteger(stride)) ? { name, stride } : [];
+      return stride === 1 || (isKey && Number.isInteger(stride)) ? { name, stride, isKey } : [];
     }),
   }));
 }
@@ -106,6 +107,12 @@ export class References {
   get followers(): readonly string[] {
     const byName = groupBy([...this.followed], ([place]) => place.replace(/\n.*\n/s, '.'));
     return [...byName].flatMap(([name, places]) => (places.every(([, { length }]) => length > 0) ? name : []));
+  }
+
+  /** A count may equal the serial keys of what it counts. This follows a position that rows have beside their keys. */
+  followsPosition({ cursors }: Change, column: string): boolean {
+    const followed = this.followed.get(cursors?.get(column)?.place ?? '') ?? [];
+    return followed.length > 0 && !followed.some(({ isKey }) => isKey);
   }
 
   /** As `table.column`: those that name a new row, and have jumped over other numbers to do so. No total does that. */

@@ -50,6 +50,18 @@ const starting = (needsOrders: boolean): Racing => ({
   serve: ({ db }, id) => put(db, 'entries', id, { kind: 'order' }).then(() => 201),
 });
 
+/** A timer stores the number of the last order, which is its key or only its position. */
+const trailing = (isKey: boolean): Racing => ({
+  async serve({ db, process }, id) {
+    const n = 1 + (await db.select('orders', ({ size }) => size, id));
+    await put(db, 'orders', id, { n }, isKey ? `["${n}"]` : id);
+    void process
+      .sleep(2000)
+      .then(() => db.write(undefined, ['UPDATE readers', (rows) => Boolean(rows.set('all', { n }))]));
+    return 201;
+  },
+});
+
 /** Its worker takes one row at a time. */
 const migrating = (count: number): Racing => ({
   seed: (db) =>
@@ -109,6 +121,8 @@ export const noisy = {
   },
   'row of each start': starting(false),
   'row of each recovery': starting(true),
+  'late position': trailing(false),
+  'late count': trailing(true),
   'short backlog': migrating(100),
   'long backlog': migrating(2000),
   'error log': noting('logs', () => ({ text: stack })),
