@@ -26,7 +26,7 @@ export function mayBeSideEffect(context: LearningContext, change: Change): boole
  * each start had nothing to do then.
  */
 function isLikeFirstStart({ masks, changeLog }: LearningContext, change: Change): boolean {
-  const words = change.is === 'added' && change.kind === 'rows' ? masks.unusualWordsIn(change) : [];
+  const words = change.is === 'added' && change.kind === 'rows' ? masks.words.unusualIn(change) : [];
   if (words.length === 0 || hasBalance(change) || [...change.cells.keys()].some(namesQuantity)) return false;
   const rows = changeLog.first.tables.find(({ name }) => name === change.table)?.rows.values() ?? [];
   return [...rows].some((row) => words.every(([column, value]) => row[column] === value));

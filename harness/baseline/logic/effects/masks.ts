@@ -27,12 +27,11 @@ import { PassingTokens } from './passing-tokens.ts';
 import { Pointers } from './pointers.ts';
 import { slotsIn, withSlots } from './slots.ts';
 import { SteadyCells, valuesBy } from './steady-cells.ts';
+import { Words } from './words.ts';
 
 const valueLengthMax = 40;
 
 const withoutDigits = (value: string): string => value.replace(/(?:^[+-])?\d+(?:\.\d+)?/g, '*');
-
-const isWord = (value: string): boolean => /^[a-z_.-]+$/i.test(value);
 
 type MaskLessons = Collections<string>;
 
@@ -40,8 +39,6 @@ export class Masks {
   /** By `table.column`. */
   readonly #masks = new Map<string, 'digits' | 'all'>();
   readonly #written = new Set<string>();
-  /** As `table.column=word`: those that fault-free runs have written. */
-  readonly #words = new Set<string>();
   /** The same with the tables of which nothing that a run changes is compared. */
   readonly #touched = new Set<string>();
   /** Tables and columns that vary without faults, or can't be tied to a customer. */
@@ -54,7 +51,8 @@ export class Masks {
   readonly #steady = new SteadyCells();
   readonly #echoes = new Echoes();
   readonly #tokens = new PassingTokens();
-  readonly #pointers = new Pointers();
+  readonly pointers = new Pointers();
+  readonly words = new Words((name) => this.#masks.has(name));
   readonly #frameworks: FrameworkData;
   /** Why tables and columns were left out without a question. Forks add to the same. */
   readonly reasons: Map<string, string>;
@@ -63,7 +61,7 @@ export class Masks {
   readonly #known: MaskLessons = {
     masks: this.#masks,
     written: this.#written,
-    words: this.#words,
+    words: this.words.written,
     touched: this.#touched,
     suspected: this.#suspected,
     quantities: this.#quantities,
@@ -75,8 +73,8 @@ export class Masks {
     steady: this.#steady.places,
     echoes: this.#echoes.known,
     tokens: this.#tokens.usual,
-    pointers: this.#pointers.places,
-    newest: this.#pointers.newest,
+    pointers: this.pointers.places,
+    newest: this.pointers.newest,
   };
   /** By the accept file, as a framework's bookkeeping, or because a person is asked about it. */
   readonly isIgnored: (name: string) => boolean;
@@ -125,23 +123,6 @@ export class Masks {
     return copy;
   }
 
-  /** Such a number is set, and never added to. */
-  isReference(row: Change, column: string): boolean {
-    return namesId(column) || this.#pointers.has(row, column);
-  }
-
-  followsNewest(row: Change, column: string): boolean {
-    return this.#pointers.followsNewest(row, column);
-  }
-
-  /** The cells that tell a row from all that customers write to its table, such as `kind=startup`. */
-  unusualWordsIn({ table, cells }: Change): readonly (readonly [string, string])[] {
-    return [...cells].filter(
-      ([column, value]) =>
-        isWord(value) && !this.#masks.has(`${table}.${column}`) && !this.#words.has(`${table}.${column}=${value}`),
-    );
-  }
-
   /** Does any fault-free run write this table? */
   isWritten(table: string): boolean {
     return this.#written.has(table);
@@ -179,9 +160,8 @@ export class Masks {
     const compared = (runs: Runs): Runs => runs.map((changes) => this.compared(changes));
     this.#echoes.learn(compared(ends), compared(paths));
     this.#tokens.learn(compared(ends), compared(paths));
-    for (const { table, cells } of [...ends, ...paths].flat())
-      for (const [column, value] of cells) if (isWord(value)) this.#words.add(`${table}.${column}=${value}`);
-    this.#pointers.learn(compared(ends), compared(paths), compared(pauses));
+    this.words.learn([...ends, ...paths]);
+    this.pointers.learn(compared(ends), compared(paths), compared(pauses));
     this.#steady.narrow(compared([...ends, warmUp]));
     this.#steady.narrow(compared(paths));
   }
@@ -309,7 +289,7 @@ export class Masks {
   keyedEffectsOf(changes: readonly Change[]): readonly (Effect & Pick<Change, 'key'>)[] {
     const newKeys = new Set(changes.flatMap(({ is, key }) => (is === 'added' ? simpleKeyIn(key) : [])));
     const compared = this.compared(changes);
-    const isOutdated = this.#pointers.outdatedIn(compared);
+    const isOutdated = this.pointers.outdatedIn(compared);
     const effects = compared.map((change) => {
       const cells = [...change.cells]
         .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -111,7 +111,7 @@ function oracleFor(
     const shown = (forms: readonly Change[]): ReturnType<Masks['effectsOf']> =>
       masks.effectsOf(forms).map((effect) => withColumns(effect, (column) => columns.includes(column)));
     // Only the other rows tell whether such a column is outdated.
-    const followsNewest = columns.some((column) => masks.followsNewest(row, column));
+    const followsNewest = columns.some((column) => masks.pointers.followsNewest(row, column));
     const isMasked = columns.length > 0 && !followsNewest && areSameState(shown(rows), shown(usual ? [usual] : []));
     if (isMasked)
       return is === 'lost' && columns.some((column) => noticesRefusal(stepPresenting(write, column, all, looks)));

@@ -1,7 +1,9 @@
 /** The writes of a fault-free run, row by row, and how the run would end if one were lost or made twice. */
+
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { differenceOf, type Masks } from '../effects/index.ts';
 import { type Change, columnsBetween } from '../model/index.ts';
+import { namesId } from '../policy/index.ts';
 
 /** All that a run has changed so far, before any mask. */
 export interface Look {
@@ -51,6 +53,9 @@ export function writesIn(looks: readonly Look[]): readonly Write[] {
 
 const countIn = (topic: Change | undefined): number => topic?.messages ?? Number(topic !== undefined);
 
+const isReference = (row: Change, column: string, { pointers }: Masks): boolean =>
+  namesId(column) || pointers.has(row, column);
+
 function columnsOf({ row, before, after }: Write): readonly string[] {
   const untouched = { ...row, cells: new Map<string, string>() };
   const renewed = [...(after?.freshIds ?? [])].flatMap(([column, id]) =>
@@ -73,7 +78,7 @@ export function mutantsOf(write: Write, isUpserted: boolean, masks: Masks): read
   if (row.is === 'changed' || before !== undefined) return ofCells(write, final ?? { ...row, cells: new Map() }, masks);
   if (row.kind === 'cache' || final === undefined) return [];
   const sums = [...final.cells].filter(
-    ([column, value]) => isUpserted && !masks.isReference(row, column) && Math.abs(Number(value)) > 0,
+    ([column, value]) => isUpserted && !isReference(row, column, masks) && Math.abs(Number(value)) > 0,
   );
   const doubled = sums.map(([column, value]): Mutant => {
     const cells = new Map(final.cells).set(column, String(2 * Number(value)));
@@ -109,7 +114,8 @@ function ofCells(write: Write, final: Change, masks: Masks): readonly Mutant[] {
   };
   // A reference is set, and so is all that a cache keeps. Any other number may have been added to.
   const moved = columnsOf(write).filter(
-    (column) => row.kind !== 'cache' && !masks.isReference(row, column) && without(column, before, after) !== undefined,
+    (column) =>
+      row.kind !== 'cache' && !isReference(row, column, masks) && without(column, before, after) !== undefined,
   );
   const overwritten = new Set(later.flatMap(columnsOf));
   const lasting = columnsOf(write).filter((column) => moved.includes(column) || !overwritten.has(column));
