@@ -29,6 +29,9 @@ export function recordingOf(run: string): Recording {
 
 function withoutJudgements(lane: Log): Log {
   const observed = new Map(entriesOf(lane, 'observed').map((one) => [one.attempt, one]));
+  const controls = entriesOf(lane, 'attempted').flatMap(({ attempt, purpose }) =>
+    purpose === 'control' ? attempt : [],
+  );
   return lane.flatMap((entry): Entry | Log => {
     if (entry.is === 'observed') {
       const { ending: _, ...rest } = entry;
@@ -36,6 +39,12 @@ function withoutJudgements(lane: Log): Log {
     }
     if (entry.is === 'crashed') return { ...entry, crash: { ...entry.crash, stack: [] } };
     if (entry.is !== 'attempted') return droppedEntries.includes(entry.is) ? [] : entry;
+    // An attempt is logged before the control that shows its odd reads to come without a fault too.
+    const hasPassed = observed.has(entry.attempt) && observed.get(entry.attempt)?.ending === undefined;
+    if (hasPassed && controls.includes(entry.attempt + 1)) {
+      const { readBack: _, ...seen } = entry.seen;
+      return { ...entry, seen };
+    }
     // The observation of an ending also has what later customers got.
     return { ...entry, seen: (observed.get(entry.attempt)?.ending?.seen as typeof entry.seen) ?? entry.seen };
   });
