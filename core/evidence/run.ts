@@ -5,6 +5,7 @@
 
 import type { Operation } from '../history/index.ts';
 import type { CpuSample } from './cpu.ts';
+import type { Coverage } from './coverage.ts';
 import type { EffectsEvidence } from './effects.ts';
 import type { Exploration } from './exploration.ts';
 import type { FaultRecord } from './faults.ts';
@@ -71,6 +72,8 @@ export interface RunEvidence {
   readonly journeys?: JourneysEvidence;
   /** Absent unless customers were judged by what they left behind. */
   readonly effects?: EffectsEvidence;
+  /** Absent unless the run had a plan of faults. */
+  readonly coverage?: Coverage;
   /** Absent without a load, and in runs of earlier versions. */
   readonly linkLoad?: LinkLoad;
   /** From the calibration or the overtime on. Absent when the run had neither. */

@@ -29,6 +29,7 @@ export const runFiles = {
   ledger: 'ledger.json',
   journeys: 'journeys.json',
   effects: 'effects.json',
+  coverage: 'coverage.json',
   linkLoad: 'links.json',
   /** Of `harness explore`. The second is written line by line. */
   exploration: 'exploration.json',

@@ -95,7 +95,7 @@ export async function saveRun({ config, report }: FinishedRun, secrets = secrets
   // Indentation would double the size of a large final state.
   if (evidence.ledger !== undefined)
     await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
-  for (const part of ['journeys', 'linkLoad', 'effects', 'exploration'] as const)
+  for (const part of ['journeys', 'linkLoad', 'effects', 'coverage', 'exploration'] as const)
     if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(evidence[part], 0));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   const settings = maskedSettings(run.runDirectory, storedConfig(config, run.runDirectory), secrets);
@@ -127,7 +127,7 @@ export async function readRun(
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
     const optional = async (
-      part: 'ledger' | 'journeys' | 'linkLoad' | 'effects' | 'exploration',
+      part: 'ledger' | 'journeys' | 'linkLoad' | 'effects' | 'coverage' | 'exploration',
       migrated = (stored: never): unknown => stored,
     ): Promise<object> =>
       existsSync(file(runFiles[part])) ? { [part]: migrated((await readJson(file(runFiles[part]))) as never) } : {};
@@ -148,6 +148,7 @@ export async function readRun(
           ...(await optional('journeys')),
           ...(await optional('linkLoad')),
           ...(await optional('effects')),
+          ...(await optional('coverage')),
           ...(await optional('exploration', migratedExploration)),
           ...(controlBug === undefined
             ? {}
