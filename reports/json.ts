@@ -1,6 +1,7 @@
 /** `json`: prints one JSON object for programs. `schemaVersion` changes when the meaning of a field changes. */
 
 import { defined } from '../core/util/defined.ts';
+import { coverageIn, proofsIn } from './coverage/index.ts';
 import { explorationIn } from './exploration/index.ts';
 import { featuredIn } from './sequence/index.ts';
 import type { Rules } from './story/index.ts';
@@ -25,7 +26,10 @@ const findingsIn = (input: ReportInput): readonly object[] | undefined =>
     trials: trials.map(({ name }) => name),
   }));
 
-export function jsonReport({ verdict, run, evidence }: ReportInput) {
+export function jsonReport(input: ReportInput) {
+  const { verdict, run, evidence } = input;
+  const table = coverageIn(input);
+  const coverage = table && { hit: table.hit, planned: table.planned, ...evidence.coverage };
   return {
     schemaVersion: 1,
     verdict: verdict.verdict,
@@ -50,6 +54,6 @@ export function jsonReport({ verdict, run, evidence }: ReportInput) {
     stats: run.stats,
     thresholds: run.thresholds,
     remarks: run.remarks,
-    ...defined({ exploration: evidence.exploration, findings: findingsIn({ verdict, run, evidence }) }),
+    ...defined({ exploration: evidence.exploration, findings: findingsIn(input), coverage, proofs: proofsIn(input) }),
   } as const;
 }

@@ -6,6 +6,7 @@
 import path from 'node:path';
 import { takeoversInWords } from '../core/evidence/takeover.ts';
 import { groupBy } from '../core/util/group-by.ts';
+import { coverageIn, coverageLines, proofLines, proofsIn, scopeOf } from './coverage/index.ts';
 import { detailedReport } from './details.ts';
 import { conclusionLines, explorationIn, explorationParagraphs, findingsFile } from './exploration/index.ts';
 import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
@@ -29,6 +30,7 @@ import type { Reporter, ReportInput, ReportOutput } from './types.ts';
 const width = 100;
 const height = 30;
 const shownHeld = 8;
+const shownPerRule = 5;
 
 /** How much is shown. What is left out is counted. */
 interface Limits {
@@ -80,22 +82,27 @@ export function listReport(
   const story = tellRun(input, rules);
   const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
   const isOfWorst = featured?.evidence === story.groups[0]?.example;
+  const table = coverageIn(input);
+  const plan = linesOf(table === undefined ? [] : [coverageLines(table, paint, out.verbose)]);
+  const further = table && furtherFindings(story, paint, out.verbose);
+  const proofs = proofLines(proofsIn(input) ?? [], paint);
+  const held = proofs.length > 0 ? proofs : [...heldLines(input, story, paint), ...takeoverLines(input)];
   let text = '';
   for (const limits of layouts) {
     const parts: readonly (readonly string[])[] = [
-      faultLines(input, story.groups, limits).map((line) => paint('quiet', line)),
+      table ? [] : faultLines(input, story.groups, limits).map((line) => paint('quiet', line)),
       worstViolation(story, limits, paint),
       isOfWorst ? told : [],
-      otherViolations(story, limits, paint),
-      [...heldLines(input, story, paint), ...takeoverLines(input), ...doubtLines(input, story, limits, paint)],
+      further ?? otherViolations(story, limits, paint),
+      [...held, ...doubtLines(input, story, limits, paint)],
       isOfWorst ? [] : told,
       verdictLines(input, story, paint),
       [...testedLines(input, paint), ...wayForward(input, out.reporters ?? [], paint)],
     ];
     const lines = linesOf(parts);
-    text = `${lines.join('\n')}\n\n`;
-    // The shell prints its prompt below. A story needs a screen of its own.
-    if (lines.length - told.length + 2 <= height) break;
+    text = `${[...plan, ...lines].join('\n')}\n\n`;
+    // The shell prints its prompt below. A story needs a screen of its own, and no finding is cut for another.
+    if (lines.length - told.length - (further?.length ?? 0) + 2 <= height) break;
   }
   return text;
 }
@@ -188,6 +195,22 @@ function otherViolations({ groups }: RunStory, { checkers, linesEach }: Limits, 
   ];
 }
 
+/** A plan of faults can find several bugs at once, so each broken rule is told, with each fault that broke it. */
+function furtherFindings({ groups }: RunStory, paint: Paint, isWhole = false): readonly string[] {
+  const wrapped = (text: string): readonly string[] => wrapText(escapeLine(text), width - 4, isWhole ? height : 3);
+  return groups.flatMap((group, position) => {
+    const all = [...(position === 0 ? [] : [group]), ...(group.others ?? [])];
+    const shown = isWhole ? all : all.slice(0, shownPerRule);
+    return [
+      ...shown.flatMap(({ headline, when }) => [
+        ...wrapped(headline).map((line, at) => `${at === 0 ? paint('bad', verdictMark.invalid) : ' '} ${line}`),
+        ...wrapped(when).map((line) => paint('quiet', `  ${line}`)),
+      ]),
+      ...(shown.length < all.length ? [paint('quiet', `  and ${all.length - shown.length} more in the report`)] : []),
+    ];
+  });
+}
+
 /** What became of the stale write of each paused leader. */
 function takeoverLines({ evidence }: ReportInput): readonly string[] {
   return takeoversInWords(evidence.faults).flatMap((text) =>
@@ -238,12 +261,9 @@ function doubtLines(
   ];
 }
 
-function verdictLines(
-  { verdict }: ReportInput,
-  { violationCount, figures }: RunStory,
-  paint: Paint,
-): readonly string[] {
-  const word = `${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}`;
+function verdictLines(input: ReportInput, { violationCount, figures }: RunStory, paint: Paint): readonly string[] {
+  const { verdict } = input;
+  const word = `${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}${escapeLine(scopeOf(input))}`;
   const count = verdict.verdict === 'invalid' ? `${plural(violationCount, 'violation')}. ` : '';
   return [`${paint(verdictTone[verdict.verdict], paint('strong', word))}  ${count}${figures}`];
 }

@@ -5,6 +5,7 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { CheckResult } from '../core/history/index.ts';
+import { cellText, coverageIn, proofMarks, proofsIn, scopeOf } from './coverage/index.ts';
 import { checkersByVerdict, evidenceByKind } from './evidence.ts';
 import { type ExplorationView, explorationIn, explorationParagraphs, plainStyle } from './exploration/index.ts';
 import { type Featured, featuredIn, featuredLines } from './sequence/index.ts';
@@ -34,8 +35,9 @@ export function createMarkdownReporter(rules: Rules): Reporter {
 export function markdownReport(input: ReportInput, rules: Rules, featured?: Featured): string {
   const { verdict, run } = input;
   const view = explorationIn(input);
+  const scope = scopeOf(input) && ` ${markdownText(scopeOf(input))}`;
   return [
-    `## ${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}${view?.scope ?? ''}: ${markdownText(run.name)}`,
+    `## ${verdictMark[verdict.verdict]} ${verdict.verdict.toUpperCase()}${view?.scope ?? scope}: ${markdownText(run.name)}`,
     '',
     ...(view === undefined ? loadLines(input, rules, featured) : explorationLines(view)),
     '',
@@ -68,6 +70,7 @@ function loadLines(input: ReportInput, rules: Rules, featured?: Featured): reado
     `**${markdownText(headline)}**${when === undefined ? '' : `, ${markdownText(when)}.`}`,
     '',
     ...(explanation === undefined ? [] : [markdownText(explanation), '']),
+    ...proofTable(input),
     // An indented code block, because no text can end it.
     ...(featured === undefined ? [] : [...featuredLines(featured, painter(false)).map((line) => `    ${line}`), '']),
     markdownText(figures),
@@ -77,10 +80,34 @@ function loadLines(input: ReportInput, rules: Rules, featured?: Featured): reado
     ...checkers.map(([name, result]) => row(name, result)),
     '',
     ...invalid.flatMap(([name, result]) => violations(name, result)),
+    ...coverageTable(input),
     ...(run.tested === undefined ? [] : [`Tested: ${markdownText(run.tested)}.`]),
     `Load: ${markdownText(run.workload)}, ${formatRate(run.stats.opsPerSecond)} for ${formatDuration(run.durationMs)}. Faults: ${markdownText(run.nemeses.join(', '))}.${bug} Seed: ${run.seed}.`,
     ...run.remarks.map((remark) => `\n${markdownText(remark)}.`),
     ...run.thresholds.map((one) => `\n${one.crossed ? '✗' : '✓'} ${markdownText(describeThreshold(one))}`),
+  ];
+}
+
+/** A table, since a list would swallow the indented code block below it. */
+function proofTable(input: ReportInput): readonly string[] {
+  const rows = proofsIn(input)?.map(
+    ({ title, state, summary }) => `| ${proofMarks[state].sign} ${title} | ${markdownText(summary)} |`,
+  );
+  return rows === undefined ? [] : ['| proof | result |', '|---|---|', ...rows, ''];
+}
+
+function coverageTable(input: ReportInput): readonly string[] {
+  const table = coverageIn(input);
+  if (table === undefined) return [];
+  const line = (texts: readonly string[]): string => `| ${texts.map(markdownText).join(' | ')} |`;
+  return [
+    `### ${table.headline}`,
+    '',
+    line(['seam', ...table.nemeses]),
+    `|---|${'---|'.repeat(table.nemeses.length)}`,
+    ...table.rows.map(({ seam, cells }) => line([seam, ...cells.map(cellText)])),
+    '',
+    ...table.reasons.flatMap((reason) => [markdownText(reason), '']),
   ];
 }
 

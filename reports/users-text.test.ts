@@ -46,9 +46,10 @@ function harmfulInput(): ReportInput {
     thresholds: [{ text, value: 1, crossed: true }],
     remarks: [text],
   };
+  const entries = [{ name: text, nemesis: text, seam: text, state: 'does not apply', why: text, faults: [] }] as const;
   const input = smallInput(
     { [text]: result, unknown: smallResult({ ...result, verdict: 'unknown' }) },
-    { run, evidence: { history } },
+    { run, evidence: { history, coverage: { entries, isAll: true, scope: [text] } } },
   );
   return { ...input, verdict: { ...input.verdict, summary: text, notExercised: { [text]: result } } };
 }

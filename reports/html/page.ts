@@ -2,6 +2,8 @@
  * The HTML report of a run. The first screen answers what happened: for a failure, the violation with its picture, its
  * fault and the command that repeats it; otherwise the run over time. The sections below have the details.
  */
+import { proofsIn, scopeOf } from '../coverage/index.ts';
+import { proofList } from '../coverage/page.ts';
 import { explorationIn } from '../exploration/index.ts';
 import { explorationContent } from '../exploration/page.ts';
 import { isolationFigure, isolationStoryIn } from '../isolation/index.ts';
@@ -95,12 +97,13 @@ function isAboutStorm({ input, story }: ReportModel): boolean {
 function firstScreen({ input, story }: ReportModel, pictures: Markup): Markup {
   const { verdict } = input.verdict;
   const { headline, when, explanation, doubts, figures, violationCount } = story;
+  const proofs = proofsIn(input);
   const reason =
     when ?? (verdict === 'valid' ? 'every property that was exercised holds' : 'not every property could be decided');
-  return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}</b> <span>${prose(reason)}</span></p>
+  return html`<p class="verdict is-${verdict}">${mark(verdict)}<b>${verdictWords[verdict]}${scopeOf(input)}</b> <span>${prose(reason)}</span></p>
 <h1>${prose(headline)}</h1>
 ${explanation === undefined ? undefined : html`<p class="lead">${prose(explanation)}</p>`}
-${pictures}
+${proofs && proofList(proofs)}${pictures}
 ${verdict === 'valid' ? undefined : html`<h2 class="next">See it again</h2>${command(input.run.replayCommand)}`}
 <p class="small quiet under">${violationCount === 0 ? undefined : `${plural(violationCount, 'violation')}. `}${figures}</p>
 ${crossed(input)}${doubts.length === 0 ? undefined : html`<ul class="doubts small">${doubts.slice(0, 3).map(doubt)}</ul>`}

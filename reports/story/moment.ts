@@ -64,6 +64,17 @@ export function faultName({
   return `${nemesis} on ${targets[0] ?? ''} and ${targets.length - 1} more`;
 }
 
+/** `lost-response at INSERT orders (api → db)`, if the run had a plan and the violation names its fault. */
+export function plannedCause({ data }: Evidence, { coverage, faults }: RunEvidence): string | undefined {
+  const fault = faults.find(({ id }) => id === data?.['fault']);
+  if (coverage === undefined || fault === undefined) return undefined;
+  const entry = coverage.entries.find((one) => one.faults.includes(fault.id));
+  const how = stormName(fault);
+  if (how !== undefined) return `${fault.nemesis} (${how})`;
+  // The seam of a described target, `any request or node`, says less than the fault's own targets.
+  return entry?.seam.includes('→') ? `${entry.nemesis} at ${entry.seam}` : faultName(fault);
+}
+
 /** `27.5 s into the run, during pause-leader on order-2`. Without a time, only the final state shows it. */
 export function whenText(at: number | undefined, faults: readonly FaultRecord[]): string {
   if (at === undefined) return 'seen in the final state';

@@ -53,7 +53,8 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
   }
   // The first screen of a storm shows its load graph, which this checker explains.
   const first = held.includes('storms') ? 'storms' : held[0];
-  const main = first === undefined ? undefined : verdict.checkers[first];
+  // Under `--nemesis all`, the four proofs say what held.
+  const main = first === undefined || evidence.coverage?.isAll ? undefined : verdict.checkers[first];
   switch (verdict.verdict) {
     case 'invalid':
       return { ...common, headline: firstSentence(shortenIds(verdict.summary)) };

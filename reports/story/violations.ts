@@ -4,12 +4,13 @@
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation, RuleViolations } from '../../core/history/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
 import { contradictionIn } from '../linearizability/from-evidence.ts';
 import { type Story, tellStory } from '../linearizability/story.ts';
 import { impossibleCall, reason } from '../linearizability/words.ts';
 import { firstSentence, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
-import { momentOf, momentsOf, originOf, originText, whenText } from './moment.ts';
+import { momentOf, momentsOf, originOf, originText, plannedCause, whenText } from './moment.ts';
 import { filledIn, type Rule, type Rules, ruleInWords } from './rules.ts';
 
 export interface ViolationGroup {
@@ -35,6 +36,8 @@ export interface ViolationGroup {
   readonly isDatedByOrigin?: boolean;
   /** For a contradiction between operations: how they contradict each other. */
   readonly story?: Story;
+  /** Under a plan of faults: the same rule broken by other faults than the example's, which may be other bugs. */
+  readonly others?: readonly { readonly headline: string; readonly when: string }[];
 }
 
 export function violationGroups({ verdict, evidence }: ReportInput, rules: Rules): readonly ViolationGroup[] {
@@ -82,6 +85,8 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
       originOf(example, run) ?? (rule.outlastsOperations === true ? lastIfAcknowledged(example, run) : undefined);
     const at = origin?.time ?? statedMoment(rule, example) ?? momentOf(example, run);
     const headline = filledIn(rule.headline, example.data);
+    const cause = plannedCause(example, run);
+    const when = cause === undefined ? whenText(at, run.faults) : `${whenText(at, [])}, under ${cause}`;
     const atEnd = filledIn(rule.atEnd, example.data);
     const explanation =
       rule.explain?.(example, run) ?? (headline === undefined ? undefined : shortenIds(example.summary));
@@ -95,11 +100,30 @@ function groupsOf(checker: string, result: CheckResult, run: RunEvidence, rules:
       ...(explanation === undefined ? {} : { explanation }),
       example,
       at,
-      when: origin === undefined ? whenText(at, run.faults) : originText(origin, run.faults),
+      when: origin === undefined ? when : originText(origin, run.faults),
+      ...(run.coverage && { others: underOtherFaults(cause, examples, rule, run) }),
       times: timesOf(rule, examples, counted, run),
       isDatedByOrigin: origin !== undefined,
     };
   });
+}
+
+/** The first example of each fault. Faults that did the same harm are told together. */
+function underOtherFaults(
+  told: string | undefined,
+  examples: readonly Evidence[],
+  rule: Rule,
+  run: RunEvidence,
+): NonNullable<ViolationGroup['others']> {
+  const firsts = [...groupBy(examples, (one) => plannedCause(one, run))].flatMap(([cause, [first]]) =>
+    cause === undefined || cause === told || first === undefined
+      ? []
+      : { cause, headline: filledIn(rule.headline, first.data) ?? sentencesOf(first.summary).headline },
+  );
+  return [...groupBy(firsts, ({ headline }) => headline)].map(([headline, alike]) => ({
+    headline,
+    when: `under ${alike.map(({ cause }) => cause).join('; ')}`,
+  }));
 }
 
 /** Earlier versions counted all violations in the summary alone: `(45 violations: answered-too-early: 45)`. */

@@ -1,4 +1,5 @@
 /** The sections below the first screen, in the order of the page. */
+import { coverageSection } from '../../coverage/page.ts';
 import type { Markup } from '../markup.ts';
 import type { Proof } from '../proofs/proof.ts';
 import type { Section } from '../section.ts';
@@ -14,6 +15,7 @@ import { violationsSection } from './violations.ts';
 /** `figure`: the figure over time, if the first screen doesn't have it. */
 export const sectionsWith = (proofs: readonly Proof[], figure: Markup | undefined): readonly Section[] => [
   violationsSection,
+  coverageSection,
   { id: 'time', link: 'Time', title: () => 'What happened when', build: () => figure },
   linksSection,
   signalsSection,

@@ -32,7 +32,7 @@ export const violationsSection: Section = {
 function groupRow(group: ViolationGroup, model: ReportModel): Markup {
   const { checker, rule, count, headline, explanation, example, story } = group;
   const { evidence } = model.input;
-  return html`<li><div><h3>${mark('invalid')} ${formatCount(count)} × ${rule}</h3><p>${prose(`${headline}.`)}${explanation === undefined ? undefined : html` ${prose(explanation)}`} <span class="mono quiet">${checker}</span></p></div>
+  return html`<li><div><h3>${mark('invalid')} ${formatCount(count)} × ${rule}</h3><p>${prose(`${headline}.`)}${explanation === undefined ? undefined : html` ${prose(explanation)}`} <span class="mono quiet">${checker}</span></p>${group.others?.map((one) => html`<p class="under">${prose(one.headline)}, <span class="quiet">${prose(one.when)}.</span></p>`)}</div>
 <div>${model.time === undefined ? undefined : violationStrip(model.time.frame, group)}<p class="small quiet">${momentLinks(group, model) ?? group.when}</p></div>
 <details class="across"><summary>${story === undefined ? (count === 1 ? 'The evidence' : 'The evidence of the first') : 'Why it is impossible'}</summary>${story === undefined ? evidenceDetails(example, evidence) : html`<div class="violation-story">${explainedSteps(story)}</div>`}</details></li>
 `;

@@ -1,0 +1,155 @@
+/** The four proofs of `--nemesis all`. One has held only if its faults have hit, and its checkers support it. */
+import type { CoverageEntry } from '../../core/evidence/coverage.ts';
+import type { FaultRecord } from '../../core/evidence/index.ts';
+import { fates, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
+import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
+import { groupBy } from '../../core/util/group-by.ts';
+import { firstSentence, listOf, plural, shortenIds } from '../text/format.ts';
+import type { ReportInput } from '../types.ts';
+import { countsByNemesis, inState, reasonsOf } from './table.ts';
+
+interface Outcome {
+  readonly state: 'held' | 'violated' | 'unknown' | 'does not apply';
+  readonly summary: string;
+}
+
+export interface ProofResult extends Outcome {
+  readonly id: string;
+  readonly title: string;
+}
+
+export const proofMarks: Readonly<Record<Outcome['state'], { readonly sign: string; readonly verdict?: Verdict }>> = {
+  held: { sign: '✓', verdict: 'valid' },
+  violated: { sign: '✗', verdict: 'invalid' },
+  unknown: { sign: '?', verdict: 'unknown' },
+  'does not apply': { sign: '–' },
+};
+
+interface Claim extends Pick<ProofResult, 'id' | 'title'> {
+  /** Absent: all. */
+  readonly nemeses?: readonly string[];
+  /** Each that has run must agree. */
+  readonly checkers: readonly string[];
+  /** What the run has shown, given that no checker objects. */
+  shown(input: ReportInput, hit: readonly CoverageEntry[]): Outcome;
+}
+
+/** These judge customers under every fault, so the fault of a violation decides which proof it breaks. */
+const sharedCheckers = ['effects', 'journeys'];
+
+const claims: readonly Claim[] = [
+  {
+    id: 'fencing',
+    title: 'Fencing',
+    nemeses: ['pause-leader'],
+    checkers: ['fencing', ...sharedCheckers],
+    shown: ({ verdict, evidence }) => quote(verdict.checkers['fencing']) ?? staleWrites(evidence.faults),
+  },
+  {
+    id: 'exactly-once',
+    title: 'Exactly once',
+    nemeses: ['lost-response', 'lost-request', 'kill'],
+    checkers: ['exactly-once', ...sharedCheckers],
+    shown({ verdict: { checkers } }, hit) {
+      const what = checkers['exactly-once']
+        ? 'No step was applied twice'
+        : checkers['effects']
+          ? 'No effect was lost or doubled'
+          : 'No check of a journey failed';
+      return { state: 'held', summary: `${what} under ${countsByNemesis(hit)}.` };
+    },
+  },
+  {
+    id: 'bounded-retries',
+    title: 'Bounded retries',
+    nemeses: ['retry-storm'],
+    checkers: ['bounded-retries', 'storms', 'recovery'],
+    shown: ({ verdict: { checkers } }) =>
+      quote(checkers['bounded-retries'] ?? checkers['storms']) ?? unknown('No storm was judged.'),
+  },
+  { id: 'signals', title: 'First signal', checkers: ['signals'], shown: firstSignal },
+];
+
+const unknown = (summary: string): Outcome => ({ state: 'unknown', summary });
+
+const quote = (result: CheckResult | undefined): Outcome | undefined =>
+  result && { state: 'held', summary: `${firstSentence(shortenIds(result.summary))}.` };
+
+/** `undefined` without `--nemesis all`. */
+export function proofsIn(input: ReportInput): readonly ProofResult[] | undefined {
+  const { coverage } = input.evidence;
+  if (coverage?.isAll !== true) return undefined;
+  return claims.map((claim) => {
+    const entries = coverage.entries.filter(({ nemesis }) => claim.nemeses?.includes(nemesis) ?? true);
+    return { id: claim.id, title: claim.title, ...judge(claim, entries, input) };
+  });
+}
+
+function judge(claim: Claim, entries: readonly CoverageEntry[], input: ReportInput): Outcome {
+  const results = Object.entries(input.verdict.checkers).filter(([name]) => claim.checkers.includes(name));
+  const objections = results.flatMap(([name, result]) => objectionOf(name, result, claim, input) ?? []);
+  const violation = objections.find(({ state }) => state === 'violated');
+  if (violation !== undefined) return violation;
+
+  const hit = inState(entries, 'hit');
+  const missed = inState(entries, 'not hit').length;
+  const leftOut = inState(entries, 'left out');
+  if (missed > 0) return unknown(`${missed} of ${plural(missed + hit.length, 'fault')} did not hit.`);
+  if (entries.length === 0) return unknown('The plan has no fault that tests it.');
+  if (hit.length === 0) {
+    if (leftOut.length > 0) return unknown(reasonsOf(leftOut).join(' '));
+    const reasons = new Set(entries.flatMap(({ why }) => why ?? []));
+    return { state: 'does not apply', summary: `Doesn't apply: ${[...reasons].join('; ')}.` };
+  }
+  if (results.length === 0) return unknown('No checker had enough evidence to judge it.');
+  const { state, summary } = objections[0] ?? claim.shown(input, hit);
+  const isNarrowed = leftOut.length > 0 && claim.nemeses !== undefined;
+  return { state, summary: isNarrowed ? `${summary} Left out: ${countsByNemesis(leftOut)}.` : summary };
+}
+
+function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence }: ReportInput): Outcome | undefined {
+  if (result.verdict === 'valid') return undefined;
+  if (result.verdict === 'unknown') return unknown(`The ${name} checker could not decide.`);
+  const nemesisOf = ({ data }: Evidence) => evidence.faults.find(({ id }) => id === data?.['fault'])?.nemesis;
+  const proofOf = (one: Evidence): string => (nemesisOf(one) === 'pause-leader' ? 'fencing' : 'exactly-once');
+  const isShared = sharedCheckers.includes(name);
+  const examples = result.evidence.filter(({ kind }) => kind === 'violation');
+  const own = examples.filter((one) => !isShared || proofOf(one) === claim.id);
+  if (!isShared || own.length > 0) {
+    const nemeses = listOf([...new Set(own.flatMap((one) => nemesisOf(one) ?? []))]);
+    return { state: 'violated', summary: `Violated${nemeses && ` under ${nemeses}`} (${name}).` };
+  }
+  // A checker keeps only some examples, and `invalid` hides its doubts, which are the rest of its evidence.
+  const total = result.violations?.reduce((sum, { count }) => sum + count, 0);
+  const isAllElsewhere =
+    total === examples.length && total === result.evidence.length && examples.every((one) => nemesisOf(one));
+  return isAllElsewhere ? undefined : unknown(`Not all that the ${name} checker found is traced to other faults.`);
+}
+
+function staleWrites(faults: readonly FaultRecord[]): Outcome {
+  // Before its claim, a node owns nothing that could go stale.
+  const pauses = pausesIn(faults.filter(({ proofs }) => proofs.every(({ holds }) => holds))).filter(
+    ({ point, successor }) => point !== 'claim' && successor !== undefined,
+  );
+  if (pauses.length === 0) return unknown('No node took over work that a paused one had claimed.');
+  const isBlocked = ({ successor }: TakeoverFacts): boolean => successor?.how === 'blocked';
+  const kinds = groupBy(pauses, (one) => (isBlocked(one) ? 'was guarded by a lock' : fates[one.staleWrite.fate]));
+  const seen = `paused node's write ${listOf([...kinds].map(([fate, own]) => `${fate} (${own.length} ×)`))}`;
+  return pauses.some((one) => isBlocked(one) || !['applied', 'unknown'].includes(one.staleWrite.fate))
+    ? { state: 'held', summary: `No pause harmed a customer: the ${seen}.` }
+    : unknown(`No pause harmed a customer, but no rejection was seen: the ${seen}.`);
+}
+
+function firstSignal({ verdict }: ReportInput): Outcome {
+  const ofFaults = (verdict.checkers['signals']?.evidence ?? [])
+    .map(({ data }) => data?.['first'])
+    .filter((names) => Array.isArray(names));
+  const [best] = [...groupBy(ofFaults.flat(), String)].sort(([, a], [, b]) => b.length - a.length);
+  if (best === undefined) return unknown('No signal without false alarms would have caught a fault.');
+  const [name, wins] = best;
+  const missed = ofFaults.filter((names) => names.length === 0).length;
+  return {
+    state: 'held',
+    summary: `${name} would have caught ${wins.length} of ${plural(ofFaults.length, 'fault')} first${missed === 0 ? '' : `; ${missed} raised no reliable alarm`}.`,
+  };
+}
