@@ -24,6 +24,11 @@ const compose = 'compose.yaml';
 const db = 'db: { image: postgres, ports: ["5433:5432"] }';
 
 describe('the plan of an application', () => {
+  it('does not hide the BROWSER of a dotenv file', () => {
+    const given = (text: string) => planOf(projectWith({ '.env': text }), { start: 'serve' })?.web.variables['BROWSER'];
+    expect([given(''), given('BROWSER=firefox')]).toEqual(['none', undefined]);
+  });
+
   it('has the lines of the Procfile, the services, and a store for each other URL', () => {
     const directory = projectWith({
       [compose]: `services: { ${db}, admin: { image: adminer, ports: ["8080:8080"] } }`,
@@ -126,6 +131,21 @@ production: { adapter: mysql2, host: 127.0.0.1 }`;
   it('are called over TCP where PostgreSQL has no host', () => {
     const plan = planOf(projectWith({ 'config/database.yml': databases }), { start, prepare: 'migrate' });
     expect([plan?.web, plan?.prepare].map((one) => one?.variables['PGHOST'])).toEqual(['127.0.0.1', '127.0.0.1']);
+  });
+
+  it.each([
+    ['DATABASE_URL=postgres://ann@localhost:5433/shop', undefined],
+    ['POSTGRES_HOST=localhost', undefined],
+    ['A=postgres://localhost/shop\nB=postgres://ann@/jobs', '127.0.0.1'],
+    ['WAREHOUSE=postgres://db.example/all', '127.0.0.1'],
+  ])('get PGHOST only where no host is configured, as for a bare psql: %j', (dotenv, expected) => {
+    const directory = projectWith({
+      '.env': dotenv,
+      'migrate.sh': 'psql -f schema.sql',
+      [compose]: `services: { ${db} }`,
+    });
+    const plan = planOf(directory, { start, compose, prepare: 'sh migrate.sh' });
+    expect([plan?.web, plan?.prepare].map((one) => one?.variables['PGHOST'])).toEqual([expected, '127.0.0.1']);
   });
 
   it('are called over TCP where Rails has MySQL on localhost, unless a URL names it', () => {

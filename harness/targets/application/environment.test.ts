@@ -29,12 +29,17 @@ describe('a command of --start', () => {
     { '.env': `JOBS=${url}`, 'settings/local': 'JOBS=' },
   ])('is left to read %j by itself', (files) => {
     const plan = planOf(projectWith(files), { start: 'node --env-file=settings/local web.js', prepare: 'migrate' });
-    expect(plan?.web.variables).toEqual({ PORT: '3000' });
+    expect(plan?.web.variables).toEqual({ BROWSER: 'none', PORT: '3000' });
   });
 
   it('gets addresses and keys', () => {
     const directory = projectWith({ '.env': `JOBS=${url} # ours\r\nPAY_KEY="a#b"`, '.env.example': 'JOBS=' });
-    expect(planOf(directory, { start: 'serve' })?.web.variables).toEqual({ JOBS: url, PAY_KEY: 'a#b', PORT: '3000' });
+    expect(planOf(directory, { start: 'serve' })?.web.variables).toEqual({
+      BROWSER: 'none',
+      JOBS: url,
+      PAY_KEY: 'a#b',
+      PORT: '3000',
+    });
   });
 
   it.each([

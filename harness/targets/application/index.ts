@@ -220,6 +220,6 @@ function commandOf({
   const folders = [path.join(directory, 'node_modules', '.bin'), variables['PATH'] ?? process.env['PATH']];
   return {
     argv: ['sh', '-c', `cd ${quoted(directory)} || exit; ${command}`],
-    env: { npm_config_update_notifier: 'false', BROWSER: 'none', ...variables, PATH: folders.join(path.delimiter) },
+    env: { npm_config_update_notifier: 'false', ...variables, PATH: folders.join(path.delimiter) },
   };
 }

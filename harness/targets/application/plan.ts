@@ -15,7 +15,7 @@ import { type ApplicationOptions, type Processes, processesOf } from './processe
 import { nodeNameOf } from './procfile.ts';
 import { databasesFile, hostOfRails } from './rails.ts';
 import { networksFor, publishedBy, remaining, replacedAmong } from './replaced.ts';
-import { mailPortsIn, serversOf } from './servers.ts';
+import { lacksPostgresHost, mailPortsIn, serversOf } from './servers.ts';
 import { type FreshStore, freshStores, storesElsewhere } from './stores.ts';
 
 export interface Plan extends Processes {
@@ -87,14 +87,14 @@ function inheritedBy(
   return unset.length > 0 && canBeFenced() ? Object.fromEntries(unset) : {};
 }
 
-/** The preparation gets those of the process that customers call. */
+/** The owner of the preparation is the process that customers call. */
 function withVariables(
   { processes, web, prepare, leftOut }: Processes,
-  variablesOf: (one: Process) => Variables,
+  variablesOf: (one: Process, owner: Process) => Variables,
 ): Processes {
   const changed = <One extends Pick<Process, 'variables'>>(one: One, owner: Process): One => ({
     ...one,
-    variables: { ...one.variables, ...variablesOf(owner) },
+    variables: { ...one.variables, ...variablesOf({ ...owner, ...one }, owner) },
   });
   const all = processes.map((one) => changed(one, one));
   return {
@@ -178,13 +178,22 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
     ),
   ];
   // Without a host, clients of PostgreSQL call a Unix socket, and so do those of MySQL for `localhost`. The servers of
-  // a run have none, so `hosts` lead them to TCP.
-  const needsHost =
-    [...ofCompose, ...added.started].some((one) => serverOf(one)?.port.protocol === 'postgres') &&
-    !sets.some(({ PGHOST }) => PGHOST && !PGHOST.startsWith('/'));
-  const hosts = { ...(needsHost && { PGHOST: '127.0.0.1' }), ...hostOfRails(directory, servers, sets) };
+  // a run have none, so variables lead them to TCP.
+  const hasPostgres = [...ofCompose, ...added.started].some(
+    (one) => serverOf(one)?.port.protocol === 'postgres' && publishedBy(one).length > 0,
+  );
+  const variablesOf = (one: Process, owner: Process): Variables => {
+    const own = [inherited.get(owner) ?? {}, ...setsIn(directory, one)];
+    return {
+      // Keeps a development server from opening the browser that the user's shell names.
+      ...(!own.some((set) => 'BROWSER' in set) && { BROWSER: 'none' }),
+      ...(hasPostgres && lacksPostgresHost(one, [process.env as Variables, ...own], names) && { PGHOST: '127.0.0.1' }),
+      ...hostOfRails(directory, servers, sets),
+      ...inherited.get(owner),
+    };
+  };
   return {
-    ...withVariables(found, (one) => ({ ...hosts, ...inherited.get(one) })),
+    ...withVariables(found, variablesOf),
     stores,
     mail,
     hosted: servers.filter((set) => storesElsewhere([set], names).includes(databasesFile)),

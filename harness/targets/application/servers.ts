@@ -1,8 +1,8 @@
 /** Collects the servers that an application calls as URLs, however it names them. */
 import path from 'node:path';
 import { schemeOf, urlsOfParts } from './addresses.ts';
-import { isLoopback, textOf, type Variables } from './process.ts';
-import { databasesOfRails } from './rails.ts';
+import { type Command, foldersOf, isLoopback, textOf, type Variables, withScripts } from './process.ts';
+import { databasesFile, databasesOfRails } from './rails.ts';
 
 const manifests = ['package.json', 'requirements.txt', 'pyproject.toml', 'Pipfile', 'Gemfile', 'composer.json'];
 const ofSqlDriver = /(?:^|["'])(?:pg|postgres|psycopg2?|asyncpg|mysql2?|mysqlclient|pymysql|mariadb)\b/gim;
@@ -44,6 +44,28 @@ export function serversOf(
     found.push(...entries.map(([source, url]) => ({ [source]: url })));
   }
   return found;
+}
+
+const ofPostgresTool = /\b(?:psql|(?:create|drop)(?:db|user)|pg_(?:isready|restore|dump))\b/;
+
+/**
+ * Might this command call PostgreSQL without a host? Otherwise it must not get `PGHOST`: some programs then ignore
+ * their URL, with its port and login. `sets`: the variables that it may read.
+ */
+export function lacksPostgresHost(one: Command, sets: readonly Variables[], nodes: readonly string[]): boolean {
+  if (sets.some(({ PGHOST }) => PGHOST && !PGHOST.startsWith('/'))) return false;
+  const urls = [...sets, urlsOfParts(Object.assign({}, ...sets), 'postgres').named]
+    .flatMap((set) => Object.values(set))
+    .filter((value) => schemeOfUrl(value) === 'postgres')
+    .map((value) => URL.parse(value));
+  const command = withScripts(one.command, one.directory);
+  const scripts = (command.match(/[\w./-]+\.sh\b/g) ?? []).map((file) => textOf(path.resolve(one.directory, file)));
+  return (
+    urls.some((url) => !url?.hostname) ||
+    !urls.some((url) => url && (isLoopback(url) || nodes.includes(url.hostname))) ||
+    [command, ...scripts].some((text) => ofPostgresTool.test(text)) ||
+    foldersOf(one).some((folder) => textOf(path.join(folder, databasesFile)) !== '')
+  );
 }
 
 /** The ports of localhost to which it sends mail, each with the variable that says so. */
