@@ -5,6 +5,7 @@ import type { Question } from '../../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import type { ToldStep } from '../../../../load/index.ts';
 import { type Contact, type Run, runFiles } from '../../../../run/index.ts';
+import { isStoreRole } from '../../../../targets/index.ts';
 import { nameOfPart, testFailed } from '../../../logic/index.ts';
 import type { Executed } from '../execute.ts';
 import type { Customer, Visit } from '../source.ts';
@@ -84,7 +85,8 @@ export function toldIn(ran: Ran, executed: Executed): Omit<Visit, 'mayRetry' | '
       failedExit,
       failedTest: failureOf(executed, awaited, run.secrets),
       mistake: isIdle ? whyIdle(ran, executed) : undefined,
-      firstError: executed.isSuccess || isIdle ? undefined : `the command ${inWords(executed, run)}`,
+      firstError:
+        executed.isSuccess || isIdle ? undefined : `the command ${inWords(executed, run)}${whereUrlPoints(run)}`,
     }),
   };
 }
@@ -107,7 +109,7 @@ function whyIdle({ run, gate, customer }: Ran, executed: Executed): string {
     return `it ${onlyStores}`;
   const lacks =
     gate.surveyed.length > 0 ? 'before its first step' : 'without a request to a published port or to $SEAMPROOF_URL';
-  return `it ${inWords(executed, run)} ${lacks}; its output is in ${path.join(run.directory, runFiles.clientLog)}`;
+  return `it ${inWords(executed, run)} ${lacks}${whereUrlPoints(run)}; its output is in ${path.join(run.directory, runFiles.clientLog)}`;
 }
 
 /** Takes a run without faults, when it has ended. */
@@ -145,6 +147,21 @@ export function inWords({ isSuccess, how, lastLines }: Executed, { secrets }: Ru
   return `${how}${output && ` ("${output}")`}`;
 }
 
+/**
+ * For the end of a failure's message. Among several services with published ports, `clientRole` may be a wrong guess.
+ */
+export function whereUrlPoints({ target, deploymentOptions }: Run): string {
+  const hosts = target.project?.hostsOf?.(deploymentOptions.targetOptions ?? {});
+  if (hosts === undefined) return '';
+  const others = target.nodes(deploymentOptions).flatMap(({ name, role }) => {
+    const port = hosts.get(name)?.published[0]?.port;
+    return port === undefined || role === target.clientRole || isStoreRole(target, role)
+      ? []
+      : `${role} (localhost:${port})`;
+  });
+  return others.length === 0 ? '' : `; $SEAMPROOF_URL points at ${target.clientRole}, not at ${others.join(' or ')}`;
+}
+
 function questionOn({ name, isOfSuite }: Command, executed: Executed, run: Run): Question | undefined {
   const { isSuccess, exit } = executed;
   if (isSuccess) return undefined;
@@ -153,6 +170,6 @@ function questionOn({ name, isOfSuite }: Command, executed: Executed, run: Run):
   const key = isOfSuite ? `exit-${exit}-of-${name}` : `exit-${exit}`;
   return {
     name: key,
-    text: `without faults, ${name} ${inWords(executed, run)}, so it may not get to all its steps; ${advice}, or ignore ${key} if that is expected`,
+    text: `without faults, ${name} ${inWords(executed, run)}, so it may not get to all its steps; ${advice}, or ignore ${key} if that is expected${whereUrlPoints(run)}`,
   };
 }
