@@ -413,8 +413,11 @@ export interface ProjectDriver extends WatchedDriver {
    * Builds the images, and makes the networks and their relays. No node runs yet. Nodes without a network are absent.
    */
   createProject(start: ProjectStart): Promise<ReadonlyMap<string, RelayedNode>>;
-  /** Resolves once all nodes were started, which for some means that others are healthy or have ended. */
-  up(signal: AbortSignal, timeoutMs: number): Promise<void>;
+  /**
+   * Resolves once all nodes were started, which for some means that others are healthy or have ended. `only`: starts
+   * these nodes, and neither starts nor awaits any other.
+   */
+  up(signal: AbortSignal, timeoutMs: number, only?: readonly string[]): Promise<void>;
   /** Runs the health check of a node now, unless the engine soon will. */
   passesHealthCheck?(node: string): Promise<boolean>;
 }

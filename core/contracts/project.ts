@@ -58,6 +58,8 @@ export interface ComposeProject {
   readonly mountAsIs: readonly string[];
   /** By service, in place of what the files say. */
   readonly replicas?: Readonly<Record<string, number>>;
+  /** The nodes that exist only because of `--scale`. */
+  readonly addedNodes?: readonly string[];
   readonly application?: Application;
   /** The variables that these options of the target set. They win over the environment. */
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;

@@ -29,12 +29,18 @@ export function scaled(target: Target, config: ResolvedConfig): Target {
     });
   const { application, hostsOf } = project;
   const processes = nodes(config).flatMap(({ name, role }) => (application?.roles.includes(role) ? name : []));
+  const addedNodes = [...counts]
+    .flatMap(([name, replicas]) =>
+      nodesOf({ name, replicas }).slice(target.nodes(config).filter(({ role }) => role === name).length),
+    )
+    .map(({ name }) => name);
   return {
     ...target,
     nodes,
     project: {
       ...project,
       replicas: { ...project.replicas, ...scale },
+      addedNodes,
       ...(hostsOf && { hostsOf: (values) => hostsOf(values, scale) }),
       ...(application && { application: { ...application, processes } }),
     },

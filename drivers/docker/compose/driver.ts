@@ -102,17 +102,20 @@ export class ComposeDriver implements ProjectDriver {
     }
   }
 
-  async up(signal: AbortSignal, timeoutMs: number): Promise<void> {
+  async up(signal: AbortSignal, timeoutMs: number, only?: readonly string[]): Promise<void> {
     if (this.#created === undefined) throw new Error('the project was not created');
     const { settings, model } = this.#created;
+    // Without `--no-deps`, compose would run the jobs again that these nodes depend on.
+    const words = ['up', '--detach', '--no-recreate', '--pull', 'never', ...(only ? ['--no-deps', ...only] : [])];
+    const containers = new Map([...this.#containers].filter(([node]) => only?.includes(node) ?? true));
     const { failed, all, isLate } = await withDeadline(signal, timeoutMs, async (deadline) => ({
-      ...(await runCompose(settings, ['up', '--detach', '--no-recreate', '--pull', 'never'], deadline, model)),
+      ...(await runCompose(settings, words, deadline, model)),
       isLate: deadline.aborted,
     }));
     signal.throwIfAborted();
     await this.#watched.verb('the project could not be watched', async () => {
-      if (failed) throw await explainFailedStart(this.#containers, all, isLate ? timeoutMs : undefined);
-      await Promise.all([...this.#containers].map(([node, container]) => this.#watch(node, container)));
+      if (failed) throw await explainFailedStart(containers, all, isLate ? timeoutMs : undefined);
+      await Promise.all([...containers].map(([node, container]) => this.#watch(node, container)));
     });
   }
 

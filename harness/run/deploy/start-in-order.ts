@@ -5,9 +5,11 @@ import { InfrastructureError } from '../../../core/util/infrastructure-error.ts'
 import type { NodeSpec, RunDriver } from '../../../drivers/index.ts';
 import type { DeploymentOptions, ServiceLife, StartCommand, Target, TargetNode } from '../../targets/index.ts';
 import { FailedStart } from '../../targets/index.ts';
+import { startInWaves } from './added-replicas.ts';
 import { missingServerOf } from './diagnosis.ts';
 import { errorInLog } from './logs.ts';
 import { nextStepFor } from './next-step.ts';
+import type { DeployOptions } from './options.ts';
 import type { AwaitReady } from './site.ts';
 
 export interface Starting {
@@ -27,7 +29,7 @@ export type SpecOf = (
 
 /** All nodes at once; or one role after the other, if the target prepares its nodes. */
 export async function startInOrder(
-  options: Starting,
+  options: Starting & DeployOptions,
   nodes: readonly TargetNode[],
   specOf: SpecOf,
   awaitReady: AwaitReady,
@@ -48,18 +50,28 @@ export async function startInOrder(
       '--driver local or docker; or prepare the node in its start command',
     );
   }
-  const roles = [...new Set(nodes.flatMap(({ name, role }) => (isStarted(name) ? [] : role)))];
-  for (const role of roles) {
-    const ofRole = nodes.filter((node) => node.role === role);
-    const conditions = options.lives.get(role)?.dependsOn;
-    const needed = nodes.filter((node) => (conditions?.get(node.role) ?? 'service_started') !== 'service_started');
-    await awaitReady(needed);
-    // The first node of an application runs the migrations, which its replicas need too.
-    const waves = target.project?.application === undefined ? [ofRole] : [ofRole.slice(0, 1), ofRole.slice(1)];
-    for (const wave of waves) await startAll(wave, (node) => startNode(node, options, specOf));
-    if (role !== roles.at(-1)) await awaitReady(ofRole, 'started');
-  }
+  const waiting = nodes.filter(({ name }) => !isStarted(name));
+  let previous: readonly TargetNode[] = [];
+  await startInWaves(options, waiting, awaitReady, async (wave) => {
+    for (const role of new Set(wave.map((node) => node.role))) {
+      const ofRole = wave.filter((node) => node.role === role);
+      await awaitReady(previous, 'started');
+      await awaitReady(neededBy(ofRole, nodes, options));
+      await startAll(ofRole, (node) => startNode(node, options, specOf));
+      previous = ofRole;
+    }
+  });
 }
+
+/** Those of `among` that must be healthy or have ended before `nodes` start. */
+export const neededBy = (
+  nodes: readonly TargetNode[],
+  among: readonly TargetNode[],
+  { lives }: Pick<Starting, 'lives'>,
+): readonly TargetNode[] =>
+  among.filter((other) =>
+    nodes.some(({ role }) => (lives.get(role)?.dependsOn.get(other.role) ?? 'service_started') !== 'service_started'),
+  );
 
 /** Prepares one node, if its target says how, and starts it. */
 export async function startNode(

@@ -7,11 +7,13 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { isInside } from '../../../drivers/index.ts';
 import { issueCertificate } from '../../../proxy/index.ts';
 import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../targets/index.ts';
+import { startInWaves } from './added-replicas.ts';
 import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
 import { type LinkTo, redirectClients, relayedLinks } from './relayed-links.ts';
 import { nowhere, type Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
+import { neededBy } from './start-in-order.ts';
 import { identities } from './tls.ts';
 
 /** Containers know the engine's machine by this name. */
@@ -59,8 +61,17 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
     addresses,
     identityOf,
     standIns,
-    async start() {
-      await driver.up(signal, options.healthyMs);
+    async start(awaitReady) {
+      const started: TargetNode[] = [];
+      await startInWaves(options, nodes, awaitReady, async (wave) => {
+        await awaitReady(neededBy(wave, started, options));
+        await driver.up(
+          signal,
+          options.healthyMs,
+          wave.length < nodes.length ? wave.map(({ name }) => name) : undefined,
+        );
+        started.push(...wave);
+      });
     },
     calleeOf: (node) => relayed.get(node)?.calleeAt(mainPort(node) ?? nowhere.port) ?? nowhere,
     listeningPortsOf: async (node) => (await relayed.get(node)?.listeningPorts()) ?? [],
