@@ -338,6 +338,8 @@ export interface OwnAddresses {
   publish?(address: NodeAddress, accept: (caller: Socket) => void): Promise<void>;
   /** Likewise at `::1` in the network of a node. Does nothing where the kernel has no IPv6. */
   listenBeside?(node: string, ports: readonly number[], accept: (caller: Socket, port: number) => void): Promise<void>;
+  /** Says where a further port of `localhost` leads for a process of an application. The last call wins. */
+  routeLocalhost?(node: string, port: number, route: LocalhostRoute): Promise<void>;
   /** The words that start a command which sees files and Unix sockets as the nodes do. */
   readonly enterView?: readonly string[];
   /** Where the harness finds what the nodes have at this real path. */
@@ -406,6 +408,9 @@ export interface ProjectStart {
   /** Gets every TCP connection to a node or a stand-in. */
   arrive(arrival: Arrival): void;
 }
+
+/** To a proxy, or to the node's own listener, which proxies can then reach too. `listensAt`: see `listenersOf`. */
+export type LocalhostRoute = { readonly proxy: NodeAddress } | { readonly listensAt: string };
 
 /** A driver that lets compose start the nodes. Both functions throw an `InfrastructureError` that says what to do. */
 export interface ProjectDriver extends WatchedDriver {

@@ -6,6 +6,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
+import type { LocalhostRoute } from '../../core/contracts/driver.ts';
 import type { ServiceHost } from '../../core/contracts/service-host.ts';
 import { table } from './rules.ts';
 import { runTool } from './tools.ts';
@@ -29,6 +30,16 @@ table ip ${table} {
 }
 `;
   await runTool([...into, 'sh', '-ec', 'echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet; nft -f -'], rules);
+}
+
+/** Adds to the rules of `shareLoopback`. An inserted rule comes before the earlier ones. */
+export async function routeLocalhost(port: number, route: LocalhostRoute, into: readonly string[]): Promise<void> {
+  const action = 'proxy' in route ? `dnat to ${route.proxy.host}:${route.proxy.port}` : 'accept';
+  const rules = [`outgoing ip daddr 127.0.0.1 tcp dport ${port} ${action}`];
+  // Only for proxies, whose packets have passed no router. A call by the node's name must still be refused.
+  if ('listensAt' in route && route.listensAt === '127.0.0.1')
+    rules.push(`incoming ip ttl 64 tcp dport ${port} dnat to 127.0.0.1`);
+  await runTool([...into, 'nft', '-f', '-'], rules.map((rule) => `insert rule ip ${table} ${rule}\n`).join(''));
 }
 
 const lender = `

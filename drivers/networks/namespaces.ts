@@ -13,7 +13,7 @@ import type { View, ViewOptions } from '../view/index.ts';
 import { cutter } from './cut.ts';
 import { hostnameOf } from './host-names.ts';
 import { listenersBeside } from './listeners.ts';
-import { shareLoopback } from './loopback.ts';
+import { routeLocalhost, shareLoopback } from './loopback.ts';
 import { addressesOf, harnessAddress, nodesMax, standInAddresses, type Wire, wireOf } from './names.ts';
 import type { NamespaceHolders } from './namespace-holders.ts';
 import { recordRefusals, refusedPorts } from './refusals.ts';
@@ -136,6 +136,7 @@ export function namespaceNetworking({ runDirectory, holders, openView }: Namespa
         nameOf: (node) => node,
         calledFrom: (node) => wires.get(node)?.calledFrom ?? '',
         listenersOf: (node) => listenersBeside(insiders.get(node) ?? 0),
+        routeLocalhost: (node, port, route) => routeLocalhost(port, route, into(node)),
         refusedPortsOf: (node) => refusedPorts(node === undefined ? [] : into(node)),
         redirect: async (routes, toStandIns = []) =>
           void (await runTool(

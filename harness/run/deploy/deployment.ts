@@ -151,6 +151,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
         ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs }));
       await awaitAll();
       if (!ends.isBeforeLoad) return;
+      await site.shareOpenPorts?.();
       if (present().filter(followPort).length > 0) {
         await openClientLinks();
         // Readiness must see the new port open once, or it won't wait for that port after a restart.

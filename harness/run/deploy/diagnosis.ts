@@ -1,16 +1,9 @@
 /** Explains why a process of an application doesn't start, from where it listens and where it was refused. */
 import { type Diagnosis, diagnoseRefusals, mainPortOf, type TargetNode } from '../../targets/index.ts';
-import { listenersOf } from './listeners.ts';
+import { listenersOf, mayBeOfServer } from './listeners.ts';
 import type { DeployOptions } from './options.ts';
 
 type Options = Pick<DeployOptions, 'driver' | 'target'>;
-
-/** Linux chooses ports from here on, as for the workers of a build tool. */
-const firstEphemeral = 32_768;
-/** The debuggers of Java, Python and Node.js, and the hot reloading of Vite. */
-const toolPorts: readonly number[] = [5005, 5678, 9229, 24_678];
-
-export const mayBeOfServer = (port: number): boolean => port < firstEphemeral && !toolPorts.includes(port);
 
 /** The ports of localhost that the run doesn't have, and that a node has called. Without a node: the test command. */
 export async function calledInVain({ driver, target }: Options, node?: string): Promise<readonly number[]> {
@@ -23,7 +16,9 @@ export async function calledInVain({ driver, target }: Options, node?: string): 
     ...ofStandIns,
     ...(target.project?.inboxesOf?.({}) ?? []),
   ];
-  const open = node === undefined ? [] : listenersOf({ driver, target }, node);
+  // It may have called a sibling before that had opened its port.
+  const processes = node === undefined ? [] : (target.project?.application?.processes ?? [node]);
+  const open = processes.flatMap((name) => listenersOf({ driver, target }, name));
   return refused.filter((port) => ![...known, ...open].some((one) => one.port === port));
 }
 

@@ -3,7 +3,8 @@ import path from 'node:path';
 import { diagnoseRefusals, FailedStart, mainPortOf, mayRunInProcess } from '../../targets/index.ts';
 import type { Run } from '../run.ts';
 import { runFiles } from '../stored/files.ts';
-import { calledInVain, mayBeOfServer, missingServerOf } from './diagnosis.ts';
+import { calledInVain, missingServerOf } from './diagnosis.ts';
+import { mayBeOfServer } from './listeners.ts';
 
 /** One run of a test without faults. */
 export interface Contact {

@@ -23,12 +23,20 @@ export function listenersOf({ driver, target }: Omit<Options, 'lives'>, node: st
   return all.filter((one) => !lent.some(({ port }) => port === one.port));
 }
 
+/** Linux chooses ports from here on, as for the workers of a build tool. */
+const firstEphemeral = 32_768;
+/** The debuggers of Java, Python and Node.js, and the hot reloading of Vite. */
+const toolPorts: readonly number[] = [5005, 5678, 9229, 24_678];
+
+export const mayBeOfServer = (port: number): boolean => port < firstEphemeral && !toolPorts.includes(port);
+
 const isOpen = ({ host }: NodeAddress): boolean => host !== '127.0.0.1';
 
 /** The lowest port that others can reach: those that a runtime chooses by itself, as for Erlang's peers, are high. */
 export function openPortOf(options: Options, node: string): number | undefined {
+  const sharesLocalhost = options.target.project?.application?.processes.includes(node);
   return listenersOf(options, node)
-    .filter(isOpen)
+    .filter((one) => isOpen(one) || (sharesLocalhost && !toolPorts.includes(one.port)))
     .map(({ port }) => port)
     .sort((a, b) => a - b)[0];
 }

@@ -119,10 +119,11 @@ export function createReadiness(
     // A node that listens may be a server that needs no other service. If no node calls it, the explorer asks the user.
     if (port !== undefined) listening.add(name);
     const limitMs = port === undefined ? longestMs : Math.min(withoutSignMs, longestMs);
+    const listIt = target.project?.application?.processes.includes(name)
+      ? `begin its command with PORT=${port}`
+      : `add \`expose: [${port}]\` to it in the compose file`;
     const advice = [
-      port === undefined
-        ? 'list its port (`expose` in a compose file)'
-        : `it listens on port ${port}, so add \`expose: [${port}]\` to it in the compose file`,
+      port === undefined ? 'list its port (`expose` in a compose file)' : `it listens on port ${port}, so ${listIt}`,
       'or give `ready` a pattern of its log',
       ...(options.awaitsSilent ? [`or, if it is only slow, ${adviceOnTime(options.healthyMs)}`] : []),
     ];

@@ -35,6 +35,8 @@ export interface Site {
   calleeOf?(node: string): Callee | undefined;
   /** The TCP ports on which a node listens. Absent: the site can't see them, and readiness asks only the driver. */
   listeningPortsOf?(node: string): Promise<readonly number[]>;
+  /** Lets the processes of an application call each other at the ports that they have opened by now. */
+  readonly shareOpenPorts?: (() => Promise<void>) | undefined;
   /** Further names and ports under which clients may call nodes. Is called once, when all are ready. */
   redirects?(): Promise<Redirects>;
 }

@@ -21,6 +21,7 @@ import { withHooks } from './hook-folders.ts';
 import type { DeployOptions } from './options.ts';
 import { openPeers, type Peers, resolvesOutsideNames } from './peers.ts';
 import { publishAtIpv6, publishPorts } from './published-ports.ts';
+import { watchSiblingPorts } from './sibling-ports.ts';
 import type { Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
 import { type SpecOf, startAll, startInOrder, startNode } from './start-in-order.ts';
@@ -115,6 +116,7 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     identityOf,
     standIns,
     unfenced,
+    shareOpenPorts: watchSiblingPorts(placed),
     calleeOf: (node) => places.get(node)?.relayed?.calleeAt(places.get(node)?.port ?? 0),
     listeningPortsOf: async (node) => (await places.get(node)?.relayed?.listeningPorts()) ?? [],
     async start(awaitReady) {
