@@ -4,11 +4,13 @@
  * `invalid`.
  */
 
+import type { Coverage } from '../core/evidence/coverage.ts';
 import { randomPair } from '../core/evidence/facts.ts';
 import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/index.ts';
 import { isDrawn } from '../core/evidence/pairs.ts';
 import { takeoversInWords } from '../core/evidence/takeover.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
+import { groupBy } from '../core/util/group-by.ts';
 import type { Checker } from './checker.ts';
 import { isExcusedPause, lackOfTakeover } from './takeovers.ts';
 
@@ -28,7 +30,7 @@ function requestedNemeses(evidence: RunEvidence): readonly string[] {
 }
 
 function faultsRequested(evidence: RunEvidence): boolean {
-  return requestedNemeses(evidence).length > 0 || evidence.faults.length > 0;
+  return requestedNemeses(evidence).length > 0 || evidence.faults.length > 0 || evidence.coverage !== undefined;
 }
 
 export function checkEfficacy(evidence: RunEvidence): CheckResult {
@@ -63,6 +65,8 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   if (neverInjected.length > 0) return result('unknown', `Requested but never injected: ${neverInjected.join(', ')}.`);
   const lack = lackOfTakeover(faults);
   if (lack !== undefined) return { ...result('unknown', lack), summary: lack };
+  const gap = evidence.coverage && gapIn(evidence.coverage);
+  if (gap !== undefined) return { ...result('unknown', gap), summary: gap };
   if (spoiling.length > 0) {
     const named = spoiling.slice(0, 3).map(({ fault, shortcomings }) => `${fault.id}: ${shortcomings.join(', ')}`);
     return result('unknown', `${spoiling.length} of ${faults.length} faults prove nothing; ${named.join('; ')}.`);
@@ -77,6 +81,19 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
       ? `The fault was applied and healed, and ${examined.proofsThatHold === 1 ? '1 observation proves' : `${examined.proofsThatHold} observations prove`} its effect.`
       : `All ${faults.length} faults were applied and healed, and ${examined.proofsThatHold} observations prove their effect.${without}`,
   );
+}
+
+/** Why the plan of faults is not done. */
+function gapIn({ entries }: Coverage): string | undefined {
+  const hit = entries.filter(({ state }) => state === 'hit');
+  const open = entries.filter(({ state }) => state === 'not hit');
+  if (open.length === 0)
+    return hit.length > 0 ? undefined : 'The plan has no fault: each is left out, or does not apply.';
+  const reasons = [...groupBy(open, ({ why }) => why)].map(
+    ([why, [first, ...others]]) =>
+      `Not hit: ${first?.name}${others.length > 0 ? ` and ${others.length} more` : ''}, because ${why}.`,
+  );
+  return `The plan is not done: ${hit.length} of its ${hit.length + open.length} faults hit. ${reasons.join(' ')}`;
 }
 
 /** In a long run, a fault now and then meets no request. That takes nothing from the many others of its kind. */

@@ -1,11 +1,8 @@
 /** What `efficacy` makes of the pauses of a leader that the target doesn't describe. */
 import { type FaultRecord, factsOf } from '../core/evidence/index.ts';
 import { isDrawn } from '../core/evidence/pairs.ts';
-import { pausesIn, takeover } from '../core/evidence/takeover.ts';
+import { outlastedLease, pausesIn, takeover } from '../core/evidence/takeover.ts';
 import { maxOf } from '../core/util/extremes.ts';
-
-/** A successor that comes sooner has waited for no lease, so the held request was a claim too. */
-const shortestLeaseNs = 1e9;
 
 /**
  * At some points no node can take over, as behind a row lock with SKIP LOCKED. That takes nothing from a pause that had
@@ -17,9 +14,7 @@ export function isExcusedPause(fault: FaultRecord, faults: readonly FaultRecord[
   // A random pair promises only the fault of a node, and the node was paused. The summary says that none took over.
   if (isDrawn(fault) && factsOf(fault, takeover) !== undefined) return true;
   const proven = faults.filter(({ proofs }) => proofs.every(({ holds }) => holds));
-  return pausesIn(proven).some(
-    ({ point, pausedAt, successor }) => point !== 'claim' && (successor?.at ?? 0) - pausedAt >= shortestLeaseNs,
-  );
+  return pausesIn(proven).some(outlastedLease);
 }
 
 /** Why the run proves nothing, if nodes were paused and none had a successor. */

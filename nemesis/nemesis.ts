@@ -103,6 +103,8 @@ export interface PlannedFault {
   readonly nemesis: string;
   readonly atMs: number;
   readonly options: Readonly<Record<string, string | number | boolean>>;
+  /** Its name in the plan of faults. It waits for a customer at that seam, from `atMs` on. */
+  readonly trial?: string;
   /** From the seed. At the end of the first clean window it decides the `pick`, if there is none yet. */
   readonly number?: number;
   /** A failure and a request between two roles, as `harness explore` names them. */

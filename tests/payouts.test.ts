@@ -12,13 +12,20 @@ async function checkersOf(flags: string): Promise<JsonReport['checkers']> {
 
 describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a pipeline without a target', () => {
   it('pays twice when its paused worker wakes', async () => {
-    const { effects, efficacy } = await checkersOf('--nemesis pause-leader --rate 3 --time 5 --horizon 2s');
+    const { effects, efficacy } = await checkersOf(
+      '--nemesis pause-leader --skip COMMIT --skip BEGIN --rate 3 --time 5 --horizon 2s',
+    );
     expect(effects).toMatchObject({ verdict: 'invalid', summary: expect.stringMatching(/payouts .*twice/) });
     expect(efficacy?.summary).toMatch(/Takeover proven: .* was applied/);
   });
 
+  it('stores an order twice when the plan loses the response to that write', async () => {
+    const { effects, efficacy } = await checkersOf('--nemesis all --only closed*INSERT --rate 3 --time 5 --horizon 1s');
+    expect(effects).toMatchObject({ verdict: 'invalid', summary: expect.stringMatching(/twice/) });
+    expect(efficacy).toMatchObject({ verdict: 'valid', examined: { faults: 1 } });
+  });
+
   it('multiplies the retries of two layers', async () => {
-    // The usual load needs four customers in whole seconds of the clean window, which is 15 % of the time.
     const { storms } = await checkersOf(
       '--nemesis retry-storm:to=rates:how=fail:duration=5s --rate 3 --time 21 --horizon 1s',
     );

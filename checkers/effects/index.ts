@@ -3,8 +3,8 @@
  * needs the living stores. This decides what the differences mean for the verdict, and finds the fault for each.
  */
 
-import type { CustomerRecord, EffectFinding } from '../../core/evidence/effects.ts';
-import { breaksPromise } from '../../core/evidence/exploration.ts';
+import { atSeam } from '../../core/evidence/coverage.ts';
+import { type CustomerRecord, type EffectFinding, isViolation } from '../../core/evidence/effects.ts';
 import { fixes } from '../../core/evidence/fixes.ts';
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
 import { factsOf } from '../../core/evidence/index.ts';
@@ -28,9 +28,6 @@ export const effects: Checker = {
   check: checkEffects,
 };
 
-const isViolation = (finding: EffectFinding): boolean =>
-  finding.excuse === undefined && (breaksPromise(finding) || finding.isRejected === true);
-
 function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
   if (seen === undefined) return resultMaker(question, {})('unknown', 'No effects of customers were compared.');
   const customers = new Map(seen.customers.map((one) => [one.key, one]));
@@ -38,9 +35,13 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
   const examined = { customers: customers.size, served };
 
   const findings = collectFindings<(typeof clauses)[number]>();
-  for (const finding of seen.findings.filter(isViolation)) {
+  const blamed = seen.findings.filter(isViolation).map((finding) => {
     const customer = customers.get(finding.customer ?? '');
-    const fault = customer && faultOf(customer, faults);
+    return { finding, customer, fault: customer && faultOf(customer, faults) };
+  });
+  // Only some examples are kept, and a fault that harms many customers must not crowd out the next bug.
+  const firsts = [...groupBy(blamed, ({ fault }) => fault).values()].flatMap((same) => same.slice(0, 1));
+  for (const { finding, customer, fault } of new Set([...firsts, ...blamed])) {
     const fix = fault && hadSuccessor(fault) && finding.kind === 'doubled' ? 'fencing' : finding.fix;
     const sentences = [
       `${customer === undefined ? 'In sum' : 'For one customer'}, ${finding.summary}.`,
@@ -120,7 +121,9 @@ function dataOf(
   // With serial keys, no request of the workers has the customer's id.
   const pause = fault && factsOf(fault, takeover);
   const ofPause = pause?.customers.length === 0 ? [pause.held, pause.successor?.request, pause.staleWrite.request] : [];
-  const arrivals = [...writes, ...ofPause.flatMap((request) => request?.at ?? [])];
+  const hit = fault && factsOf(fault, atSeam);
+  const ofHit = hit?.customers.length === 0 && hit.request !== undefined ? [hit.request] : [];
+  const arrivals = [...writes, ...ofHit, ...ofPause.flatMap((request) => request?.at ?? [])];
   const subject = customer && { title: `${customer.journey} ${customer.key}`, journey: customer.key, words, arrivals };
   return defined({ subject, table, acceptance });
 }
@@ -132,7 +135,7 @@ function faultOf(
 ): FaultRecord | undefined {
   const overlapOf = ({ startedAt, healedAt = Number.POSITIVE_INFINITY }: FaultRecord): number =>
     Math.min(healedAt, Math.max(to, lastWriteAt)) - Math.max(startedAt, from);
-  const naming = faults.find((fault) => factsOf(fault, takeover)?.customers.includes(key));
+  const naming = faults.find((fault) => (factsOf(fault, takeover) ?? factsOf(fault, atSeam))?.customers.includes(key));
   return (
     naming ?? faults.filter(({ healedAt = from }) => healedAt >= from).sort((a, b) => overlapOf(b) - overlapOf(a))[0]
   );

@@ -1,4 +1,19 @@
 /** The plan of faults of a run under load, and what became of each. */
+import { z } from 'zod';
+import { faultKind } from './faults.ts';
+
+/** What a loss or a kill of the plan records, under the name of its nemesis. */
+export const atSeam = faultKind(
+  'at-seam',
+  z.object({
+    /** Such as `the response to INSERT orders (api → db) is lost`. */
+    inWords: z.string(),
+    /** Whose request it has hit. Empty if that names nobody. */
+    customers: z.array(z.string()),
+    /** The `receivedAt` of that request. Absent on a link that can't be read. */
+    request: z.number().optional(),
+  }),
+);
 
 export interface CoverageEntry {
   /** What `--only` and `--skip` match, such as `order: lost-response api>db INSERT orders`. */
@@ -17,10 +32,16 @@ export interface CoverageEntry {
 
 /** The content of `coverage.json`. */
 export interface Coverage {
-  /** In the order of the plan. */
+  /** By nemesis, in the order of the journeys. */
   readonly entries: readonly CoverageEntry[];
   /** The run had `--nemesis all`. */
   readonly isAll: boolean;
   /** The flags and options that have narrowed the plan, such as `--skip kill` or `lost-response:to=db`. */
   readonly scope: readonly string[];
+}
+
+/** Has the plan made no fault of this nemesis? Then the coverage says why, and no checker need miss them. */
+export function isOmitted(nemesis: string, coverage: Coverage | undefined): boolean {
+  const own = coverage?.entries.filter((entry) => entry.nemesis === nemesis) ?? [];
+  return own.length > 0 && own.every(({ state }) => state !== 'hit');
 }

@@ -1,5 +1,5 @@
 /** What the customers of a load have left behind, as the oracle has judged it. */
-import type { EndingKind } from './exploration.ts';
+import { breaksPromise, type EndingKind } from './exploration.ts';
 import type { FixName } from './fixes.ts';
 
 /** One run of a command or of a journey. Times are nanoseconds since the run began. */
@@ -36,6 +36,9 @@ export interface EffectFinding {
   /** The entry of the accept file that would accept it. */
   readonly acceptance?: string;
 }
+
+export const isViolation = (finding: EffectFinding): boolean =>
+  finding.excuse === undefined && (breaksPromise(finding) || finding.isRejected === true);
 
 /** The content of `effects.json`. */
 export interface EffectsEvidence {

@@ -4,8 +4,8 @@
  */
 
 import type { Operation } from '../history/index.ts';
-import type { CpuSample } from './cpu.ts';
 import type { Coverage } from './coverage.ts';
+import type { CpuSample } from './cpu.ts';
 import type { EffectsEvidence } from './effects.ts';
 import type { Exploration } from './exploration.ts';
 import type { FaultRecord } from './faults.ts';

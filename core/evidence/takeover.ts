@@ -61,6 +61,12 @@ export function takeoverInWords({ node, held, pausedAt, successor, resumedAt, st
     : `${paused}, ${successor.node} took over after ${seconds} s, and the stale ${write}`;
 }
 
+/** A successor that comes sooner has waited for no lease, so the held request was a claim too. */
+const shortestLeaseNs = 1e9;
+
+export const outlastedLease = ({ point: kind, pausedAt, successor }: TakeoverFacts): boolean =>
+  kind !== 'claim' && successor !== undefined && successor.at - pausedAt >= shortestLeaseNs;
+
 export const pausesIn = (faults: readonly FaultRecord[]): readonly TakeoverFacts[] =>
   faults.flatMap((fault) => factsOf(fault, takeover) ?? []);
 

@@ -26,7 +26,7 @@ function valuesOf(flag: string, { catalogue, models, formats }: Names): readonly
   const names = (entries: readonly { readonly name: string }[]) => entries.map(({ name }) => name);
   switch (flag) {
     case '--nemesis':
-      return names(catalogue.nemeses);
+      return [...names(catalogue.nemeses), 'all'];
     case '--workload':
       return names(catalogue.workloads);
     case '--target':

@@ -26,6 +26,7 @@ import {
 import {
   defaultTimeMsFor,
   defaultWorkloadOf,
+  mayHavePlan,
   type Registry,
   readSchedule,
   scheduleSettings,
@@ -71,8 +72,12 @@ export async function configOf(
     readSchedule: (file) => scheduleSettings(readSchedule(file, registry)),
   });
   const { driver, network, basePort, time, schedule } = readSettings(sources).values;
-  const hasDefaultTime = own !== undefined && (time ?? schedule) === undefined;
-  const config = hasDefaultTime ? { ...resolved, timeMs: defaultTimeMsFor(own.target, resolved, registry) } : resolved;
+  const hasDefaultTime = (time ?? schedule) === undefined;
+  const config: ResolvedConfig = {
+    ...resolved,
+    ...(hasDefaultTime && own !== undefined && { timeMs: defaultTimeMsFor(own.target, resolved, registry) }),
+    ...(hasDefaultTime && mayHavePlan(resolved, registry) && { isTimeOpen: true }),
+  };
   const isOpen = driver === undefined && basePort === undefined && network !== 'own';
   return own !== undefined && isOpen ? withChosenDriver(config, own.target, context) : config;
 }

@@ -24,7 +24,8 @@ export function describeSchedule(plan: SchedulePlan, seed: number): string {
   ].join('\n');
 }
 
-function pickText({ number, pick }: PlannedFault): string {
+function pickText({ number, pick, trial }: PlannedFault): string {
+  if (trial !== undefined) return `, ${trial}`;
   if (pick !== undefined) return `, ${pick.failure} ${pick.from}>${pick.to} ${pick.request}`;
   return number === undefined ? '' : `, the number ${number} picks the request`;
 }

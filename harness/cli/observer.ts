@@ -12,7 +12,7 @@ const loadPhases = /(?:^| )(?:warm-up|clean-before|faults|clean-after)$/;
 
 export function createObserver(
   io: Pick<RunIo, 'stderr' | 'isTty' | 'colour'>,
-  { quiet, verbose, timeMs, describe }: ObserverSettings,
+  { quiet, verbose, timeMs, isTimeOpen, describe }: ObserverSettings,
   nowNs: () => number,
 ): RunObserver {
   let counts = { ok: 0, fail: 0, info: 0 };
@@ -33,7 +33,7 @@ export function createObserver(
       }
       const elapsedMs = nowNs() / 1e6;
       const load =
-        loadBeganMs === undefined
+        loadBeganMs === undefined || isTimeOpen || (describePhase !== undefined && elapsedMs - loadBeganMs > timeMs)
           ? undefined
           : { elapsedMs: Math.min(timeMs, elapsedMs - loadBeganMs), totalMs: timeMs };
       return {

@@ -5,6 +5,7 @@ export const defaults = {
   nemesis: ['none'],
   timeMs: 60_000,
   recoverWithinMs: 30_000,
+  budgetMs: 600_000,
   horizonMs: 25_000,
   driver: 'local',
   sshPort: 22,

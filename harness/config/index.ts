@@ -23,6 +23,7 @@ export {
   worstExitCode,
 } from './exit-codes.ts';
 export { ofLoad } from './load-settings.ts';
+export { membersOfAll } from './nemesis-choice.ts';
 export { packageVersion } from './package-version.ts';
 export { type PipelineSetting, pipelineSettings } from './pipeline-settings.ts';
 export { commandOf, partsOf, quoted, replayCommand } from './replay-command.ts';

@@ -32,9 +32,8 @@ export function resolveNemeses(
   origin: string,
   targets?: NemesisTargets,
 ): readonly NemesisChoice[] {
-  const given = input.flatMap((item) =>
-    typeof item === 'string' ? item.split(',').map((part) => parseItem(part.trim(), origin)) : [item],
-  );
+  const items = itemsOf(input, origin);
+  const given = items.flatMap((item) => (isAll(item, known) ? membersFor(item, items, origin) : item));
   const choices = given.map(({ name, options }) =>
     resolveOne(name, withTargets(name, options ?? {}, known, targets), known, origin),
   );
@@ -49,6 +48,39 @@ export function resolveNemeses(
     });
   }
   return choices;
+}
+
+interface Item {
+  readonly name: string;
+  readonly options?: GivenOptions | undefined;
+}
+
+const itemsOf = (input: NemesisInput, origin: string): readonly Item[] =>
+  input.flatMap((item): readonly Item[] =>
+    typeof item === 'string' ? item.split(',').map((part) => parseItem(part.trim(), origin)) : [item],
+  );
+
+/** The nemeses that have a plan of faults. */
+export const membersOfAll: readonly string[] = ['lost-response', 'lost-request', 'kill', 'pause-leader', 'retry-storm'];
+
+/** A user's own nemesis may have had that name first. */
+const isAll = ({ name }: Item, known: readonly NemesisEntry[]): boolean =>
+  name === 'all' && !known.some((entry) => entry.name === name);
+
+export const asksForAll = (input: NemesisInput, known: readonly NemesisEntry[], origin: string): boolean =>
+  itemsOf(input, origin).some((item) => isAll(item, known));
+
+/** Without those that stand beside it, with options of their own. */
+function membersFor({ options = {} }: Item, items: readonly Item[], origin: string): readonly Item[] {
+  const [option] = Object.keys(options);
+  if (option === undefined)
+    return membersOfAll.flatMap((name) => (items.some((one) => one.name === name) ? [] : { name }));
+  throw new UsageError({
+    code: 'unknown-nemesis-option',
+    happened: `${origin}: all has no option "${option}"`,
+    expected: `options of its members: ${membersOfAll.join(', ')}`,
+    advice: 'name the member beside it, as in all,retry-storm:max=10; or narrow the plan with --only or --skip',
+  });
 }
 
 function withTargets(

@@ -7,6 +7,7 @@ import { describeHost } from '../../core/contracts/ssh.ts';
 import type { NemesisEntry } from './catalogue.ts';
 import { defaults, majorityOf } from './defaults.ts';
 import { formatDuration } from './duration.ts';
+import { membersOfAll } from './nemesis-choice.ts';
 import type { NemesisChoice, ResolvedConfig } from './resolved.ts';
 import { flagOf } from './setting-names.ts';
 import type { SettingKey } from './settings.ts';
@@ -16,9 +17,11 @@ import type { SettingKey } from './settings.ts';
  * leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
-  const { command, test, acceptFile, discovery } = config;
+  const { command, test, acceptFile, discovery, only, skip, budgetMs } = config;
+  const budget = budgetMs === undefined ? undefined : formatDuration(budgetMs);
+  const narrowing = config.schedule === undefined ? { only, skip } : {};
   const words = [
-    ...Object.entries({ ...discovery, test, acceptFile }).flatMap(([key, value = []]) =>
+    ...Object.entries({ ...discovery, test, acceptFile, ...narrowing, budget }).flatMap(([key, value = []]) =>
       [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),
     ),
     ...(command === undefined ? [] : ['--', ...command]),
@@ -80,10 +83,12 @@ type Part = readonly [SettingKey, string | number | true | undefined];
  */
 function faultsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
   if (config.schedule !== undefined) return [['schedule', config.schedule]];
+  const choices = config.nemeses.map((choice) => describeChoice(choice, known));
+  const time = config.timeMs % 1_000 === 0 ? config.timeMs / 1_000 : formatDuration(config.timeMs);
   return [
-    ['nemesis', config.nemeses.map((choice) => describeChoice(choice, known)).join(',')],
+    ['nemesis', (config.isAll ? ['all', ...choices.filter((one) => !membersOfAll.includes(one))] : choices).join(',')],
     ['nemesisInterval', config.nemesisIntervalMs === undefined ? undefined : formatDuration(config.nemesisIntervalMs)],
-    ['time', config.timeMs % 1_000 === 0 ? config.timeMs / 1_000 : formatDuration(config.timeMs)],
+    ['time', config.isTimeOpen ? undefined : time],
   ];
 }
 

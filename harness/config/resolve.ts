@@ -8,7 +8,7 @@ import { resolveAttach } from './attach.ts';
 import type { Catalogue, CatalogueEntry, TargetEntry } from './catalogue.ts';
 import { defaults } from './defaults.ts';
 import { resolveHosts } from './hosts.ts';
-import { type NemesisTargets, resolveNemeses } from './nemesis-choice.ts';
+import { asksForAll, membersOfAll, type NemesisTargets, resolveNemeses } from './nemesis-choice.ts';
 import { refuseUnusedSettings } from './pipeline-settings.ts';
 import { resolveQuorums } from './quorums.ts';
 import { type NemesisChoice, type ResolvedConfig, resolvedConfigSchema } from './resolved.ts';
@@ -30,7 +30,9 @@ export interface ResolveOptions extends ConfigSources {
   /** The files that the setting `use` names, as absolute paths. */
   readonly use?: readonly string[] | undefined;
   /** What `harness test` is told besides its settings. */
-  readonly customers?: Pick<ResolvedConfig, 'command' | 'test' | 'acceptFile' | 'discovery'> | undefined;
+  readonly customers?:
+    | Pick<ResolvedConfig, 'command' | 'test' | 'acceptFile' | 'discovery' | 'budgetMs' | 'only' | 'skip'>
+    | undefined;
   /** Draws a random seed. Called if no seed is given. */
   readonly drawSeed: () => number;
   /** Reads the file that the setting `schedule` names. Throws a `UsageError` if it can't. */
@@ -92,6 +94,7 @@ export function resolveConfig({
   const schedule = values.schedule === undefined ? undefined : readSchedule(values.schedule);
   const requested = values.nemesis ?? schedule?.nemeses.map((name) => ({ name })) ?? [...defaults.nemesis];
   const nemeses = resolveNemeses(requested, catalogue.nemeses, originOf('nemesis'), nemesisTargetsOf(values, originOf));
+  const isAll = asksForAll(requested, catalogue.nemeses, originOf('nemesis'));
   const leaseMs = values.lease ?? defaults.leaseMs;
   if (leaseMs < shortestLeaseMs) {
     throw new UsageError({
@@ -107,6 +110,7 @@ export function resolveConfig({
     workload,
     ...customers,
     nemeses,
+    ...(isAll && { isAll }),
     timeMs: values.time ?? schedule?.timeMs ?? defaultTimeMs(nemeses, catalogue),
     ...defined({
       rate: values.rate,
@@ -142,7 +146,7 @@ export function resolveConfig({
     allowUnknown: values.allowUnknown ?? false,
     runsDirectory: values.runsDirectory ?? defaults.runsDirectory,
     ...(values.network === undefined || values.network === 'auto' ? {} : { network: values.network }),
-    name: values.name ?? nameOf(workload, nemeses, values.bug),
+    name: values.name ?? nameOf(workload, nemeses, isAll, values.bug),
     ...defined({
       nemesisIntervalMs: values.nemesisInterval,
       scale: values.scale,
@@ -343,8 +347,9 @@ function adviceFor(
 }
 
 /** Names a run after its workload and faults, such as `orders-pause-leader+retry-storm`, to make it easy to find. */
-function nameOf(workload: string, nemeses: readonly NemesisChoice[], bug: string | undefined): string {
-  const faults = nemeses.map(({ name }) => name).join('+');
+function nameOf(workload: string, nemeses: readonly NemesisChoice[], isAll: boolean, bug: string | undefined): string {
+  const names = nemeses.map(({ name }) => name);
+  const faults = (isAll ? ['all', ...names.filter((name) => !membersOfAll.includes(name))] : names).join('+');
   return [workload, faults, ...(bug === undefined ? [] : [bug])].join('-').slice(0, 100);
 }
 

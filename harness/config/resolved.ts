@@ -49,6 +49,15 @@ export const resolvedConfigSchema = z
     nemeses: z.array(nemesisChoiceSchema).min(1).readonly(),
     /** Length of the load, including the clean windows before and after the faults. */
     timeMs: durationMs,
+    /** `--nemesis all` has chosen its members as `nemeses`. */
+    isAll: z.literal(true).exactOptional(),
+    /** No time was given, so a plan of faults decides the length of the load. */
+    isTimeOpen: z.literal(true).exactOptional(),
+    /** How much longer than `timeMs` a plan may take. Absent: the default. */
+    budgetMs: durationMs.exactOptional(),
+    /** Texts in the names of the plan's faults that choose them, or leave them out. */
+    only: z.array(name).min(1).readonly().exactOptional(),
+    skip: z.array(name).min(1).readonly().exactOptional(),
     /** Operations per second. Absent: the default of the workload. */
     rate: z.number().positive().exactOptional(),
     /** Absent: `poisson`, whatever the workload, since earlier versions knew nothing else. */
@@ -68,7 +77,7 @@ export const resolvedConfigSchema = z
     keepGoing: z.boolean().default(false),
     /** Whether to repeat the faults against the same target with unlimited retries, for comparison. */
     control: z.boolean().default(false),
-    /** Stop the load at the first operation that cannot be linearized. */
+    /** Stop the load at the first violation that can be seen while it runs. */
     failFast: z.boolean(),
     driver: name,
     /** Hosts for the driver ssh, and how to log in to them. */

@@ -118,7 +118,7 @@ export const settings = {
     kind: 'list',
     placeholder: 'names',
     description:
-      'Kinds of faults to inject, separated by commas; an option follows a colon, as in pause-leader:hold=8s',
+      'Kinds of faults to inject, separated by commas, or all; an option follows a colon, as in pause-leader:hold=8s',
     defaultText: 'none',
     schema: nemesisList,
     expected: 'names from `harness list nemeses`, such as pause-leader or pause-leader:hold=8s',
@@ -162,7 +162,8 @@ export const settings = {
   time: {
     group: 'Load',
     ...duration,
-    description: 'How long the load runs: 300 (seconds), 300s, 5m or 1500ms',
+    description:
+      'How long the load runs: 300 (seconds), 300s, 5m or 1500ms. A plan of faults takes as long as it needs',
     defaultText: '60',
   },
   rate: {
@@ -210,7 +211,7 @@ export const settings = {
   failFast: {
     group: 'Load',
     ...onOff,
-    description: 'Stop the load at the first violation of linearizability or isolation',
+    description: 'Stop the load at the first confirmed finding of a plan, or violation of linearizability or isolation',
   },
   driver: {
     group: 'Target settings',

@@ -11,7 +11,7 @@ export { withTwinsAsReplicas } from './deploy/twins.ts';
 export { exercise, type Use } from './exercise.ts';
 export { type AimedFaults, type ArmedFault, openAimedFaults } from './faults/aimed-faults.ts';
 export { contextFor, limitsOf } from './faults/context.ts';
-export { type FaultTurns, runFaults, runOne } from './faults/fault-runner.ts';
+export { type FaultRunnerOptions, type FaultTurns, runFaults, runOne } from './faults/fault-runner.ts';
 export { flush } from './gather/flush.ts';
 export { gather } from './gather/index.ts';
 export { trafficFilter } from './gather/traffic.ts';
@@ -23,7 +23,7 @@ export { countOperations, type Identity, identify, summarize } from './judge/sum
 export { withDefinitions } from './own-definitions.ts';
 export { controlBugOf, controlsOf } from './prepare/control-bug.ts';
 export { defaultWorkloadOf, type PreparedRun, prepare, scriptedWorkloadOf } from './prepare/index.ts';
-export { defaultTimeMsFor } from './prepare/observed.ts';
+export { defaultTimeMsFor, mayHavePlan } from './prepare/observed.ts';
 export { partsWithoutEffect } from './prepare/without-effect.ts';
 export type { Registry } from './registry.ts';
 export { entryNamed } from './registry.ts';

@@ -20,6 +20,8 @@ export interface ObserverSettings {
   readonly verbose: boolean;
   /** How long the load lasts. */
   readonly timeMs: number;
+  /** A plan of faults decides that instead. */
+  readonly isTimeOpen?: true;
   /** The parts of the progress line, for a run that has no load to count. */
   readonly describe?: () => readonly string[];
 }

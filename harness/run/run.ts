@@ -107,6 +107,7 @@ export interface Seen {
   recovery: RunEvidence['recovery'];
   journeys?: RunEvidence['journeys'];
   effects?: RunEvidence['effects'];
+  coverage?: RunEvidence['coverage'];
   traffic?: TargetProbe['traffic'];
   cpu?: RunEvidence['cpu'];
   cpuUnderLoad?: RunEvidence['cpu'];

@@ -6,7 +6,7 @@ import { mixOf } from '../load/index.ts';
 import type { Deployment, Run, Stage } from '../run/index.ts';
 import { load, type OwnClients } from './drive/index.ts';
 
-interface Customers extends Pick<OwnClients, 'beforeFaults'> {
+interface Customers extends Pick<OwnClients, 'beforeFaults' | 'known'> {
   readonly journeys: readonly { readonly name: string; readonly seams?: readonly EdgeName[] }[];
   /** Resolves with whether it was served. */
   visit(journey: string): Promise<boolean>;
@@ -27,20 +27,21 @@ export async function loadOfCustomers(
   return isWhole;
 }
 
-/** A short run has few faults. Whoever reads `valid` must know the links that they never met. */
+/** A short run without a plan has few faults. Whoever reads `valid` must know the links that they never met. */
 async function remarkOnSpared({ links, seen, remarks }: Run, work: () => Promise<void>): Promise<void> {
   const written = new Set<string>();
   await work().finally(links.onTraffic(({ edge, effect }) => void (effect === 'applied' && written.add(edge))));
   const hit = new Set(seen.faults.flatMap(({ targets }) => targets));
   const spared = [...written].filter((link) => ![link, ...link.split('->')].some((part) => hit.has(part)));
-  if (hit.size === 0 || spared.length === 0) return;
+  if (seen.coverage !== undefined || hit.size === 0 || spared.length === 0) return;
   const listed = spared.length > 5 ? `${spared.slice(0, 5).join(', ')} and others` : spared.join(', ');
   remarks.add({ text: `no fault hit the writes on ${listed}; \`harness explore\` tries each`, preventsValid: false });
 }
 
-function clientsOf({ clock, workload }: Run, { journeys, visit, close, beforeFaults }: Customers): OwnClients {
+function clientsOf({ clock, workload }: Run, { journeys, visit, close, beforeFaults, known }: Customers): OwnClients {
   return {
     beforeFaults,
+    known,
     seams: journeys.map(({ seams = [] }) => seams),
     workload: mixOf(workload.name, workload.description, journeys),
     recorder: { append: (entry) => Object.assign({ index: 0, time: clock.now() }, entry) },
@@ -48,7 +49,7 @@ function clientsOf({ clock, workload }: Run, { journeys, visit, close, beforeFau
     client: {
       pureFunctions: [],
       async invoke({ f }) {
-        if (await visit(f)) return { type: 'ok', value: null };
+        if (await (known?.aim.admission.count(() => visit(f)) ?? visit(f))) return { type: 'ok', value: null };
         return { type: 'info', error: { code: 'indeterminate', message: 'a step got no answer' } };
       },
       close,

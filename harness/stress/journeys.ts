@@ -25,6 +25,7 @@ import {
   openLearner,
   prepareJudgedLoad,
 } from './customers/index.ts';
+import { Aim } from './plan/index.ts';
 
 /** Writes `run.seen.journeys`. */
 export async function exerciseJourneys(
@@ -52,14 +53,16 @@ export async function exerciseJourneys(
       stage.doubts.push('there had been no fault yet');
       return run.doubt(`the load did not begin: ${problem}`);
     }
-    const judged = learner && (await learnForLoad(run, learner, outlines));
-    if (typeof judged === 'string') return run.doubt(`the load did not begin: ${judged}`);
+    const learned = learner && (await learnForLoad(run, learner, outlines));
+    if (typeof learned === 'string') return run.doubt(`the load did not begin: ${learned}`);
+    const judged = learned && 'crowd' in learned ? learned : undefined;
     if (judged === undefined)
       for (const { name } of outlines.filter((one) => !isChecked(one)))
         run.remarks.add({ text: `${name} has no \`check\`, so its effects are not judged`, preventsValid: false });
 
     const isWhole = await loadOfCustomers(run, deployment, stage, {
-      journeys: judged?.journeys ?? outlines,
+      journeys: judged?.known.journeys ?? outlines,
+      known: learned?.known,
       beforeFaults: judged?.beforeFaults,
       async visit(name) {
         if (judged) return (await judged.crowd.arrive(name)).isServed;
@@ -81,12 +84,12 @@ export async function exerciseJourneys(
 
 const isChecked = ({ hasCheck, hasCheckAll }: JourneyOutline): boolean => hasCheck || hasCheckAll;
 
-/** A text says why a load would show nothing. `undefined`: only the checks judge it. */
+/** A text says why a load would show nothing. Without a `JudgedLoad`, only the checks judge it. */
 async function learnForLoad(
   run: Run,
   learner: Learner,
   outlines: readonly JourneyOutline[],
-): Promise<JudgedLoad | string | undefined> {
+): Promise<JudgedLoad | Pick<JudgedLoad, 'known'> | string | undefined> {
   const hasUncheckedWrites = [...learner.source.stage.host.performed.values()].some(
     ({ outline, steps }) => !isChecked(outline) && steps.some(({ name }) => !isRead(name)),
   );
@@ -97,10 +100,13 @@ async function learnForLoad(
     await forgetLastRun(learner.context);
     const baselines = await learner.learn().finally(learner.stepAside);
     const obstacle = noteBackgroundWork(run, learner.context.instance, baselines.journeys);
-    if (obstacle !== undefined || !isJudged) return obstacle;
+    const isPlanned = run.config.isAll || run.plan.faults.some(({ trial }) => trial !== undefined);
+    if (obstacle !== undefined || !(isJudged || isPlanned)) return obstacle;
     if (baselines.journeys.length < outlines.length)
       throw new Halt(baselines.doubts[0] ?? 'a journey with `t.race` has no single baseline');
-    return await prepareJudgedLoad(run, learner, baselines);
+    if (isJudged) return await prepareJudgedLoad(run, learner, baselines);
+    const { instance } = learner.context;
+    return { known: { instance, journeys: baselines.journeys, aim: new Aim(run, instance, baselines.journeys) } };
   } catch (error) {
     if (!(error instanceof Halt)) throw error;
     if (needsBaseline(run)) return error.message;

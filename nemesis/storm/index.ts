@@ -126,7 +126,7 @@ async function inject(
   const hasRecovered = (): boolean => hits === 0 || recoveredAt(watched, second(), traffic.load()) !== undefined;
   while (!signal.aborted && !hasRecovered() && second() < watched.deadline + lastCustomersSeconds)
     await untilSecond(second() + 1);
-  const planned = String(fault.options['planned']).split(', ');
+  const planned = String(fault.options['planned'] ?? stormInWords({ callee, how })).split(', ');
   return {
     ...recorder.close(storm, { ...watched, how, max, planned, watchedUntil: second(), hasRecovered: hasRecovered() }),
     healedAt,

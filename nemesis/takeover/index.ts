@@ -5,7 +5,7 @@
 import type { ObservedVariant } from '../nemesis.ts';
 import { millisecondsOf } from '../options.ts';
 import { NoLeader } from '../targets.ts';
-import { pauseAtWork } from './pause-at-work.ts';
+import { type PauseOptions, pauseAtWork } from './pause-at-work.ts';
 
 export { pauseAtWork } from './pause-at-work.ts';
 export type { BackgroundWork, Job, JobRequest, PausePoint } from './work.ts';
@@ -16,12 +16,27 @@ const shortPauseMs = 3000;
 /** At a low rate, the next customer may take a while. */
 const catchMsMin = 10_000;
 
+/**
+ * `leaseMs`: how long earlier takeovers of the job took, for a pause in a transaction. If no successor has come after
+ * several such times, a row lock keeps it away.
+ */
+export function pauseTimesOf(
+  horizonMs: number,
+  leaseMs = Number.POSITIVE_INFINITY,
+): Pick<PauseOptions, 'catchMs' | 'horizonMs' | 'giveUpMs'> {
+  const leasesMs = 3 * leaseMs + shortPauseMs;
+  return {
+    catchMs: Math.max(catchMsMin, 2 * horizonMs),
+    horizonMs: Math.min(horizonMs, leasesMs),
+    giveUpMs: Math.min(horizonsUntilGivingUp * horizonMs, leasesMs),
+  };
+}
+
 export const pauseWorker: ObservedVariant = {
   unless: 'leader',
   ignores: ['heldKeys', 'restartReplicas'],
   create({ horizonMs }) {
-    const giveUpMs = horizonsUntilGivingUp * horizonMs;
-    const catchMs = Math.max(catchMsMin, 2 * horizonMs);
+    const { catchMs, giveUpMs } = pauseTimesOf(horizonMs);
     return {
       needs: { backgroundWork: true, patienceMs: catchMs + giveUpMs },
       typicalDurationMs: (_target, options) => shortPauseMs + millisecondsOf(options, 'holdMs', { default: 0 }),

@@ -39,14 +39,14 @@ export const ofSystem = [
   'without',
   'mountAsIs',
   'mayReach',
+  'budget',
+  'only',
+  'skip',
 ] as const satisfies readonly (keyof CommandOptions)[];
 
 /** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
 export const ofExplore = [
   ...ofSystem,
-  'budget',
-  'only',
-  'skip',
   'lanes',
   'since',
   'changed',
@@ -81,16 +81,18 @@ export interface CommandOptions {
   readonly mountAsIs?: readonly string[];
   /** For a command without a target, and without network namespaces: what of yours the application may change. */
   readonly mayReach?: readonly string[];
+  /** How long a plan of faults may go on beyond `time`. Default: ten minutes, or no limit without `time`. */
+  readonly budget?: Duration;
+  /** Only trials with this in their name; `*` stands for any text. */
+  readonly only?: string | readonly string[];
+  /** Skip trials with this in their name. */
+  readonly skip?: string | readonly string[];
 }
 
 /** The flags of `harness explore`. */
 export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
   /** It ends after this time and two horizons. Default: when the reduced failures have been tried. */
   readonly budget?: Duration;
-  /** Only trials with this in their name; `*` stands for any text. */
-  readonly only?: string | readonly string[];
-  /** Skip trials with this in their name. */
-  readonly skip?: string | readonly string[];
   /** Whole copies of the system that run side by side. Default: as many as fill the cores. */
   readonly lanes?: number;
   /** The directory of an earlier exploration. What is new or has changed since is tried first. */

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { tableText } from '../../../core/util/table.ts';
-import { type Catalogue, exitCodes, isTargetFile, suggest, UsageError } from '../../config/index.ts';
+import { type Catalogue, exitCodes, isTargetFile, membersOfAll, suggest, UsageError } from '../../config/index.ts';
 import { findTarget } from '../../targets/index.ts';
 import { describeTarget, loadCatalogue } from '../catalogue.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
@@ -73,7 +73,7 @@ function describeNemeses({ nemeses }: Catalogue): string {
       lines.push(`  :${option}=${definition.default}  ${definition.description}`);
     return `${lines.join('\n')}\n`;
   });
-  return entries.join('\n');
+  return [...entries, `all\n  One plan of faults with ${membersOfAll.join(', ')}.\n`].join('\n');
 }
 
 function describeTargets({ targets }: Catalogue): string {

@@ -34,7 +34,7 @@ export const testCommand: Command = {
   ],
   examples: [
     {
-      line: 'harness test --nemesis pause-leader -- sh order.sh',
+      line: 'harness test --nemesis all -- sh order.sh',
       explanation: 'test the system in this folder; each run of the command is one customer',
     },
     {
@@ -100,14 +100,18 @@ function printNotes(notes: readonly string[], { io }: CommandContext): void {
 
 async function printSchedule(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
   const { io, registry } = context;
-  const [{ prepare }, { flagsWithoutEffect, partsWithoutEffect }, { scheduleText }] = await Promise.all([
-    import('../../run/prepare/index.ts'),
-    import('../../run/prepare/without-effect.ts'),
-    import('../../run/stored/schedule-file.ts'),
-  ]);
+  const [{ prepare }, { flagsWithoutEffect, partsWithoutEffect }, { scheduleText }, { mayHavePlan }] =
+    await Promise.all([
+      import('../../run/prepare/index.ts'),
+      import('../../run/prepare/without-effect.ts'),
+      import('../../run/stored/schedule-file.ts'),
+      import('../../run/prepare/observed.ts'),
+    ]);
   const prepared = await prepare(config, registry);
   const { plan } = prepared;
   printNotes([...flagsWithoutEffect(flagsIn(args), prepared), ...partsWithoutEffect(prepared)], context);
+  if (!prepared.isReplay && mayHavePlan(config, prepared.registry))
+    printNotes(['a real run follows a plan of faults instead, which it makes once the system runs'], context);
   io.stdout(config.json ? scheduleText({ seed: config.seed, plan }) : describeSchedule(plan, config.seed));
   return exitCodes.valid.code;
 }

@@ -64,5 +64,30 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
   },
 ];
 
+const planFlags: readonly Omit<Flag, 'group'>[] = [
+  {
+    name: 'budget',
+    kind: 'value',
+    placeholder: 'duration',
+    description: 'How long a plan of faults may go on beyond --time; without --time, how long it may take',
+    defaultText: '10m with --time, or else the whole plan',
+  },
+  {
+    name: 'only',
+    kind: 'list',
+    placeholder: 'text',
+    description: "Only the plan's faults with this in their name; * stands for any text. Can be given several times",
+  },
+  {
+    name: 'skip',
+    kind: 'list',
+    placeholder: 'text',
+    description: "Skip the plan's faults with this in their name, such as kill-broker",
+  },
+];
+
 /** For the help of runs under load. */
-export const commandFlags: readonly Flag[] = systemFlags.map((flag) => ({ ...flag, group: 'With a command after --' }));
+export const commandFlags: readonly Flag[] = [...systemFlags, ...planFlags].map((flag) => ({
+  ...flag,
+  group: 'With a command after --',
+}));

@@ -2,7 +2,15 @@
 import { existsSync } from 'node:fs';
 import { defined } from '../../../core/util/defined.ts';
 import { usualAcceptFile } from '../../baseline/index.ts';
-import { type Discovery, defaults, flagOf, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import {
+  type Discovery,
+  defaults,
+  durationSyntax,
+  flagOf,
+  parseDurationMs,
+  type ResolvedConfig,
+  UsageError,
+} from '../../config/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { startOptionsIn } from '../find-application.ts';
@@ -15,9 +23,22 @@ export const wrong = (flag: string, given: unknown, expected: string): UsageErro
 
 /** The configuration of a run under load, which may have a command. */
 export async function testConfigOf(args: Arguments, context: RegistryContext): Promise<ResolvedConfig> {
-  const journey = journeyOptionsIn(args, 'test');
+  const journey = { ...journeyOptionsIn(args, 'test'), ...planOptionsIn(args) };
   const { target, discovery } = await discoverSystem(args, context);
   return configOf({ ...args, ...defined({ target }) }, context, { ...journey, ...defined({ discovery }) });
+}
+
+function planOptionsIn(args: Arguments): Pick<ResolvedConfig, 'budgetMs' | 'only' | 'skip'> {
+  const { budget } = args;
+  const budgetMs = budget === undefined ? undefined : parseDurationMs(String(budget));
+  if (budget !== undefined && budgetMs === undefined) throw wrong('budget', budget, durationSyntax);
+  const [only, skip] = ['only', 'skip'].map((flag) => {
+    const texts = listOf(args[flag]);
+    if (texts.some((text) => text.trim() === ''))
+      throw wrong(flag, '', "a part of a fault's name, such as 'INSERT orders'");
+    return texts.length === 0 ? undefined : texts;
+  });
+  return defined({ budgetMs, only, skip });
 }
 
 export function journeyOptionsIn(

@@ -1,4 +1,5 @@
 /** Collects the evidence for the checkers, from the results of the phases and from the files of the run. */
+import { isOmitted } from '../../../core/evidence/coverage.ts';
 import { type RunEvidence, rulesRevision } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Run } from '../run.ts';
@@ -8,7 +9,7 @@ import { readTraffic } from './traffic.ts';
 
 export async function gather(run: Run): Promise<RunEvidence> {
   const { config, registry, target, directory, recorder, traffic, signals, windows, seen } = run;
-  const { faults, nodes, replicas, ledger, control, recovery, journeys, effects } = seen;
+  const { faults, nodes, replicas, ledger, control, recovery, journeys, effects, coverage } = seen;
   // The target without its functions. Checkers read settings such as `retries` from it.
   const setup = { nodes, target: JSON.parse(JSON.stringify(target)) as object, revision: rulesRevision };
   return {
@@ -22,13 +23,16 @@ export async function gather(run: Run): Promise<RunEvidence> {
     replicas,
     ...(config.attach === undefined ? {} : { attached: true }),
     workload: config.workload,
-    nemeses: config.nemeses.map(({ name }) => name),
+    nemeses: config.nemeses
+      .map(({ name }) => name)
+      .filter((name) => !isOmitted(name, coverage) || faults.some(({ nemesis }) => nemesis === name)),
     ...defined({
       ledger,
       control,
       recovery,
       journeys,
       effects,
+      coverage,
       linkLoad: seen.traffic?.load(),
       cpu: seen.cpu,
       initial: run.workload.initial,

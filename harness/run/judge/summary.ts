@@ -7,6 +7,7 @@ import type { OutcomeCounts, RunSummary } from '../../../reports/index.ts';
 import { describeTested, isTargetFile, packageVersion, replayCommand, targetName } from '../../config/index.ts';
 import type { Run } from '../run.ts';
 import { withRelativePaths } from '../stored/project-paths.ts';
+import { lengthMs } from '../stored/schedule-file.ts';
 import type { Judgement } from './index.ts';
 
 const loadWindows: ReadonlySet<string> = new Set(['warm-up', 'clean-before', 'faults', 'clean-after']);
@@ -50,14 +51,15 @@ export function identify({
   };
 }
 
-function statsOf({ config, windows, recorder, seen }: Run): RunSummary['stats'] {
+function statsOf({ plan, windows, recorder, seen }: Run): RunSummary['stats'] {
   // An interrupted run had less load time than configured. Any other run lasts a little longer, because it waits for
   // the last responses.
   const loadedNs = windows.all.reduce((sum, { name, from, to }) => (loadWindows.has(name) ? sum + to - from : sum), 0);
   const { from = 0, to = 0 } = seen.recovery?.overtime ?? {};
+  const plannedMs = lengthMs(plan) + (seen.fitted?.addedMs ?? 0) + (seen.extendedMs ?? 0);
   return countOperations(
     recorder.operations,
-    Math.min((config.timeMs + (seen.fitted?.addedMs ?? 0) + (seen.extendedMs ?? 0)) * 1e6, loadedNs) + to - from,
+    (seen.coverage ? loadedNs : Math.min(plannedMs * 1e6, loadedNs)) + to - from,
     seen.stats?.missed ?? 0,
   );
 }

@@ -23,8 +23,9 @@ import {
 import { withDefinitions } from '../own-definitions.ts';
 import { entryNamed, type Registry } from '../registry.ts';
 import { secretsOf } from '../secrets.ts';
+import { withPossibleMembers } from './all.ts';
 import { controlBugOf } from './control-bug.ts';
-import { refuseWithoutSuccessor, withObservedVariants } from './observed.ts';
+import { mayHavePlan, refuseWithoutSuccessor, withObservedVariants } from './observed.ts';
 import { partsToBreak } from './parts-to-break.ts';
 import type { PreparedRun } from './prepared-run.ts';
 import { scheduled } from './schedule.ts';
@@ -51,12 +52,19 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
       : workloadOf(config.workload, 'Each run of the command is one customer.', []);
   const registry = withObservedVariants(known, { config, target, workload });
   await refuseWithoutLibraries(target);
-  const plan = scheduled(config, target, registry, given);
-  refuseWithoutSuccessor(plan, registry, { config, target, workload });
-  refuseWhatCannotBeJudged(config, target, workload, registry);
+  const mayPlan = mayHavePlan(config, registry);
+  const scheduleOf = (chosen: ResolvedConfig, earlier?: SchedulePlan): SchedulePlan => {
+    const schedule = scheduled(chosen, target, registry, earlier, mayPlan);
+    if (!chosen.isAll) refuseWithoutSuccessor(schedule, registry, { config: chosen, target, workload });
+    refuseWhatCannotBeJudged(chosen, target, workload, registry);
+    return schedule;
+  };
+  const possible = withPossibleMembers(config, registry, scheduleOf);
+  const plan = scheduleOf(possible.config, given);
   const prepared: PreparedRun = {
+    ...possible,
     // A replay must not go to whatever context is the current one by then.
-    config: found === undefined ? config : { ...config, kubeContext: found.context },
+    config: found === undefined ? possible.config : { ...possible.config, kubeContext: found.context },
     registry,
     target,
     found,
@@ -64,6 +72,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     secrets: secretsOf(config, target),
     workload,
     plan,
+    isReplay: (given ?? config.schedule) !== undefined,
     ...(config.command !== undefined && { awaitsSilent: true }),
     fitsLoad: given === undefined && hasOurDefaultLoad(config),
     breaks: partsToBreak(plan.faults, config, target, registry),

@@ -3,7 +3,7 @@
  */
 import { isDrawn } from '../../../core/evidence/pairs.ts';
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
-import { defaults, parseDurationMs, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { defaults, membersOfAll, parseDurationMs, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import type { Workload } from '../../load/index.ts';
 import { isStoreRole, type Target } from '../../targets/index.ts';
 import { withTwinsAsReplicas } from '../deploy/twins.ts';
@@ -19,6 +19,22 @@ interface Setting {
 const isObserving = ({ observed }: Nemesis, { target, workload }: Setting): boolean =>
   observed !== undefined && workload.journeys !== undefined && Reflect.get(target, observed.unless) === undefined;
 
+/** Journeys that all have checks run without a baseline. */
+const learnsBaseline = ({
+  config,
+  workload,
+}: {
+  readonly config: ResolvedConfig;
+  readonly workload: Workload | undefined;
+}): boolean =>
+  config.command !== undefined || workload?.journeys?.some((one) => !one.hasCheck && !one.hasCheckAll) === true;
+
+/** May the run follow a plan of faults? Its dry run or its options can still rule that out. */
+export const mayHavePlan = (config: ResolvedConfig, { workloads }: Pick<Registry, 'workloads'>): boolean =>
+  config.isAll === true ||
+  (config.nemeses.some(({ name }) => membersOfAll.includes(name)) &&
+    learnsBaseline({ config, workload: workloads.find(({ name }) => name === config.workload) }));
+
 /** The rest of the run then sees one nemesis under each name. */
 export function withObservedVariants(registry: Registry, setting: Setting): Registry {
   const horizonMs = setting.config.horizonMs ?? parseDurationMs(setting.target.horizon ?? '') ?? defaults.horizonMs;
@@ -28,10 +44,7 @@ export function withObservedVariants(registry: Registry, setting: Setting): Regi
       ? { ...nemesis, requires: () => [], ...nemesis.observed?.create({ horizonMs, recoverWithinMs }) }
       : nemesis,
   );
-  const { config, workload } = setting;
-  // Journeys that all have checks run without a baseline.
-  const learns = config.command !== undefined || workload.journeys?.some((one) => !one.hasCheck && !one.hasCheckAll);
-  const variants = learns ? nemeses.filter((nemesis) => isObserving(nemesis, setting)) : [];
+  const variants = learnsBaseline(setting) ? nemeses.filter((nemesis) => isObserving(nemesis, setting)) : [];
   return { ...registry, nemeses: nemeses.map((nemesis) => nemesis.drawing?.(variants) ?? nemesis) };
 }
 

@@ -19,6 +19,10 @@ export interface PreparedRun {
   readonly secrets: Secrets;
   readonly workload: Workload;
   readonly plan: SchedulePlan;
+  /** Its faults are those of an earlier run, so it makes no plan of its own. */
+  readonly isReplay?: boolean;
+  /** The members of `all` that are impossible on this target. */
+  readonly inapplicable?: readonly { readonly nemesis: string; readonly why: string }[];
   /** The warm-up may lower the rate. */
   readonly fitsLoad?: boolean;
   /** The command that repeats the run, if that is not `harness test`. */

@@ -1,5 +1,6 @@
 /** Reads or plans the faults of a run, and refuses faults that are impossible, before anything is deployed. */
 
+import { isDrawn } from '../../../core/evidence/pairs.ts';
 import { defined } from '../../../core/util/defined.ts';
 import {
   clients,
@@ -11,7 +12,7 @@ import {
   planSchedule,
   type SchedulePlan,
 } from '../../../nemesis/index.ts';
-import { formatDuration, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { formatDuration, membersOfAll, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { createRandom } from '../../load/index.ts';
 import { isStoreRole, portsByName, type Target } from '../../targets/index.ts';
 import { entryNamed, type Registry } from '../registry.ts';
@@ -26,6 +27,7 @@ export function scheduled(
   target: Target,
   { nemeses, protocols, pickableFailures }: Pick<Registry, 'nemeses' | 'protocols' | 'pickableFailures'>,
   given?: SchedulePlan,
+  mayPlan = false,
 ): SchedulePlan {
   const plan =
     given ??
@@ -35,7 +37,11 @@ export function scheduled(
   refuseUnknownNodes(plan.faults, target, config);
   refuseWithoutParts(plan.faults, target, config, { nemeses, protocols });
   if (config.attach !== undefined) refuseOutOfReach(plan.faults, target, config, nemeses);
-  if (given === undefined && config.schedule === undefined) refuseTooLong(plan, config, nemeses);
+  if (given === undefined && config.schedule === undefined) {
+    // A plan of faults goes into overtime instead.
+    const faults = plan.faults.filter((one) => !mayPlan || isDrawn(one) || !membersOfAll.includes(one.nemesis));
+    refuseTooLong({ ...plan, faults }, config, nemeses);
+  }
   return plan;
 }
 

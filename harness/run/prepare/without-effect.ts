@@ -7,7 +7,7 @@ import { defaultHeaderNames } from '../../../core/contracts/headers.ts';
 import { membersOf } from '../../../core/contracts/loose-part.ts';
 import { type ResolvedConfig, suggest } from '../../config/index.ts';
 import { callsFor } from '../../load/index.ts';
-import { ignoredOptions } from './observed.ts';
+import { ignoredOptions, mayHavePlan } from './observed.ts';
 import type { PreparedRun } from './prepared-run.ts';
 
 /** One sentence for each part of a user's target, without a full stop. */
@@ -72,6 +72,10 @@ const limitsContainers: Reason = (run) =>
   onlyWith('docker')(run) || (run.target.project !== undefined && 'the compose file sets the limits of its services');
 const withoutFaults: Reason = ({ plan }) => plan.faults.length === 0 && 'the run has no faults';
 
+const withoutPlan: Reason = ({ config, registry }) =>
+  !mayHavePlan(config, registry) && 'the run has no plan of faults, as --nemesis all has';
+const narrowsPlan: Reason = (run) => (run.isReplay ? 'a schedule is replayed as it is' : withoutPlan(run));
+
 const flagReasons: Readonly<Record<string, Reason>> = {
   'docker-base': onlyWith('docker'),
   'kube-context': onlyWith('kubernetes'),
@@ -86,11 +90,15 @@ const flagReasons: Readonly<Record<string, Reason>> = {
   'ssh-network': onlyWith('ssh'),
   'ssh-node': onlyWith('ssh'),
   'nemesis-interval': withoutFaults,
+  budget: withoutPlan,
+  only: narrowsPlan,
+  skip: narrowsPlan,
   'keep-going': ({ config }) => config.repeat === 1 && 'there is no --repeat',
   'recover-within': ({ config }) => config.checkers?.includes('recovery') === false && '--checkers leaves out recovery',
   horizon: ({ workload }) => workload.journeys === undefined && 'it is for journeys',
   'accept-file': ({ workload }) => workload.journeys === undefined && 'it is for commands and journeys',
-  'fail-fast': ({ workload }) =>
+  'fail-fast': ({ workload, config, registry }) =>
+    !(workload.journeys !== undefined && mayHavePlan(config, registry)) &&
     !['write', 'cas', 'txn'].some((f) => Object.hasOwn(workload.functions, f)) &&
     'only registers and transactions are judged during the load',
 };

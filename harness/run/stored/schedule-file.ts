@@ -16,6 +16,7 @@ const faultSchema = z.strictObject({
   nemesis: z.string().min(1),
   atMs: ms,
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
+  trial: z.string().min(1).exactOptional(),
   number: z.int().min(0).exactOptional(),
   pick: z
     .strictObject({

@@ -1,39 +1,56 @@
 /** Tells the nemeses that aim at background work what the baseline has shown of it. */
 import { isDrawn } from '../../../core/evidence/pairs.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
-import { type Instance, type Learned, pausePointsIn } from '../../baseline/index.ts';
+import { type Instance, type Learned, pausePointsIn, type RankedPoint } from '../../baseline/index.ts';
 import { entryNamed, type Run } from '../../run/index.ts';
 
 const aimedAtWork = ({ plan, registry }: Run): readonly PlannedFault[] =>
   plan.faults.filter(({ nemesis }) => entryNamed(registry.nemeses, 'nemesis', nemesis).needs?.backgroundWork);
 
 /** Does a fault of this run need to know what customers cause without faults? A random pair can do without. */
-export const needsBaseline = (run: Run): boolean => !aimedAtWork(run).every(isDrawn);
+export const needsBaseline = (run: Run): boolean =>
+  run.config.isAll === true ||
+  run.plan.faults.some(({ trial }) => trial !== undefined) ||
+  !aimedAtWork(run).every(isDrawn);
 
 /** Writes `run.seen.backgroundWork`. Returns why a load would prove nothing. */
 export function noteBackgroundWork(run: Run, instance: Instance, journeys: readonly Learned[]): string | undefined {
   if (aimedAtWork(run).length === 0) return undefined;
   const obstacle = notePoints(run, instance, journeys);
-  return needsBaseline(run) ? obstacle : undefined;
+  return needsBaseline(run) && !run.config.isAll ? obstacle : undefined;
+}
+
+export const noBackgroundWork = 'no node wrote anything for a customer outside a request';
+
+export const withOneNode = (role: string): string =>
+  `${role} does background work, but has one node, so none could take over; if it may run twice, add --scale ${role}=2`;
+
+/** The most telling first, each once. */
+export function pausePointsOf(
+  instance: Instance,
+  journeys: readonly Learned[],
+): readonly (RankedPoint & { readonly journey: string })[] {
+  const isService = (role: string): boolean =>
+    instance.nodesOf(role) > 0 && !instance.system.state.stores.includes(role);
+  const found = journeys
+    .flatMap(({ name, seams }) => pausePointsIn(seams, isService).map((point) => ({ ...point, journey: name })))
+    .sort((a, b) => a.rank - b.rank);
+  return found.filter(({ place }, at) => found.findIndex((one) => one.place === place) === at);
 }
 
 function notePoints(run: Run, instance: Instance, journeys: readonly Learned[]): string | undefined {
-  const { nodes, state } = instance.system;
-  const isService = (role: string): boolean => instance.nodesOf(role) > 0 && !state.stores.includes(role);
-  const found = journeys.flatMap(({ seams }) => pausePointsIn(seams, isService)).sort((a, b) => a.rank - b.rank);
+  const found = pausePointsOf(instance, journeys);
   if (found.length === 0)
-    return 'there is no leader to pause, because no node wrote anything for a customer outside a request; if such work comes later, raise --horizon, and otherwise try --nemesis pause';
+    return `there is no leader to pause, because ${noBackgroundWork}; if such work comes later, raise --horizon, and otherwise try --nemesis pause`;
 
   const single = [...new Set(found.map(({ job }) => job.role))].filter((role) => instance.nodesOf(role) === 1);
-  const advice = single.map(
-    (role) =>
-      `${role} does background work, but has one node, so none could take over; if it may run twice, add --scale ${role}=2`,
-  );
+  const advice = single.map(withOneNode);
   const points = found
-    .filter(({ job, place }, at) => !single.includes(job.role) && found.findIndex((one) => one.place === place) === at)
+    .filter(({ job }) => !single.includes(job.role))
     .map(({ job, request, kind, place }) => ({ job, request, kind, place }));
   if (points.length === 0) return advice.join('; ');
   for (const text of advice) run.remarks.add({ text, preventsValid: false });
-  run.seen.backgroundWork = { points, nodes: nodes.map(({ name, role }) => ({ name, role })), idPrefix: run.idPrefix };
+  const nodes = instance.system.nodes.map(({ name, role }) => ({ name, role }));
+  run.seen.backgroundWork = { points, nodes, idPrefix: run.idPrefix };
   return undefined;
 }

@@ -16,6 +16,8 @@ export interface BeforeFaults {
   readonly snapshot: Snapshot;
   /** The customers who had ended by then should have had all their effects. */
   readonly doneBy: number;
+  /** See `Interim`. */
+  readonly wrongBeforeKills: readonly EffectFinding[];
 }
 
 export async function conclude(
@@ -34,6 +36,8 @@ export async function conclude(
 
   // A recovery job may wait for rows to be minutes old. Ageing may do harm of its own, so it only ever clears.
   const unaged = new Set(judged.findings.map(idOf));
+  const stillWrong = new Set(judged.findings.map(({ customer }) => customer));
+  const repaired = (before?.wrongBeforeKills ?? []).filter(({ customer }) => !stillWrong.has(customer));
   const unfinished = judged.findings.flatMap(({ kind, customer = '' }) => (kind === 'doubled' ? [] : customer));
   const rows = [
     ...new Set([...judged.strays, ...[...new Set(unfinished)].flatMap((key) => judged.owned.get(key) ?? [])]),
@@ -65,7 +69,10 @@ export async function conclude(
   };
   return {
     ...judged,
-    findings: judged.findings.map((one) => ({ ...one, ...defined({ excuse: excuseOf(one) }) })),
+    findings: [
+      ...judged.findings.map((one) => ({ ...one, ...defined({ excuse: excuseOf(one) }) })),
+      ...repaired.map((one) => ({ ...one, excuse: afterKills })),
+    ],
     doubts: [
       ...(audit.busy === undefined ? [] : [`the system never became quiet: ${audit.busy.text}`]),
       ...unread.map(({ name, reason }) => `the state of ${name} is not read: ${reason}`),
@@ -76,6 +83,9 @@ export async function conclude(
     ],
   };
 }
+
+const afterKills =
+  'that came right during the kills; a run with --skip kill shows whether it needs a restart, and if not, raise --horizon';
 
 const idOf = ({ customer, kind, table }: EffectFinding): string => `${customer} ${kind} ${table}`;
 

@@ -13,9 +13,11 @@ import { Halt, notComparedIn, tablesOf } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import { needsSteadyLoad } from '../drive/index.ts';
 import type { Judged } from '../effects/index.ts';
+import { Aim, type Knowledge } from '../plan/index.ts';
 import { Audit } from './audit.ts';
 import { type BeforeFaults, conclude } from './conclude.ts';
 import { Crowd } from './crowd.ts';
+import { Interim } from './interim.ts';
 import type { Baselines, Learner } from './learn.ts';
 import { rehearse } from './rehearsal.ts';
 
@@ -29,7 +31,7 @@ const stormRateMax = 2.5;
 
 export interface JudgedLoad {
   readonly crowd: Crowd;
-  readonly journeys: Baselines['journeys'];
+  readonly known: Knowledge;
   /** Call it under load, just before the first fault. */
   beforeFaults(): Promise<void>;
   /** Call it once the nodes are healed. Writes `run.seen.effects`. */
@@ -41,20 +43,21 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
   const { context } = learner;
   const crowd = new Crowd(run, learner, baselines);
   const audit = new Audit(run, context, baselines, crowd);
+  const aim = new Aim(run, context.instance, baselines.journeys);
+  const interim = new Interim(run, context, audit, crowd, aim);
   const { ratePerSecond: comfortable, workMs, problem } = await rehearse(run, crowd, audit, baselines.journeys);
   if (problem !== undefined) throw new Halt(problem);
-  if (run.config.rate === undefined) {
-    const ratePerSecond = needsSteadyLoad(run) ? Math.min(comfortable, stormRateMax) : comfortable;
-    // The usual load of a storm is measured before it, which takes longer at a low rate.
-    const cleanMs = needsSteadyLoad(run) ? 1000 * (2 + (sampleLeast.customers + 1) / ratePerSecond) : 0;
-    const addedCleanMs = Math.max(0, cleanMs - run.plan.cleanBeforeMs);
+  const ratePerSecond = run.config.rate ?? (needsSteadyLoad(run) ? Math.min(comfortable, stormRateMax) : comfortable);
+  // The usual load of a storm is measured before it, which takes longer at a low rate.
+  const cleanMs = needsSteadyLoad(run) ? 1000 * (2 + (sampleLeast.customers + 1) / ratePerSecond) : 0;
+  const addedCleanMs = Math.max(0, cleanMs - run.plan.cleanBeforeMs);
+  if (run.config.rate === undefined || addedCleanMs > 0)
     run.seen.fitted = { ratePerSecond, addedMs: addedCleanMs, addedCleanMs, isServed: true };
-    run.observer.note(`${ratePerSecond} customers a second; --rate sets another load`);
-  }
-  let before: BeforeFaults | undefined;
+  if (run.config.rate === undefined) run.observer.note(`${ratePerSecond} customers a second; --rate sets another load`);
+  let before: Omit<BeforeFaults, 'wrongBeforeKills'> | undefined;
   return {
     crowd,
-    journeys: baselines.journeys,
+    known: { instance: context.instance, journeys: baselines.journeys, aim, interim },
     async beforeFaults() {
       before = { doneBy: run.clock.now() - nsOf(2 * workMs), snapshot: await context.instance.snapshot() };
     },
@@ -64,7 +67,7 @@ export async function prepareJudgedLoad(run: Run, learner: Learner, baselines: B
         context,
         audit,
         crowd.customers,
-        before,
+        before && { ...before, wrongBeforeKills: interim.wrongBeforeKills },
         isWhole,
       ).catch(asDoubt);
       const cached = tablesOf(

@@ -15,20 +15,23 @@ import {
   type Background,
   type RunClientsOptions,
   runClients,
+  until,
   type Workload,
   type WorkloadClient,
 } from '../../load/index.ts';
 import {
   type Deployment,
   entryNamed,
+  lengthMs,
   openClient,
   type Run,
   runFiles,
   runOnce,
   withTwinsAsReplicas,
 } from '../../run/index.ts';
-import { inject } from '../inject/index.ts';
+import { inject, type PlanState } from '../inject/index.ts';
 import { prepareToLearn } from '../inject/picks/index.ts';
+import type { Knowledge } from '../plan/index.ts';
 import { calibrateLoad } from './calibration.ts';
 import { watchCpu, watchCpuUnderLoad } from './cpu-watch.ts';
 import { watchForViolation } from './fail-fast.ts';
@@ -43,6 +46,8 @@ export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDead
   readonly workload: Workload;
   /** Of each journey, if they were learned. */
   readonly seams: readonly (readonly EdgeName[])[];
+  /** For a plan of faults. */
+  readonly known?: Knowledge | undefined;
   /** Is awaited under load, just before the first fault. */
   readonly beforeFaults?: (() => Promise<void>) | undefined;
 };
@@ -73,7 +78,11 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   // Aborted also when the clients have stopped.
   const injecting = new AbortController();
   loading.signal.addEventListener('abort', () => injecting.abort(loading.signal.reason), { once: true });
-  const { resume, ...scheduled } = workload.load({
+  // A plan decides by itself when the load ends.
+  const mayPlan = run.plan.faults.length > 0 && (own?.known !== undefined || config.isAll === true);
+  let plan: PlanState = mayPlan ? 'running' : 'none';
+  const extend = extensionsOf(run);
+  const { resume, generator, ...scheduled } = workload.load({
     rate: calibrated?.ratePerSecond ?? config.rate,
     arrivals: config.arrivals ?? (isSteady ? 'paced' : undefined),
     concurrency: config.concurrency,
@@ -81,12 +90,15 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     seed: config.seed,
     target,
     keySuffix: seen.keySuffix,
-    timeMs: config.timeMs,
-    extend: extensionsOf(run),
+    timeMs: lengthMs(run.plan),
+    extend: () => (plan === 'running' ? extensionStepMs : extend()),
     loweredRate: () => seen.fitted?.ratePerSecond,
   });
   const clients = runClients({
     ...scheduled,
+    generator: mayPlan
+      ? until(() => plan === 'done', own?.known?.aim.admission.filter(generator) ?? generator)
+      : generator,
     async afterwards() {
       injecting.abort(new Error('the load has ended'));
       await injected;
@@ -104,6 +116,10 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     calibration: calibrated?.calibration,
     fitLoad,
     beforeFaults: own?.beforeFaults,
+    known: own?.known,
+    onPlan(state) {
+      plan = state;
+    },
   }).then(
     (faults) => {
       seen.faults = faults;

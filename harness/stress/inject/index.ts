@@ -3,10 +3,20 @@
 import { randomPair } from '../../../core/evidence/facts.ts';
 import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
 import { isDrawn } from '../../../core/evidence/pairs.ts';
+import { counted } from '../../../core/util/counted.ts';
 import { abilitiesOf, type Calibration, type PlannedFault } from '../../../nemesis/index.ts';
 import { createRandom } from '../../load/index.ts';
-import { contextFor, type Deployment, entryNamed, limitsOf, type Run, runFaults } from '../../run/index.ts';
+import {
+  contextFor,
+  type Deployment,
+  entryNamed,
+  type FaultRunnerOptions,
+  limitsOf,
+  type Run,
+  runFaults,
+} from '../../run/index.ts';
 import type { Fit } from '../drive/fit.ts';
+import { type Knowledge, PlannedFaults, planOf, remarksOnPatterns, replayOf } from '../plan/index.ts';
 import { pairTurns } from './pair-turns.ts';
 import type { Learn } from './picks/index.ts';
 import { awaitRareChange } from './rare-change.ts';
@@ -18,7 +28,12 @@ import { awaitRareChange } from './rare-change.ts';
 const unusualFactor = 3;
 const unusualMs = 60_000;
 
+export type PlanState = 'none' | 'running' | 'done';
+
 interface Extras {
+  readonly known: Knowledge | undefined;
+  /** Is told that there is no plan of faults, or that the load may end. */
+  onPlan(state: PlanState): void;
   readonly calibration: Calibration | undefined;
   readonly fitLoad: Fit | undefined;
   readonly beforeFaults: (() => Promise<void>) | undefined;
@@ -32,7 +47,7 @@ export async function inject(
   deployment: Deployment,
   learn: Learn,
   signal: AbortSignal,
-  { calibration, fitLoad, beforeFaults }: Extras,
+  { calibration, fitLoad, beforeFaults, known, onPlan }: Extras,
 ): Promise<readonly FaultRecord[]> {
   const { plan, clock, limits, observer, remarks, recorder } = run;
   const beganAt = clock.now();
@@ -48,7 +63,16 @@ export async function inject(
   if (plan.faults.length === 0) return [];
   await beforeFaults?.();
   run.enter('faults');
-  const planned = pick().flatMap(
+  const setting = {
+    run,
+    known,
+    contextFor: (fault: Pick<PlannedFault, 'id'>) => contextFor(run, fault, deployment, calibration),
+  };
+  const steps = (run.isReplay ? replayOf : planOf)(pick(), setting);
+  const hasPlan = steps.entries.length > 0;
+  if (!hasPlan) onPlan('none');
+  if (!run.isReplay) for (const remark of remarksOnPatterns(steps.entries, run.config)) remarks.add(remark);
+  const planned = steps.timed.flatMap(
     (fault) =>
       entryNamed(run.registry.nemeses, 'nemesis', fault.nemesis).expand?.(
         fault,
@@ -59,11 +83,11 @@ export async function inject(
   const patienceMsOf = ({ nemesis }: PlannedFault): number =>
     entryNamed(run.registry.nemeses, 'nemesis', nemesis).needs?.patienceMs ?? 0;
   const mayOverrun = planned.some((fault) => isDrawn(fault) && patienceMsOf(fault) > 0);
-  const faults = await runFaults({
+  const runner: FaultRunnerOptions = {
     turns: mayOverrun ? pairTurns(planned, () => plannedNowMs() - faultsAtMs) : undefined,
     faults: planned,
     nemeses: run.registry.nemeses,
-    contextFor: (fault) => contextFor(run, fault, deployment, calibration),
+    contextFor: setting.contextFor,
     recorder,
     waitUntil: (atMs, stop) => until(faultsAtMs + atMs, stop),
     awaitMoment: ({ id }, stop) => {
@@ -80,24 +104,44 @@ export async function inject(
     onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
     active: run.activeFaults,
     signal,
-  });
-  if (faults.length < planned.length) {
-    const isCutShort = faults.some((one) => entryNamed(run.registry.nemeses, 'nemesis', one.nemesis).isLast?.(one));
-    const text = `${faults.length} of ${planned.length} planned faults were injected; ${isCutShort ? 'the system had not recovered' : 'there was no time'} for the others`;
-    remarks.add({ text, preventsValid: false });
-  } else observer.note(`${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} injected`);
-  for (const fault of faults) {
-    if (!isFault(fault, randomPair) || fault.facts.hits > 0) continue;
-    const { request, from, to } = fault.facts;
-    remarks.add({ text: `${fault.id} met no ${request} (${from} → ${to})`, preventsValid: false });
-  }
+  };
+  const ofPlan = hasPlan ? new PlannedFaults(steps, setting, runner) : undefined;
+  const [timed, aimed = []] = await Promise.all([
+    runFaults({ ...runner, signal: ofPlan?.signal ?? signal }),
+    ofPlan?.inject(),
+  ]);
+  const faults = [...timed, ...aimed].sort((a, b) => a.startedAt - b.startedAt);
+  observer.note(counted`${faults.length} fault[s] injected`);
+  remarkOnTimed(run, planned, timed);
   // A target that has not recovered yet must not be measured as clean.
   const isHealthy = await deployment.healthy(signal, limits.healthyMs).then(
     () => true,
     () => false,
   );
   if (isHealthy) run.enter('clean-after');
+  if (ofPlan !== undefined) {
+    const endMs = run.config.isTimeOpen || ofPlan.signal.aborted ? 0 : faultsAtMs + plan.faultsMs;
+    await until(Math.max(endMs, plannedNowMs()) + plan.cleanAfterMs, signal).catch(() => undefined);
+    onPlan('done');
+  }
   return faults;
+}
+
+function remarkOnTimed(
+  { registry, remarks }: Run,
+  planned: readonly PlannedFault[],
+  faults: readonly FaultRecord[],
+): void {
+  if (faults.length < planned.length) {
+    const isCutShort = faults.some((one) => entryNamed(registry.nemeses, 'nemesis', one.nemesis).isLast?.(one));
+    const text = `${faults.length} of ${planned.length} planned faults were injected; ${isCutShort ? 'the system had not recovered' : 'there was no time'} for the others`;
+    remarks.add({ text, preventsValid: false });
+  }
+  for (const fault of faults) {
+    if (!isFault(fault, randomPair) || fault.facts.hits > 0) continue;
+    const { request, from, to } = fault.facts;
+    remarks.add({ text: `${fault.id} met no ${request} (${from} → ${to})`, preventsValid: false });
+  }
 }
 
 function usualMs({ registry, config, driver }: Run, { nemesis, options }: PlannedFault): number {

@@ -14,7 +14,7 @@ import type { RunningSystem } from './running-system.ts';
 export function precautionsFor(
   { restartsSlowly, isAttached, state }: RunningSystem,
   seams: readonly SeenSeam[],
-  { crashPoints, killStores }: ExploreOptions,
+  { crashPoints, killStores }: Pick<ExploreOptions, 'crashPoints' | 'killStores'>,
 ): readonly Precaution[] {
   const precautions: Precaution[] = [];
   if (restartsSlowly && crashPoints !== true)

@@ -4,7 +4,7 @@ export { occurrencesAt } from './aim.ts';
 export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
 export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
-export { pausePointsIn } from './jobs.ts';
+export { pausePointsIn, type RankedPoint } from './jobs.ts';
 export { unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { gating, seamFinder, sharing } from './narrowing.ts';
@@ -44,3 +44,4 @@ export {
 export * from './selection.ts';
 export { changedSince, type Earlier } from './since.ts';
 export { kindOfStep, requestOf, stepsIn, withPlaces } from './steps.ts';
+export { isPlannedUnderLoad, whyNotPlanned } from './under-load.ts';

@@ -80,9 +80,18 @@ export interface Step {
  * fails.
  */
 export function halvings({ plan }: Candidate, lengthOf: LengthOf): readonly Step[] {
-  const ofFaults = plan.faults.flatMap(({ id, options }) =>
+  const ofFaults = plan.faults.flatMap(({ id, options, trial }) =>
     Object.entries(options).flatMap(([option, value]) =>
-      option.endsWith('Ms') && typeof value === 'number' && value > 0 ? [halveOption(id, option, lengthOf)] : [],
+      // A fault of a plan waits for its customer, however long that takes.
+      !(
+        trial !== undefined &&
+        (option === 'windowMs' || option === 'cutMs' || (option === 'silenceMs' && options['how'] !== 'silence'))
+      ) &&
+      option.endsWith('Ms') &&
+      typeof value === 'number' &&
+      value > 0
+        ? [halveOption(id, option, lengthOf)]
+        : [],
     ),
   );
   return [...ofFaults, halveWindow('cleanBeforeMs'), halveWindow('cleanAfterMs'), halveRate];

@@ -58,7 +58,7 @@ export async function openSubject(
 
 /** The configuration of the original run, with the faults and the load of the candidate. */
 export function candidateConfig(
-  { config, original, checker }: Subject,
+  { config: { isAll: _, isTimeOpen: _open, ...config }, original, checker }: Subject,
   { plan, ratePerSecond }: Candidate,
 ): ResolvedConfig {
   const settled = scheduleSettings({ seed: config.seed, plan });

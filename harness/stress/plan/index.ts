@@ -1,0 +1,185 @@
+/**
+ * The plan of faults of a run under load. Try it in examples/payouts: `harness test --nemesis all -- sh order.sh`.
+ *
+ * 1. `steps/` lists the faults of each nemesis, from the explorer's trials.
+ * 2. `follow.ts` takes them in turn, and `aim/` finds each one's request among the customers.
+ * 3. This file keeps the time, and stores the coverage and the schedule.
+ */
+import path from 'node:path';
+import { storms } from '../../../checkers/storms/index.ts';
+import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { noEvidence } from '../../../core/evidence/run.ts';
+import { defined } from '../../../core/util/defined.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { waitFor } from '../../../nemesis/wait.ts';
+import { defaults, formatDuration } from '../../config/index.ts';
+import {
+  checkLimits,
+  type FaultRunnerOptions,
+  patienceMsOf,
+  type Run,
+  runFiles,
+  writeSchedule,
+} from '../../run/index.ts';
+import { follow } from './follow.ts';
+import { Injector } from './injector.ts';
+import { scopeOf } from './narrow.ts';
+import { Progress } from './progress.ts';
+import type { Attempt, Step } from './step.ts';
+import { type Plan, restMs, type Setting } from './steps/index.ts';
+
+export { Aim } from './aim/index.ts';
+export { remarksOnPatterns } from './narrow.ts';
+export { type Knowledge, planOf, replayOf } from './steps/index.ts';
+
+export class PlannedFaults {
+  readonly #plan: Plan;
+  readonly #setting: Setting;
+  readonly #run: Run;
+  readonly #injector: Injector;
+  readonly #progress: Progress;
+  readonly #ending = new AbortController();
+  readonly #signal: AbortSignal;
+
+  constructor(plan: Plan, setting: Setting, runner: FaultRunnerOptions) {
+    this.#plan = plan;
+    this.#setting = setting;
+    this.#run = setting.run;
+    this.#injector = new Injector(setting, runner, setting.run.isReplay ? setting.run.plan.faults : plan.timed);
+    this.#progress = new Progress(plan.steps);
+    this.#signal = AbortSignal.any([runner.signal, this.#ending.signal]);
+  }
+
+  /** Aborted when the plan is given up. */
+  get signal(): AbortSignal {
+    return this.#signal;
+  }
+
+  /** Writes `run.seen.coverage`, and the schedule that repeats these faults. */
+  async inject(): Promise<readonly FaultRecord[]> {
+    const { clock, observer } = this.#run;
+    const timers = new AbortController();
+    this.#show();
+    observer.note(`the plan: ${this.#progress.inWords.replace(/^0 of | left$/g, '')}`);
+    void this.#keepTime(timers.signal).catch(() => undefined);
+    try {
+      await follow(this.#plan.steps, {
+        clock,
+        progress: this.#progress,
+        signal: this.#signal,
+        patienceMs: patienceMsOf(this.#setting.known?.instance.system.settler.horizonMs ?? 0),
+        beforePhase: (first) => this.#beforePhase(first),
+        make: (step, tries) => this.#make(step, tries),
+      }).finally(() => timers.abort());
+      await this.#useSpareTime();
+    } finally {
+      this.#store();
+    }
+    return this.#injector.records;
+  }
+
+  #show(...waitsFor: readonly string[]): void {
+    this.#run.observer.phase('faults', () => [this.#progress.inWords, ...waitsFor, ...this.#run.activeFaults]);
+  }
+
+  #end(why: string): void {
+    this.#ending.abort(new Error(why));
+  }
+
+  async #keepTime(signal: AbortSignal): Promise<void> {
+    const { config, plan, clock, observer, isReplay } = this.#run;
+    if (config.isTimeOpen && config.budgetMs === undefined) return;
+    const { budgetMs = defaults.budgetMs } = config;
+    if (!config.isTimeOpen) {
+      await clock.sleep(plan.faultsMs, signal);
+      const what = isReplay ? 'the schedule' : '--time';
+      observer.note(
+        `overtime: ${what} has no room for the whole plan (${this.#progress.inWords}), so the load goes on for at most ${formatDuration(budgetMs)} (--budget)`,
+      );
+    }
+    await clock.sleep(budgetMs, signal);
+    this.#end(`the time was up; raise --budget, which was ${formatDuration(budgetMs)}`);
+  }
+
+  /** The next kind of fault might repair a system that the last has left broken, and so hide that. */
+  async #beforePhase({ nemesis }: Step): Promise<void> {
+    const { known } = this.#setting;
+    const { records } = this.#injector;
+    if (known === undefined || records.length === 0) return;
+    const { admission } = known.aim;
+    const { arrived } = admission;
+    const { clock, config } = this.#run;
+    const until = (isMet: () => boolean, ms: number): Promise<true | undefined> =>
+      waitFor(clock, () => isMet() || undefined, ms, this.#signal);
+    const { recoverWithinMs = defaults.recoverWithinMs } = config;
+    await until(() => admission.arrived > arrived || admission.running > 0, Number.POSITIVE_INFINITY);
+    const withinMs = recoverWithinMs + 3 * Math.max(...known.journeys.map(({ runMs }) => runMs));
+    if (!(await until(() => admission.lastServed > arrived, withinMs)))
+      return this.#end(`no customer was served after ${records.at(-1)?.id}`);
+    if (nemesis !== 'kill' || records.some((one) => one.nemesis === 'kill')) return;
+
+    this.#show('waiting for late effects before the kills (--horizon)');
+    const lastLossAt = records.findLast((one) => one.nemesis !== 'retry-storm')?.healedAt ?? 0;
+    await known.instance.system.settler.outlastTimers(lastLossAt, this.#signal).catch(() => undefined);
+    if (!this.#signal.aborted) await known.interim?.beforeKills(records, this.#signal);
+    this.#show();
+  }
+
+  async #make(step: Step, earlierTries: number): Promise<Attempt> {
+    const attempt = await this.#injector.make(step, earlierTries, this.#signal);
+    const { record, missed } = attempt;
+    if (!this.#injector.isWhole) this.#end(`not all nodes were running after ${record.id}`);
+    if (this.#signal.aborted) return attempt;
+    if (missed !== undefined) this.#run.observer.note(`${step.name}: ${missed}`);
+    if (this.#run.config.failFast && (await this.#hasViolation(record))) this.#end('--fail-fast stopped the plan');
+    return attempt;
+  }
+
+  async #hasViolation(last: FaultRecord): Promise<boolean> {
+    const { nodes, traffic, cpu } = this.#run.seen;
+    const evidence = {
+      ...noEvidence,
+      workload: '',
+      faults: [last],
+      nodes,
+      ...defined({ linkLoad: traffic?.load(), cpu }),
+    };
+    if ((await storms.check(evidence, checkLimits)).verdict === 'invalid') return true;
+    return (await this.#setting.known?.interim?.hasViolation(this.#injector.records, this.#signal)) === true;
+  }
+
+  async #useSpareTime(): Promise<void> {
+    const { config, plan, clock } = this.#run;
+    if (config.isTimeOpen || this.#progress.open.length > 0) return;
+    const fits = (step: Step): boolean =>
+      this.#injector.nowMs + restMs + Math.max(step.usualMs, this.#progress.expectedMs(step)) <= plan.faultsMs;
+    const isPossible = (step: Step): boolean => !this.#signal.aborted && fits(step) && !step.obstacle?.();
+    if (this.#plan.spare.some(isPossible)) this.#show('more faults until --time is over');
+    while (this.#plan.spare.some(isPossible))
+      for (const step of this.#plan.spare) {
+        if (!isPossible(step)) continue;
+        await clock.sleep(restMs, this.#signal).catch(() => undefined);
+        const { record, missed } = await this.#make(step, 0);
+        if (missed === undefined) this.#progress.hit(step, record.id);
+      }
+  }
+
+  #store(): void {
+    const { config, plan, seen, directory, isReplay } = this.#run;
+    const whyEnded = this.#signal.aborted ? messageOf(this.#signal.reason) : 'the run ended before it';
+    seen.coverage = {
+      entries: this.#plan.entries.map((entry) => this.#progress.coverageOf(entry, whyEnded)),
+      isAll: config.isAll === true,
+      scope: scopeOf(config),
+    };
+    if (isReplay) return;
+    // With those that were not hit, or the replay of an unfinished plan could be valid.
+    const open = this.#progress.open.map((step) => this.#injector.faultOf(step));
+    const faults = [...this.#plan.timed, ...this.#injector.schedule, ...open].sort((a, b) => a.atMs - b.atMs);
+    const faultsMs = Math.max(
+      this.#injector.nowMs,
+      config.isTimeOpen && this.#plan.timed.length === 0 ? 0 : plan.faultsMs,
+    );
+    writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...plan, faultsMs, faults } });
+  }
+}
