@@ -48,7 +48,7 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
       finding.kind === 'lost' && `That was still so after ${seen.horizonMs / 1000} s without work (--horizon).`,
       fix && `The usual fix is ${fixes[fix]}.`,
     ];
-    const hit = fault && { fault: fault.id, atMs: Math.max(customer.from, fault.startedAt) / 1e6 + 1 };
+    const hit = customer && fault && { fault: fault.id, atMs: Math.max(customer.from, fault.startedAt) / 1e6 + 1 };
     findings.violation(clauses.find((clause) => clause === finding.kind) ?? 'wrong-state', {
       summary: sentences.filter(Boolean).join(' '),
       data: { ...dataOf(finding, customer, fault), ...hit },
