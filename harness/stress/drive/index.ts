@@ -207,8 +207,9 @@ function watchViolations(
   { config, workload, target, observer, directory, doubt }: Run,
   endLoad: () => void,
 ): () => Promise<void> {
-  if (!config.failFast && !Object.keys(workload.functions).some((f) => registerWrites.has(f)))
-    return () => Promise.resolve();
+  // A plan of faults judges the customers of journeys itself.
+  const isAsked = config.failFast && workload.journeys === undefined;
+  if (!isAsked && !Object.keys(workload.functions).some((f) => registerWrites.has(f))) return () => Promise.resolve();
   observer.violationsSoFar(0);
   return watchForViolation({
     historyFile: path.join(directory, runFiles.history),
