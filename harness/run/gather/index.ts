@@ -23,9 +23,7 @@ export async function gather(run: Run): Promise<RunEvidence> {
     replicas,
     ...(config.attach === undefined ? {} : { attached: true }),
     workload: config.workload,
-    nemeses: config.nemeses
-      .map(({ name }) => name)
-      .filter((name) => !isOmitted(name, coverage) || faults.some(({ nemesis }) => nemesis === name)),
+    nemeses: expectedNemeses(run),
     ...defined({
       ledger,
       control,
@@ -38,4 +36,16 @@ export async function gather(run: Run): Promise<RunEvidence> {
       initial: run.workload.initial,
     }),
   };
+}
+
+/** Without those for which the plan, or that of the replayed run, had no fault. Checkers would miss theirs. */
+function expectedNemeses({ config, plan, isReplay, seen: { coverage, faults } }: Run): readonly string[] {
+  const replaysPlan = isReplay === true && (config.isAll ?? config.only ?? config.skip) !== undefined;
+  const isUnscheduled = (name: string): boolean =>
+    replaysPlan && plan.faults.length > 0 && !plan.faults.some(({ nemesis }) => nemesis === name);
+  return config.nemeses
+    .map(({ name }) => name)
+    .filter(
+      (name) => faults.some(({ nemesis }) => nemesis === name) || !(isOmitted(name, coverage) || isUnscheduled(name)),
+    );
 }

@@ -126,7 +126,10 @@ export class PlannedFaults {
   }
 
   async #make(step: Step, earlierTries: number): Promise<Attempt> {
+    const { heals } = this.#injector;
     const attempt = await this.#injector.make(step, earlierTries, this.#signal);
+    // Healing has replaced the progress line.
+    if (this.#injector.heals > heals) this.#show();
     const { record, missed } = attempt;
     if (!this.#injector.isWhole) this.#end(`not all nodes were running after ${record.id}`);
     if (this.#signal.aborted) return attempt;

@@ -15,6 +15,8 @@ export class Injector {
   readonly schedule: PlannedFault[] = [];
   /** `false`: a node could not be started again. */
   isWhole = true;
+  /** How often dead nodes were started again. */
+  heals = 0;
   readonly #setting: Setting;
   readonly #runner: FaultRunnerOptions;
   readonly #beganAt: number;
@@ -79,6 +81,7 @@ export class Injector {
       onUnhealthy(id, messageOf(error));
       const healed = await known?.instance.system.settler.heal('the faults');
       for (const remark of healed?.remarks ?? []) run.remarks.add(remark);
+      this.heals += 1;
       this.isWhole = healed?.isWhole === true;
     }
   }
