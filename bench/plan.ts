@@ -31,7 +31,7 @@ function secondsOf(checkout: string, nemesis: string): number {
 try {
   cpSync(path.join(root, 'examples/payouts'), folder, { recursive: true });
   symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
-  // Under root, nodes run as nobody.
+  // Under root, nodes run as the user `nobody`.
   chmodSync(folder, 0o755);
   for (const [name, bug, fix] of repairs) {
     const file = path.join(folder, name);

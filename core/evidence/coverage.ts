@@ -8,7 +8,7 @@ export const atSeam = faultKind(
   z.object({
     /** Such as `the response to INSERT orders (api → db) is lost`. */
     inWords: z.string(),
-    /** Whose request it has hit. Empty if that names nobody. */
+    /** Whose request it has hit. Empty if the request has no id. */
     customers: z.array(z.string()),
     /** The `receivedAt` of that request. Absent on a link that can't be read. */
     request: z.number().optional(),

@@ -27,7 +27,7 @@ export async function loadOfCustomers(
   return isWhole;
 }
 
-/** A short run without a plan has few faults. Whoever reads `valid` must know the links that they never met. */
+/** A short run without a plan has few faults. The user must know the links that they never met. */
 async function remarkOnSpared({ links, seen, remarks }: Run, work: () => Promise<void>): Promise<void> {
   const written = new Set<string>();
   await work().finally(links.onTraffic(({ edge, effect }) => void (effect === 'applied' && written.add(edge))));

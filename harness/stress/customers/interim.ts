@@ -10,7 +10,7 @@ import type { Audit } from './audit.ts';
 import type { Crowd } from './crowd.ts';
 
 export class Interim {
-  /** What was wrong before the first kill. A restart may repair that, but nobody restarts a healthy node. */
+  /** What was wrong before the first kill. A restart may repair that, but operators leave a healthy node running. */
   wrongBeforeKills: readonly EffectFinding[] = [];
   readonly #run: Run;
   readonly #context: LearningContext;

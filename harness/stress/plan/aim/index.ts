@@ -123,7 +123,7 @@ export class Aim {
       covers: (edge) => counted.covers(edge) && shot.covers(edge),
       matches: (request, isAfter) => isNew(request) && counted.matches(request, isAfter),
     };
-    // Whoever sends the first such request sends their own first, so others may follow at once.
+    // The first such request is also its customer's first, so other customers may follow at once.
     const mayFollow = shot.seam.occurrence === 1 && shot.seam.callees.size === 1 && this.#journeys.length === 1;
     this.admission.admitOne(shot.journey.name, mayFollow ? 'open' : 'closed');
     try {
