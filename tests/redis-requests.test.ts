@@ -70,7 +70,7 @@ it.skipIf(!hasRedis()).each([2, 3] as const)(
   },
 );
 
-it.skipIf(!hasRedis())('subscriptions and replication pass as streams, which can be cut', async () => {
+it.skipIf(!hasRedis())('subscriptions and replication pass, and can be cut', async () => {
   const { port, plane, records, link } = await openStore();
   const subscriber = await connect(link, 3);
   const news: string[] = [];

@@ -105,7 +105,7 @@ export interface Part {
    * more, for neither side.
    */
   readonly isOpaque?: true;
-  /** With `isOpaque`: why. Default: `unknown`. `false`: the rest is known to hold no requests, as a subscription. */
+  /** With `isOpaque`: why. Default: `unknown`. `false`: the rest is known to hold no requests, as replication. */
   readonly dark?: Darkness | false;
 }
 

@@ -57,7 +57,7 @@ function positionOfKey(method: string, words: readonly string[]): number {
 }
 
 /** After the response to this command, both sides send what they like. */
-export const startsStream = (method: string): boolean => /SUBSCRIBE$|^P?SYNC$|^MONITOR$/.test(method);
+export const startsStream = (method: string): boolean => /^(?:P?SYNC|MONITOR)$/.test(method);
 
 /** After this command the server leaves out responses, so they can't be told apart. */
 export const silencesResponses = (words: readonly string[]): boolean => /^client reply (?!on)/i.test(words.join(' '));

@@ -76,7 +76,7 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
     expect(found.endings).toEqual(values.map((_, index) => `${index + 1} 200`));
   });
 
-  test('a subscription is a stream of bytes, unless it is refused', () => {
+  test('the commands of a subscriber are requests, and its messages answer none of them', () => {
     const subscribe = ['caller', command('SUBSCRIBE', 'news')] as const;
     const refused = follow(
       size,
@@ -91,8 +91,27 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
       isOpaque: false,
     });
     for (const type of ['*', '>']) {
-      const found = follow(size, subscribe, ['callee', `${type}3\r\n$9\r\nsubscribe\r\n$4\r\nnews\r\n:1\r\n`]);
-      expect(found).toEqual({ requests: ['1 SUBSCRIBE news'], endings: ['1 200'], isOpaque: true });
+      const notice = (...words) => ['callee', command(...words).replace('*', type)] as const;
+      const steps = [
+        ['caller', command('SUBSCRIBE', 'news', 'sport')],
+        ['caller', command('PING')],
+        notice('subscribe', 'news', '1'),
+        notice('subscribe', 'sport', '2'),
+        notice('message', 'news', 'subscribe'),
+        notice('pmessage', 'n*', 'news', 'hello'),
+      ] as const;
+      expect(follow(size, ...steps).endings).toEqual(['1 200']);
+      const found = follow(
+        size,
+        ...steps,
+        ['callee', command('pong', '')],
+        ['caller', command('UNSUBSCRIBE') + command('LRANGE', 'words', '0', '2') + command('GET', 'none')],
+        notice('unsubscribe', 'news', '1'),
+        notice('unsubscribe', 'sport', '0'),
+        ['callee', `${command('message', 'in', 'bottle')}-ERR no\r\n`],
+      );
+      expect(found.endings).toEqual(['1 200', '2 200', '3 200', '4 200', '5 500 ERR']);
+      expect(found.isOpaque).toBe(false);
     }
   });
 

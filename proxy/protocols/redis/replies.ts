@@ -20,6 +20,10 @@ const elements: Readonly<Record<string, number>> = { '*': 1, '~': 1, '>': 1, '%'
 const push = '>';
 /** Stands before a value, and is none itself. */
 const attribute = '|';
+/** The first word of what a subscriber gets. Only that tells a message from a response in RESP 2. */
+const subscriptionWord = /^\$\d{1,2}\r\n([ps]?(?:message|(?:un)?subscribe))\r\n/;
+/** The only commands that RESP 2 allows on a connection that has subscribed. */
+const whileSubscribed = /SUBSCRIBE$|^(?:PING|QUIT|RESET)$/;
 
 export class Replies {
   readonly #commands: Commands;
@@ -29,6 +33,7 @@ export class Replies {
   #bytesLeft = 0;
   /** The server sends this by itself. It answers nothing. */
   #isPush = false;
+  #hasSubscribed = false;
   #firstLine = '';
   /** Some element of the response is a text. */
   #hasText = false;
@@ -84,7 +89,9 @@ export class Replies {
         }
         const line = readLine(bytes, at);
         if (line === 'incomplete') break;
-        if (line === 'malformed' || !this.#begin(line)) {
+        const word = line === 'malformed' ? '' : this.#subscriptionWordAfter(line, bytes);
+        if (word === undefined) break;
+        if (line === 'malformed' || !this.#begin(line, word)) {
           cut(false);
           return opaque();
         }
@@ -101,8 +108,17 @@ export class Replies {
     return parts;
   }
 
+  /** Empty: the line begins nothing of a subscription. `undefined`: that is not known yet. */
+  #subscriptionWordAfter({ text, end }: Line, bytes: Buffer): string | undefined {
+    this.#hasSubscribed ||= this.#commands.awaited[0]?.method.endsWith('SUBSCRIBE') === true;
+    if (!this.#hasSubscribed || this.#elementsLeft > 0 || !/^[*>][34]$/.test(text)) return '';
+    const next = bytes.toString('latin1', end, end + '$12\r\npunsubscribe\r\n'.length);
+    const mayGoOn = end + next.length === bytes.length && /^(?:\$\d{0,2}(?:\r(?:\n[a-z]*\r?)?)?)?$/.test(next);
+    return mayGoOn ? undefined : (subscriptionWord.exec(next)?.[1] ?? '');
+  }
+
   /** Returns `false` if the line begins no element. */
-  #begin(line: Line): boolean {
+  #begin(line: Line, word: string): boolean {
     const type = line.text.charAt(0);
     const isFirst = this.#elementsLeft === 0;
     const awaited = this.#commands.awaited[0]?.method;
@@ -110,7 +126,7 @@ export class Replies {
       this.#elementsLeft = 1;
       this.#firstLine = line.text;
       this.#hasText = false;
-      this.#isPush = type === push && !(awaited !== undefined && startsStream(awaited));
+      this.#isPush = isUnasked(type, word, awaited);
       this.#answer = undefined;
       this.#problem = undefined;
     }
@@ -135,6 +151,12 @@ export class Replies {
     this.#elementsLeft += Math.max(count, 0) * each - (type === attribute ? 0 : 1);
     return true;
   }
+}
+
+/** A command with several channels is confirmed once for each. The first counts as its response. */
+function isUnasked(type: string, word: string, awaited: string | undefined): boolean {
+  if (word.endsWith('subscribe')) return word !== awaited?.toLowerCase();
+  return type === push || (word !== '' && (awaited === undefined || whileSubscribed.test(awaited)));
 }
 
 /** The first word of an error is its code. */

@@ -64,7 +64,6 @@ export async function describeBlindSpots(
       });
   for (const [link, ofLink] of groupBy(seams, ({ from, to }) => `${from} → ${to}`)) {
     if (ofLink.every(({ view }) => view)) continue;
-    // As on Redis, where a connection that has subscribed is a stream.
     const which = ofLink.some(({ view }) => view) ? 'some' : 'the';
     notice(
       `${which} requests of ${link} can't be read, so they are explored by turns, and only their responses are lost`,
