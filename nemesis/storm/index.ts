@@ -6,8 +6,15 @@
 
 import type { EdgeName } from '../../core/contracts/links.ts';
 import { type FaultRecord, factsOf } from '../../core/evidence/index.ts';
-import { isInner, sumIn } from '../../core/evidence/link-load.ts';
-import { hasFailed, recoveredAt, type StormFacts, storm, stormInWords } from '../../core/evidence/storm.ts';
+import { isInner, lengthOf, sumIn } from '../../core/evidence/link-load.ts';
+import {
+  hasFailed,
+  recoveredAt,
+  type StormFacts,
+  sampleLeast,
+  storm,
+  stormInWords,
+} from '../../core/evidence/storm.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { NemesisContext, ObservedVariant, PlannedFault, TargetProbe } from '../nemesis.ts';
 import { readOptions } from '../options.ts';
@@ -35,6 +42,8 @@ const recoveryMs = { quick: 4000, planned: 8000 };
 const outsideFaultsMs = 22_000;
 /** Customers who came just before the deadline may still be served. */
 const lastCustomersSeconds = 8;
+/** A storm of the usual length goes on for so many arrivals, and a slow pipeline has few. */
+const arrivalsLeast = 2;
 
 const optionsOf = (options: PlannedFault['options']) => readOptions({ nemesis: storm.nemesis, options }, stormOptions);
 const waysOf = (how: string): readonly StormFacts['how'][] =>
@@ -110,8 +119,10 @@ async function inject(
   const untilSecond = (at: number): Promise<void> =>
     context.sleep(1000 * at - context.now() / 1e6, signal).catch(() => undefined);
 
+  const apartSeconds = lengthOf(usual) / Math.max(1, sumIn(traffic.load().customers.arrived, usual));
+  const leastSeconds = durationMs === stormOptions.durationMs.default ? arrivalsLeast * apartSeconds : 0;
   // Links are counted by whole seconds.
-  const failing = { from: second() + 1, to: second() + 1 + Math.ceil(durationMs / 1000) };
+  const failing = { from: second() + 1, to: second() + 1 + Math.ceil(Math.max(durationMs / 1000, leastSeconds)) };
   await untilSecond(failing.from);
   const recorder = startRecording(fault, context);
   context.note(stormInWords({ callee, how }));
@@ -148,8 +159,8 @@ async function inject(
 
   const watched = { callee, usual, failing, deadline: failing.to + Math.ceil(recoverWithinMs / 1000) };
   const hasRecovered = (): boolean => !hasHit || recoveredAt(watched, second(), traffic.load()) !== undefined;
-  while (!signal.aborted && !hasRecovered() && second() < watched.deadline + lastCustomersSeconds)
-    await untilSecond(second() + 1);
+  const lastSecond = watched.deadline + Math.max(lastCustomersSeconds, (sampleLeast.customers + 1) * apartSeconds);
+  while (!signal.aborted && !hasRecovered() && second() < lastSecond) await untilSecond(second() + 1);
   const planned = String(fault.options['planned'] ?? stormInWords({ callee, how })).split(', ');
   const loops = loopsOf(failed, cut, cutAt, traffic.roleOf);
   return {
