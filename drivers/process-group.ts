@@ -87,7 +87,8 @@ export class ProcessGroup {
 
 /** How long a killed process may take to disappear. It may have to write a core file or wait for a disk first. */
 const disappearWithinMs = 5_000;
-const pollMs = 10;
+/** A look reads the whole process table, so a node that takes its time is looked at less often. */
+const pollMs = { first: 10, max: 100 };
 
 /**
  * Ends a group: SIGTERM, then SIGKILL if it is still there after the grace period. Resolves with whether the group is
@@ -130,9 +131,9 @@ export async function signalUntil(
 /** Waits until the condition holds. Resolves with false if it doesn't within the time. */
 export async function becomes(condition: () => boolean | Promise<boolean>, withinMs: number): Promise<boolean> {
   const deadline = performance.now() + withinMs;
-  while (!(await condition())) {
+  for (let pauseMs = pollMs.first; !(await condition()); pauseMs = Math.min(pollMs.max, 1.5 * pauseMs)) {
     if (performance.now() >= deadline) return false;
-    await delay(pollMs);
+    await delay(pauseMs);
   }
   return true;
 }

@@ -103,8 +103,11 @@ function isMarked(words: readonly string[], runId: string, node: string | undefi
   );
 }
 
+let knownBootId: string | undefined;
+
 function bootId(): string {
-  return readIfThere('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
+  knownBootId ??= readIfThere('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
+  return knownBootId;
 }
 
 /**
