@@ -11,6 +11,14 @@ function workIn(effects: readonly Effect[]): readonly string[] {
   return leavingOut(effects.filter(isRecord), (name) => suspects.includes(name)).map(lineOf);
 }
 
+const works = new WeakMap<readonly Effect[], readonly string[]>();
+
+function workOf(effects: readonly Effect[]): readonly string[] {
+  const work = works.get(effects) ?? workIn(effects);
+  works.set(effects, work);
+  return work;
+}
+
 export class Advance {
   /** The states of each customer, and of the sums. A retry loop may add rows for ever, so they are limited. */
   readonly #seen = new Map<string, Set<string>>();
@@ -21,7 +29,7 @@ export class Advance {
   }
 
   isSeenIn({ observed, recording: { customers } }: Recorded): boolean {
-    const own = customers.filter(({ key }) => this.#hasMoved(key, workIn(observed.effectsOf(key)), this.#stepsMax));
+    const own = customers.filter(({ key }) => this.#hasMoved(key, workOf(observed.effectsOf(key)), this.#stepsMax));
     const shared = [
       ...observed.totals,
       ...workIn(observed.strays.filter(({ is }) => is === 'added')),

@@ -7,7 +7,7 @@ import { defined } from '../../../core/util/defined.ts';
 import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
 import {
   aboutTables,
-  changesBetween,
+  ChangesSince,
   crashOf,
   type Effect,
   failedCallsOf,
@@ -59,21 +59,22 @@ export class Recorder {
   readonly controls = new Set<string>();
   readonly outages: Outage[] = [];
   readonly doubts = new Set<string>();
-  readonly #run: Run;
   readonly #context: LearningContext;
   readonly #baselines: Baselines;
   readonly #observer: Observer;
-  readonly #before: Snapshot;
+  readonly #changes: ChangesSince;
+  /** When the clock of the run began, in milliseconds since 1970. */
+  readonly #startedMs: number;
   readonly #journeys: LoadRecording['journeys'];
   /** Of the last recording, by their JSON. The judge knows one that has not changed by its identity. */
   #sightings = new Map<string, Sighting | undefined>();
 
   /** All that changes from now on is the crowd's. */
   constructor(run: Run, context: LearningContext, baselines: Baselines) {
-    this.#run = run;
     this.#context = context;
     this.#baselines = baselines;
-    this.#before = context.changeLog.latest;
+    this.#changes = new ChangesSince(context.changeLog.latest);
+    this.#startedMs = Date.now() - msOf(run.clock.now());
     this.#journeys = baselines.journeys.map(journeyOf);
     this.faults = new FaultLog(run);
     const { standIns } = context.instance.system;
@@ -120,11 +121,11 @@ export class Recorder {
   }
 
   #observe(snapshot: Snapshot, customers: readonly LoadCustomer[]): Observed {
-    const startedMs = Date.now() - msOf(this.#run.clock.now());
+    const [startedMs, changesOf] = [this.#startedMs, this.#changes.until(snapshot)];
     return this.#observer.observe(
       (ownerOf) =>
         this.#context.changeLog.noise.without(
-          changesBetween(this.#before, snapshot, (row) => {
+          changesOf((row) => {
             const owner = ownerOf?.(row);
             return owner && { fromMs: startedMs + msOf(owner.from), toMs: startedMs + msOf(owner.to) };
           }),

@@ -52,6 +52,8 @@ export class Observer {
   readonly #links: References;
   /** See `groupOf`. */
   readonly #summed = new Set<string>();
+  /** By customer, with all that they were computed from. */
+  readonly #effects = new Map<string, { readonly basis: readonly unknown[]; readonly effects: readonly Effect[] }>();
 
   constructor(options: ObserverOptions) {
     const { references, masks } = options;
@@ -80,12 +82,7 @@ export class Observer {
     const ownerOf: Parameters<ChangesOf>[0] = (row) => customers.get(ownerByRow.get(rowOf(row)) ?? '');
     const changes = changesOf(ownerOf).filter(({ kind }) => kind !== 'cache');
     const owned = groupBy(changes, (change) => (this.#summed.has(groupOf(change)) ? '' : (ownerOf(change)?.key ?? '')));
-    const effects = new Map(
-      all.map(({ key, ids, journey, sent }) => {
-        const named = withNames(owned.get(key) ?? [], ids).map((change) => ({ ...change, by: { journey, sent } }));
-        return [key, masks.effectsOf(named)];
-      }),
-    );
+    const effects = new Map(all.map((one) => [one.key, this.#effectsOf(one, owned.get(one.key) ?? [])]));
 
     const strays = this.#straysAmong(owned.get('') ?? []);
     const isOfEarlier = (change: Change): boolean =>
@@ -122,6 +119,17 @@ export class Observer {
         })),
       ],
     };
+  }
+
+  /** Most customers have long been served, and nothing of theirs changes from one look to the next. */
+  #effectsOf({ key, ids, journey, sent }: LoadCustomer, changes: readonly Change[]): readonly Effect[] {
+    const { masks } = this.#options;
+    const basis = [masks.leftOutCount, JSON.stringify([...ids, ...sent]), ...changes];
+    const known = this.#effects.get(key);
+    if (known?.basis.length === basis.length && known.basis.every((one, at) => one === basis[at])) return known.effects;
+    const effects = masks.effectsOf(withNames(changes, ids).map((change) => ({ ...change, by: { journey, sent } })));
+    this.#effects.set(key, { basis, effects });
+    return effects;
   }
 
   #worded(changes: readonly Change[]): readonly WordedRow[] {

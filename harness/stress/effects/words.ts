@@ -28,11 +28,16 @@ const wordsIn = (text: string): readonly string[] => [
   ...new Set([...(text.match(/[\w-]+/g) ?? []), ...(text.match(innerId) ?? [])]),
 ];
 
+const known = new WeakMap<Change, WordedRow>();
+
 /** `idPrefix`: what all ids of the run begin with. */
 export function worded(changes: readonly Change[], idPrefix: string, calls: Calls): readonly WordedRow[] {
   const anyKey = new RegExp(`${idPrefix}[\\da-z]{${idLengths.key - idPrefix.length}}`, 'g');
   const keysIn = (text: string): readonly string[] => [...new Set(text.toLowerCase().match(anyKey))];
   return changes.map((change) => {
+    // A call may get its response later.
+    const earlier = isOutside(change) ? undefined : known.get(change);
+    if (earlier !== undefined) return earlier;
     const { key, cells, freshIds } = change;
     const call = isOutside(change) ? calls.get(key.split(' ')[0] ?? '') : undefined;
     const ofCall = call === undefined ? '' : JSON.stringify(call);
@@ -42,6 +47,8 @@ export function worded(changes: readonly Change[], idPrefix: string, calls: Call
     words.set(keyColumn, wordsIn(call?.path ?? key));
     if (call !== undefined) words.set('(call)', wordsIn(ofCall).filter(isDistinctive));
     const named = keysIn([key, ...cells].join(' '));
-    return { change, words, named: named.length > 0 ? named : keysIn(ofCall) };
+    const row = { change, words, named: named.length > 0 ? named : keysIn(ofCall) };
+    known.set(change, row);
+    return row;
   });
 }

@@ -123,11 +123,13 @@ function assess(
   const isCertain = !isIn(movement.actual, movement.possible);
   const isTooMuch = isAbove(movement) !== (usual.cells.get(column ?? '')?.startsWith('-') === true);
   const instead = isTooMuch ? twice(usual, column) : leavingOut([usual], (name) => name === nameOf(sum));
-  const { finding, suspects } = standards.assessUsual(journey, {
-    ...seen,
-    effects: [...minus(standards.baselineOf(journey, 'whole').done, [usual]), ...instead],
-    crowd: { ...seen.crowd, hasUnserved: !isCertain },
-  });
+  const { finding, suspects } = standards.once(sum, JSON.stringify([isTooMuch, isCertain, seen]), () =>
+    standards.assessUsual(journey, {
+      ...seen,
+      effects: [...minus(standards.baselineOf(journey, 'whole').done, [usual]), ...instead],
+      crowd: { ...seen.crowd, hasUnserved: !isCertain },
+    }),
+  );
   const summary = isCertain
     ? `${inWords(sum, movement, movement.possible)}, so one was applied ${isTooMuch ? 'twice' : 'not at all'}`
     : inWords(sum, movement, movement.likely);

@@ -4,6 +4,7 @@
  */
 import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
+import { memoized } from '../../../../core/util/memoized.ts';
 import type { Change, Effect } from '../../logic/index.ts';
 
 export const anyJourneyId = new RegExp(`q[\\da-z]{${idLengths.id - 1}}`, 'g');
@@ -15,7 +16,7 @@ export const carriesId = ({ key, cells }: Change): boolean =>
 export const rowOf = ({ table, key }: Pick<Change, 'table' | 'key'>): string => `${table}\n${key}`;
 
 /** The elements of an array are one column, since a history grows by one each time. */
-export const columnOf = (path: string): string => path.replace(/(?<=\.)\d+(?=\.|$)/g, '*');
+export const columnOf = memoized((path): string => path.replace(/(?<=\.)\d+(?=\.|$)/g, '*'));
 
 /** Without the words that have digits, such as a pid or a port. */
 const formOf = ({ table, cells }: Change): string => `${table} ${[...cells].join(' ').replace(/[^\s,]*\d\S*/g, '*')}`;
@@ -77,6 +78,7 @@ export class Noise {
 
   /** A row with a journey's id is always compared. */
   without(changes: readonly Change[]): readonly Change[] {
+    const withIdleCells = new Set([...this.#known.cells].map((cell) => cell.slice(0, cell.lastIndexOf('\n'))));
     return changes.flatMap((change) => {
       const { table, is } = change;
       const row = rowOf(change);
@@ -87,6 +89,7 @@ export class Noise {
         this.#known.rows.add(row);
         return [];
       }
+      if (is !== 'changed' && !withIdleCells.has(row)) return change;
       const isIdle = (column: string): boolean =>
         this.#known.cells.has(`${row}\n${column}`) ||
         (is === 'changed' && this.#known.columns.has(`${table}\n${column}`));

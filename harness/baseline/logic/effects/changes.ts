@@ -12,7 +12,7 @@ import {
   type Table,
   withoutAgeing,
 } from '../../../targets/index.ts';
-import type { Change } from '../model/index.ts';
+import type { Change, Cursor } from '../model/index.ts';
 import { cursorsAmong } from './cursors.ts';
 import { epochOf } from './epochs.ts';
 import { tablesOfMails } from './mails.ts';
@@ -27,53 +27,96 @@ const isoTime = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-][\d:]+)?)?/;
 const portOfPage = /(?<=127\.0\.0\.1:)\d+(?=\/\w+\.stripe\.com\/)/;
 const fresh = new RegExp(`${freshId.source}|${portOfPage.source}|${isoTime.source}`, 'gi');
 
-/** `periodOf`: when a row was written, if that is known better. After an hour of load, `+2h` would be `+3h`. */
-export function changesBetween(
-  before: Snapshot,
-  after: Snapshot,
-  periodOf?: (row: Pick<Change, 'table' | 'key'>) => Period | undefined,
-): readonly Change[] {
-  const old = byId(before);
-  const now = byId(after);
-  const toMs = after.atMs ?? Date.now();
-  const whole = { fromMs: before.atMs ?? toMs, toMs };
-  const unread = new Set(
-    [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
-  );
-  const differences = [...new Map([...old, ...now])]
-    .filter(([, { name }]) => !unread.has(name))
-    .flatMap(([id, table]) => {
-      const [was, is] = differingRows(old.get(id), now.get(id));
-      return differencesOf(table, was, is, (key, earlier, row) =>
-        valuesOf(withoutAgeing(before, table.name, key, earlier), withoutAgeing(after, table.name, key, row)),
-      );
-    });
-  const cursorsOf = cursorsAmong(differences);
-  return differences
-    .map((difference): Change => {
-      const { table, key, is, values, messages } = difference;
-      const period = periodOf?.({ table: table.name, key }) ?? whole;
-      const freshIds = byColumn(values, (value) => String(value.is).match(freshId)?.join());
-      const appointments = byColumn(values, (value, column) => {
-        const ms = timeOf(value.is, column, period)?.ms ?? 0;
-        return ms > toMs && ms % 60_000 === 0 ? `minute-${ms / 60_000}` : undefined;
+/** When a row was written, if that is known better. After an hour of load, `+2h` would be `+3h`. */
+type PeriodOf = (row: Pick<Change, 'table' | 'key'>) => Period | undefined;
+
+export const changesBetween = (before: Snapshot, after: Snapshot): readonly Change[] =>
+  new ChangesSince(before).until(after)();
+
+/**
+ * For many looks from one snapshot. A new row that has stayed as it was gives the very same change again, so that a
+ * look late in a load costs little more than an early one.
+ */
+export class ChangesSince {
+  readonly #before: Snapshot;
+  /** By table and key. */
+  readonly #newRows = new Map<string, { readonly row: Row; readonly values: RowDifference['values'] }>();
+  readonly #changes = new WeakMap<RowDifference['values'], Map<string, Change>>();
+
+  constructor(before: Snapshot) {
+    this.#before = before;
+  }
+
+  until(after: Snapshot): (periodOf?: PeriodOf) => readonly Change[] {
+    const toMs = after.atMs ?? Date.now();
+    const whole = { fromMs: this.#before.atMs ?? toMs, toMs };
+    const differences = this.#differencesTo(after);
+    const cursorsOf = cursorsAmong(differences);
+    return (periodOf) =>
+      differences
+        .map((difference): Change => {
+          const { table, key, is, values } = difference;
+          const period = periodOf?.({ table: table.name, key });
+          const name = `${is} ${period?.fromMs} ${period?.toMs}`;
+          const known = this.#changes.get(values) ?? new Map<string, Change>();
+          const change = known.get(name) ?? changeOf(difference, period ?? whole, toMs, cursorsOf(difference));
+          this.#changes.set(values, known.set(name, change));
+          return change;
+        })
+        .filter(({ is, cells, epochs }) => is !== 'changed' || cells.size > 0 || epochs !== undefined);
+  }
+
+  #differencesTo(after: Snapshot): readonly RowDifference[] {
+    const before = this.#before;
+    const [old, now] = [byId(before), byId(after)];
+    const unread = new Set(
+      [...before.unread, ...after.unread].flatMap(({ name, isTooLarge }) => (isTooLarge ? name : [])),
+    );
+    return [...new Map([...old, ...now])]
+      .filter(([, { name }]) => !unread.has(name))
+      .flatMap(([id, table]) => {
+        const [was, is] = differingRows(old.get(id), now.get(id));
+        return differencesOf(table, was, is, (key, earlier, given) => {
+          const row = withoutAgeing(after, table.name, key, given);
+          if (earlier === undefined) return this.#valuesOfNew(`${id}\n${key}`, row);
+          return valuesOf(withoutAgeing(before, table.name, key, earlier), row);
+        });
       });
-      const cursors = cursorsOf(difference);
-      const epochs = byColumn(values, (value, column) => epochOf(value, column, period));
-      return {
-        table: table.name,
-        kind: table.kind,
-        key,
-        is,
-        cells: byColumn(values, (value, column) => cellOf(value, column, period)),
-        ...(cursors.size > 0 && { cursors }),
-        ...(epochs.size > 0 && { epochs }),
-        ...(freshIds.size > 0 && { freshIds }),
-        ...(appointments.size > 0 && { appointments }),
-        ...(messages !== undefined && { messages }),
-      };
-    })
-    .filter(({ is, cells, epochs }) => is !== 'changed' || cells.size > 0 || epochs !== undefined);
+  }
+
+  #valuesOfNew(place: string, row: Row): RowDifference['values'] {
+    const known = this.#newRows.get(place);
+    if (known !== undefined && isDeepStrictEqual(known.row, row)) return known.values;
+    const values = valuesOf({}, row);
+    this.#newRows.set(place, { row, values });
+    return values;
+  }
+}
+
+function changeOf(
+  { table, key, is, values, messages }: RowDifference,
+  period: Period,
+  nowMs: number,
+  cursors: ReadonlyMap<string, Cursor>,
+): Change {
+  const freshIds = byColumn(values, (value) => String(value.is).match(freshId)?.join());
+  const appointments = byColumn(values, (value, column) => {
+    const ms = timeOf(value.is, column, period)?.ms ?? 0;
+    return ms > nowMs && ms % 60_000 === 0 ? `minute-${ms / 60_000}` : undefined;
+  });
+  const epochs = byColumn(values, (value, column) => epochOf(value, column, period));
+  return {
+    table: table.name,
+    kind: table.kind,
+    key,
+    is,
+    cells: byColumn(values, (value, column) => cellOf(value, column, period)),
+    ...(cursors.size > 0 && { cursors }),
+    ...(epochs.size > 0 && { epochs }),
+    ...(freshIds.size > 0 && { freshIds }),
+    ...(appointments.size > 0 && { appointments }),
+    ...(messages !== undefined && { messages }),
+  };
 }
 
 /** A stream of Redis is there twice: as the store has it, and as the traffic shows it. */
@@ -91,7 +134,7 @@ function differencesOf(
   table: Table,
   was: Table['rows'],
   is: Table['rows'],
-  valuesAt: (key: string, earlier: Row, row: Row) => RowDifference['values'],
+  valuesAt: (key: string, earlier: Row | undefined, row: Row) => RowDifference['values'],
 ): readonly RowDifference[] {
   const { kind, isKeyless } = table;
   if (kind === 'topic') {
@@ -103,11 +146,11 @@ function differencesOf(
   const differences: RowDifference[] = [];
   for (const [key, row] of is) {
     const earlier = was.get(key) ?? (isKeyless ? takeEarlierForm(gone, row) : undefined);
-    if (earlier === undefined) differences.push({ table, key, is: 'added', values: valuesAt(key, {}, row) });
+    if (earlier === undefined) differences.push({ table, key, is: 'added', values: valuesAt(key, undefined, row) });
     else if (!isDeepStrictEqual(earlier, row))
       differences.push({ table, key, is: 'changed', values: valuesAt(key, earlier, row) });
   }
-  for (const [key, row] of gone) differences.push({ table, key, is: 'removed', values: valuesAt(key, {}, row) });
+  for (const [key, row] of gone) differences.push({ table, key, is: 'removed', values: valuesAt(key, undefined, row) });
   return differences;
 }
 

@@ -2,6 +2,7 @@
 
 export { brokerReader } from './brokers.ts';
 export {
+  ChangesSince,
   changesBetween,
   leavesOf,
   tableOfCall,

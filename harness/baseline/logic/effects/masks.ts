@@ -243,6 +243,11 @@ export class Masks {
     for (const name of names) this.#suspected.add(name);
   }
 
+  /** Once the baseline is learned, the same changes have the same effects until this grows. */
+  get leftOutCount(): number {
+    return this.#suspected.size;
+  }
+
   /** Do these runs have different effects? */
   differ(runs: Runs): boolean {
     const [first = [], ...others] = runs.map((changes) => this.effectsOf(changes));

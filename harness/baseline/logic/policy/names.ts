@@ -3,6 +3,7 @@
  * get a row for each try. So a name may rank a finding, raise a question, or be a printed excuse. Rules can't import
  * this.
  */
+import { memoized } from '../../../../core/util/memoized.ts';
 import { type Effect, isOutside } from '../model/index.ts';
 
 /** Each word is a regular expression. */
@@ -57,8 +58,9 @@ function matcher(before: string, after: string, prepare = (name: string): string
 }
 
 /** Between spaces: `lastError` and `last_error` are ` last error `. */
-const wordsOf = (name: string): string =>
-  ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ').toLowerCase()} `.replace(/ +/g, ' ');
+const wordsOf = memoized((name): string =>
+  ` ${name.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z]+/g, ' ').toLowerCase()} `.replace(/ +/g, ' '),
+);
 
 const hasWord = matcher(' ', ' ', wordsOf);
 const endsInWord = matcher(' ', ' $', wordsOf);
@@ -83,8 +85,10 @@ export function isSuspectedTable(table: string): boolean {
 }
 
 /** `locked_amount` is none. */
-export const isSuspectedColumn = (column: string): boolean =>
-  hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'lease') && !namesValue(column);
+export const isSuspectedColumn = memoized(
+  (column): boolean =>
+    hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'lease') && !namesValue(column),
+);
 
 /** Of a table or a `table.column`: a plain read may write it. */
 export const namesTrace = (name: string): boolean => hasWord(name, 'trace');
