@@ -3,7 +3,13 @@
  * results, and gives the verdict.
  */
 
-import { type CustomerRecord, type EffectFinding, isViolation, subjectOf } from '../../core/evidence/effects.ts';
+import {
+  type CustomerRecord,
+  type EffectFinding,
+  exceptAccepted,
+  isViolation,
+  subjectOf,
+} from '../../core/evidence/effects.ts';
 import { findingsOf } from '../../core/evidence/findings/index.ts';
 import { fixes } from '../../core/evidence/fixes.ts';
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
@@ -80,7 +86,7 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
   const others = served < customers.size ? `, and the ${customers.size - served} others none twice` : '';
   return result(
     'valid',
-    `${counted`${served} served customer[s]`} got each effect exactly once${others}. Compared: ${tables.join(', ')}.`,
+    `${counted`${served} served customer[s]`} got each effect exactly once${others}${exceptAccepted(seen)}. Compared: ${tables.join(', ')}.`,
   );
 }
 

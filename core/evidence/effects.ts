@@ -1,5 +1,6 @@
 /** What the customers of a load have left behind, as the oracle has judged it. */
 
+import { counted } from '../util/counted.ts';
 import { defined } from '../util/defined.ts';
 import { atSeam } from './coverage.ts';
 import { breaksPromise, type EndingKind, type Exploration } from './exploration.ts';
@@ -46,6 +47,12 @@ export interface EffectFinding {
   readonly fix?: FixName;
   /** The entry of the accept file that would accept it. */
   readonly acceptance?: string;
+}
+
+/** Completes a claim that no effect was lost or doubled. */
+export function exceptAccepted(effects: EffectsEvidence | undefined): string {
+  const accepted = effects?.judged?.endings.filter(({ ruling }) => ruling?.is === 'accepted').length ?? 0;
+  return accepted === 0 ? '' : counted`, except in ${accepted} accepted ending[s]`;
 }
 
 export const isViolation = (finding: EffectFinding): boolean =>

@@ -1,5 +1,6 @@
 /** The four proofs of `--nemesis all`. One has held only if its faults have hit, and its checkers support it. */
 import type { CoverageEntry } from '../../core/evidence/coverage.ts';
+import { exceptAccepted } from '../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import { fates, hasNoLease, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
 import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
@@ -50,13 +51,13 @@ const claims: readonly Claim[] = [
     title: 'Exactly once',
     nemeses: ['lost-response', 'lost-request', 'kill'],
     checkers: ['exactly-once', ...sharedCheckers],
-    shown({ verdict: { checkers } }, hit) {
+    shown({ verdict: { checkers }, evidence }, hit) {
       const what = checkers['exactly-once']
         ? 'No step was applied twice'
         : checkers['effects']
           ? 'No effect was lost or doubled'
           : 'No check of a journey failed';
-      return { state: 'held', summary: `${what} under ${countsByNemesis(hit)}.` };
+      return { state: 'held', summary: `${what} under ${countsByNemesis(hit)}${exceptAccepted(evidence.effects)}.` };
     },
   },
   {

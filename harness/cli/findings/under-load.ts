@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { defaults, exitCodes, quoted, UsageError } from '../../config/index.ts';
 import { readRun, readRunSetup, runFiles } from '../../run/index.ts';
@@ -65,7 +66,7 @@ async function judgeAgain(flag: string, args: Arguments, context: CommandContext
 async function recheck(args: Arguments, context: CommandContext): Promise<number> {
   const { io, registry, workingDirectory } = context;
   refuseFlagsBut(
-    ['recheck', 'target-option', ...choosingFlags],
+    ['recheck', 'target-option', 'budget', ...choosingFlags],
     args,
     '--recheck uses the settings of the run that has the finding',
     `harness test --recheck ${quoted(listOf(args['recheck']).join(','))}`,
@@ -78,28 +79,43 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
     rediscover(stored, run, workingDirectory, runsDirectory),
   );
   const { narrowedTo } = await import('../../stress/findings/index.ts');
+  const { budgetMs } =
+    args['budget'] === undefined ? setup.config : await configOf({ budget: args['budget'] }, context);
   const config = await configOfRecheck(
-    { ...narrowedTo(findings, setup.config, recording), runsDirectory, thresholds: [], repeat: 1 },
+    {
+      ...narrowedTo(findings, setup.config, recording),
+      ...defined({ budgetMs }),
+      runsDirectory,
+      thresholds: [],
+      repeat: 1,
+    },
     args,
     context,
   );
   const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
   if (elsewhere !== undefined) return elsewhere;
+  if (Number(args['repeat']) > 1) io.stderr('note: --repeat has no effect: a recheck runs once\n');
   const ids = findings.map(({ id }) => id);
   if (!config.quiet) io.stderr(`rechecking ${ids.join(', ')} of ${path.relative(workingDirectory, directory)}\n`);
   const { runTest } = await import('../../stress/run-test.ts');
   return exitCodeAfter((await runTest(config, registry, io, undefined, { earlier, ids })).exitCode, io.signal);
 }
 
-/** From the newest one that has a recording. */
+/** From the newest one that has a recording. A shrink or a recheck has made only some faults, so it must be named. */
 async function loadsFor(
   flag: string,
   args: Arguments,
   context: CommandContext,
 ): Promise<readonly [string, ...string[]]> {
-  const runs = await storedRuns(args, context, [runFiles.run, runFiles.effects]);
-  for (const [at, run] of runs.entries())
-    if ((await effectsOf(run))?.recording !== undefined) return [run, ...runs.slice(at + 1)];
+  const isNamed = args['resume'] !== undefined;
+  const runs = (await storedRuns(args, context, [runFiles.run, runFiles.effects])).filter(
+    (run) => isNamed || args['name'] !== undefined || !path.dirname(run).endsWith('-shrink'),
+  );
+  for (const [at, run] of runs.entries()) {
+    const { recording, judged } = (await effectsOf(run)) ?? {};
+    const isWhole = isNamed || flag === 'recheck' || judged?.rechecked === undefined;
+    if (recording !== undefined && isWhole) return [run, ...runs.slice(at + 1)];
+  }
   const [newest] = runs;
   const has = (file: string): boolean => newest !== undefined && existsSync(path.join(newest, file));
   throw new UsageError({

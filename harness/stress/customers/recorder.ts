@@ -106,7 +106,7 @@ export class Recorder {
       sums: this.#observer.sums.all,
       periods: [...this.periods.filter((one) => one.customers < now.customers), now],
       crowd: { ...observed.crowd, ...this.crowd, ...(unread.length > 0 && { isPartlyUnseen: true }) },
-      ...defined({ forgetful: this.#forgetful() }),
+      ...defined({ forgetful: this.#forgetful(), orphans: observed.orphans }),
       outages: [...this.outages],
       crashes: await this.#crashes(),
       questions: [
@@ -131,6 +131,7 @@ export class Recorder {
           }),
         ),
       customers,
+      this.faults.records.length > 0,
     );
   }
 

@@ -5,9 +5,11 @@ import type { StandInCall } from '../../../core/evidence/stand-ins.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import {
+  areAlike,
   type Change,
   columnsBetween,
   type Effect,
+  isNewRecord,
   isWaiting,
   linesOf,
   type Masks,
@@ -15,7 +17,7 @@ import {
   tablesOf,
   withNames,
 } from '../../baseline/index.ts';
-import { groupOf, type LoadRecording, type Period } from '../verdict/index.ts';
+import { groupOf, type LoadRecording, type Period, type Sum, storeSum } from '../verdict/index.ts';
 import { findOwners, type Ownership } from './owners.ts';
 import { learnReferences, type References } from './references.ts';
 import { Sums } from './sums.ts';
@@ -30,7 +32,7 @@ export interface ObserverOptions {
 }
 
 export interface Observed
-  extends Pick<LoadRecording, 'crowd' | 'leftOut' | 'questions'>,
+  extends Pick<LoadRecording, 'crowd' | 'leftOut' | 'questions' | 'orphans'>,
     Pick<Period, 'totals'>,
     Pick<Ownership, 'words'> {
   /** By the key of a customer. */
@@ -74,7 +76,7 @@ export class Observer {
     this.unowned = [...new Set([...this.#summed, ...cached.map(groupOf)])];
   }
 
-  observe(changesOf: ChangesOf, all: readonly LoadCustomer[]): Observed {
+  observe(changesOf: ChangesOf, all: readonly LoadCustomer[], hasFaults: boolean): Observed {
     const { references, masks } = this.#options;
     const customers = new Map(all.map((one) => [one.key, one]));
     const { owners, words, ambiguous } = findOwners(this.#worded(changesOf()), this.#links);
@@ -87,6 +89,8 @@ export class Observer {
     const strays = this.#straysAmong(owned.get('') ?? []);
     const isOfEarlier = (change: Change): boolean =>
       change.is === 'added' && ownerByRow.has(rowOf(change)) && ownerOf(change) === undefined;
+    const orphans = new Map(strays.flatMap((row) => (hasFaults && !isOfEarlier(row) ? this.#asOrphan(row) : [])));
+    const asked = strays.filter((row) => !orphans.has(row));
     const unknown = references.flatMap((reference) => unknownEchoesIn(reference, all));
     const usual = references.flatMap(({ states }) => states.flat());
     const names = usual.flatMap(({ table, cells }) => [
@@ -99,6 +103,7 @@ export class Observer {
       words,
       effectsOf: (key) => effects.get(key) ?? assert.fail(`${key} is a customer`),
       totals: this.sums.totalsIn(changes),
+      orphans: [...new Map([...orphans.values()].map((one) => [one.usual, one])).values()],
       leftOut: [...new Set([...unknown, ...names.filter(masks.isIgnored)])],
       crowd: {
         uncertain: [...ambiguous],
@@ -107,7 +112,7 @@ export class Observer {
         mayHaveJob: strays.some(isWaiting),
       },
       questions: [
-        ...[...groupBy(strays, ({ table }) => table)].map(
+        ...[...groupBy(asked, ({ table }) => table)].map(
           ([name, rows]): Question => ({
             name,
             text: `${name} has ${counted`${rows.length} change[s]`} that no customer explains, such as ${linesOf(masks.effectsOf(rows.slice(0, 1)))[0]}`,
@@ -130,6 +135,20 @@ export class Observer {
     const effects = masks.effectsOf(withNames(changes, ids).map((change) => ({ ...change, by: { journey, sent } })));
     this.#effects.set(key, { basis, effects });
     return effects;
+  }
+
+  /**
+   * If an order refers only to the row of its retry, the first row has no owner. As a question, that would lead to
+   * `ignore` for the whole table.
+   */
+  #asOrphan(row: Change): readonly [] | readonly [readonly [Change, Sum]] {
+    const { references, masks, idPrefix } = this.#options;
+    const [effect] = masks.effectsOf([row]);
+    const journey = references.find(({ states }) => states.at(-1)?.some((usual) => areAlike(usual, row)));
+    if (effect === undefined || journey === undefined || !isNewRecord(effect) || this.#summed.has(groupOf(row)))
+      return [];
+    const cells = [...effect.cells].map(([column, value]) => [column, value.includes(idPrefix) ? '*' : value] as const);
+    return [[row, storeSum(journey.name, { ...effect, cells: new Map(cells) }, undefined)]];
   }
 
   #worded(changes: readonly Change[]): readonly WordedRow[] {

@@ -5,12 +5,15 @@
  * - Here: the repeats and controls that `../verdict/confirm.ts` asks for, before a harm makes the run invalid.
  */
 import { breaksPromise, verdictOfEnding } from '../../../core/evidence/exploration.ts';
+import type { RunEvidence } from '../../../core/evidence/index.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { Halt } from '../../baseline/index.ts';
 import { defaults } from '../../config/index.ts';
 import type { Look } from '../customers/audit.ts';
 import type { FaultLog } from '../customers/fault-log.ts';
 import { marked } from '../findings/known.ts';
+import { violationsIn, withViolations } from '../findings/of-checkers.ts';
 import { Bench, type BenchParts, type Repeat } from './bench.ts';
 import { Recovery } from './recovery.ts';
 
@@ -83,6 +86,17 @@ export class Experiments {
       );
     });
     return found === true;
+  }
+
+  /** For `--fail-fast`, which goes on after a finding of the known file. */
+  async isKnownStorm(evidence: RunEvidence, result: CheckResult): Promise<boolean> {
+    const { audit, run } = this.#parts;
+    const look = await this.#interrupt(() => audit.look());
+    if (look === undefined) return false;
+    const effects = audit.judge(look.recording);
+    const violations = await violationsIn({ ...evidence, effects }, { checkers: { storms: result } });
+    const { endings } = marked(withViolations(effects.judged, violations), run.secrets);
+    return endings.every(({ checker, knownBecause }) => checker === undefined || knownBecause !== undefined);
   }
 
   /** After the last fault. No customer of the load comes any more. */

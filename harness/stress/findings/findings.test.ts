@@ -35,6 +35,7 @@ interface Load extends Purchase {
   readonly evidence?: Partial<RunEvidence>;
   readonly recording?: Partial<LoadRecording>;
   readonly isBystander?: true;
+  readonly once?: Purchase;
 }
 
 function team() {
@@ -48,6 +49,7 @@ function team() {
   async function test(load: Load, earlier?: Exploration) {
     const shop = new Shop();
     for (let repeat = 0; repeat < 3; repeat += 1) shop.buy({ fault: 'loss', ...load });
+    if (load.once) shop.buy(load.once);
     shop.sendControls(12);
     const text = JSON.stringify({ ...(await shop.judge()).recording, ...load.recording }).replaceAll(
       'cents=7',
@@ -107,6 +109,12 @@ const asked = (name: string): Load => ({ recording: { questions: [{ name, text: 
 describe('after --record-known', () => {
   it.each<[string, number, Load, Load]>([
     ['the same finding', 0, twice, twice],
+    [
+      'a like harm from another fault, not repeated',
+      2,
+      twice,
+      { ...twice, once: { ...twice, outcome: 'failed', fault: 'kill' } },
+    ],
     ['its harm from another aimed fault', 1, twice, { ...twice, fault: 'kill' }],
     ['its harm to a bystander of another fault', 0, twice, { ...twice, fault: 'kill', isBystander: true }],
     ['another harm to a bystander', 1, twice, { receipts: 2, isBystander: true }],

@@ -25,7 +25,10 @@ const idOf = (...parts: readonly unknown[]): string =>
 const dataIn = ({ evidence }: CheckResult): readonly Readonly<Record<string, unknown>>[] =>
   evidence.flatMap(({ kind, data = {} }) => (kind === 'violation' ? [data] : []));
 
-export async function violationsIn(evidence: RunEvidence, { checkers }: RunVerdict): Promise<readonly Violation[]> {
+export async function violationsIn(
+  evidence: RunEvidence,
+  { checkers }: Pick<RunVerdict, 'checkers'>,
+): Promise<readonly Violation[]> {
   const [ofStorms, ofLogs] = [checkers[storms.name], checkers[logPattern.name]];
   return [
     ...(ofStorms?.verdict === 'invalid' ? await stormsIn(evidence, dataIn(ofStorms)) : []),

@@ -91,7 +91,7 @@ export class PlannedFaults {
       await clock.sleep(plan.faultsMs, signal);
       const what = isReplay ? 'the schedule' : '--time';
       observer.note(
-        `overtime: ${what} has no room for the whole plan (${this.#progress.inWords}), so the load goes on for at most ${formatDuration(budgetMs)} (--budget)`,
+        `overtime: ${what} has no room for the whole plan (${this.#progress.inWords}), so the plan goes on for at most ${formatDuration(budgetMs)} (--budget)`,
       );
     }
     await clock.sleep(budgetMs, signal);
@@ -166,8 +166,11 @@ export class PlannedFaults {
       nodes,
       ...defined({ linkLoad: traffic?.load(), cpu }),
     };
-    if ((await storms.check(evidence, checkLimits)).verdict === 'invalid') return true;
-    return (await this.#setting.known?.experiments?.hasViolation(this.#injector.repeat)) === true;
+    const { experiments } = this.#setting.known ?? {};
+    const result = await storms.check(evidence, checkLimits);
+    const isStorm = result.verdict === 'invalid' && this.#run.config.checkers?.includes(storms.name) !== false;
+    if (isStorm && !(await experiments?.isKnownStorm(evidence, result))) return true;
+    return (await experiments?.hasViolation(this.#injector.repeat)) === true;
   }
 
   async #useSpareTime(): Promise<void> {

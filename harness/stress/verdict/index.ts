@@ -9,7 +9,7 @@
 import type { EffectFinding, EffectsEvidence } from '../../../core/evidence/effects.ts';
 import { type Ending, type Exploration, questionsOf, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { leavingOut, type Rulings, tablesOf } from '../../baseline/index.ts';
+import { leavingOut, parseLine, type Rulings, tablesOf } from '../../baseline/index.ts';
 import type { Assessed } from './assessed.ts';
 import { confirm, type Experiment } from './confirm.ts';
 import { assessCustomers } from './customers.ts';
@@ -68,6 +68,7 @@ export function judgeSoFar(
       ...assessCrashes(recording, standards, rulings),
       ...assessOutages(recording, standards),
       ...assessOverwrites(recording, standards),
+      ...assessOrphans(recording, standards),
     ].map((one) => withTakeoverApart(one, recording)),
     recording,
   );
@@ -130,6 +131,18 @@ function assessOverwrites({ faults, journeys }: LoadRecording, standards: Standa
     if (journey === undefined || overwritten.length === 0) return [];
     const { finding } = standards.assessUsual(journey, { overwritten });
     return { journey, blames: [{ fault: id, is: 'hit' }], ending: finding, suspects: [] };
+  });
+}
+
+/** As if one customer had that row besides its own. */
+function assessOrphans({ orphans = [], faults }: LoadRecording, standards: Standards): readonly Assessed[] {
+  return orphans.map(({ journey, kind, usual }): Assessed => {
+    const row = { ...parseLine(usual), kind };
+    const { finding, suspects } = standards.assessUsual(journey, {
+      effects: [...standards.baselineOf(journey, 'whole').done, ...leavingOut([row], standards.isLeftOut)],
+      crowd: { ownerless: [row.table] },
+    });
+    return { journey, blames: faults.map(({ id }) => ({ fault: id, is: 'exposed' })), ending: finding, suspects };
   });
 }
 

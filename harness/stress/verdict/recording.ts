@@ -25,6 +25,8 @@ export interface LoadRecording
   readonly customers: readonly RecordedCustomer[];
   readonly sums: readonly Sum[];
   readonly periods: readonly Period[];
+  /** New rows that lead to no customer, in tables whose rows all do without faults. */
+  readonly orphans?: readonly Omit<Sum, 'column'>[];
   /** What holds for all customers and sums. */
   readonly crowd: InCrowd;
   /** See `Observation`. */

@@ -62,11 +62,15 @@ describe('the effects of many customers', () => {
 
   it('are not called lost while their table has a row without an owner', async () => {
     const shop = new Shop();
-    shop.insert('payments', { order_id: 999, cents: 500 });
-    expect(await found([{ payments: 0 }], shop)).toEqual([
-      'lost payments?',
-      expect.stringMatching(/^payments has 1 change/),
-    ]);
+    shop.insert('payments', { order_id: 999, cents: 500, batch: 1 });
+    expect(await found([{ payments: 0 }], shop)).toEqual(['lost payments?', 'doubled payments?']);
+  });
+
+  it('may be doubled if a row has no owner after a fault, so nobody is asked to ignore its table', async () => {
+    const shop = new Shop();
+    shop.insert('payments', { order_id: 999, cents: 500, batch: 1 });
+    expect(await found([], shop)).toEqual([expect.stringMatching(/^payments has 1 change/)]);
+    expect(await found([{}], shop)).toEqual(['doubled payments?']);
   });
 
   it.each(['ignore', 'at-least-once'])('follow `%s` of the accept file', async (part) => {

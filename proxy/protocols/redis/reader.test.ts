@@ -91,7 +91,7 @@ describe.each([Number.POSITIVE_INFINITY, 1, 7])('in pieces of %d bytes', (size) 
       isOpaque: false,
     });
     for (const type of ['*', '>']) {
-      const notice = (...words) => ['callee', command(...words).replace('*', type)] as const;
+      const notice = (...words: string[]) => ['callee', command(...words).replace('*', type)] as const;
       const steps = [
         ['caller', command('SUBSCRIBE', 'news', 'sport')],
         ['caller', command('PING')],

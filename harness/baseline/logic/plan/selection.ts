@@ -2,6 +2,7 @@
 import type { Trial } from '../../../../core/evidence/exploration.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';
+import { withOneNameForScripts } from '../../../load/index.ts';
 import { digestOf, type ExploreOptions, withoutPart } from '../model/index.ts';
 import { failureKinds } from './failures.ts';
 import type { PlannedFailure, PlannedTrial } from './plan.ts';
@@ -32,7 +33,9 @@ export function isNamed({ name, alias = name }: Names, pattern: string): boolean
   // It would also stand in `INSERT traces`.
   if (pattern === 'race') return ofRace.test(name);
   const isWhole = wholeName.test(pattern);
-  return [name, alias, withoutPart(name)].some((one) => (isWhole ? one === pattern : beginsLike(one, `*${pattern}`)));
+  return [name, alias, withoutPart(name)].some((one) =>
+    isWhole ? withOneNameForScripts(one) === withOneNameForScripts(pattern) : beginsLike(one, `*${pattern}`),
+  );
 }
 
 /**

@@ -14,6 +14,7 @@ import {
   wouldBeInvalid,
 } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
+import { withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
 
@@ -33,7 +34,7 @@ export const entrySchema = z.strictObject({
 });
 type Entry = Readonly<z.infer<typeof entrySchema>>;
 
-const withoutNumbers = (trial: string): string => trial.replace(/ #\d+/g, '');
+const withoutNumbers = (trial: string): string => withOneNameForScripts(trial.replace(/ #\d+/g, ''));
 const journeyOf = (trial: string): string => trial.split(':', 1).join();
 /** Without the kind of failure: `place: api>db UPDATE users`. */
 const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
@@ -45,11 +46,15 @@ const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): stri
   ),
 ];
 
-/** Under load, chance decides which fault meets a bystander, or leads to an ending that is not confirmed. */
-function isByChance({ id, isConfirmed }: Ending, trial: string, { isUnderLoad, trials }: Exploration): boolean {
+/**
+ * Under load, chance decides which fault meets a bystander, or leads to an ending that doesn't come again. A harm that
+ * was not repeated, because the run had confirmed a like one, may well be another bug.
+ */
+function isByChance(ending: Ending, trial: string, { isUnderLoad, trials }: Exploration): boolean {
   if (!isUnderLoad) return false;
+  const { id, isConfirmed = wouldBeInvalid(ending) } = ending;
   const own = trials.filter(({ name, endings }) => withoutNumbers(name) === trial && endings.includes(id));
-  return isConfirmed !== true || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
+  return !isConfirmed || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
 }
 
 export class KnownEndings {

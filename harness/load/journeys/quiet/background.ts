@@ -39,7 +39,7 @@ export function requestName({ protocol, kind, key, name, method }: SeenRequest):
 }
 
 /** A client of Redis sends a script as text on each new connection, and by its digest from then on. */
-export const withOneNameForScripts = (name: string): string => name.replace(/^EVALSHA/, 'EVAL');
+export const withOneNameForScripts = (name: string): string => name.replace(/(?<=^| )EVALSHA/g, 'EVAL');
 
 /** May it have changed anything? */
 export const isChange = ({ effect = 'none', purpose }: TrafficRecord): boolean =>

@@ -4,6 +4,7 @@ import { isDrawn } from '../../../../core/evidence/pairs.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { defaultsOf, type PlannedFault } from '../../../../nemesis/index.ts';
 import { membersOfAll } from '../../../config/index.ts';
+import { withOneNameForScripts } from '../../../load/index.ts';
 import { entryNamed } from '../../../run/index.ts';
 import { narrowed } from '../narrow.ts';
 import { anywhere, type Entry, isStep, omitted, phaseOf, type Step } from '../step.ts';
@@ -92,15 +93,13 @@ export function planOf(scheduled: readonly PlannedFault[], setting: Setting): Pl
 /** The faults of a stored schedule find their seams again by their names. */
 export function replayOf(scheduled: readonly PlannedFault[], setting: Setting): Plan {
   const byChoice = new Map<string, readonly Entry[]>();
-  // Which of the two a client of Redis sends depends on the age of its connection.
-  const plain = (name: string): string => name.replace(' EVALSHA', ' EVAL');
   const entries = scheduled.flatMap((fault): Entry | [] => {
     const { trial, nemesis, options } = fault;
     if (trial === undefined) return [];
     const choice = JSON.stringify([nemesis, options]);
     const own = byChoice.get(choice) ?? entriesOf(fault, setting);
     byChoice.set(choice, own);
-    const step = own.filter(isStep).find(({ name }) => plain(name) === plain(trial));
+    const step = own.filter(isStep).find(({ name }) => withOneNameForScripts(name) === withOneNameForScripts(trial));
     return step
       ? { ...step, scheduled: fault }
       : omitted({ name: trial, nemesis, seam: trial }, 'not hit', 'this system has no such seam');
