@@ -51,6 +51,8 @@ export default defineConfig({
     // Vitest would leave one CPU free, which is half of a small machine.
     maxWorkers: '100%',
     reporters: ['default', new SummaryReporter()],
+    // Each start of Vitest would compile a thousand files again.
+    experimental: { fsModuleCache: true },
     projects: [
       {
         name: 'unit',

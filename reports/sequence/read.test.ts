@@ -103,6 +103,7 @@ describe('a story has', () => {
       'insert into i (n, order_id) values (1, 2)',
       'insert into i (n, order_id) values (2, 1)',
       'select from o where id = $2 limit 2',
+      "insert into t (id) values ('2cb2a46e-88de')",
     ];
     const traffic = statements.map((path, at) => request(at, 'api->db', 'SQL', { protocol: 'postgres', path }));
     expect(timesIn(await storyOf(traffic, { title: 'order 2', words: ['2'] }))).toEqual([0, 1]);

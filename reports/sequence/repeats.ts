@@ -113,6 +113,8 @@ export function repeatText(first: TrafficRecord, last: TrafficRecord, count: num
   // It may be a retry with a new timestamp, or the next of two webhooks.
   if (hasOtherBody && !hasSameId && last.path === first.path)
     return `followed by a similar one, with another body${last.idempotencyKey === undefined ? '' : ' and idempotency key'}`;
+  // Nothing tells which fields of a hash it has set.
+  if (last.protocol === 'redis' && /^HM?SET$/.test(last.method)) return 'followed by a similar one';
   return `sent ${times(count)}${differenceOf(first, last, hasOtherBody)}`;
 }
 

@@ -148,11 +148,11 @@ function carrierOf(subject: Subject): (record: TrafficRecord) => boolean {
   };
 }
 
-/** The values of columns whose names end in `id`. */
+/** The numbers in columns whose names end in `id`. A UUID may begin like one. */
 function idsInSql(sql: string): readonly string[] {
   const [, columns = '', values = ''] = /\(([^()]*)\)\s*values\s*\(([^)]*)/i.exec(sql) ?? [];
   const inserted = columns.split(',').map((column, at) => `${column}=${values.split(',')[at]}`);
-  return [sql, ...inserted].join(' ').match(/id["`]?\s*=\s*'?\d+/gi) ?? [];
+  return [sql, ...inserted].join(' ').match(/id["`]?\s*=\s*'?\d+(?![\w-])/gi) ?? [];
 }
 
 /** The proxy knows only some polls, such as SKIP LOCKED. Others show as a read that keeps getting the same response. */

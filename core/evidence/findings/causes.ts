@@ -24,6 +24,8 @@ export interface Placed {
 
 const client = 'client';
 const isRead = (request: string): boolean => /^(?:GET|HEAD|OPTIONS|query) /.test(request);
+/** A GET that does this has started work, whatever its method promises. */
+const handsOver = /^(?:[LR]PUSH|XADD|PUBLISH|PRODUCE) /i;
 const withoutNumbers = (text: string): string => text.replace(/ #\d+/g, '');
 
 export const isSameSeam = (one: Seam, other: Seam): boolean =>
@@ -38,7 +40,9 @@ export function stepAt<One extends Seam>(seam: Seam, seams: readonly One[]): One
   const steps = seams.slice(0, at + 1).filter(({ from }) => from === client);
   const last = steps.at(-1);
   const isServed = last === seams[at] || seams[at]?.during?.endsWith(` serves ${last?.request}`) === true;
-  return isServed ? last : (steps.findLast(({ request }) => !isRead(request)) ?? last);
+  const isWrite = ({ request }: Seam): boolean =>
+    !isRead(request) || seams.some((one) => one.during?.endsWith(` serves ${request}`) && handsOver.test(one.request));
+  return isServed ? last : (steps.findLast(isWrite) ?? last);
 }
 
 export function placed(ending: Ending, { trials: all, journeys, isUnderLoad }: Exploration): Placed {

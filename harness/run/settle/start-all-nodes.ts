@@ -29,7 +29,8 @@ export function heal(
   deployment: Deployment,
   after: Disturbance = 'the load',
 ): Promise<boolean> {
-  observer.phase('heal');
+  // Between faults, the progress of their plan stays in view.
+  if (after === 'the load') observer.phase('heal');
   // A target that has used up its time to recover doesn't get that time again.
   const isPatient = (): boolean => !signal.aborted && seen.recovery?.overtime?.isUsedUp !== true;
   return startAllNodes({

@@ -2,7 +2,7 @@
 import { maxOf } from '../../../core/util/extremes.ts';
 import { type LearningContext, learnSideEffects } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
-import type { JudgedLoad } from '../verdict/index.ts';
+import type { JudgedLoad, RecordedCustomer } from '../verdict/index.ts';
 import type { Audit, Look } from './audit.ts';
 import { disturbancesIn } from './bookkeeping.ts';
 import type { Crowd } from './crowd.ts';
@@ -22,7 +22,7 @@ export async function conclude(
   for (const fault of faults) recorder.faults.add(fault);
   const planned = recorder.faults.records.filter((_, at) => !recorder.faults.recorded[at]?.isRepeat);
   await instance.system.settler.outlastTimers(maxOf([0, ...planned.map(({ healedAt = 0 }) => healedAt)]), run.signal);
-  const doubt = doubtOnService(await audit.rest(), crowd);
+  const doubt = doubtOnService(await audit.rest(), crowd, instance.system.ends);
   if (doubt !== undefined) recorder.doubts.add(doubt);
   recorder.crowd = { ...recorder.crowd, isPartlyUnseen: !isWhole };
   if (audit.busy !== undefined) recorder.doubts.add(`the system never became quiet: ${audit.busy.text}`);
@@ -40,10 +40,21 @@ export async function conclude(
 const unservedLeast = 5;
 
 /** Customers who send nothing, or are all turned away, leave nothing that could be wrong. */
-function doubtOnService({ recording: { customers, outages, doubts } }: Look, crowd: Crowd): string | undefined {
+function doubtOnService(
+  { recording: { customers, outages, doubts } }: Look,
+  crowd: Crowd,
+  ends: readonly { readonly at: number }[],
+): string | undefined {
   if (outages.length + doubts.length > 0) return undefined;
   const complaints = crowd.customers.map(({ complaint }) => complaint);
-  const idle = complaints.filter((one, at) => one?.told === 'nothing sent' && customers[at]?.blame?.is !== 'exposed');
+  // A node that has ended refuses connections until it is ready again, and then no request is seen.
+  const mayBeRefused = ({ blame, from, to }: RecordedCustomer): boolean => {
+    const servedAt = customers.findLast((one) => one.outcome === 'served' && one.from < from)?.from ?? 0;
+    return blame?.is === 'exposed' || ends.some(({ at }) => at > servedAt && at < to);
+  };
+  const idle = customers.flatMap((one, at) =>
+    complaints[at]?.told === 'nothing sent' && !mayBeRefused(one) ? complaints[at] : [],
+  );
   if (idle.length >= unservedLeast)
     return `the command has sent no request for ${idle.length} customers: ${idle[0]?.text}`;
   const last = complaints.slice(-unservedLeast);

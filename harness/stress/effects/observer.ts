@@ -12,6 +12,7 @@ import {
   isNewRecord,
   isWaiting,
   linesOf,
+  listsDoneJobs,
   type Masks,
   rowOf,
   tablesOf,
@@ -104,7 +105,7 @@ export class Observer {
       effectsOf: (key) => effects.get(key) ?? assert.fail(`${key} is a customer`),
       totals: this.sums.totalsIn(changes),
       orphans: [...new Map([...orphans.values()].map((one) => [one.usual, one])).values()],
-      leftOut: [...new Set([...unknown, ...names.filter(masks.isIgnored)])],
+      leftOut: [...new Set([...unknown, ...names.filter(masks.isIgnored), ...tablesOf(usual).filter(listsDoneJobs)])],
       crowd: {
         uncertain: [...ambiguous],
         growing: tablesOf(strays.filter(isOfEarlier)),

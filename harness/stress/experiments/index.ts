@@ -140,11 +140,15 @@ export class Experiments {
 
     const repeats = first.isOfSum ? [first] : all.filter(({ isOfSum }) => !isOfSum);
     const made: (string | undefined)[] = [];
+    const again = async (id: string, isApart: boolean, isAtSeam: boolean): Promise<void> => {
+      made.push((await (isApart ? this.apart(() => repeat(id), isAtSeam) : repeat(id)))?.id);
+      if (await this.#recovery.hasLeakedAgain()) await this.#recovery.check(repeat);
+    };
     for (const id of new Set(repeats.map((one) => one.repeats))) {
       const isAtSeam = this.faults.steps.get(id)?.at?.planned !== undefined;
-      made.push((await (first.isOfSum ? this.apart(() => repeat(id), isAtSeam) : repeat(id)))?.id);
+      await again(id, first.isOfSum, isAtSeam);
       // That costs a second, and may save a horizon.
-      if (isAtSeam && !first.isOfSum) made.push((await repeat(id))?.id);
+      if (isAtSeam && !first.isOfSum) await again(id, false, isAtSeam);
     }
     const { findings } = await this.#bench.rest();
     const hasRecurred = made.every((id) => findings.some(({ fault }) => fault === id));

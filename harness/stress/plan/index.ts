@@ -141,12 +141,9 @@ export class PlannedFaults {
 
   async #make(step: Step, earlierTries: number): Promise<Attempt> {
     if (step.nemesis === 'kill') await this.#beforeKill(step);
-    const { heals } = this.#injector;
     const { experiments } = this.#setting.known ?? {};
     const make = (): Promise<Attempt> => this.#injector.make(step, earlierTries, this.#signal);
     const attempt = await (experiments?.hasOnlySums ? experiments.apart(make, step.at?.planned !== undefined) : make());
-    // Healing has replaced the progress line.
-    if (this.#injector.heals > heals || experiments?.hasOnlySums) this.#show();
     const { record, missed } = attempt;
     if (!this.#injector.isWhole) this.#end(`not all nodes were running after ${record.id}`);
     if (this.#signal.aborted) return attempt;

@@ -16,8 +16,6 @@ export class Injector {
   readonly schedule: PlannedFault[] = [];
   /** `false`: a node could not be started again. */
   isWhole = true;
-  /** How often dead nodes were started again. */
-  heals = 0;
   readonly #setting: Setting;
   readonly #runner: FaultRunnerOptions;
   readonly #beganAt: number;
@@ -124,7 +122,6 @@ export class Injector {
       known?.aim.admission.close();
       const healed = await known?.instance.system.settler.heal('the faults');
       known?.aim.admission.open();
-      this.heals += 1;
       this.isWhole = healed?.isWhole === true;
       // The judge makes a finding of a node that has died.
       if (this.isWhole && known?.experiments && known.instance.crashes.some(({ how }) => how === 'died')) return;

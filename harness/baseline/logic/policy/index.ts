@@ -11,5 +11,5 @@ export {
 export { type FrameworkTable, frameworkTableNamed, frameworkTableWith } from './frameworks.ts';
 export { withoutKnown } from './known.ts';
 export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
-export { libraryOf, libraryOfRow, sweepOf, withoutLibraryData } from './libraries.ts';
+export { libraryOf, libraryOfRow, listsDoneJobs, sweepOf, withoutLibraryData } from './libraries.ts';
 export * from './names.ts';

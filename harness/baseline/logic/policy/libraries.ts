@@ -101,6 +101,9 @@ const done = /(?:^|:)(?:completed|finished|succeeded|success)(?::|$)/i;
 
 export const libraryOf = (table: string): string | undefined => known.find(({ tables }) => tables.test(table))?.name;
 
+/** A queue prunes these after minutes, or after so many jobs. */
+export const listsDoneJobs = (table: string): boolean => libraryOf(table) !== undefined && done.test(table);
+
 export const libraryOfRow = (change: Change): string | undefined => known.find((one) => owns(one, change))?.name;
 
 export const sweepOf = (job: Change): Sweep | undefined => known.find((one) => owns(one, job))?.sweep;
