@@ -62,6 +62,7 @@ export class Recorder {
   readonly #context: LearningContext;
   readonly #baselines: Baselines;
   readonly #observer: Observer;
+  readonly #now: () => number;
   readonly #changes: ChangesSince;
   /** When the clock of the run began, in milliseconds since 1970. */
   readonly #startedMs: number;
@@ -73,6 +74,7 @@ export class Recorder {
   constructor(run: Run, context: LearningContext, baselines: Baselines) {
     this.#context = context;
     this.#baselines = baselines;
+    this.#now = run.clock.now;
     this.#changes = new ChangesSince(context.changeLog.latest);
     this.#startedMs = Date.now() - msOf(run.clock.now());
     this.#journeys = baselines.journeys.map(journeyOf);
@@ -89,7 +91,12 @@ export class Recorder {
     const { journeys, questions, doubts } = this.#baselines;
     const observed = this.#observe(snapshot, customers);
     const unread = snapshot.unread.filter(({ name, isTooLarge }) => isTooLarge && !rulings.isIgnored(name));
-    const now = { customers: customers.length, faults: this.faults.records.length, totals: observed.totals };
+    const now = {
+      at: this.#now(),
+      customers: customers.length,
+      faults: this.faults.records.length,
+      totals: observed.totals,
+    };
     const recording: LoadRecording = {
       ...this.#customersIn(observed, customers),
       horizonMs: instance.system.settler.horizonMs,

@@ -109,6 +109,8 @@ export interface Share {
 
 /** The time up to a look at the system at rest. The counts are of all periods so far. */
 export interface Period {
+  /** Of the look. */
+  readonly at?: number;
   readonly customers: number;
   readonly faults: number;
   /** By sum. `null`: its changes can't be added up. */

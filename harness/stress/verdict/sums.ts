@@ -37,7 +37,8 @@ export function assessSums(
   customers: readonly AssessedCustomer[],
   standards: Standards,
 ): { readonly assessed: readonly Assessed[]; readonly questions: readonly Question[] } {
-  const { sums, periods, crowd, forgetful } = recording;
+  const { sums, crowd, forgetful } = recording;
+  const periods = finishedPeriodsOf(recording);
   const start: Period = { customers: 0, faults: 0, totals: sums.map(() => 0) };
   const assessed: Assessed[] = [];
   const questions: Question[] = [];
@@ -75,6 +76,13 @@ export function assessSums(
       questions.push({ name, text: inWords(sum, whole, whole.likely) });
   }
   return { assessed, questions };
+}
+
+/** If a customer's work has gone on after a look, as it does behind a lock, the next period would have too much. */
+function finishedPeriodsOf({ periods, customers }: LoadRecording): readonly Period[] {
+  const isFinished = ({ at = Number.POSITIVE_INFINITY, customers: count }: Period): boolean =>
+    customers.slice(0, count).every(({ lastWriteAt = 0 }) => lastWriteAt <= at);
+  return periods.filter((period) => period === periods.at(-1) || isFinished(period));
 }
 
 function blamesIn(from: Period, to: Period, { faults, customers }: LoadRecording): readonly Blame[] {

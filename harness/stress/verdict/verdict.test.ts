@@ -133,3 +133,12 @@ it('finds in its own period a double that an unserved customer hides in the tota
   await shop.judge();
   expect(await found([{ parcels: 2 }], shop)).toContain('doubled parcels');
 });
+
+it('finds no double in work that an earlier period has left', async () => {
+  const shop = new Shop();
+  const late = shop.buy({ ...turnedAway, orders: 1, fault: 'loss' });
+  await shop.judge();
+  Object.assign(late, { lastWriteAt: 1 });
+  shop.insert('parcels', { size: 'standard-parcel' });
+  expect(await found([], shop)).not.toContainEqual(expect.stringContaining('parcels'));
+});

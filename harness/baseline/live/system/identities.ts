@@ -12,8 +12,10 @@ export async function identitiesOf(
 ): Promise<NodeIdentities> {
   const hosts = target.project?.hostsOf?.(optionValuesOf(target, config.targetOptions));
   const processes = await systemProcessTable().all();
+  const marked = new Set(processes.filter((one) => one.belongsTo(runId)).map(({ pid }) => pid));
   return {
     nodes: nodes.map(({ name, role }) => ({ role, names: [name, hostnameOf(name, hosts?.get(name))] })),
-    pids: processes.filter((one) => one.belongsTo(runId)).map(({ pid }) => pid),
+    // Those of PostgreSQL write their titles over their environments.
+    pids: processes.flatMap(({ pid, parent }) => (marked.has(pid) || marked.has(parent) ? pid : [])),
   };
 }

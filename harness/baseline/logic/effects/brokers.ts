@@ -37,14 +37,18 @@ export function brokerReader(
   const waiting = new Map<string, TrafficRecord>();
   const brokers = new Set<string>();
   const acknowledging = new Set<string>();
+  /** A consumer of Kafka that has lost its partitions may fetch once more what its successor has committed. */
+  const committed = new Set<string>();
   work.onTraffic((record) => {
     const { purpose, messages = [], from, to, forwardedAt, status = 0, method, protocol } = record;
     if (protocol !== 'redis' && (record.published !== undefined || purpose === 'delivery')) brokers.add(roleOf(to));
     // Messages that are equal share their texts, so only the last stands for this delivery.
-    if (purpose === 'delivery') for (const message of messages.slice(-1)) waiting.set(message, record);
+    if (purpose === 'delivery')
+      for (const message of messages.slice(-1)) if (!committed.has(message)) waiting.set(message, record);
     if (purpose !== 'ack' || forwardedAt === undefined || status >= 400 || /nack|reject|term/.test(method)) return;
     acknowledging.add(roleOf(from));
     for (const message of messages) waiting.delete(message);
+    if (protocol === 'kafka' && record.effect === 'applied') for (const message of messages) committed.add(message);
   });
   const nameOf = (node: string, topic: string): string =>
     `${roleOf(node)}/${masked(topic, /\./.test(topic) ? '.' : ':', '*').text.replace(/\s/g, '_')}`;
