@@ -30,8 +30,8 @@ export interface LeaseWatch {
   paused(holding: Holding): Promise<void>;
   /** Only if no successor has come by itself: finds the lease, and ends it if that is possible. */
   end(): Promise<EndedLease>;
-  /** Takes the ageing back where no other node has written since. */
   beforeResume(isTakenOver: boolean): Promise<void>;
+  /** By its end, the ageing is taken back where no other node has written since. */
   afterStaleWrite(): Promise<Aftermath>;
 }
 

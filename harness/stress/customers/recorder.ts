@@ -18,6 +18,8 @@ import {
   leaveSenderInDoubt,
   notComparedIn,
   type Observation,
+  rowOf,
+  type StoreLeases,
   storeObservation,
   tablesOf,
 } from '../../baseline/index.ts';
@@ -34,6 +36,7 @@ import type {
   Sighting,
 } from '../verdict/index.ts';
 import { groupOf } from '../verdict/index.ts';
+import { leasesOf } from './background-work.ts';
 import { FaultLog } from './fault-log.ts';
 import type { Baselines } from './learn.ts';
 
@@ -62,6 +65,7 @@ export class Recorder {
   readonly #context: LearningContext;
   readonly #baselines: Baselines;
   readonly #observer: Observer;
+  readonly #staleRows: StoreLeases['staleRows'];
   readonly #now: () => number;
   readonly #changes: ChangesSince;
   /** When the clock of the run began, in milliseconds since 1970. */
@@ -74,6 +78,7 @@ export class Recorder {
   constructor(run: Run, context: LearningContext, baselines: Baselines) {
     this.#context = context;
     this.#baselines = baselines;
+    this.#staleRows = leasesOf(run)?.staleRows ?? [];
     this.#now = run.clock.now;
     this.#changes = new ChangesSince(context.changeLog.latest);
     this.#startedMs = Date.now() - msOf(run.clock.now());
@@ -151,8 +156,9 @@ export class Recorder {
       const { key, journey, from, to, outcome, lastWriteAt, answers, resent } = customer;
       const [steps = [], ...otherAnswers] = answers;
       const found = this.#blameOf(customer, faults);
-      const blame =
-        found?.is === 'exposed' && firsts.get(found.fault) === key ? { ...found, is: 'hit' as const } : found;
+      const isAimedAt =
+        found?.is === 'exposed' && (firsts.get(found.fault) === key || this.#wasInHand(customer, found, observed));
+      const blame = isAimedAt ? { ...found, is: 'hit' as const } : found;
       const circumstances = this.#circumstancesOf(customer, blame, observed);
       const positionOf = (effects: readonly Effect[]): number => {
         const seen = storeObservation({ ...circumstances, journey, steps, effects });
@@ -181,6 +187,18 @@ export class Recorder {
         const restAt = this.rests.findLast((at) => at < startedAt) ?? startedAt;
         return [id, byArrival.find(({ from }) => from > restAt && from < startedAt)?.key];
       }),
+    );
+  }
+
+  /** A job with a serial id names no customer. But the stores show whose rows the resumed node has written. */
+  #wasInHand({ key, from }: LoadCustomer, blame: Blame, { owned }: Observed): boolean {
+    const { startedAt = 0, healedAt = 0 } = this.faults.records.find(({ id }) => id === blame.fault) ?? {};
+    return this.#staleRows.some(
+      ({ pausedAt, rows }) =>
+        from < pausedAt &&
+        startedAt <= pausedAt &&
+        pausedAt <= healedAt &&
+        owned.get(key)?.some((row) => rows.has(rowOf(row))),
     );
   }
 

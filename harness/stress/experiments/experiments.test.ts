@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { deep } from '../../../tests/test-support/cases.ts';
 import { type Blueprint, verdictOf } from './test-support/pipeline.ts';
 
 const sound = fc.record({
@@ -18,7 +19,7 @@ const always = (allowed: readonly string[], traits: fc.Arbitrary<Partial<Bluepri
     fc.asyncProperty(sound, traits, async (base, more) => {
       expect(allowed).toContain(await verdictOf({ ...base, ...more }));
     }),
-    { seed: 1, numRuns, endOnFailure: true },
+    { seed: 1, numRuns: deep ? numRuns : Math.ceil(numRuns / 4), endOnFailure: true },
   );
 
 describe('a generated pipeline under load', { timeout: 120_000 }, () => {
@@ -28,6 +29,16 @@ describe('a generated pipeline under load', { timeout: 120_000 }, () => {
 
   it('is invalid with a stuck worker that is slow to start again', () =>
     always(['invalid'], fc.constant({ bug: 'stuck worker', bootMs: 5000 }), 2));
+
+  it('is never valid if every second customer is refused for good', () =>
+    always(['invalid', 'unknown'], fc.constant({ bug: 'some refusals' }), 8));
+
+  it('is never invalid because a rare customer differs, although each long fault meets one', () =>
+    always(
+      ['valid', 'unknown'],
+      fc.constant({ faults: 2, breadth: 200, stepMs: 10, hasOwners: true, variation: { oneIn: 100, parcels: 2 } }),
+      8,
+    ));
 
   it('is never invalid because its customers differ', () => always(['valid', 'unknown'], fc.record({ variation }), 40));
 

@@ -49,7 +49,10 @@ export class Experiments {
   }
 
   async beforeKills(): Promise<void> {
-    await this.#interrupt(async () => this.#bench.keepBeforeRestart(await this.#bench.rest()));
+    await this.#interrupt(async () => {
+      this.#bench.keepBeforeRestart(await this.#bench.rest());
+      await this.#recovery.checkShare();
+    });
   }
 
   /** Gives a fault a period of its own, and one customer if it is aimed at a seam. */
@@ -105,6 +108,7 @@ export class Experiments {
     await this.#interrupt(async () => {
       await this.#bench.restAfterTimers();
       await this.#confirm(repeat);
+      await this.#recovery.checkShare();
     });
     this.#parts.aim.admission.close();
   }

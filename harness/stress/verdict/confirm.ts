@@ -13,8 +13,10 @@ import { bestFirst } from './trials.ts';
 
 /** A run tests a few dozen faults, and only a system whose customers differ can pass this by chance. */
 const chanceMax = 0.001;
-/** A harm that comes with each of so many faults needs no test, as when each outage loses one job of twenty. */
+/** A harm that comes with each of so many faults needs less, as when each outage loses one job of twenty. */
 const faultsForCertainty = 3;
+/** But a long fault exposes so many customers that each may meet one who differs by itself. */
+const chanceForCertainty = 0.02;
 const repeatsMax = 3;
 /** Of the faults after which customers had one harm, so many are repeated. */
 const suspectsMax = 3;
@@ -129,8 +131,8 @@ function weigh(
   const made = isOfSum ? faultsIn(touched) : faults.length;
   const harmedInAll = peers.filter(hasHarm).length;
 
-  const isSignificant =
-    !isOfSum && harmful > 1 && chanceOf(harmed, touched.length, harmedInAll, peers.length) <= chanceMax;
+  const chance = chanceOf(harmed, touched.length, harmedInAll, peers.length);
+  const isSignificant = !isOfSum && harmful > 1 && chance <= chanceMax;
   if (!isSignificant && (harmful < faultsForCertainty || harmful < made)) {
     const repeats = faults.filter(({ isRepeat }) => isRepeat).length;
     const isExhausted = repeats >= Math.min(repeatsMax, harmful + 1);
@@ -147,6 +149,10 @@ function weigh(
   const needed = isSignificant ? 0 : Math.min(controlsLeast.atMost, Math.max(controlsLeast.inAll, 2 * exposed));
   const lacking = Math.max(controlsLeast.afterFault - controlsIn(customers.slice(since)), needed - controlsIn(own));
   if (lacking > 0) return { next: { controls: lacking } };
+  if (!isOfSum && touched !== groups[0] && chance > chanceForCertainty) {
+    const left = controlsLeast.atMost - controlsIn(own);
+    return left > 0 ? { next: { controls: Math.min(left, controlsLeast.inAll) } } : {};
+  }
   return {
     confirmedBy: counted`it came with ${harmful} of ${made} such fault[s], and for none of ${controlsIn(own)} customer[s] without a fault`,
   };

@@ -14,7 +14,7 @@ export interface Looks {
   readonly afterwards: Snapshot;
   isOfJob(table: string, key: string, row: Row): boolean;
   isOfOtherCustomer(text: string): boolean;
-  /** The claim sets it, so it says who has the job. */
+  /** The claim sets it, so it may say who has the job. */
   isOfClaim(table: string, column: string): boolean;
 }
 
@@ -37,10 +37,13 @@ export function aftermathOf(looks: Looks, masks: Pick<Masks, 'effectsOf'>): Afte
       const [successors, first] = [was.get(change.key) ?? {}, twinIn(atPause, table)?.rows.get(change.key) ?? {}];
       const times = stampsIn(table.name, change.key, successors, Date.now()).map(({ cell }) => cell?.column);
       const earlier = new Map(leavesOf(first, '', 0));
+      const stale = new Map(leavesOf(is.get(change.key), '', 0));
       const [effect] = masks.effectsOf([change]).filter(({ kind }) => kind === 'rows');
       for (const [column, value] of leavesOf(successors, '', 0)) {
         const isMasked = effect?.cells.get(column)?.includes('*') === true;
-        if (isMasked && value !== earlier.get(column) && !times.includes(column) && !isOfClaim(table.name, column))
+        // The stale node may release the job, or sign it again. But a claim may also clear the result.
+        const isHolder = isOfClaim(table.name, column) && [undefined, earlier.get(column)].includes(stale.get(column));
+        if (isMasked && value !== earlier.get(column) && !times.includes(column) && !isHolder)
           overwritten.add(`${table.name}.${column}`);
       }
     }

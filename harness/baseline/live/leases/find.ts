@@ -69,6 +69,9 @@ export function findLease(search: Search): { readonly ofJob: readonly Stamp[]; r
   return { ofJob, ofNode };
 }
 
+export const isUnrenewed = (earlier: Stamp, now: Stamp): boolean =>
+  identityOf(earlier) === identityOf(now) && Math.abs(earlier.ms - now.ms) <= lifeSlackMs;
+
 const identityOf = (stamp: Stamp): string => `${rowOf(stamp)}\n${stamp.cell?.column}\n${stamp.cell?.from}`;
 
 const names = ({ record: { name = '' } }: Write, table: string): boolean =>

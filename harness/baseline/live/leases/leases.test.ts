@@ -154,13 +154,13 @@ describe('a stale write', () => {
   function judged(successors: Row, stale: Row, isIgnored = (_: string) => false, key = 'own') {
     const runs = (row: Row): Snapshot => snapshotOf({ runs: { [key]: { state: 'done', ...row } } });
     const looks = {
-      atPause: runs({ state: 'running', input: first }),
+      atPause: runs({ state: 'running', input: first, token: second }),
       beforeResume: runs(successors),
       afterwards: runs(stale),
     };
     const tests = {
       isOfJob: (_: string, one: string) => one === 'own',
-      isOfClaim: (_: string, one: string) => one === 'token',
+      isOfClaim: (_: string, one: string) => one === 'token' || one === 'output',
     };
     return aftermathOf({ ...looks, ...tests, isOfOtherCustomer: (text) => text.includes('bob') }, new Masks(isIgnored));
   }

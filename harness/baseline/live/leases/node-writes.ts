@@ -1,4 +1,7 @@
-/** What each worker has written last. A heartbeat or a reaper may come only once a minute, long before a pause. */
+/**
+ * What each node has written last. A heartbeat or a reaper may come only once a minute, long before a pause, and the
+ * reaper may run in another role than the workers.
+ */
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
 import { isStatement, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
@@ -21,9 +24,11 @@ const searchedBytes = 8192;
 export class NodeWrites {
   /** By node and statement. */
   readonly #series = new Map<string, Series>();
+  readonly #isWorker: (node: string) => boolean;
   readonly stop: () => void;
 
   constructor(plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>, isWorker: (node: string) => boolean) {
+    this.#isWorker = isWorker;
     // By the time of their arrival.
     const texts = new Map<number, string>();
     const stops = [
@@ -37,7 +42,7 @@ export class NodeWrites {
       plane.onTraffic((record) => {
         const text = `${record.path} ${texts.get(record.receivedAt) ?? ''}`;
         texts.delete(record.receivedAt);
-        if (isWorker(record.from) && isStatement(record) && record.purpose !== 'setup') this.#add({ record, text });
+        if (isStatement(record) && record.purpose !== 'setup') this.#add({ record, text });
       }),
     ];
     this.stop = () => {
@@ -62,9 +67,11 @@ export class NodeWrites {
     );
   }
 
-  /** Has another node sent this word in its latest requests? */
+  /** Has another worker sent this word in its latest requests? */
   isCommon(word: string, node: string): boolean {
-    return [...this.#series.values()].some(({ last }) => last.record.from !== node && last.text.includes(word));
+    return [...this.#series.values()].some(
+      ({ last }) => last.record.from !== node && this.#isWorker(last.record.from) && last.text.includes(word),
+    );
   }
 
   /**

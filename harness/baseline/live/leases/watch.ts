@@ -12,10 +12,10 @@ import {
   type PausePoint,
 } from '../../../../nemesis/takeover/index.ts';
 import type { Row, Snapshot } from '../../../targets/index.ts';
-import { type Baseline, isTableOf, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
+import { type Baseline, changesBetween, isTableOf, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
 import { type Instance, rowOf } from '../system/index.ts';
 import { aftermathOf } from './aftermath.ts';
-import { assigns, findLease, type Stores } from './find.ts';
+import { assigns, findLease, isUnrenewed, type Stores } from './find.ts';
 import { brokerOf, leaseInStores } from './holder.ts';
 import { NodeWrites, type Write } from './node-writes.ts';
 import type { Stamp } from './stamps.ts';
@@ -44,6 +44,8 @@ export class StoreLeases implements Leases {
   readonly writes: NodeWrites;
   /** Is called for each. */
   onTakeover: ((seen: AfterTakeover) => void) | undefined;
+  /** The rows that have changed just after a resume, in the tables of the rest of that job. See `rowOf`. */
+  readonly staleRows: { readonly pausedAt: number; readonly rows: ReadonlySet<string> }[] = [];
   readonly options: LeaseOptions;
 
   constructor(options: LeaseOptions) {
@@ -63,7 +65,7 @@ export class StoreLeases implements Leases {
 
   /** See `periodMsSince`. */
   reaperPeriodMs(pausedAt: number): number {
-    return this.writes.periodMsSince(pausedAt, this.#isLikeAnyJob);
+    return this.writes.periodMsSince(pausedAt, (record) => record.journeys !== undefined || this.#isLikeAnyJob(record));
   }
 
   async open(): Promise<LeaseWatch> {
@@ -80,6 +82,7 @@ async function look(instance: Instance): Promise<Stores> {
 }
 
 interface Paused {
+  readonly at: number;
   readonly holding: Holding;
   readonly stores: Stores;
   readonly stamps: ReturnType<typeof findLease>;
@@ -100,8 +103,9 @@ class Watch implements LeaseWatch {
   }
 
   async paused(holding: Holding): Promise<void> {
+    const at = this.#options.instance.system.clock.now();
     const stores = await look(this.#options.instance);
-    this.#paused = { holding, stores, stamps: this.#find(holding, stores) };
+    this.#paused = { at, holding, stores, stamps: this.#find(holding, stores) };
   }
 
   async end(): Promise<EndedLease> {
@@ -110,9 +114,7 @@ class Watch implements LeaseWatch {
     const stores = await look(instance);
     // Other nodes have finished their jobs since the pause began, and have renewed their own leases.
     const found = this.#find(holding, stores);
-    const ofJob = found.ofJob.filter((stamp) =>
-      atPause.ofJob.some((one) => rowOf(one) === rowOf(stamp) && one.cell?.from === stamp.cell?.from),
-    );
+    const ofJob = found.ofJob.filter((stamp) => atPause.ofJob.some((one) => isUnrenewed(one, stamp)));
     for (const stamp of ages ? [...ofJob, ...found.ofNode] : [])
       if ((await instance.system.state.age([stamp])) > 0) this.#aged.push(stamp);
 
@@ -139,9 +141,8 @@ class Watch implements LeaseWatch {
 
   async beforeResume(isTakenOver: boolean): Promise<void> {
     const { instance } = this.#options;
-    for (const { table, key, cell } of this.#aged)
-      if (cell !== undefined)
-        await instance.system.state.age([{ table, key, cell: { ...cell, from: cell.to, to: cell.from } }]);
+    // After a takeover, a write that is fenced by its own lease must find that ended.
+    if (!isTakenOver) await this.#restore();
     this.#beforeResume = await instance.snapshot();
     const { holding, stamps } = this.#paused;
     const rows = new Set(stamps.ofJob.map(rowOf));
@@ -169,7 +170,20 @@ class Watch implements LeaseWatch {
       );
     const looks = { atPause: stores.snapshot, beforeResume: this.#beforeResume, afterwards: await instance.snapshot() };
     const isOfOtherCustomer = (text: string): boolean => this.#isOfOtherCustomer(text, holding.customers);
+    const { requests, durationMs } = holding.point.job;
+    const objects = requests.slice(requests.indexOf(holding.point.request)).flatMap(objectsOf);
+    const rows = changesBetween(looks.beforeResume, looks.afterwards).filter(({ table }) =>
+      objects.some((object) => isTableOf(object, table)),
+    );
+    this.#leases.staleRows.push({ pausedAt: this.#paused.at, rows: new Set(rows.map(rowOf)) });
+    if (this.#aged.length > 0) await instance.system.clock.sleep(durationMs).then(() => this.#restore());
     return aftermathOf({ ...looks, isOfJob, isOfClaim, isOfOtherCustomer }, masks);
+  }
+
+  async #restore(): Promise<void> {
+    const { state } = this.#options.instance.system;
+    for (const { table, key, cell } of this.#aged.splice(0))
+      if (cell !== undefined) await state.age([{ table, key, cell: { ...cell, from: cell.to, to: cell.from } }]);
   }
 
   #find({ node, claim, customers }: Holding, now: Stores): Paused['stamps'] {

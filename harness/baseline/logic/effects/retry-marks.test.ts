@@ -47,3 +47,14 @@ it.each([
 it('learns nothing from a customer who lacks an effect', () => {
   expect(marksIn(['jobs n=1'], ['jobs n=2'])).toEqual([]);
 });
+
+it.each([
+  ['shipments', []],
+  ['job_runs', ['job_runs']],
+])('if the stale worker completes its row in %s, that leaves out %j', (table, marks) => {
+  const [begun, done] = [`${table} step=begun`, `${table} step=done`];
+  const [usual, retried, final] = [[done], [begun, done], [done, done]].map(effectsOf) as never[];
+  expect(
+    retryMarksIn({ usual, retried, final, path: effectsOf([begun, done]), isOfClaim: () => true } as never),
+  ).toEqual(marks);
+});

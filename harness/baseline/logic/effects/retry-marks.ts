@@ -3,7 +3,7 @@
  * whose worker was stopped right after its claim, and who has got every effect from another worker.
  */
 import { columnsBetween, type Effect, type Form, isAmong, minus, pairsOf, tablesOf } from '../model/index.ts';
-import { countsTries, hasBalance, namesLog, namesMoney, namesOutcome, namesValue } from '../policy/index.ts';
+import { countsTries, hasBalance, namesLog, namesMoney, namesOutcome, namesRuns, namesValue } from '../policy/index.ts';
 
 export interface Control {
   /** The effects of a customer without faults, and all forms that its rows have on the way. */
@@ -22,7 +22,13 @@ export function retryMarksIn({ usual, path, retried, final, isOfClaim }: Control
   if (lacking.length > 0) return [];
   const [extra, missing] = [minus(retried, usual), minus(usual, retried)];
   const pairs = pairsOf(extra, missing);
-  const logs = extra.filter((row, at) => !pairs.has(at) && isLogged(row, usual, isOfClaim));
+  // A row that the claim has only begun, such as a pending shipment, is an effect once the stale worker completes it.
+  const doubled = tablesOf(minus(final, usual).filter((row) => isAmong(row, usual))).filter(
+    (table) => !namesRuns(table),
+  );
+  const logs = extra.filter(
+    (row, at) => !pairs.has(at) && isLogged(row, usual, isOfClaim) && !doubled.includes(row.table),
+  );
   const columns = [...pairs].flatMap(([at, usualAt]) => {
     const [row, expected] = [extra[at] as Effect, missing[usualAt] as Effect];
     if (row.kind !== 'rows' || !isOfClaim(row.table)) return [];

@@ -13,6 +13,7 @@ export const wordLists = {
   retries: 'retry retries',
   counter: 'versions? revisions? seq sequences? serial nonce hits views visits requests? heartbeats?',
   log: 'logs? audits? auditlogs? history histories traces? metrics? stats? statistics',
+  runs: 'runs? executions? claims? leases? events?',
   lease: 'rev epoch generation lock locked claimed worker next duration elapsed',
   trace: 'caches? cached last seen accessed updated expires',
   notice: `notifications? notices? e?mails? outbox events? webhooks? activity activities actions? feeds? sessions?
@@ -71,6 +72,8 @@ const withoutStore = (table: string): string => table.slice(table.indexOf('/') +
 const withoutTable = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
 
 export const namesLog = (table: string): boolean => hasWord(withoutStore(table), 'tries', 'log');
+/** It may have a row for each attempt at a job. */
+export const namesRuns = (table: string): boolean => hasWord(withoutStore(table), 'tries', 'log', 'runs');
 export const holdsRetries = (table: string): boolean => hasWord(table, 'retries');
 export const countsTries = (column: string): boolean => hasWord(column, 'tries');
 

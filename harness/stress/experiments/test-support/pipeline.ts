@@ -22,7 +22,7 @@ export interface Blueprint {
   /** `false`: a parcel refers to no order, so only their sum is known. */
   readonly hasOwners: boolean;
   /** What the second fault does. */
-  readonly bug?: 'loss' | 'double' | 'stuck worker' | 'refusals';
+  readonly bug?: 'loss' | 'double' | 'stuck worker' | 'refusals' | 'some refusals';
   /** How long the worker needs after a restart, although it counts as ready. */
   readonly bootMs?: number;
   /** After the rehearsal, one customer in so many gets this many parcels. */
@@ -69,7 +69,7 @@ export async function verdictOf(blueprint: Blueprint) {
     const [id, from] = [`${key}000`, clock.now() + 1];
     const lacking = quota && visits > quota.after ? quota.of : undefined;
     const varies = variation && visits > 9 && random.float() < 1 / variation.oneIn;
-    const isRefused = outage === 'refusals' || lacking === 'orders';
+    const isRefused = outage === 'refusals' || (outage === 'some refusals' && visits % 2 === 0) || lacking === 'orders';
     if (!isRefused) {
       tables.orders.set(id, { id, state: 'new' });
       jobs.push({ id, stage: 0, parcels: lacking ? 0 : times * (varies ? variation.parcels : 1) });

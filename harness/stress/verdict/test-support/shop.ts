@@ -74,7 +74,11 @@ export class Shop {
       changeLog: { latest: this.#snapshot(), noise: new Noise() },
     };
     const baselines = { references: [baseline], journeys: [baseline], questions: [], doubts: [] };
-    this.#recorder = new Recorder({ idPrefix, clock: { now: () => 0 } } as never, context as never, baselines as never);
+    this.#recorder = new Recorder(
+      { idPrefix, seen: {}, clock: { now: () => 0 } } as never,
+      context as never,
+      baselines as never,
+    );
     this.#rulings = rulings;
     this.#masks = masks;
     this.#baseline = baseline;
