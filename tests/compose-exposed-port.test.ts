@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { startHarness, temporaryDirectory } from './test-support/whole-run.ts';
 
@@ -24,11 +25,15 @@ async function outputOf(exposed: string, port: number, others: readonly number[]
 }
 
 describe.runIf(hasOwnNetworksAnd())('a service that lists no port', () => {
-  it.each([
+  const all: [string, number, number[]][] = [
     ['9229 8080', 8080, [9229]],
     ['3000', 8080, []],
     ['3000 8080', 3000, [8080]],
-  ])('with EXPOSE %s is called at %i, also if it listens on %j', async (exposed, port, others) => {
-    expect(await outputOf(exposed, port, others)).toMatch(/\bVALID/);
-  });
+  ];
+  it.each(deep ? all : all.slice(0, 1))(
+    'with EXPOSE %s is called at %i, also if it listens on %j',
+    async (exposed, port, others) => {
+      expect(await outputOf(exposed, port, others)).toMatch(/\bVALID/);
+    },
+  );
 });

@@ -1,6 +1,7 @@
 /** One small real exploration on PostgreSQL for each way in which an exploration can end. */
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { explored } from './test-support/explored.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 
@@ -23,7 +24,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a service on PostgreSQL', () => {
 
   it.each([
     ['resumes-transaction', 'deadlock api>', 'lost'],
-    ['repeats-last-statement', 'deadlock api>', 'torn'],
+    ...(deep ? [['repeats-last-statement', 'deadlock api>', 'torn']] : []),
     ['one-connection', 'restart ', 'stuck'],
     ['finishes-at-stop', 'deploy worker>', 'lost'],
   ])('that %s is invalid after %s', async (mistake, failure, kind) => {

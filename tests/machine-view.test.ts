@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../drivers/index.ts';
+import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { isRoot, main, nobody, usersIf } from './test-support/users.ts';
 
@@ -78,7 +79,7 @@ async function start(project: string, as: readonly string[]) {
 const isPossible = hasOwnNetworksAnd();
 const users = await usersIf(isPossible);
 
-describe.runIf(isPossible).each(users)('services that $user starts', ({ as }) => {
+describe.runIf(isPossible).each(deep ? users : users.slice(-1))('services that $user starts', ({ as }) => {
   it("reach the sockets that are mounted or their own, and none of the machine's others", async () => {
     const [outside, mounted, inRun] = [folderIn('/var/tmp'), folderIn('/var/tmp'), folderIn('/run/lock')];
     const [byItself, inFolder] = [await serveAt(`${inRun}/mounted`), await serveAt(`${mounted}/socket`)];

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import path from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { isRoot, main, nobody, usersIf } from './test-support/users.ts';
 
@@ -65,21 +66,26 @@ const allWrites = writers.flatMap((one) => ['db', 'uploads', 'home', 'repo'].map
 const isPossible = hasOwnNetworksAnd('curl');
 
 describe.runIf(isPossible).each(await usersIf(isPossible))('a run that $user starts', ({ as }) => {
-  it.each([
+  const runs = [
     [explore, '/var/tmp'],
     [load, '/tmp'],
-  ])('changes no sibling folder, target of a link or home: %s, in %s', async (line, parent) => {
-    const root = await scratchIn(parent);
-    // A further disk, which gets no overlay. Only this run sees the mounts, and only root can make them.
-    const mounts =
-      'mount -t tmpfs tmpfs /media && mkdir /media/disk && mount --bind -o nosuid "$ROOT/disk" /media/disk';
-    const withDisk = isRoot ? ['unshare', '--mount', 'sh', '-c', `${mounts} && exec "$@"`, 'sh'] : [];
-    const before = await checksumsIn(root);
-    const { output, writes } = await run(root, [...withDisk, ...as], line, isRoot ? { DISK: '/media/disk' } : {});
-    expect(await checksumsIn(root)).toBe(before);
-    const failures = isRoot ? writers.map((one) => `${one} failed disk`) : [];
-    expect(writes, output).toEqual(new Set([...allWrites, ...failures]));
-  });
+  ];
+  // Root and an ordinary user take one each.
+  it.each(deep || !isRoot ? runs : runs.filter(([line]) => (line === load) === (as.length === 0)))(
+    'changes no sibling folder, target of a link or home: %s, in %s',
+    async (line, parent) => {
+      const root = await scratchIn(parent);
+      // A further disk, which gets no overlay. Only this run sees the mounts, and only root can make them.
+      const mounts =
+        'mount -t tmpfs tmpfs /media && mkdir /media/disk && mount --bind -o nosuid "$ROOT/disk" /media/disk';
+      const withDisk = isRoot ? ['unshare', '--mount', 'sh', '-c', `${mounts} && exec "$@"`, 'sh'] : [];
+      const before = await checksumsIn(root);
+      const { output, writes } = await run(root, [...withDisk, ...as], line, isRoot ? { DISK: '/media/disk' } : {});
+      expect(await checksumsIn(root)).toBe(before);
+      const failures = isRoot ? writers.map((one) => `${one} failed disk`) : [];
+      expect(writes, output).toEqual(new Set([...allWrites, ...failures]));
+    },
+  );
 });
 
 it.runIf(isPossible).each(['overlay', 'remount'])('starts nothing if the machine refuses each %s', async (word) => {
