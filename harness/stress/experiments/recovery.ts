@@ -12,13 +12,14 @@ import { waitFor } from '../../../nemesis/wait.ts';
 import { defaults } from '../../config/index.ts';
 import type { Look } from '../customers/audit.ts';
 import type { Complaint } from '../effects/index.ts';
-import type { Outage, RecordedCustomer } from '../verdict/index.ts';
+import type { Cure, Outage, RecordedCustomer } from '../verdict/index.ts';
 import type { Bench, Repeat } from './bench.ts';
 import { Cures } from './cures.ts';
 
 /** With fewer, bad luck could decide. */
 const triesLeast = 5;
 const suspectsMax = 12;
+const expiriesMax = 4;
 const betweenTriesMs = 1000;
 const shareSample = 10;
 const failedMax = Math.round((1 - recoveredShare) * shareSample);
@@ -133,7 +134,7 @@ export class Recovery {
       if (cure === 'restart') this.#bench.keepBeforeRestart(await audit.look());
       if (!(await this.#cures.apply(cure))) continue;
       audit.giveUp(down.victims);
-      const look = await this.#afterCure();
+      const look = await this.#afterCure(cure);
       const victims = look.customers.flatMap(({ key, from }) => (from > wellAt && look.unwell.has(key) ? key : []));
       if (this.#downIn(look, 3) === undefined)
         return { ...outage, victims: [...new Set([...down.victims, ...victims])], faults, cure };
@@ -143,11 +144,14 @@ export class Recovery {
   }
 
   /** A worker has no port that would tell when it has started, and then it has a backlog. */
-  async #afterCure(): Promise<Look> {
+  async #afterCure(cure: Cure): Promise<Look> {
     const hasTime = this.#timeToRecover();
     for (let rounds = 1; ; rounds += 1) {
       const look = await this.#bench.sendControls(3);
-      if (this.#downIn(look, 3) === undefined || (rounds > 1 && !hasTime())) return look;
+      if (this.#downIn(look, 3) === undefined) return look;
+      // The blocked jobs rush for the lock, and one that gives up in mid-request leaks it again.
+      const isCuredAgain = cure === 'expiry' && rounds < expiriesMax && (await this.#cures.apply(cure));
+      if (!isCuredAgain && rounds > 1 && !hasTime()) return look;
       await this.#bench.parts.run.clock.sleep(betweenTriesMs, this.#bench.parts.run.signal);
     }
   }
