@@ -78,9 +78,13 @@ function titleLines(finding: ShownFinding, { paint }: TextStyle): readonly strin
 }
 
 /** A load has no table that shows them, and each may need a fix of its own. */
-function otherFaultLines({ endings, trials: [, ...others] }: ShownFinding, style: TextStyle): readonly string[] {
+function otherFaultLines({ endings, trials }: ShownFinding, style: TextStyle): readonly string[] {
   if (endings[0]?.unit !== 'fault') return [];
-  const shown = style.isWhole ? others : others.slice(0, otherFaultsMax);
+  const others = trials.slice(1);
+  const callers = trials.map(({ failures: [first] }) => first?.seam.from);
+  // A fault at another service is the likeliest to be another bug.
+  const ofNewCallers = others.filter((_, at) => callers.indexOf(callers[at + 1]) > at);
+  const shown = style.isWhole ? others : [...new Set([...ofNewCallers, ...others])].slice(0, otherFaultsMax);
   const more = others.length - shown.length;
   return [
     ...shown.map((trial) => `${whenOf(trial).replace('When', 'Also when')}.`),

@@ -20,6 +20,8 @@ export function fixOf(lead: Placed, exploration: Exploration): FixName | undefin
   // A customer who was told of a failure must not be charged later.
   if (fix === 'outbox') return kind !== 'lost' && harmed && isPayment(harmed.table) ? undefined : fix;
   if (fix !== 'one-transaction') return fix;
+  // The worker has taken a job, and never learned of it.
+  if (kind === 'lost' && lead.trials[0]?.failures[0]?.seam.request.includes(' (poll)')) return 'lease';
   const ofSender = kind === 'lost' ? requestsOfOtherService(lead, exploration) : undefined;
   if (ofSender !== undefined)
     return ofSender.some((request) => /^(?:publish|produce) /i.test(request)) ? 'outbox' : undefined;

@@ -34,6 +34,8 @@ export class Audit {
   busy: Busy | undefined;
   /** When the work ended that the last wait has seen. Housekeeping may have gone on. */
   changedAt = 0;
+  /** The latest look at the system at rest. */
+  lastRest: Look | undefined;
   readonly #run: Run;
   readonly #context: LearningContext;
   readonly #crowd: Crowd;
@@ -84,6 +86,7 @@ export class Audit {
     for (const one of mayComeRight(look)) this.#lasting.add(one);
     periods.splice(0, periods.length, ...look.recording.periods);
     rests.push(this.#run.clock.now());
+    this.lastRest = look;
     return look;
   }
 

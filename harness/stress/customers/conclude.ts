@@ -16,6 +16,28 @@ export async function conclude(
   crowd: Crowd,
   isWhole: boolean,
 ): Promise<JudgedLoad> {
+  const look = await finalLook(run, context, audit, crowd, isWhole).catch((error: unknown) => {
+    // Later customers may have been cut off in mid-work, but what the run had found until then must not be lost.
+    if (!run.signal.aborted || audit.lastRest === undefined) throw error;
+    const { recording } = audit.lastRest;
+    const doubts = [
+      ...recording.doubts,
+      `only the first ${recording.customers.length} customers were judged, since the run was stopped`,
+    ];
+    return { ...audit.lastRest, recording: { ...recording, doubts } };
+  });
+  const findings = look.findings.map((finding) => withRequests(finding, look, crowd));
+  const stories = await storiesOf({ ...look, findings }, run.seen.faults, context.instance);
+  return { ...audit.judge({ ...look.recording, stories }), findings };
+}
+
+async function finalLook(
+  run: Run,
+  context: LearningContext,
+  audit: Audit,
+  crowd: Crowd,
+  isWhole: boolean,
+): Promise<Look> {
   const { instance, changeLog } = context;
   const { faults } = run.seen;
   const { recorder } = audit;
@@ -31,9 +53,7 @@ export async function conclude(
   let look = await audit.look(latest);
   for (const disturbance of disturbancesIn(faults, instance))
     if (await learnSideEffects(context, disturbance, look.observed.strays)) look = await audit.look(latest);
-  const findings = look.findings.map((finding) => withRequests(finding, look, crowd));
-  const stories = await storiesOf({ ...look, findings }, faults, instance);
-  return { ...audit.judge({ ...look.recording, stories }), findings };
+  return look;
 }
 
 /** With fewer, the end of the load or a passing error may be the reason. */

@@ -4,7 +4,8 @@
  * - `recovery.ts`: do fresh customers get all that they should, and if not, is a fault to blame?
  * - Here: the repeats and controls that `../verdict/confirm.ts` asks for, before a harm makes the run invalid.
  */
-import { breaksPromise, verdictOfEnding } from '../../../core/evidence/exploration.ts';
+import { breaksPromise, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { findingsOf } from '../../../core/evidence/findings/index.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
@@ -31,6 +32,7 @@ export class Experiments {
   readonly #recovery: Recovery;
   /** The customers and sums for which `--fail-fast` has had its look. */
   readonly #cleared = new Set<string>();
+  readonly #noted = new Set<string>();
 
   constructor(parts: BenchParts) {
     this.#parts = parts;
@@ -41,7 +43,19 @@ export class Experiments {
 
   /** Resolves with whether customers are served, if need be after a cure. */
   async checkRecovery(repeat: Repeat): Promise<boolean> {
-    return (await this.#interrupt(() => this.#recovery.check(repeat))) === true;
+    const isServing = await this.#interrupt(() => this.#recovery.check(repeat));
+    this.#noteFindings();
+    return isServing === true;
+  }
+
+  /** A whole plan takes minutes, and its first faults are the likeliest to find something. */
+  #noteFindings(): void {
+    const { audit, run } = this.#parts;
+    for (const { id, headline, endings } of audit.lastRest ? findingsOf(audit.lastRest.judged) : []) {
+      if (this.#noted.has(id) || !endings.some(wouldBeInvalid)) continue;
+      this.#noted.add(id);
+      run.observer.note(`seen so far, to be confirmed: ${headline}`);
+    }
   }
 
   async hasLeakedLock(): Promise<boolean> {
