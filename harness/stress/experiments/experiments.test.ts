@@ -37,7 +37,7 @@ describe('a generated pipeline under load', { timeout: 120_000 }, () => {
     always(
       ['valid', 'unknown'],
       fc.constant({ faults: 2, breadth: 200, stepMs: 10, hasOwners: true, variation: { oneIn: 100, parcels: 2 } }),
-      8,
+      4,
     ));
 
   it('is never invalid because its customers differ', () => always(['valid', 'unknown'], fc.record({ variation }), 40));

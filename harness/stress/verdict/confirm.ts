@@ -149,7 +149,9 @@ function weigh(
   const needed = isSignificant ? 0 : Math.min(controlsLeast.atMost, Math.max(controlsLeast.inAll, 2 * exposed));
   const lacking = Math.max(controlsLeast.afterFault - controlsIn(customers.slice(since)), needed - controlsIn(own));
   if (lacking > 0) return { next: { controls: lacking } };
-  if (!isOfSum && touched !== groups[0] && chance > chanceForCertainty) {
+  // Customers who have only come after a fault are nearly controls.
+  const isWidespread = peers.some((one) => hasHarm(one) && one.blames[0]?.is === 'later' && !touched.includes(one));
+  if (!isOfSum && touched !== groups[0] && chance > (isWidespread ? chanceMax : chanceForCertainty)) {
     const left = controlsLeast.atMost - controlsIn(own);
     return left > 0 ? { next: { controls: Math.min(left, controlsLeast.inAll) } } : {};
   }
