@@ -33,6 +33,12 @@ describe('a generated pipeline under load', { timeout: 120_000 }, () => {
   it('is never valid if every second customer is refused for good', () =>
     always(['invalid', 'unknown'], fc.constant({ bug: 'some refusals' }), 8));
 
+  it('is told that a partial outage would not show, if it refuses customers without faults too', async () => {
+    const remarks = new Set<{ text: string }>();
+    await verdictOf({ seed: 1, faults: 2, breadth: 1, stepMs: 10, hasOwners: true, isOverloaded: true }, remarks);
+    expect([...remarks].map(({ text }) => text)).toEqual([expect.stringMatching(/^3 of 16 .* partial outage/)]);
+  });
+
   it('is never invalid because a rare customer differs, although each long fault meets one', () =>
     always(
       ['valid', 'unknown'],

@@ -5,24 +5,22 @@
  * 1. Cure the system: let leaked locks expire, or restart the services. Customers must be well again.
  * 2. Repeat the faults since the last customer who was well, until the outage is back.
  */
-import { recoveredShare } from '../../../core/evidence/storm.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
 import { waitFor } from '../../../nemesis/wait.ts';
 import { defaults } from '../../config/index.ts';
 import type { Look } from '../customers/audit.ts';
 import type { Complaint } from '../effects/index.ts';
-import type { Cure, Outage, RecordedCustomer } from '../verdict/index.ts';
+import type { Cure, Outage } from '../verdict/index.ts';
 import type { Bench, Repeat } from './bench.ts';
 import { Cures } from './cures.ts';
+import { checkForPartialOutage } from './partial-outage.ts';
 
 /** With fewer, bad luck could decide. */
 const triesLeast = 5;
 const suspectsMax = 12;
 const expiriesMax = 4;
 const betweenTriesMs = 1000;
-const shareSample = 10;
-const failedMax = Math.round((1 - recoveredShare) * shareSample);
 
 interface Down extends Pick<Outage, 'journey' | 'victims' | 'symptom' | 'lacks'> {
   /** When the last customer came who was well. */
@@ -49,39 +47,9 @@ export class Recovery {
     return this.#incurable === undefined || this.#incurable.lacks !== undefined;
   }
 
-  /**
-   * One customer who is well shows no more than that some are. A broken connection in a pool may fail every second one
-   * for good. Call it after `check`, before anything restarts the services.
-   */
+  /** Call it after `check`, before anything restarts the services. */
   async checkShare(): Promise<void> {
-    const { audit, crowd, run } = this.#bench.parts;
-    const { faults, doubts } = audit.recorder;
-    const failedAmong = (some: readonly RecordedCustomer[]): number =>
-      some.filter(({ outcome }) => outcome === 'failed').length;
-    const { customers } = (await audit.look()).recording;
-    // Those have met a node that was starting again.
-    const unheard = new Set(
-      crowd.customers.flatMap(({ key, complaint }) => (complaint?.told === 'nothing sent' ? key : [])),
-    );
-    const bystanders = customers.filter(({ key, blame }) => (blame?.is ?? 'later') === 'later' && !unheard.has(key));
-    const before = customers.filter(({ to }) => to < (faults.records[0]?.startedAt ?? 0));
-    const wereServed = failedAmong(before) <= (1 - recoveredShare) * before.length;
-    if (this.#incurable || !wereServed || failedAmong(bystanders.slice(-shareSample)) <= failedMax) return;
-
-    const { recoverWithinMs = defaults.recoverWithinMs } = run.config;
-    let failed = 0;
-    for (const pauseMs of [0, recoverWithinMs / 4, (3 * recoverWithinMs) / 4]) {
-      await run.clock.sleep(pauseMs, run.signal);
-      const { recording } = await this.#bench.sendControls(
-        Math.ceil(shareSample / this.#bench.parts.baselines.journeys.length),
-      );
-      failed = failedAmong(recording.customers.slice(-shareSample));
-      if (failed <= failedMax) return;
-    }
-    const symptom = crowd.customers.findLast(({ complaint }) => complaint)?.complaint?.text;
-    doubts.add(
-      `long after ${faults.records.at(-1)?.id}, ${failed} of ${shareSample} customers are still not served: ${symptom}`,
-    );
+    if (this.#incurable === undefined) await checkForPartialOutage(this.#bench);
   }
 
   /** Once a fault has leaked a lock, others will too. Behind it, the next fault would wait in vain. */

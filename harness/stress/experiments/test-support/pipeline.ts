@@ -27,6 +27,8 @@ export interface Blueprint {
   readonly bootMs?: number;
   /** After the rehearsal, one customer in so many gets this many parcels. */
   readonly variation?: { readonly oneIn: number; readonly parcels: number };
+  /** After the rehearsal, every third customer is refused, with or without faults. */
+  readonly isOverloaded?: boolean;
   /** The parcels, or all orders, run out after so many customers. */
   readonly quota?: { readonly after: number; readonly of: 'parcels' | 'orders' };
 }
@@ -35,7 +37,7 @@ const idPrefix = 'qpipe000';
 const horizonMs = 2000;
 const step = { name: 'POST /orders', outcome: 'ok', status: 201, attempts: 1 } as const;
 
-export async function verdictOf(blueprint: Blueprint) {
+export async function verdictOf(blueprint: Blueprint, remarks = new Set<{ readonly text: string }>()) {
   const { seed, faults, breadth, stepMs, hasOwners, bug, variation, quota, bootMs = 0 } = blueprint;
   const random = createRandom(seed, 'pipeline');
   const tables = { orders: new Map<string, Row>(), parcels: new Map<string, Row>() };
@@ -69,7 +71,9 @@ export async function verdictOf(blueprint: Blueprint) {
     const [id, from] = [`${key}000`, clock.now() + 1];
     const lacking = quota && visits > quota.after ? quota.of : undefined;
     const varies = variation && visits > 9 && random.float() < 1 / variation.oneIn;
-    const isRefused = outage === 'refusals' || (outage === 'some refusals' && visits % 2 === 0) || lacking === 'orders';
+    const isShed = blueprint.isOverloaded && visits > 9 && visits % 3 === 0;
+    const isRefused =
+      isShed || outage === 'refusals' || (outage === 'some refusals' && visits % 2 === 0) || lacking === 'orders';
     if (!isRefused) {
       tables.orders.set(id, { id, state: 'new' });
       jobs.push({ id, stage: 0, parcels: lacking ? 0 : times * (varies ? variation.parcels : 1) });
@@ -139,6 +143,7 @@ export async function verdictOf(blueprint: Blueprint) {
     clock,
     signal,
     stalls,
+    remarks,
     seen: {},
     config: { rate: 3, recoverWithinMs: 5000 },
     links: { hasCalled: () => true },
