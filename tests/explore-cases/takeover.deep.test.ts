@@ -51,3 +51,22 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a paused worker', patient, () => {
     expect(stdout).toMatch(/kill:role=api/);
   });
 });
+
+describe.runIf(hasOwnNetworksAnd('psql'))('the job of a killed worker', patient, () => {
+  async function killed(fix: string, ...more: string[]): Promise<FinishedRun> {
+    const project = await projectOf('slow-reaper');
+    const flags = { ...flagsOf('usual', fix), horizon: '2s' };
+    return project.test({ ...flags, more: ['--nemesis', 'kill', '--rate', '2', ...more] });
+  }
+
+  it('is not lost if a reaper comes, however many horizons that takes', async () => {
+    const { code, stdout } = await killed('on');
+    expect(code, stdout).toBe(0);
+  });
+
+  it('is lost if none comes, and the run says how long it has waited', async () => {
+    const { code, stdout } = await killed('off', '--budget', '1m');
+    expect(code, stdout).toBe(1);
+    expect(stdout).toContain('No reaper has freed the claim in orders.taken_at within 30s');
+  });
+});

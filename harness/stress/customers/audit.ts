@@ -12,6 +12,7 @@ import { leasesOf, mayAge } from './background-work.ts';
 import { RetryControls } from './bookkeeping.ts';
 import type { Crowd } from './crowd.ts';
 import type { Baselines } from './learn.ts';
+import { Reapers } from './reapers.ts';
 import { type Recorded, Recorder } from './recorder.ts';
 
 export type Look = Recorded & JudgedLoad & SoFar;
@@ -45,6 +46,7 @@ export class Audit {
   readonly #memo: Memo = new Map();
   readonly #aged = new Set<string>();
   readonly #controls: RetryControls;
+  readonly #reapers: Reapers;
 
   constructor(run: Run, context: LearningContext, baselines: Baselines, crowd: Crowd) {
     this.#run = run;
@@ -53,6 +55,7 @@ export class Audit {
     this.#journeys = baselines.journeys;
     this.recorder = new Recorder(run, context, baselines);
     this.#controls = new RetryControls(context, baselines.journeys, this.recorder.isOwned);
+    this.#reapers = new Reapers(run, context, baselines.journeys);
     const leases = leasesOf(run);
     if (leases !== undefined) leases.onTakeover = this.#controls.addTakeover;
   }
@@ -104,7 +107,8 @@ export class Audit {
     if (keys.length === 0 || !mayAge(this.#run, instance) || (await state.age(rows)) === 0) return unaged;
     for (const row of rows) this.#aged.add(rowOf(row));
     settler.activity.markChanged();
-    const { observed } = await this.#settle();
+    const aged = await this.#settle();
+    const { observed } = (await this.#reapers.wait(aged, () => this.look())) ? await this.#settle() : aged;
     for (const { key } of unaged.customers)
       if (!areSameState(unaged.observed.effectsOf(key), observed.effectsOf(key))) this.recorder.aged.add(key);
     return this.look(this.#context.changeLog.latest);

@@ -6,4 +6,5 @@
  * 3. `watch.ts` ages them, or ends the node's connection to a broker. `holder.ts` says what has held the job.
  * 4. `aftermath.ts` compares the stores before and after the stale write.
  */
+export { leasesIn } from './claimed.ts';
 export { type AfterTakeover, StoreLeases } from './watch.ts';

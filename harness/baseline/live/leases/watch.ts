@@ -15,7 +15,8 @@ import type { Row, Snapshot } from '../../../targets/index.ts';
 import { type Baseline, changesBetween, isTableOf, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
 import { type Instance, rowOf } from '../system/index.ts';
 import { aftermathOf } from './aftermath.ts';
-import { assigns, findLease, isUnrenewed, type Stores } from './find.ts';
+import { isSetByClaim } from './claimed.ts';
+import { findLease, isUnrenewed, type Stores } from './find.ts';
 import { brokerOf, leaseInStores } from './holder.ts';
 import { NodeWrites, type Write } from './node-writes.ts';
 import type { Stamp } from './stamps.ts';
@@ -161,13 +162,7 @@ class Watch implements LeaseWatch {
         holding.customers.some((one) => text.includes(one))
       );
     };
-    const isOfClaim = (table: string, column: string): boolean =>
-      holding.claim.some(
-        (record) =>
-          record.protocol !== 'redis' &&
-          objectsOf({ name: record.name ?? '' }).some((object) => isTableOf(object, table)) &&
-          assigns({ record, text: record.path }, column),
-      );
+    const isOfClaim = (table: string, column: string): boolean => isSetByClaim(holding.claim, table, column);
     const looks = { atPause: stores.snapshot, beforeResume: this.#beforeResume, afterwards: await instance.snapshot() };
     const isOfOtherCustomer = (text: string): boolean => this.#isOfOtherCustomer(text, holding.customers);
     const { requests, durationMs } = holding.point.job;
