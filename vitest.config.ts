@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { deep } from './tests/test-support/cases.ts';
+import { SlowestFirst } from './tests/test-support/slowest-first.ts';
 import { SummaryReporter } from './tests/test-support/summary-reporter.ts';
 
 // With it, each of some thousand processes takes a tenth of a second longer to start. Only deep tests download
@@ -50,6 +51,7 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     // Vitest would leave one CPU free, which is half of a small machine.
     maxWorkers: '100%',
+    sequence: { sequencer: SlowestFirst },
     reporters: ['default', new SummaryReporter()],
     // Each start of Vitest would compile a thousand files again.
     experimental: { fsModuleCache: true },
