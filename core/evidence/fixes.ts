@@ -10,7 +10,7 @@ export const fixes = {
   fencing: 'fencing, so that the store refuses a write under an old token or claim; or a unique key',
   reconciliation: 'reconciliation: store the intent first, and let a job ask the provider what came of it',
   expiry: 'an expiry for what is cached, so that reads come back to what is stored',
-  'error-handling': 'handle the error: drop the broken connection, and answer that the request has failed',
+  'error-handling': 'handle the error: replace the broken connection, and fail or retry the work that was under way',
 } as const;
 
 export type FixName = keyof typeof fixes;

@@ -144,3 +144,10 @@ describe('the four proofs', () => {
     expect(text).not.toContain('Takeover proven');
   });
 });
+
+it.each([
+  [['lost-response'], 'unknown'],
+  [['lost-response', 'retry-storm'], 'violated'],
+])('after an outage from %j, the proof of bounded retries is %s', (faults, state) => {
+  expect(proofsIn(runOf(plan, { recovery: brokenBy(faults) }))?.[2]).toMatchObject({ id: 'bounded-retries', state });
+});

@@ -116,10 +116,12 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
   const isShared = sharedCheckers.includes(name);
   const examples = result.evidence.filter(({ kind }) => kind === 'violation');
   const own = examples.filter((one) => !isShared || proofOf(one) === claim.id);
-  if (!isShared || own.length > 0) {
-    const nemeses = listOf([...new Set(own.flatMap((one) => nemesisOf(one) ?? []))]);
+  const nemeses = listOf([...new Set(own.flatMap((one) => nemesisOf(one) ?? []))]);
+  // An outage after another fault says nothing about retries.
+  const isAfterOthers = own.length > 0 && own.every((one) => (nemesisOf(one) ?? 'retry-storm') !== 'retry-storm');
+  if (name === 'recovery' && isAfterOthers) return unknown(`The system did not recover from ${nemeses}.`);
+  if (!isShared || own.length > 0)
     return { state: 'violated', summary: `Violated${nemeses && ` under ${nemeses}`} (${name}).` };
-  }
   // A checker keeps only some examples, and `invalid` hides its doubts, which are the rest of its evidence.
   const total = result.violations?.reduce((sum, { count }) => sum + count, 0);
   const isAllElsewhere =

@@ -95,7 +95,7 @@ export function describeNextCommand(command: TypedCommand, correction: Correctio
         ? ['your test script also starts services, which the harness does itself, so only its runner is left']
         : []),
       ...(file ? ['each trial runs the whole test command, so this one begins with a single file'] : []),
-      ...without.map((name) => `${name} is left out; if your tests need it, give its command as a further --start`),
+      ...without.map((name) => `the command below leaves out ${name}; if you need it, add a --start for it`),
     ]),
     labelled('run', [...before, lineOf({ ...next, test })]),
   ].join('');

@@ -46,7 +46,7 @@ export function lastLogLines(
     const { size } = fstatSync(descriptor);
     const bytes = Buffer.alloc(Math.min(size, tailBytes));
     readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
-    const lines = stripVTControlCharacters(bytes.toString('utf8')).split('\n');
+    const lines = stripVTControlCharacters(bytes.toString('utf8')).split(/\r*\n/);
     // The tail may begin in the middle of a line.
     if (size > tailBytes) lines.shift();
     return lines

@@ -162,6 +162,7 @@ export function outsideOf({
   return {
     standIns,
     onUnknownName(node, name) {
+      if (target.project?.without.includes(name)) return remarkOnName(`${node} looks for ${name}, which is left out`);
       const advice = `; if it is an outside service, add to the target: standIns: { ${lineFor(name)} }`;
       remarkOnName(`${node} can't find the host ${name}${isOutsideName(name) ? advice : ''}`);
       told.add(name);
