@@ -55,3 +55,21 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the plan of faults', patient, () => {
     expect(stdout + stderr).not.toContain('no customer sent it');
   });
 });
+
+describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a service whose health check fails after a fault', patient, () => {
+  it.each([
+    ['is restarted, so that the plan goes on', 'off', 1, 'until the services are restarted'],
+    ['is valid if it recovers', 'on', 0, 'exactly once'],
+  ])('%s', async (_, fix, expected, text) => {
+    const project = await projectOf('never-reconnects');
+    const { code, stdout } = await project.test({
+      command: 'sh journey.sh',
+      horizon: '2s',
+      options: { FIX: fix },
+      more: ['--nemesis', 'lost-response:to=db,lost-request:to=db', '--rate', '2', '--recover-within', '4'],
+    });
+    expect(stdout).toMatch(/\b(\d+) of \1 faults of the plan hit/);
+    expect(stdout.replace(/\s+/g, ' ')).toContain(text);
+    expect(code, stdout).toBe(expected);
+  });
+});

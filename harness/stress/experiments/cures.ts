@@ -54,6 +54,7 @@ export class Cures {
       return (await state.age((await this.leftLocks()).map((lock) => ({ ...lock, isLock: true })))) > 0;
     // A node that calls no other may be a store that the harness doesn't know.
     const services = nodes.filter(({ name, role }) => !state.stores.includes(role) && run.links.hasCalled(name));
+    if (services.length > 0) run.observer.note(`restarting ${services.map(({ name }) => name).join(', ')}`);
     for (const { name } of services) await kill(name);
     await instance.system.settler.heal('the faults');
     return services.length > 0;

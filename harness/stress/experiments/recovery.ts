@@ -76,13 +76,17 @@ export class Recovery {
     const isEvident = first.cure !== undefined && down.told === 'no answer';
     const at =
       outages.push({ ...first, ...(isEvident && { confirmedBy: 'no customer got an answer until then' }) }) - 1;
-    if (isEvident && suspects.length === 1) return;
+    const isConfirmed = outages.some(
+      ({ confirmedBy, cure, symptom }) => confirmedBy && cure === first.cure && symptom === first.symptom,
+    );
+    if (isConfirmed && suspects.length === 1) return;
     // Since then, each fault has been followed by a look at the locks, so this outage has hidden none.
     if (first.cure === 'expiry' && this.#isLeakConfirmed) return;
 
     // All of them, since the outage has hidden what the later ones do.
     for (const suspect of suspects) {
       if (this.#incurable !== undefined) return;
+      run.observer.note(`repeating ${suspect}, to see whether the outage comes back`);
       const fault = await repeat(suspect);
       const again = fault && (await this.#down());
       if (fault === undefined || again === undefined) continue;
@@ -153,7 +157,9 @@ export class Recovery {
     const hasTime = this.#timeToRecover();
     let down = this.#downIn(await this.#bench.rest(), 1);
     for (let tries = 0; down !== undefined && (tries < triesLeast || (hasTime() && down.told !== 'nothing sent')); ) {
-      const count = tries === 0 ? 1 : triesLeast - 1;
+      // Mostly the first is well. But each look at a system that is down takes two horizons.
+      const count = tries > 0 ? triesLeast - 1 : hasTime() ? 1 : triesLeast;
+      if (count > 1 && tries <= 1) run.observer.note(`${down.symptom}; more customers will show whether that lasts`);
       if (tries > 0) await run.clock.sleep(betweenTriesMs, run.signal);
       const look = await this.#bench.sendControls(count);
       down = this.#downIn(look, count);

@@ -5,6 +5,7 @@ import { type FaultRecord, isFault } from '../../../core/evidence/index.ts';
 import { isDrawn } from '../../../core/evidence/pairs.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { abilitiesOf, type Calibration, type PlannedFault } from '../../../nemesis/index.ts';
+import { defaults } from '../../config/index.ts';
 import { createRandom } from '../../load/index.ts';
 import {
   contextFor,
@@ -73,6 +74,7 @@ export async function inject(
   const setting = {
     run,
     known,
+    relapses: deployment.relapses,
     contextFor: (fault: Pick<PlannedFault, 'id'>) => contextFor(run, fault, deployment, calibration),
   };
   const steps = (run.isReplay ? replayOf : planOf)(pick(), setting);
@@ -116,6 +118,8 @@ export async function inject(
   };
   const injector = new Injector(setting, runner, [...(run.isReplay ? plan.faults : []), ...planned]);
   const ofPlan = hasPlan ? new PlannedFaults(steps, setting, injector, signal) : undefined;
+  const canCure = hasPlan && experiments !== undefined && planned.length === 0 && run.config.attach === undefined;
+  if (canCure) deployment.relapses.patienceMs = run.config.recoverWithinMs ?? defaults.recoverWithinMs;
   const [scheduled] = await Promise.all([runFaults({ ...runner, signal: ofPlan?.signal ?? signal }), ofPlan?.inject()]);
   const timed = [...scheduled];
   const redrawn: PlannedFault[] = [];
@@ -131,7 +135,7 @@ export async function inject(
   remarkOnTimed(run, planned, scheduled);
   // A target that has not recovered yet must not be measured as clean.
   const isHealthy = await deployment.healthy(signal, limits.healthyMs).then(
-    () => true,
+    () => deployment.relapses.nodes.length === 0,
     () => false,
   );
   if (isHealthy) run.enter('clean-after');
@@ -145,6 +149,7 @@ export async function inject(
     // A repeated fault must not fall into a clean window.
     if (experiments !== undefined) run.windows.end();
     if (!signal.aborted) await experiments?.finish(injector.repeat);
+    deployment.relapses.patienceMs = Number.POSITIVE_INFINITY;
     onPlan('done');
   }
   return [...timed, ...injector.records].sort((a, b) => a.startedAt - b.startedAt);

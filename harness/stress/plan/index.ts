@@ -100,7 +100,7 @@ export class PlannedFaults {
 
   /** Behind an outage no fault hits, and the next kind of fault might repair the system, and so hide that. */
   async #awaitRecovery(): Promise<void> {
-    const { known } = this.#setting;
+    const { known, relapses } = this.#setting;
     const { records, repeat } = this.#injector;
     if (known === undefined || records.length === 0 || this.#signal.aborted) return;
     await this.#injector.awaitNodes();
@@ -109,6 +109,9 @@ export class PlannedFaults {
     const experiments = this.#plan.timed.length === 0 ? known.experiments : undefined;
     const isServing = await (experiments?.checkRecovery(repeat) ?? this.#isServing(known));
     if (!isServing) this.#end(`no customer was served after ${records.at(-1)?.id}`);
+    // Customers are well, but an orchestrator would send none to this node. A later kill must not hide that.
+    else if (relapses.nodes.length > 0) await relapses.strictly(() => this.#injector.awaitNodes());
+    if (!this.#injector.isWhole) this.#end(`not all nodes were ready after ${records.at(-1)?.id}`);
     this.#show();
   }
 
@@ -148,7 +151,10 @@ export class PlannedFaults {
     if (!this.#injector.isWhole) this.#end(`not all nodes were running after ${record.id}`);
     if (this.#signal.aborted) return attempt;
     if (missed !== undefined) this.#run.observer.note(`${step.name}: ${missed}`);
-    const isInDoubt = record.targets.length === 0 || factsOf(record, storm)?.hasRecovered === false;
+    const isInDoubt =
+      this.#setting.relapses.nodes.length > 0 ||
+      record.targets.length === 0 ||
+      factsOf(record, storm)?.hasRecovered === false;
     if (isInDoubt || (await experiments?.hasLeakedLock())) await this.#awaitRecovery();
     if (this.#run.config.failFast && (await this.#hasViolation(record))) this.#end('--fail-fast stopped the plan');
     return attempt;

@@ -1,7 +1,7 @@
 /** What steps are made from. */
 import type { NemesisContext, PlannedFault } from '../../../../nemesis/index.ts';
 import type { Instance, Learned } from '../../../baseline/index.ts';
-import type { Run } from '../../../run/index.ts';
+import type { Deployment, Run } from '../../../run/index.ts';
 import type { Experiments } from '../../experiments/index.ts';
 import type { Aim } from '../aim/index.ts';
 
@@ -18,5 +18,6 @@ export interface Setting {
   readonly run: Run;
   /** Absent: the load is one of operations. */
   readonly known: Knowledge | undefined;
+  readonly relapses: Deployment['relapses'];
   contextFor(fault: Pick<PlannedFault, 'id'>): NemesisContext;
 }

@@ -1,0 +1,3 @@
+services:
+  api:
+    healthcheck: { test: "curl -fsS http://localhost:8081/" }
