@@ -61,6 +61,8 @@ export interface Trial {
   readonly byChance?: readonly string[];
   /** Tables and columns that differed, and are suspected to be bookkeeping. Each is a question. */
   readonly suspects?: readonly string[];
+  /** Its second try has passed. Without the excuses with these ids, the first would have broken a promise. */
+  readonly excuses?: readonly string[];
   /** Ids of the crashes that it has caused. */
   readonly crashes?: readonly string[];
   /** It held only once its rows were aged. So a real customer waits for a recovery job. */

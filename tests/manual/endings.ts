@@ -28,7 +28,8 @@ serial orders. For any other ending, a rule names the difference from the neares
       ]),
     ),
     '## Excuses',
-    `An excuse is a guess. It only turns \`invalid\` into *review*, and is printed with the ending. To take one away for all
+    `An excuse is a guess. It only turns \`invalid\` into *review*, and is printed with the ending. If a second try then
+completes the step, the trial passes. To take an excuse away for all
 endings, name it in the [accept file](accept-file.md#overrule), and go on with \`--resume\`:`,
     '```yaml\noverrule:\n  route-only-asks: our /tax/charges moves money\n```',
     table(

@@ -44,6 +44,13 @@ describe('a stored exploration', () => {
     expect(questionsOf(await exploredIn(rejudge(log, rulings, '')))).toMatchObject([{ name: 'attempts' }]);
   });
 
+  it('must run again if an excuse is overruled on which a passed trial has relied', async () => {
+    const found = await exploreSimulated(plainShop, { rulings, only: [lostCharge] });
+    const log = found.log.map((entry) => (entry.is === 'observed' ? { ...entry, excuses: ['went-on'] } : entry));
+    expect(await judgedAgain({ ...found, log }, 'overrule: { went-on: x }')).toMatch(/^unknown: went-on .*again/);
+    expect(await judgedAgain({ ...found, log }, 'overrule: { work-item: x }')).toMatch(/^valid/);
+  });
+
   it('is valid with the entries that it suggests, and needs a confirmation if they reject', async () => {
     const found = await exploreSimulated({ ...plainShop, handOver: 'saga' }, { rulings });
     const entries = found.endings.map(({ acceptance = '' }) => acceptance.replace('accept:\n', '')).join('\n');

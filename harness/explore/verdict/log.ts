@@ -86,6 +86,8 @@ interface Kinds {
   observed: AttemptOfTrial & {
     readonly beganMs: number;
     readonly suspects: readonly string[];
+    /** See `Trial`. */
+    readonly excuses?: readonly string[];
     /** Absent: it was expected. It has what the oracle was given, so `rejudge.ts` can judge it again. */
     readonly ending?: Ending;
     /** No timer can put its ending right. */

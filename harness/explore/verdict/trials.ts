@@ -51,6 +51,7 @@ export function trialsIn(lane: Log): readonly TrialState[] {
     const progress = isChosen ? progressOf(tries, plan.doubt) : {};
     const suspects = untried ? [] : distinct(observedOf(name).flatMap((one) => one.suspects));
     const crashes = distinct(crashesOf(name).map(({ crash }) => crash.id));
+    const excuses = distinct(observedOf(name).flatMap((one) => one.excuses ?? []));
     const trial: Trial = {
       ...planned,
       ...progress.result,
@@ -58,6 +59,7 @@ export function trialsIn(lane: Log): readonly TrialState[] {
       endings: distinct(standingOf(name).map(({ ending }) => ending.id)),
       ...(suspects.length > 0 && { suspects }),
       ...(crashes.length > 0 && { crashes }),
+      ...(excuses.length > 0 && { excuses }),
     };
     // What a later check adds must not reopen the sampling.
     const isOfTries = ({ atMs }: Entry): boolean => atMs <= (tries.at(-1)?.atMs ?? 0);

@@ -14,7 +14,11 @@ export function whyOutdated(stored: Exploration, rulings: Rulings): readonly str
     notCompared.some((one) => one.name === name) ||
     effects.some(({ kind, table }) => kind === 'cache' && table === name);
   const isShown = (name: string): boolean => shown.some((table) => `${name}.`.startsWith(`${table}.`));
+  const excuses = new Set(stored.trials.flatMap((trial) => trial.excuses ?? []));
   return [
+    ...[...excuses].flatMap((id) =>
+      rulings.isOverruled(id) ? `${id} is now under \`overrule\`, and a trial that passed has relied on it` : [],
+    ),
     ...ignored.flatMap((name) =>
       rulings.stillIgnores(name) ? [] : `${name} is no longer under \`ignore\`, and was not read`,
     ),

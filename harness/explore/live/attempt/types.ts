@@ -59,6 +59,8 @@ export interface Assessed extends Assessment {
 }
 
 export interface Outcome extends Injected, Assessed {
+  /** See `Trial`. */
+  readonly excuses?: readonly string[];
   readonly number: number;
   readonly beganMs: number;
   readonly endedMs: number;

@@ -52,6 +52,7 @@ export async function recordEnding(lane: Lane, attempt: TrialAttempt, outcome: O
     retries,
     beganMs,
     suspects,
+    ...(outcome.excuses && { excuses: outcome.excuses }),
     ...(finding && { ending: await endingOf(lane, finding, attempt, outcome) }),
     ...(finding?.isFinal && { isFinal: true }),
     ...(mayHaveTimers && { hasTimersFromMs: endedMs }),

@@ -61,7 +61,9 @@ export async function tryAgain(
   // The check is asked again in the end, but it may rightly object to a request that its journey has not sent.
   const { recheck, ...unchecked } = visit;
   const holds = (await instance.seams.without(() => recheck?.()))?.is === 'held';
-  return { ...(mistakes.length > earlierMistakes ? first : second), visit: holds ? visit : unchecked };
+  const last = mistakes.length > earlierMistakes ? first : second;
+  const excuses = last.finding === undefined ? finding?.excuses?.map(({ id }) => id) : undefined;
+  return { ...last, ...defined({ excuses }), visit: holds ? visit : unchecked };
 }
 
 interface Retry extends Kept {
