@@ -1,5 +1,15 @@
 /** The package as users get it: the last commit from a git URL, and this checkout as a tarball. */
-import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { execa } from 'execa';
@@ -15,9 +25,11 @@ const unpacked = path.join(aside.path, 'package');
 const tarball = path.join(aside.path, `seamproof-${manifest.version}.tgz`);
 const { stdout: commit } = await execa('git', ['rev-parse', 'HEAD'], { cwd: root });
 const { stdout: registry } = await execa('npm', ['config', 'get', 'registry']);
+// Not in /tmp, which a service sees through links. Plug'n'Play would not know the real paths of its packages.
+const yarnFolder = mkdtempSync('/var/tmp/seamproof-yarn-');
 const env = {
   YARN_NPM_REGISTRY_SERVER: registry,
-  YARN_GLOBAL_FOLDER: path.join(aside.path, 'yarn'),
+  YARN_GLOBAL_FOLDER: yarnFolder,
   YARN_ENABLE_TELEMETRY: 'false',
   // In CI, Yarn 4 would refuse to write a lock file.
   YARN_ENABLE_IMMUTABLE_INSTALLS: 'false',
@@ -85,7 +97,7 @@ function projectOf(how: Installer): Promise<string> {
 }
 
 beforeAll(async () => {
-  chmodSync(aside.path, 0o755);
+  for (const folder of [aside.path, yarnFolder]) chmodSync(folder, 0o755);
   await succeeds(`npm pack --silent --pack-destination ${aside.path}`, root);
   await succeeds(`tar xzf ${tarball}`, aside.path);
   mkdirSync(tools);
@@ -93,6 +105,7 @@ beforeAll(async () => {
 }, 900_000);
 afterAll(() => {
   for (const directory of directories) directory.remove();
+  rmSync(yarnFolder, { recursive: true });
 }, 300_000);
 
 it('holds no dependencies, native files, tests, source maps or compiled files that nothing loads', () => {
