@@ -92,7 +92,7 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
     it('is valid when explored, without crash points', async () => {
       const { stdout } = await expectRun('valid', `explore ${shop} ${flags()} --horizon 5`);
       expect(stdout).toMatch(/only a crash shows need --crash-points[\s\S]*can't reset it/);
-      expect(stdout).not.toContain('is no node');
+      expect(stdout).not.toMatch(/is not read: \S+ calls it/);
     });
 
     it('has a blind spot where it calls what is no node, and is repeated in the same context', async () => {

@@ -59,14 +59,14 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the job of a killed worker', patient,
     return project.test({ ...flags, more: ['--nemesis', 'kill', '--rate', '2', ...more] });
   }
 
-  it('is not lost if a reaper comes, however many horizons that takes', async () => {
-    const { code, stdout } = await killed('on');
+  it('is not lost if a reaper comes, however short the horizon and the budget are', async () => {
+    const { code, stdout } = await killed('on', '--budget', '1m');
     expect(code, stdout).toBe(0);
   });
 
   it('is lost if none comes, and the run says how long it has waited', async () => {
-    const { code, stdout } = await killed('off', '--budget', '1m');
+    const { code, stdout } = await killed('off');
     expect(code, stdout).toBe(1);
-    expect(stdout).toContain('No reaper has freed the claim in orders.taken_at within 30s');
+    expect(stdout).toContain('No reaper has freed the claim in orders.taken_at within 5m');
   });
 });

@@ -104,14 +104,18 @@ export class Audit {
     const rows = [...new Set([...strays, ...keys.flatMap((key) => owned.get(key) ?? [])])].filter(
       (row) => row.is === 'added' && !this.#aged.has(rowOf(row)),
     );
-    if (keys.length === 0 || !mayAge(this.#run, instance) || (await state.age(rows)) === 0) return unaged;
+    if (keys.length === 0) return unaged;
+    if (!mayAge(this.#run, instance) || (await state.age(rows)) === 0) return this.#afterReapers(unaged);
     for (const row of rows) this.#aged.add(rowOf(row));
     settler.activity.markChanged();
-    const aged = await this.#settle();
-    const { observed } = (await this.#reapers.wait(aged, () => this.look())) ? await this.#settle() : aged;
+    const { observed } = await this.#afterReapers(await this.#settle());
     for (const { key } of unaged.customers)
       if (!areSameState(unaged.observed.effectsOf(key), observed.effectsOf(key))) this.recorder.aged.add(key);
     return this.look(this.#context.changeLog.latest);
+  }
+
+  async #afterReapers(look: Look): Promise<Look> {
+    return (await this.#reapers.wait(look, () => this.look())) ? this.#settle() : look;
   }
 
   /** Work that advances is awaited. Idle polls and clean-ups neither prolong the wait, nor excuse anything. */

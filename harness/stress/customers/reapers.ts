@@ -5,7 +5,7 @@
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
-import { formsOn, isAmong, type Learned, type LearningContext, leasesIn } from '../../baseline/index.ts';
+import { formsOn, isAmong, type Learned, type LearningContext, leasesIn, rowOf } from '../../baseline/index.ts';
 import { defaults, formatDuration } from '../../config/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { JudgedLoad } from '../verdict/index.ts';
@@ -14,59 +14,74 @@ import type { Recorded } from './recorder.ts';
 
 type Look = Recorded & JudgedLoad;
 
+interface Claim {
+  /** See `rowOf` and `leasesIn`. */
+  readonly row: string;
+  readonly lease: string;
+}
+
+const leasesOf = (claims: readonly Claim[]): string => [...new Set(claims.map(({ lease }) => lease))].join(', ');
+
 const betweenLooksMs = 2000;
 
 export class Reapers {
   readonly #run: Run;
   readonly #context: LearningContext;
   readonly #journeys: readonly Learned[];
-  readonly #claims: readonly TrafficRecord[];
-  /** The leases that have outlasted a whole wait. They get no second one. */
+  readonly #claiming: readonly TrafficRecord[];
+  /** The rows that have outlasted a whole wait. */
   readonly #unreaped = new Set<string>();
 
   constructor(run: Run, context: LearningContext, journeys: readonly Learned[]) {
     this.#run = run;
     this.#context = context;
     this.#journeys = journeys;
-    this.#claims = pausePointsOf(context.instance, journeys).flatMap(({ opening }) =>
+    this.#claiming = pausePointsOf(context.instance, journeys).flatMap(({ opening }) =>
       opening.flatMap(({ record }) => record ?? []),
     );
   }
 
   /** Resolves with whether it has waited. */
   async wait(latest: Look, look: () => Promise<Look>): Promise<boolean> {
-    let leases = this.#leasesIn(latest);
-    if (leases.length === 0) return false;
+    let claims = this.#awaitedIn(latest);
+    if (claims.length === 0) return false;
     const { clock, config, observer, remarks, signal } = this.#run;
-    // With the whole budget, a wait in vain would leave no time for the rest of the plan.
-    const limitMs = (config.budgetMs ?? defaults.budgetMs) / 2;
-    const limit = `${formatDuration(limitMs)} (half of --budget)`;
-    observer.note(`a job is still claimed (${leases.join(', ')}); waiting at most ${limit} for a reaper to free it`);
+    // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
+    const limitMs = Math.max(config.budgetMs ?? 0, defaults.budgetMs) / 2;
+    const limit = formatDuration(limitMs);
+    observer.note(`a job is still claimed (${leasesOf(claims)}); waiting at most ${limit} for a reaper to free it`);
     const until = clock.now() + nsOf(limitMs);
-    while (leases.length > 0 && clock.now() < until) {
+    while (clock.now() < until) {
       await clock.sleep(betweenLooksMs, signal);
-      leases = this.#leasesIn(await look());
+      claims = this.#awaitedIn(await look());
+      if (claims.length === 0) return true;
     }
-    for (const lease of leases) {
-      this.#unreaped.add(lease);
-      remarks.add({ text: `no reaper has freed the claim in ${lease} within ${limit}`, preventsValid: false });
-    }
+    for (const { row } of claims) this.#unreaped.add(row);
+    const text = `no reaper has freed the claim in ${leasesOf(claims)} within ${limit}; if yours is slower, set --budget above twice its period`;
+    remarks.add({ text, preventsValid: false });
     return true;
   }
 
+  /** While a row stays claimed after a whole wait, others with such a lease need none. */
+  #awaitedIn(look: Look): readonly Claim[] {
+    const claims = this.#claimsIn(look);
+    const hopeless = claims.filter(({ row }) => this.#unreaped.has(row)).map(({ lease }) => lease);
+    return claims.filter(({ lease }) => !hopeless.includes(lease));
+  }
+
   /** Of the harmed customers' rows that are in mid-work. One that is done or has failed keeps its time too. */
-  #leasesIn({ findings, observed }: Look): readonly string[] {
+  #claimsIn({ findings, observed }: Look): readonly Claim[] {
     const { changeLog } = this.#context;
     const passing = this.#journeys.flatMap(({ path, states }) =>
       formsOn(path).filter((form) => !isAmong(form, states.at(-1) ?? [])),
     );
-    const leases = findings.filter(breaksPromise).flatMap(({ customer = '' }) =>
+    const harmed = findings.filter(breaksPromise).flatMap(({ customer }) => customer ?? []);
+    return harmed.flatMap((customer) =>
       observed
         .effectsOf(customer)
         .filter((effect) => isAmong(effect, passing))
         .flatMap(({ table }) => observed.owned.get(customer)?.filter((row) => row.table === table) ?? [])
-        .flatMap((row) => leasesIn(changeLog.latest, row, this.#claims)),
+        .flatMap((row) => leasesIn(changeLog.latest, row, this.#claiming).map((lease) => ({ row: rowOf(row), lease }))),
     );
-    return [...new Set(leases)].filter((lease) => !this.#unreaped.has(lease));
   }
 }

@@ -157,9 +157,8 @@ export class Recovery {
     const hasTime = this.#timeToRecover();
     let down = this.#downIn(await this.#bench.rest(), 1);
     for (let tries = 0; down !== undefined && (tries < triesLeast || (hasTime() && down.told !== 'nothing sent')); ) {
-      // Mostly the first is well. But each look at a system that is down takes two horizons.
-      const count = tries > 0 ? triesLeast - 1 : hasTime() ? 1 : triesLeast;
-      if (count > 1 && tries <= 1) run.observer.note(`${down.symptom}; more customers will show whether that lasts`);
+      const count = tries === 0 ? 1 : triesLeast - 1;
+      if (tries === 1) run.observer.note(`${down.symptom}; more customers will show whether that lasts`);
       if (tries > 0) await run.clock.sleep(betweenTriesMs, run.signal);
       const look = await this.#bench.sendControls(count);
       down = this.#downIn(look, count);

@@ -119,7 +119,9 @@ export async function inject(
   const injector = new Injector(setting, runner, [...(run.isReplay ? plan.faults : []), ...planned]);
   const ofPlan = hasPlan ? new PlannedFaults(steps, setting, injector, signal) : undefined;
   const canCure = hasPlan && experiments !== undefined && planned.length === 0 && run.config.attach === undefined;
-  if (canCure) deployment.relapses.patienceMs = run.config.recoverWithinMs ?? defaults.recoverWithinMs;
+  const { recoverWithinMs = defaults.recoverWithinMs } = run.config;
+  // It must end before the wait for all nodes does. The experiment then grants the whole time to recover.
+  if (canCure) deployment.relapses.patienceMs = Math.min(recoverWithinMs, limits.healthyMs / 2);
   const [scheduled] = await Promise.all([runFaults({ ...runner, signal: ofPlan?.signal ?? signal }), ofPlan?.inject()]);
   const timed = [...scheduled];
   const redrawn: PlannedFault[] = [];
