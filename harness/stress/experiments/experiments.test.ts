@@ -30,6 +30,17 @@ describe('a generated pipeline under load', { timeout: 120_000 }, () => {
   it('is invalid with a stuck worker that is slow to start again', () =>
     always(['invalid'], fc.constant({ bug: 'stuck worker', bootMs: 5000 }), 2));
 
+  it('is invalid with a worker that only some of those faults leave stuck', () =>
+    always(['invalid'], fc.constant({ bug: 'stuck worker', faults: 2, misses: 2 }), 4));
+
+  it.each([3, 6])(
+    'is not invalid because its stock in memory runs out again in the repeats of %i faults',
+    async (faults) => {
+      const quota = { after: 25, of: 'orders', isInMemory: true } as const;
+      expect(await verdictOf({ seed: 1, faults, breadth: 6, stepMs: 10, hasOwners: true, quota })).toBe('unknown');
+    },
+  );
+
   it('is never valid if every second customer is refused for good', () =>
     always(['invalid', 'unknown'], fc.constant({ bug: 'some refusals' }), 8));
 

@@ -4,7 +4,9 @@
  *
  * 1. Cure the system: let leaked locks expire, or restart the services. Customers must be well again.
  * 2. Repeat the faults since the last customer who was well, until the outage is back.
+ * 3. A restart also refills a quota in memory. So cure it again, and send as many customers without a fault.
  */
+import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
 import { waitFor } from '../../../nemesis/wait.ts';
@@ -19,6 +21,7 @@ import { checkForPartialOutage } from './partial-outage.ts';
 /** With fewer, bad luck could decide. */
 const triesLeast = 5;
 const suspectsMax = 12;
+const roundsMax = 3;
 const expiriesMax = 4;
 const betweenTriesMs = 1000;
 
@@ -34,6 +37,7 @@ export class Recovery {
   /** Once a lock is known to outlast the time to recover, the run need not wait for it again. */
   #isLockLasting = false;
   #incurable: Down | undefined;
+  #curedAt = 0;
 
   constructor(bench: Bench) {
     this.#bench = bench;
@@ -83,20 +87,40 @@ export class Recovery {
     // Since then, each fault has been followed by a look at the locks, so this outage has hidden none.
     if (first.cure === 'expiry' && this.#isLeakConfirmed) return;
 
-    // All of them, since the outage has hidden what the later ones do.
-    for (const suspect of suspects) {
-      if (this.#incurable !== undefined) return;
-      run.observer.note(`repeating ${suspect}, to see whether the outage comes back`);
-      const fault = await repeat(suspect);
-      const again = fault && (await this.#down());
-      if (fault === undefined || again === undefined) continue;
-      const second = await this.#cure(again, [fault.id]);
-      outages.push({
-        ...second,
-        ...(second.cure && { confirmedBy: 'customers were well again, until that fault was repeated' }),
-      });
-      if (outages[at]?.faults === suspects) outages[at] = { ...first, faults: [suspect] };
+    // A hang may need the fault at the right moment.
+    const rounds = isConfirmed ? 1 : Math.min(roundsMax, Math.floor(suspectsMax / suspects.length));
+    for (let round = 0; round < rounds && outages.length === at + 1; round += 1)
+      // All of them, since the outage has hidden what the later ones do.
+      for (const suspect of suspects) {
+        if (this.#incurable !== undefined) return;
+        run.observer.note(`repeating ${suspect}, to see whether the outage comes back`);
+        const fault = await repeat(suspect);
+        const again = fault && (await this.#down());
+        if (fault === undefined || again === undefined) continue;
+        if (!(await this.#confirm(again, fault))) return;
+        if (outages[at]?.faults === suspects) outages[at] = { ...first, faults: [suspect] };
+      }
+  }
+
+  /** Cures an outage that has come back with a repeat. Resolves with `false` if it also comes without a fault. */
+  async #confirm(again: Down, { id: fault, healedAt = 0 }: FaultRecord): Promise<boolean> {
+    const { audit, crowd } = this.#bench.parts;
+    const { outages } = audit.recorder;
+    const downAt = Math.max(again.wellAt, healedAt);
+    const lastedFor = crowd.customers.filter(({ from }) => from > this.#curedAt && from <= downAt).length;
+    const second = await this.#cure(again, [fault]);
+    const at = outages.push(second) - 1;
+    if (second.cure === 'restart') {
+      await this.#bench.admitControls(lastedFor);
+      const without = await this.#down();
+      if (without !== undefined) {
+        outages.push(await this.#cure(without, [fault]));
+        return false;
+      }
     }
+    if (second.cure)
+      outages[at] = { ...second, confirmedBy: 'customers were well again, until that fault was repeated' };
+    return true;
   }
 
   async #cure(down: Down, faults: readonly string[]): Promise<Outage> {
@@ -105,6 +129,7 @@ export class Recovery {
     for (const cure of ['expiry', 'restart'] as const) {
       if (cure === 'restart') this.#bench.keepBeforeRestart(await audit.look());
       if (!(await this.#cures.apply(cure))) continue;
+      this.#curedAt = this.#bench.parts.run.clock.now();
       audit.giveUp(down.victims);
       const look = await this.#afterCure(cure);
       const victims = look.customers.flatMap(({ key, from }) => (from > wellAt && look.unwell.has(key) ? key : []));

@@ -23,14 +23,16 @@ export interface Blueprint {
   readonly hasOwners: boolean;
   /** What the second fault does. */
   readonly bug?: 'loss' | 'double' | 'stuck worker' | 'refusals' | 'some refusals';
+  /** So many repeats of that fault do nothing, as if they had missed a race. */
+  readonly misses?: number;
   /** How long the worker needs after a restart, although it counts as ready. */
   readonly bootMs?: number;
   /** After the rehearsal, one customer in so many gets this many parcels. */
   readonly variation?: { readonly oneIn: number; readonly parcels: number };
   /** After the rehearsal, every third customer is refused, with or without faults. */
   readonly isOverloaded?: boolean;
-  /** The parcels, or all orders, run out after so many customers. */
-  readonly quota?: { readonly after: number; readonly of: 'parcels' | 'orders' };
+  /** The parcels, or all orders, run out after so many customers. A restart refills what is in memory. */
+  readonly quota?: { readonly after: number; readonly of: 'parcels' | 'orders'; readonly isInMemory?: boolean };
 }
 
 const idPrefix = 'qpipe000';
@@ -45,6 +47,7 @@ export async function verdictOf(blueprint: Blueprint, remarks = new Set<{ readon
   const customers: LoadCustomer[] = [];
   const requests = { changedAt: 0, lastSeenAt: new Map() };
   let [nowMs, workedMs, visits, bootedMs] = [0, 0, 0, 0];
+  let [refilledAt, misses] = [0, blueprint.misses ?? 0];
   let outage: Blueprint['bug'];
 
   /** The worker takes the orders in turn, and its requests look like idle polls. */
@@ -69,7 +72,7 @@ export async function verdictOf(blueprint: Blueprint, remarks = new Set<{ readon
   async function arrive(times = 1) {
     const key = idPrefix + (++visits).toString(36).padStart(5, '0');
     const [id, from] = [`${key}000`, clock.now() + 1];
-    const lacking = quota && visits > quota.after ? quota.of : undefined;
+    const lacking = quota && visits > refilledAt + quota.after ? quota.of : undefined;
     const varies = variation && visits > 9 && random.float() < 1 / variation.oneIn;
     const isShed = blueprint.isOverloaded && visits > 9 && visits % 3 === 0;
     const isRefused =
@@ -120,6 +123,7 @@ export async function verdictOf(blueprint: Blueprint, remarks = new Set<{ readon
   });
   const kill = async () => {
     outage = undefined;
+    if (quota?.isInMemory) refilledAt = visits;
     bootedMs = nowMs + bootMs;
   };
   const system = {
@@ -171,7 +175,7 @@ export async function verdictOf(blueprint: Blueprint, remarks = new Set<{ readon
     for (let at = 0; at < count; at += 1) await arrive().then(() => sleep(300));
   }
   async function inject(name: string, isRepeat?: true) {
-    const does = name === 'buy: 1' ? bug : undefined;
+    const does = name === 'buy: 1' && !(isRepeat && misses-- > 0) ? bug : undefined;
     const startedAt = clock.now();
     const { key } = await arrive(does === 'loss' ? 0 : does === 'double' ? 2 : 1);
     outage ??= does;
