@@ -57,6 +57,10 @@ export function pausePointsOf(
   return found.filter(({ place }, at) => found.findIndex((one) => one.place === place) === at);
 }
 
+/** The writes with which workers take its jobs. Another journey may have the same points, but behind other writes. */
+export const openingsOf = (instance: Instance, journey: Learned): readonly RankedPoint['opening'][] =>
+  pausePointsOf(instance, [journey]).map(({ opening }) => opening);
+
 function notePoints(run: Run, { instance, masks }: LearningContext, journeys: readonly Learned[]): string | undefined {
   const found = pausePointsOf(instance, journeys);
   if (found.length === 0)

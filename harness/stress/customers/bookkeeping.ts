@@ -18,7 +18,7 @@ import {
   seamName,
 } from '../../baseline/index.ts';
 import type { Snapshot } from '../../targets/index.ts';
-import { pausePointsOf } from './background-work.ts';
+import { openingsOf, pausePointsOf } from './background-work.ts';
 import type { FaultLog } from './fault-log.ts';
 import type { Recorded } from './recorder.ts';
 
@@ -30,6 +30,8 @@ export class RetryControls {
   readonly #context: LearningContext;
   readonly #journeys: readonly Learned[];
   readonly #points: ReturnType<typeof pausePointsOf>;
+  /** By journey. */
+  readonly #openings: ReadonlyMap<string, ReturnType<typeof openingsOf>>;
   readonly #isOwned: (effect: Effect) => boolean;
   readonly #takeovers: AfterTakeover[] = [];
 
@@ -37,6 +39,7 @@ export class RetryControls {
     this.#isOwned = isOwned;
     this.#context = context;
     this.#journeys = journeys;
+    this.#openings = new Map(journeys.map((one) => [one.name, openingsOf(context.instance, one)]));
     this.#points = pausePointsOf(context.instance, journeys).filter(({ opening }) => opening.length > 0);
   }
 
@@ -65,7 +68,7 @@ export class RetryControls {
       const step = blame?.is === 'hit' ? faults.steps.get(blame.fault) : undefined;
       const seam = step?.at?.planned?.seam;
       if (seam === undefined || step?.killed !== seam.from) continue;
-      const { opening } = this.#points.find((one) => one.opening.some((own) => seamName(own) === seamName(seam))) ?? {};
+      const opening = this.#openings.get(journey)?.find((seams) => seams.map(seamName).includes(seamName(seam)));
       const effects = final.observed.effectsOf(key);
       if (opening !== undefined) marks.push(...this.#marksIn(journey, effects, effects, opening, []));
     }
