@@ -151,3 +151,9 @@ it.each([
 ])('after an outage from %j, the proof of bounded retries is %s', (faults, state) => {
   expect(proofsIn(runOf(plan, { recovery: brokenBy(faults) }))?.[2]).toMatchObject({ id: 'bounded-retries', state });
 });
+
+it('the proof of bounded retries is violated if a storm has only repeated the outage of another fault', () => {
+  const input = runOf(plan, { recovery: brokenBy(['lost-response']) });
+  const effects = { findings: [{ kind: 'stuck', isOutage: true, fault: 'retry-storm' }] } as never;
+  expect(proofsIn({ ...input, evidence: { ...input.evidence, effects } })?.[2]?.state).toBe('violated');
+});

@@ -1,6 +1,6 @@
 /** The four proofs of `--nemesis all`. One has held only if its faults have hit, and its checkers support it. */
 import type { CoverageEntry } from '../../core/evidence/coverage.ts';
-import { exceptAccepted } from '../../core/evidence/effects.ts';
+import { exceptAccepted, isViolation } from '../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import { fates, hasNoLease, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
 import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
@@ -118,8 +118,14 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
   const own = examples.filter((one) => !isShared || proofOf(one) === claim.id);
   const nemeses = listOf([...new Set(own.flatMap((one) => nemesisOf(one) ?? []))]);
   // An outage after another fault says nothing about retries.
-  const isAfterOthers = own.length > 0 && own.every((one) => (nemesisOf(one) ?? 'retry-storm') !== 'retry-storm');
-  if (name === 'recovery' && isAfterOthers) return unknown(`The system did not recover from ${nemeses}.`);
+  if (name === 'recovery' && own.length > 0 && own.every(nemesisOf)) {
+    // The checker names only the first fault of each outage.
+    const outages = evidence.effects?.findings.filter((one) => one.isOutage && isViolation(one)) ?? [];
+    const causes = [...own.map(({ data }) => data?.['fault']), ...outages.map(({ fault }) => fault)];
+    return evidence.faults.some(({ id, nemesis }) => nemesis === 'retry-storm' && causes.includes(id))
+      ? { state: 'violated', summary: 'Violated under retry-storm (recovery).' }
+      : unknown(`The system did not recover from ${nemeses}.`);
+  }
   if (!isShared || own.length > 0)
     return { state: 'violated', summary: `Violated${nemeses && ` under ${nemeses}`} (${name}).` };
   // A checker keeps only some examples, and `invalid` hides its doubts, which are the rest of its evidence.
