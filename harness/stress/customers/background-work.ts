@@ -57,9 +57,9 @@ export function pausePointsOf(
   return found.filter(({ place }, at) => found.findIndex((one) => one.place === place) === at);
 }
 
-/** The writes with which workers take its jobs. Another journey may have the same points, but behind other writes. */
-export const openingsOf = (instance: Instance, journey: Learned): readonly RankedPoint['opening'][] =>
-  pausePointsOf(instance, [journey]).map(({ opening }) => opening);
+/** Those right behind a claim. A point may be so in one journey, and behind another job's writes in the next. */
+export const openingPointsOf = (instance: Instance, journeys: readonly Learned[]): readonly RankedPoint[] =>
+  journeys.flatMap((journey) => pausePointsOf(instance, [journey])).filter(({ opening }) => opening.length > 0);
 
 function notePoints(run: Run, { instance, masks }: LearningContext, journeys: readonly Learned[]): string | undefined {
   const found = pausePointsOf(instance, journeys);

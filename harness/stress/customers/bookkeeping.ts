@@ -18,7 +18,7 @@ import {
   seamName,
 } from '../../baseline/index.ts';
 import type { Snapshot } from '../../targets/index.ts';
-import { openingsOf, pausePointsOf } from './background-work.ts';
+import { openingPointsOf } from './background-work.ts';
 import type { FaultLog } from './fault-log.ts';
 import type { Recorded } from './recorder.ts';
 
@@ -29,9 +29,7 @@ import type { Recorded } from './recorder.ts';
 export class RetryControls {
   readonly #context: LearningContext;
   readonly #journeys: readonly Learned[];
-  readonly #points: ReturnType<typeof pausePointsOf>;
-  /** By journey. */
-  readonly #openings: ReadonlyMap<string, ReturnType<typeof openingsOf>>;
+  readonly #points: ReturnType<typeof openingPointsOf>;
   readonly #isOwned: (effect: Effect) => boolean;
   readonly #takeovers: AfterTakeover[] = [];
 
@@ -39,8 +37,7 @@ export class RetryControls {
     this.#isOwned = isOwned;
     this.#context = context;
     this.#journeys = journeys;
-    this.#openings = new Map(journeys.map((one) => [one.name, openingsOf(context.instance, one)]));
-    this.#points = pausePointsOf(context.instance, journeys).filter(({ opening }) => opening.length > 0);
+    this.#points = openingPointsOf(context.instance, journeys);
   }
 
   readonly addTakeover = (seen: AfterTakeover): void => {
@@ -68,7 +65,7 @@ export class RetryControls {
       const step = blame?.is === 'hit' ? faults.steps.get(blame.fault) : undefined;
       const seam = step?.at?.planned?.seam;
       if (seam === undefined || step?.killed !== seam.from) continue;
-      const opening = this.#openings.get(journey)?.find((seams) => seams.map(seamName).includes(seamName(seam)));
+      const { opening } = this.#points.find((one) => one.opening.some((own) => seamName(own) === seamName(seam))) ?? {};
       const effects = final.observed.effectsOf(key);
       if (opening !== undefined) marks.push(...this.#marksIn(journey, effects, effects, opening, []));
     }

@@ -9,7 +9,7 @@ import { formsOn, isAmong, type Learned, type LearningContext, leasesIn, rowOf }
 import { defaults, formatDuration } from '../../config/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { JudgedLoad } from '../verdict/index.ts';
-import { openingsOf } from './background-work.ts';
+import { openingPointsOf } from './background-work.ts';
 import type { Recorded } from './recorder.ts';
 
 type Look = Recorded & JudgedLoad;
@@ -36,9 +36,9 @@ export class Reapers {
     this.#run = run;
     this.#context = context;
     this.#journeys = journeys;
-    this.#claiming = journeys
-      .flatMap((journey) => openingsOf(context.instance, journey).flat())
-      .flatMap(({ record }) => record ?? []);
+    this.#claiming = openingPointsOf(context.instance, journeys).flatMap(({ opening }) =>
+      opening.flatMap(({ record }) => record ?? []),
+    );
   }
 
   /** Resolves with whether it has waited. */
