@@ -19,6 +19,8 @@ export class ProcessGroup {
   readonly #table: ProcessTable;
   readonly #identity: GroupIdentity;
   readonly #outsiders: Outsiders;
+  /** By id: the start times of the processes that were seen with the run's id. */
+  readonly #marked = new Map<number, string>();
 
   constructor(table: ProcessTable, identity: GroupIdentity) {
     this.#table = table;
@@ -43,12 +45,18 @@ export class ProcessGroup {
    * group. So from then on only processes that carry the run's id count.
    */
   async ofGroup(): Promise<readonly ProcessView[]> {
-    const { pid, runId } = this.#identity;
+    const { pid } = this.#identity;
     if (!this.#mayExist()) return [];
     const leaderLives = (await this.leader()) !== undefined;
     return (await this.#table.all()).filter(
-      (view) => view.group === pid && view.state !== 'dead' && (leaderLives || view.belongsTo(runId)),
+      (view) => view.group === pid && view.state !== 'dead' && (leaderLives || this.#isOfRun(view)),
     );
+  }
+
+  /** A dying process loses its environment, and so the run's id, before it closes its files and ports. */
+  #isOfRun(view: ProcessView): boolean {
+    if (view.belongsTo(this.#identity.runId)) this.#marked.set(view.pid, view.startTime);
+    return this.#marked.get(view.pid) === view.startTime;
   }
 
   async isGone(): Promise<boolean> {
