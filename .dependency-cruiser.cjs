@@ -53,6 +53,7 @@ const harnessFolders = [
   'run',
   'check',
   'baseline',
+  'scheduler',
   'explore',
   'stress',
   'api',
@@ -136,7 +137,8 @@ module.exports = {
     ...harnessFolders.flatMap(rulesOfHarnessFolder),
     {
       name: 'commands-stand-apart',
-      comment: 'What both `harness test` and `harness explore` need belongs in harness/baseline/.',
+      comment:
+        'What both `harness test` and `harness explore` need belongs in harness/scheduler/ or harness/baseline/.',
       severity: 'error',
       from: { path: '^harness/stress/', pathNot: aTest },
       to: { path: '^harness/explore/' },
@@ -174,8 +176,8 @@ module.exports = {
       name: 'explorer-logic-touches-no-system',
       comment: 'A stored log must be enough to judge an exploration again.',
       severity: 'error',
-      from: { path: '^harness/(baseline/logic|explore/verdict)/', pathNot: aTest },
-      to: { path: '^harness/(baseline/live|explore/live|run)/' },
+      from: { path: '^harness/(baseline/logic|scheduler/verdict)/', pathNot: aTest },
+      to: { path: '^harness/(baseline/live|scheduler/live|run)/' },
     },
     {
       name: 'rules-read-no-names',
@@ -203,7 +205,7 @@ module.exports = {
     },
     ...layered('harness/baseline/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight', 'earlier']),
     ...layered('harness/baseline/live', ['sources', 'lines', 'system', 'learn']),
-    ...layered('harness/explore/live', ['record', 'attempt', 'trials']),
+    ...layered('harness/scheduler/live', ['record', 'attempt', 'trials']),
     {
       name: 'no-cycles',
       comment:

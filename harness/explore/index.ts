@@ -1,4 +1,4 @@
-/** `harness explore`. `verdict/` reads the log, and touches no system. `live/` makes the attempts on one. */
-
-export * from './live/index.ts';
-export { canRejudge, explorationOf, heldIn, type Log, rejudge } from './verdict/index.ts';
+/** `harness explore`: its settings, reports and commands around the scheduler. Begin with `command.ts`. */
+export { runExploration } from './command.ts';
+export { publish } from './publish.ts';
+export { commandFor } from './repeat.ts';

@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { Verdict } from '../../core/history/index.ts';
-import type { Log } from '../../harness/explore/verdict/index.ts';
+import type { Log } from '../../harness/scheduler/verdict/index.ts';
 import type { LoadRecording } from '../../harness/stress/verdict/index.ts';
 
 export type Group = 'applications' | 'cases';

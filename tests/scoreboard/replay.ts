@@ -17,8 +17,8 @@ import {
   type Rulings,
   readRulings,
 } from '../../harness/baseline/logic/index.ts';
-import { explorationOf } from '../../harness/explore/verdict/exploration.ts';
-import { entriesOf, type Log, lanesIn } from '../../harness/explore/verdict/log.ts';
+import { explorationOf } from '../../harness/scheduler/verdict/exploration.ts';
+import { entriesOf, type Log, lanesIn } from '../../harness/scheduler/verdict/log.ts';
 import { judgeLoad, type LoadRecording } from '../../harness/stress/verdict/index.ts';
 import type { Recording } from './recording.ts';
 

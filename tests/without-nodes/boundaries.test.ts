@@ -36,7 +36,7 @@ const forbidden = [
   ['examples-use-what-is-exported', 'examples/shop.ts', 'harness/targets/target.ts'],
   ['harness-folders-are-behind-their-index', 'harness/stress/drive.ts', 'harness/run/time.ts'],
   ['commands-stand-apart', 'harness/stress/load.ts', 'harness/explore/index.ts'],
-  ['explorer-logic-touches-no-system', 'harness/explore/verdict/next.ts', 'harness/run/index.ts'],
+  ['explorer-logic-touches-no-system', 'harness/scheduler/verdict/next.ts', 'harness/run/index.ts'],
   ['harness-imports-run-one-way', 'harness/load/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
   ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],

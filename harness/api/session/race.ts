@@ -5,9 +5,9 @@ import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { endingText, explorationIn } from '../../../reports/index.ts';
 import { codeSource, connect, Instance, readRulings, usualAcceptFile } from '../../baseline/index.ts';
-import { explorationOf, wireExploration } from '../../explore/index.ts';
 import type { JourneyOutline } from '../../load/index.ts';
 import { checkLimits, type Deployment, type Run, type Stage } from '../../run/index.ts';
+import { explorationOf, wireExploration } from '../../scheduler/index.ts';
 import type { Problem, RaceOrder } from '../caller/messages.ts';
 
 export interface Raced {

@@ -12,6 +12,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import type { ExploreSettings } from '../../baseline/index.ts';
 import { exitCodes, UsageError } from '../../config/index.ts';
+import { runLimits } from '../../run/index.ts';
 import {
   type FirstLane,
   type Log,
@@ -20,8 +21,7 @@ import {
   readJournal,
   seenFrom,
   type Work,
-} from '../../explore/index.ts';
-import { runLimits } from '../../run/index.ts';
+} from '../../scheduler/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { withEngine } from '../own-loopback.ts';
 import { LaneProcess } from './lane-process.ts';

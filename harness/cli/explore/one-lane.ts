@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { canHaveOwnLoopback, isInside } from '../../../drivers/networks/enter.ts';
 import { watchFiles } from '../../../drivers/view/changed-files.ts';
-import type { FirstLane } from '../../explore/index.ts';
+import type { FirstLane } from '../../scheduler/index.ts';
 import { optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { fitsOwnLoopback } from '../own-loopback.ts';

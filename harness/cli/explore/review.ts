@@ -2,8 +2,8 @@
 import { type Ending, type Exploration, endingKinds } from '../../../core/evidence/exploration.ts';
 import { hasMask } from '../../../core/secrets/index.ts';
 import { readRulings } from '../../baseline/index.ts';
-import { canRejudge, explorationOf, type Log, rejudge } from '../../explore/index.ts';
 import type { RunIo } from '../../run/index.ts';
+import { canRejudge, explorationOf, type Log, rejudge } from '../../scheduler/index.ts';
 import { askAbout } from '../findings/review.ts';
 
 export function review(log: Log, file: string, io: RunIo): Promise<void> {

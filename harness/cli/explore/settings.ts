@@ -11,7 +11,7 @@ import {
   whyOutdated,
 } from '../../baseline/index.ts';
 import { durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
-import { explorationOf, heldIn, readJournal } from '../../explore/index.ts';
+import { explorationOf, heldIn, readJournal } from '../../scheduler/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';

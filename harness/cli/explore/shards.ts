@@ -5,16 +5,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
-import {
-  commandFor,
-  explorationOf,
-  type Journal,
-  type Log,
-  openJournal,
-  publish,
-  readJournal,
-} from '../../explore/index.ts';
+import { commandFor, publish } from '../../explore/index.ts';
 import { carryOverSettings, createRunDirectory, readRun, startRunClock } from '../../run/index.ts';
+import { explorationOf, type Journal, type Log, openJournal, readJournal } from '../../scheduler/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 export const isShard = async (run: string): Promise<boolean> => (await readJournal(run)).options.shard !== undefined;

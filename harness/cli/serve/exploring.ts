@@ -4,8 +4,8 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readJsonLines } from '../../../core/history/index.ts';
 import { plural } from '../../../reports/index.ts';
-import { explorationOf, logIn } from '../../explore/index.ts';
 import { runFiles } from '../../run/index.ts';
+import { explorationOf, logIn } from '../../scheduler/index.ts';
 
 export const isExploration = (directory: string): boolean => existsSync(path.join(directory, runFiles.trials));
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { type Blueprint, plainShop } from '../../../explore/live/test-support/blueprints.ts';
-import { type Explored, exploreSimulated, lostCharge, madeIn } from '../../../explore/live/test-support/index.ts';
 import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import { type Blueprint, plainShop } from '../../../scheduler/live/test-support/blueprints.ts';
+import { type Explored, exploreSimulated, lostCharge, madeIn } from '../../../scheduler/live/test-support/index.ts';
 import { readRulings } from '../../logic/oracle/judge.ts';
 import type { RunningSystem } from '../system/running-system.ts';
 

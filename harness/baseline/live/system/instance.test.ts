@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import type { RequestView } from '../../../../core/contracts/links.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { plainShop } from '../../../explore/live/test-support/blueprints.ts';
-import { type Explored, exploreSimulated, lostCharge } from '../../../explore/live/test-support/index.ts';
+import { plainShop } from '../../../scheduler/live/test-support/blueprints.ts';
+import { type Explored, exploreSimulated, lostCharge } from '../../../scheduler/live/test-support/index.ts';
 import { Instance } from './instance.ts';
 
 /** After each fault, the worker's port is closed for so long, while no process ends. */

@@ -2,7 +2,7 @@
  * Explores a simulated shop on virtual time, in milliseconds. All is real but the system: learner, planner, faults,
  * judge and the checker that gives the verdict.
  *
- * Try it: npx vitest run --project unit harness/explore/live
+ * Try it: npx vitest run --project unit harness/scheduler/live
  */
 import { endings } from '../../../../checkers/endings/index.ts';
 import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
@@ -18,7 +18,7 @@ import type { Rulings } from '../../../baseline/logic/policy/accept-file.ts';
 import { checkLimits } from '../../../run/judge/index.ts';
 import type { Clock } from '../../../run/stage/settle.ts';
 import { explorationOf, type Log } from '../../verdict/index.ts';
-import type { LessonStore } from '../record/lessons.ts';
+import type { LessonStore } from '../attempt/instances.ts';
 import { progressOf } from '../record/progress.ts';
 import type { ExplorerOptions } from '../trials/lane.ts';
 import { type Wiring, wireExploration } from '../wiring.ts';

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
-import { defined } from '../../../core/util/defined.ts';
+import { verdictOfEnding } from '../../core/evidence/exploration.ts';
+import { defined } from '../../core/util/defined.ts';
 import {
   deploySystem,
   type ExploreSettings,
@@ -17,8 +17,8 @@ import {
   refuseImpossible,
   Withdrawal,
   withoutKnown,
-} from '../../baseline/index.ts';
-import { defaults } from '../../config/index.ts';
+} from '../baseline/index.ts';
+import { defaults } from '../config/index.ts';
 import {
   createRunDirectory,
   partsWithoutEffect,
@@ -29,28 +29,30 @@ import {
   runLimits,
   startRunClock,
   statedHorizonMs,
-} from '../../run/index.ts';
-import { type Entry, explorationOf, type Log, recheckedIn } from '../verdict/index.ts';
+} from '../run/index.ts';
 import {
   changeSince,
   claim,
-  commandFor,
   confirmedBy,
   currentCommit,
+  type Entry,
+  explorationOf,
   folderOfLane,
   type LaneMessage,
-  lessonStoreOf,
+  type Log,
   type OtherLanes,
   openJournal,
   progressOf,
-  publish,
-  publishSoFar,
   readEarlier,
+  recheckedIn,
   reportsDue,
   resultAfter,
-  testFor,
-} from './record/index.ts';
-import { type WiredExploration, wireExploration } from './wiring.ts';
+  type WiredExploration,
+  wireExploration,
+} from '../scheduler/index.ts';
+import { lessonStoreOf } from './lessons.ts';
+import { publish, publishSoFar } from './publish.ts';
+import { commandFor, testFor } from './repeat.ts';
 
 const unusedTarget = 'target.ts is not used; add --target target.ts if it describes this system';
 

@@ -6,14 +6,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync,
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
-import { digestOf, type ExploreSettings, isWholeName, type Lessons, type Recalled } from '../../../baseline/index.ts';
-import { runFiles } from '../../../run/index.ts';
+import { digestOf, type ExploreSettings, isWholeName, type Lessons, type Recalled } from '../baseline/index.ts';
+import { runFiles } from '../run/index.ts';
+import type { LessonStore } from '../scheduler/index.ts';
 import { commandFor } from './repeat.ts';
-
-export interface LessonStore {
-  find(): Promise<Recalled | undefined>;
-  keep(lessons: Lessons): void;
-}
 
 const earlierRunsMax = 20;
 const pollMs = 200;
@@ -63,7 +59,7 @@ export function lessonStoreOf(
 /** Their form is private to one build of the harness. */
 function keyOf({ config, options }: ExploreSettings, shaping: unknown): string {
   // The package is bundled, and has no file of this module.
-  const ctimeMs = statSync(new URL('../../../cli/main.js', import.meta.url), { throwIfNoEntry: false })?.ctimeMs;
+  const ctimeMs = statSync(new URL('../cli/main.js', import.meta.url), { throwIfNoEntry: false })?.ctimeMs;
   const accepted = existsSync(options.acceptFile) ? readFileSync(options.acceptFile, 'utf8') : '';
   return digestOf(JSON.stringify([ctimeMs, commandFor(config, options, ''), accepted, shaping]));
 }

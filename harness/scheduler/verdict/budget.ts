@@ -1,6 +1,6 @@
 /**
  * Which trials a budget still has time for. The checks after the trials must fit in as well, apart from their wait for
- * one horizon. A second horizon is for what takes longer than expected; then `live/command.ts` ends the run.
+ * one horizon. A second horizon is for what takes longer than expected; then the command ends the run.
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';

@@ -14,8 +14,5 @@ export {
   seenFrom,
   type Work,
 } from './lanes.ts';
-export { type LessonStore, lessonStoreOf } from './lessons.ts';
 export { confirmedBy, progressOf, reportsDue, resultAfter, roughly } from './progress.ts';
-export { publish, publishSoFar } from './publish.ts';
 export { Recorder, type RecorderOptions } from './recorder.ts';
-export { commandFor, testFor } from './repeat.ts';

@@ -1,25 +1,31 @@
 /**
- * The explorer's work on a system. `wiring.ts` puts it together, and `trials/explorer.ts` tells its course. Each folder
+ * The scheduler's work on a system. `wiring.ts` puts it together, and `trials/explorer.ts` tells its course. Each folder
  * imports only those before it:
  *
  * 1. `record/`: appends to the log, and writes the files of a run.
  * 2. `attempt/`: one visit under a failure or in a race, until its ending is clear.
  * 3. `trials/`: does what the log says is due, from the first trial to the last confirmation.
  */
-export { runExploration } from './command.ts';
+export type { LessonStore } from './attempt/index.ts';
 export {
-  commandFor,
+  changeSince,
+  claim,
+  confirmedBy,
+  currentCommit,
   type FirstLane,
+  folderOfLane,
   type Journal,
   type LaneMessage,
   laneMessageIn,
   logIn,
   type OtherLanes,
   openJournal,
-  publish,
+  progressOf,
   readEarlier,
   readJournal,
+  reportsDue,
+  resultAfter,
   seenFrom,
   type Work,
 } from './record/index.ts';
-export { wireExploration } from './wiring.ts';
+export { type WiredExploration, wireExploration } from './wiring.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { ofExplore } from '../../../api/caller/types.ts';
-import type { ExploreOptions } from '../../../baseline/logic/model/options.ts';
-import { exploreCommand } from '../../../cli/commands/explore.ts';
-import { resolveForTest } from '../../../config/test-support/index.ts';
+import { ofExplore } from '../api/caller/types.ts';
+import type { ExploreOptions } from '../baseline/logic/model/options.ts';
+import { exploreCommand } from '../cli/commands/explore.ts';
+import { resolveForTest } from '../config/test-support/index.ts';
 import { commandFor, testFor } from './repeat.ts';
 
 const config = resolveForTest({ flags: { horizon: '2s' } });

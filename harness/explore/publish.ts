@@ -3,13 +3,13 @@
 import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { endings } from '../../../../checkers/endings/index.ts';
-import { composeVerdict } from '../../../../checkers/index.ts';
-import type { Exploration } from '../../../../core/evidence/exploration.ts';
-import { noEvidence } from '../../../../core/evidence/run.ts';
-import { type ReportInput, runReporters } from '../../../../reports/index.ts';
-import { knownFileOf, readKnown, verdictOfRecheck, withoutKnown } from '../../../baseline/index.ts';
-import { exitCodeForVerdict, exitCodes, worstExitCode } from '../../../config/index.ts';
+import { endings } from '../../checkers/endings/index.ts';
+import { composeVerdict } from '../../checkers/index.ts';
+import type { Exploration } from '../../core/evidence/exploration.ts';
+import { noEvidence } from '../../core/evidence/run.ts';
+import { type ReportInput, runReporters } from '../../reports/index.ts';
+import { knownFileOf, readKnown, verdictOfRecheck, withoutKnown } from '../baseline/index.ts';
+import { exitCodeForVerdict, exitCodes, worstExitCode } from '../config/index.ts';
 import {
   checkLimits,
   countOperations,
@@ -21,7 +21,7 @@ import {
   runFiles,
   secretsOf,
   writeReports,
-} from '../../../run/index.ts';
+} from '../run/index.ts';
 
 export async function publish(
   run: Identity,

@@ -1,8 +1,8 @@
 /** Writes the command and the test that repeat an exploration, or one trial of it. */
 import { inspect } from 'node:util';
-import { type ExploreOptions, usualAcceptFile } from '../../../baseline/index.ts';
-import { commandOf, defaults, flagOf, ofLoad, partsOf, quoted, type ResolvedConfig } from '../../../config/index.ts';
-import { withRelativePaths } from '../../../run/index.ts';
+import { type ExploreOptions, usualAcceptFile } from '../baseline/index.ts';
+import { commandOf, defaults, flagOf, ofLoad, partsOf, quoted, type ResolvedConfig } from '../config/index.ts';
+import { withRelativePaths } from '../run/index.ts';
 
 function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {
   const without: readonly string[] = [...ofLoad, 'seed', ...(hasNoTargetFile ? ['target'] : [])];

@@ -1,0 +1,6 @@
+/**
+ * The scheduler of `harness test` and `harness explore`. `verdict/` reads the log and says what is due, and touches no
+ * system. `live/` makes the attempts on one.
+ */
+export * from './live/index.ts';
+export { canRejudge, type Entry, explorationOf, heldIn, type Log, recheckedIn, rejudge } from './verdict/index.ts';
