@@ -23,6 +23,8 @@ const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
   to: { path: ours, pathNot: allowed },
 });
 
+const stressParts = ['verdict', 'coverage', 'inject', 'drive', 'findings', 'plan', 'customers', 'several'];
+
 /** The parts of a tree import only those before them, and are imported only through their `index.ts`. */
 const layered = (tree, parts) => [
   ...parts.map((part, at) => ({
@@ -206,6 +208,20 @@ module.exports = {
     ...layered('harness/baseline/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight', 'earlier']),
     ...layered('harness/baseline/live', ['sources', 'lines', 'system', 'learn']),
     ...layered('harness/scheduler/live', ['record', 'attempt', 'trials']),
+    // `several/` makes whole runs, so it also imports the files beside these folders.
+    ...stressParts.map((part, at) => ({
+      name: 'stress-imports-run-one-way',
+      comment: 'harness/stress/index.ts lists its folders in their order.',
+      severity: 'error',
+      from: { path: `^harness/stress/${part}/`, pathNot: aTest },
+      to: {
+        path: part === 'several' ? '^harness/stress/[^/]+/' : '^harness/stress/',
+        pathNot: [
+          `^harness/stress/${part}/`,
+          ...stressParts.slice(0, at).map((one) => `^harness/stress/${one}/index\\.ts$`),
+        ],
+      },
+    })),
     {
       name: 'no-cycles',
       comment:

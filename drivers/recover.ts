@@ -178,7 +178,8 @@ function runDirectories(directory: string, depth: number): readonly string[] {
   const isRun = entries.some((entry) => entry.isFile() && entry.name === journalFileName);
   if (!isRun && depth === 0) return [];
   const own = isRun ? [directory] : [];
-  // A run's directory may hold one more run: its control.
-  const further = entries.filter((entry) => entry.isDirectory() && (!isRun || entry.name === controlDirectoryName));
+  // A run's directory may hold more runs: its control, and further copies of its system.
+  const isPart = (name: string): boolean => name === controlDirectoryName || /^copy-\d+$/.test(name);
+  const further = entries.filter((entry) => entry.isDirectory() && (!isRun || isPart(entry.name)));
   return [...own, ...further.flatMap((entry) => runDirectories(path.join(directory, entry.name), depth - 1))];
 }

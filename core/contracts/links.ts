@@ -117,6 +117,8 @@ export interface RequestView extends RequestMeaning {
   copies?: Copies;
   /** The same. It is called once no fault holds the request, which is forwarded when it resolves. */
   turn?: () => Promise<void>;
+  /** The same, for all protocols. It gets the bytes of the response as they come, and must copy what it keeps. */
+  readResponse?: (bytes: Buffer) => void;
 }
 
 /** Gets a way to send copies of a request, any number of times. It sends none of one that is too large, or cut off. */

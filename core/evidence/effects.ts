@@ -3,7 +3,7 @@
 import { counted } from '../util/counted.ts';
 import { defined } from '../util/defined.ts';
 import { atSeam } from './coverage.ts';
-import { breaksPromise, type EndingKind, type Exploration } from './exploration.ts';
+import { breaksPromise, type Ending, type EndingKind, type Exploration, wouldBeInvalid } from './exploration.ts';
 import { type FaultRecord, factsOf } from './faults.ts';
 import type { FixName } from './fixes.ts';
 import type { Subject } from './journeys.ts';
@@ -49,6 +49,18 @@ export interface EffectFinding {
   readonly acceptance?: string;
 }
 
+/** Without its customer and its fault. */
+export function effectFindingOf(ending: Ending): EffectFinding {
+  const { id, kind, summary, harmed, fix, ruling, excuses, acceptance } = ending;
+  return {
+    ...{ ending: id, kind, summary },
+    ...defined({ table: harmed?.table, column: harmed?.column, fix, acceptance }),
+    ...(ruling ? { isRejected: true } : defined({ excuse: excuses?.[0]?.because })),
+    ...(wouldBeInvalid(ending) && !ending.isConfirmed && { excuse: 'no repeat of its fault has confirmed that' }),
+    ...(kind === 'stuck' && { isOutage: true }),
+  };
+}
+
 /** Completes a claim that no effect was lost or doubled. */
 export function exceptAccepted(effects: EffectsEvidence | undefined): string {
   const accepted = effects?.judged?.endings.filter(({ ruling }) => ruling?.is === 'accepted').length ?? 0;
@@ -69,7 +81,10 @@ export interface EffectsEvidence {
 
   /** What could not be judged, as clauses. */
   readonly doubts: readonly string[];
-  /** What the judge was given, so that it can judge again, and its endings and questions. Runs of 0.4.0 lack both. */
+  /**
+   * What is needed to judge again, and its endings and questions. Runs of 0.4.0 lack both. A recording of 0.5.0 has all
+   * that its judge was given; a later one only names the faults, and the rest is in the journal.
+   */
   readonly recording?: object;
   readonly judged?: Exploration;
   /** The test had a mistake, so no violation counts, also when the run is judged again. */

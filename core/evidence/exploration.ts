@@ -207,7 +207,11 @@ export interface Ending {
   /** Name of the simplest trial that ends so, and whether its customer retried. */
   readonly trial: string;
   readonly retries: boolean;
-  /** Under load: how many customers have ended so, and the key of the one in the story. A sum has none. */
+  /** What the harness did besides the trial's failure, or what else the ending needs, as a clause. */
+  readonly besides?: string;
+  /**
+   * If it was seen in a crowd: how many customers have ended so, and the key of the one in the story. A sum has none.
+   */
   readonly customers?: number;
   readonly customer?: string;
   /** Under load: it came with a takeover. The same harm after a lost response has another cause, and another fix. */

@@ -63,3 +63,9 @@ export function factsOf<Facts>(
 ): Facts | undefined {
   return kind.facts.safeParse(facts).data;
 }
+
+/** What its first proof that doesn't hold says. */
+export function whyUnproven({ proofs }: FaultRecord): string | undefined {
+  const failed = proofs.find(({ holds }) => !holds);
+  return failed && (failed.detail ?? `nothing shows that ${failed.claim}`);
+}

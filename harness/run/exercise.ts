@@ -21,38 +21,52 @@ export async function exercise(run: Run, use: Use): Promise<void> {
   }
 }
 
+const stopped = new WeakSet<Run>();
+
 /**
- * Stops all parts one after the other. If one fails to stop, the others are still stopped. An earlier error is never
- * hidden.
+ * Stops the nodes and proxies of one copy of the system. The files of the run stay open for the next. Resolves with the
+ * errors, and a second call does nothing.
  */
-async function tearDown(run: Run): Promise<void> {
-  const { driver, guardian, links, traffic, connections, signals, recorder, evidence, observer, seen, signal } = run;
+export async function stopCopy(run: Run, beforeNodes = (): void => undefined): Promise<readonly unknown[]> {
+  const { driver, guardian, links, seen } = run;
+  const dispose = async (): Promise<void> => {
+    seen.leftovers = [...seen.leftovers, ...(await driver.dispose())];
+  };
+  const ofNodes = stopped.has(run) ? [] : [dispose, () => guardian.dismiss(), () => links.close()];
+  stopped.add(run);
+  return failuresOf([...run.cleanUps.splice(0), beforeNodes, ...ofNodes]);
+}
+
+/** One after the other. If one part fails to stop, the others are still stopped. */
+async function failuresOf(stops: readonly (() => void | Promise<void>)[]): Promise<readonly unknown[]> {
   const failures: unknown[] = [];
-  const attempt = async (stop: () => void | Promise<void>): Promise<void> => {
+  for (const stop of stops)
     try {
       await stop();
     } catch (error) {
       failures.push(error);
     }
-  };
+  return failures;
+}
+
+/** An earlier error is never hidden. */
+async function tearDown(run: Run): Promise<void> {
+  const { traffic, connections, signals, recorder, evidence, observer, seen, signal } = run;
   run.windows.end();
-  for (const stop of run.cleanUps) await attempt(stop);
-  run.stalls.stop();
-  if (signal.aborted)
-    run.remarks.add({
-      kind: 'stopped',
-      text: `the run was stopped early: ${messageOf(signal.reason)}`,
-      preventsValid: true,
-    });
-  if (!run.hasFailed) remarkOnLoad(run);
-  observer.phase('tear down');
-  await attempt(async () => {
-    seen.leftovers = await driver.dispose();
+  const ofNodes = await stopCopy(run, () => {
+    run.stalls.stop();
+    if (signal.aborted)
+      run.remarks.add({
+        kind: 'stopped',
+        text: `the run was stopped early: ${messageOf(signal.reason)}`,
+        preventsValid: true,
+      });
+    if (!run.hasFailed) remarkOnLoad(run);
+    observer.phase('tear down');
   });
-  await attempt(() => guardian.dismiss());
   // The driver may have lost the nodes after the last phase. Their logs are missing then.
-  await attempt(() => evidence.throwIfLost());
-  for (const part of [links, traffic, connections, signals, recorder]) await attempt(() => part.close());
+  const closings = [traffic, connections, signals, recorder].map((part) => () => part.close());
+  const failures = [...ofNodes, ...(await failuresOf([() => evidence.throwIfLost(), ...closings]))];
   evidence.stop();
   if (!run.hasFailed) remarkOnLinks(run);
   if (!run.hasFailed && failures.length === 0) return;

@@ -5,10 +5,10 @@
 
 export { openClient, runOnce } from './clients/client.ts';
 export { type Contact, watchFirstContact } from './deploy/first-contact.ts';
-export type { Deployment } from './deploy/index.ts';
+export { type Deployment, deploy } from './deploy/index.ts';
 export { collectLog, followLog, lastLogLines } from './deploy/logs.ts';
 export { withTwinsAsReplicas } from './deploy/twins.ts';
-export { exercise, type Use } from './exercise.ts';
+export { exercise, stopCopy, type Use } from './exercise.ts';
 export { type AimedFaults, type ArmedFault, openAimedFaults } from './faults/aimed-faults.ts';
 export { contextFor, limitsOf } from './faults/context.ts';
 export { type FaultRunnerOptions, type FaultTurns, runFaults, runOne } from './faults/fault-runner.ts';

@@ -76,8 +76,6 @@ export interface FittedLoad {
   readonly ratePerSecond: number;
   /** How long the repeated warm-ups took. The plan and the end of the load come that much later. */
   readonly addedMs: number;
-  /** So much of that time goes to the first clean window instead. */
-  readonly addedCleanMs?: number;
   /** `false`: the lowest rate was still too high. */
   readonly isServed: boolean;
 }
@@ -149,7 +147,7 @@ export interface Run extends PreparedRun, RunPlace {
   doubt(text: string): void;
   /** Registers a function that the run calls when it is torn down. The function registered last is called first. */
   atEnd(stop: () => void | Promise<void>): void;
-  readonly cleanUps: readonly (() => void | Promise<void>)[];
+  readonly cleanUps: (() => void | Promise<void>)[];
   /**
    * Handles an error of a phase: after an interruption the run continues with its report; otherwise this throws the
    * error again.
@@ -159,11 +157,15 @@ export interface Run extends PreparedRun, RunPlace {
   readonly hasFailed: boolean;
 }
 
-export function openRun(prepared: PreparedRun, place: RunPlace): Run {
+/**
+ * `first`: the run whose system is replaced by a fresh copy. This one has nodes, proxies and a directory of its own,
+ * but adds to the history, the traffic, the signals and the results of that run.
+ */
+export function openRun(prepared: PreparedRun, place: RunPlace, first?: Run): Run {
   const { config, registry, target, secrets } = prepared;
   const { directory, clock, observer } = place;
   const file = (name: string): string => path.join(directory, name);
-  const evidence = watchEvidence(place.signal);
+  const evidence = first?.evidence ?? watchEvidence(place.signal);
   const guardian = guard(directory, observer);
   const journal = openJournal(directory, guardian.process);
   const driver = entryNamed(registry.drivers, 'driver', config.driver).create(config, {
@@ -176,10 +178,10 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     found: prepared.found,
   });
   driver.onLost((reason) => evidence.lose(reason));
-  const traffic = openJsonLines(file(largeFileName(runFiles.traffic, config)));
-  const connections = openJsonLines(file(largeFileName(runFiles.connections, config)));
+  const traffic = first?.traffic ?? openJsonLines(file(largeFileName(runFiles.traffic, config)));
+  const connections = first?.connections ?? openJsonLines(file(largeFileName(runFiles.connections, config)));
   let clientBytes = 0;
-  const unreadLinks = collectUnreadLinks();
+  const unreadLinks = first?.unreadLinks ?? collectUnreadLinks();
   const idPrefix = `q${Array.from({ length: idLengths.prefix - 1 }, () => randomInt(36).toString(36)).join('')}`;
   const links = createProxyPlane({
     protocol: registry.protocol,
@@ -201,7 +203,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
   });
   driver.onExit((node) => links.nodeEnded(node));
   const windows = createWindows(clock.now);
-  const remarks = createRemarks(({ text }) => observer.note(text));
+  const remarks = first?.remarks ?? createRemarks(({ text }) => observer.note(text));
   const doubt = (text: string): void => remarks.add({ text, preventsValid: true });
   const cleanUps: (() => void | Promise<void>)[] = [];
   let hasFailed = false;
@@ -219,23 +221,25 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     guardian,
     idPrefix,
     links,
-    recorder: createRecorder({
-      path: file(runFiles.history),
-      now: clock.now,
-      inFile: (operation) => storedOperation(operation, secrets),
-    }),
+    recorder:
+      first?.recorder ??
+      createRecorder({
+        path: file(runFiles.history),
+        now: clock.now,
+        inFile: (operation) => storedOperation(operation, secrets),
+      }),
     traffic,
     connections,
     clientBytes: () => clientBytes,
     unreadLinks,
-    signals: openJsonLines(file(largeFileName(runFiles.signals, config))),
+    signals: first?.signals ?? openJsonLines(file(largeFileName(runFiles.signals, config))),
     evidence,
     deploymentOptions: deploymentOptionsOf(prepared),
-    windows,
+    windows: first?.windows ?? windows,
     remarks,
-    stalls: watchStalls(clock.now),
+    stalls: first?.stalls ?? watchStalls(clock.now),
     activeFaults: new Set(),
-    seen: {
+    seen: first?.seen ?? {
       nodes: [],
       replicas: [],
       stats: undefined,
@@ -249,6 +253,8 @@ export function openRun(prepared: PreparedRun, place: RunPlace): Run {
     },
     openedAt: clock.now(),
     enter(name) {
+      // The start of a further copy is a part of the first one's window.
+      if (first !== undefined) return;
       windows.enter(name);
       observer.phase(name);
     },

@@ -3,4 +3,14 @@
  * system. `live/` makes the attempts on one.
  */
 export * from './live/index.ts';
-export { canRejudge, type Entry, explorationOf, heldIn, type Log, recheckedIn, rejudge } from './verdict/index.ts';
+export {
+  canRejudge,
+  type Entry,
+  entriesOf,
+  explorationOf,
+  heldIn,
+  type Log,
+  recheckedIn,
+  rejudge,
+  standingIn,
+} from './verdict/index.ts';

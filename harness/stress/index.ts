@@ -1,5 +1,14 @@
 /**
- * `harness test`: load and faults at the same time, and commands that make several such runs. Begin with `run-test.ts`.
+ * `harness test`. Begin with `run-test.ts`. Each folder imports only those before it:
+ *
+ * 1. `verdict/`: judges the loads that version 0.5.0 has stored.
+ * 2. `coverage/`: which faults the flags ask for, and what became of each.
+ * 3. `inject/`: the faults that aim by themselves, in one window of a load.
+ * 4. `drive/`: a load of operations, and what is measured of any load.
+ * 5. `findings/`: from the journal to findings, known ones, rechecks and a second judgement.
+ * 6. `plan/`: the trials of each nemesis.
+ * 7. `customers/`: runs those through the scheduler, for a command or journeys.
+ * 8. `several/`: commands that make several runs.
  */
 
 export { carryOut } from './run-test.ts';

@@ -1,7 +1,8 @@
 /** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
 
-import { codeSource, forgetLastRun, Halt } from '../baseline/index.ts';
-import { errorsResult, isRead, type JourneyOutline, type Performance } from '../load/index.ts';
+import { codeSource } from '../baseline/index.ts';
+import { longestDurationMs } from '../config/index.ts';
+import { errorsResult, isRead, type JourneyOutline, mixOf, type Performance } from '../load/index.ts';
 import {
   type Check,
   checksOf,
@@ -16,16 +17,9 @@ import {
   stageInThread,
   totalsOf,
 } from '../run/index.ts';
-import { loadOfCustomers } from './customer-load.ts';
-import {
-  type Learner,
-  needsBaseline,
-  noteBackgroundWork,
-  openLearner,
-  prepareJudgedLoad,
-  type WatchedLoad,
-} from './customers/index.ts';
-import { Aim } from './plan/index.ts';
+import { type Customers, openCustomers } from './customers/index.ts';
+import { load, type OwnClients } from './drive/index.ts';
+import { needsBaseline } from './plan/index.ts';
 
 /** Writes `run.seen.journeys`. */
 export async function exerciseJourneys(
@@ -33,87 +27,94 @@ export async function exerciseJourneys(
   deployment: Deployment,
   outlines: readonly JourneyOutline[],
 ): Promise<void> {
-  const stage = await stageInThread(run, deployment);
-  const { host } = stage;
+  let stage = await stageInThread(run, deployment);
   run.signal.throwIfAborted();
-  run.signal.addEventListener('abort', () => void host.interrupt('the run was stopped'));
+  run.signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
   let checks: Check[] = [];
+  let customers: Customers | undefined;
   try {
-    const mayLearn = needsBaseline(run) || !outlines.every(isChecked);
-    const learner = mayLearn
-      ? await openLearner(
-          run,
-          deployment,
-          codeSource(run.workload, outlines, async () => stage),
-        )
-      : undefined;
+    const source = codeSource(run.workload, outlines, async (copy, nodes) => {
+      if (copy !== run) stage = await stageInThread(copy, nodes);
+      return stage;
+    });
+    if (needsBaseline(run) || !outlines.every(isChecked)) customers = await openCustomers(run, deployment, source);
     run.observer.phase('dry run');
     const problem = await dryRun(run, stage, outlines, checks);
     if (problem !== undefined) {
       stage.doubts.push('there had been no fault yet');
       return run.doubt(`the load did not begin: ${problem}`);
     }
-    const learned = learner && (await learnForLoad(run, learner, outlines));
-    if (typeof learned === 'string') return run.doubt(`the load did not begin: ${learned}`);
-    const judged = learned && 'crowd' in learned ? learned : undefined;
-    if (judged === undefined)
-      for (const { name } of outlines.filter((one) => !isChecked(one)))
-        run.remarks.add({ text: `${name} has no \`check\`, so its effects are not judged`, preventsValid: false });
+    const obstacles = customers && isScheduled(run, stage, outlines) ? await customers.test() : undefined;
+    if (obstacles?.length && needsBaseline(run)) return run.doubt(`the load did not begin: ${obstacles.join('; ')}`);
+    for (const text of obstacles ?? []) run.remarks.add({ text, preventsValid: !outlines.some(isChecked) });
+    run.signal.throwIfAborted();
 
-    const isWhole = await loadOfCustomers(run, deployment, stage, {
-      journeys: judged?.known.journeys ?? outlines,
-      known: learned?.known,
-      async visit(name) {
-        if (judged) return (await judged.crowd.arrive(name)).isServed;
-        const { steps } = await host.perform(outlines.find((one) => one.name === name) as JourneyOutline, {
-          isUnderLoad: true,
-        });
-        return steps.every(({ outcome }) => outcome !== 'no answer');
-      },
-      close: () => judged?.crowd.close() ?? host.interrupt('the load has ended'),
-    });
-    checks = [...checksOf(host.performed.values()), ...totalsOf(outlines)];
-    if (!isWhole) stage.doubts.push('not all nodes were running');
-    if (checks.length > 0 || judged === undefined) await lastRound(run, stage, checks, true);
-    await judged?.conclude(isWhole);
+    if (run.seen.effects === undefined) {
+      const checked = (): Promise<void> => loadOfChecked(run, deployment, stage, outlines);
+      await (customers?.copy.instance.asItIs(checked) ?? checked());
+    }
+    checks = [...checksOf(stage.host.performed.values()), ...totalsOf(outlines)];
+    if (checks.length > 0 || run.seen.effects === undefined)
+      await lastRound(customers?.copy.run ?? run, stage, checks, true);
   } finally {
-    run.seen.journeys = evidenceOf(stage, host.performed.values(), checks);
+    run.seen.journeys = evidenceOf(stage, stage.host.performed.values(), checks);
+    await customers?.close();
   }
 }
 
 const isChecked = ({ hasCheck, hasCheckAll }: JourneyOutline): boolean => hasCheck || hasCheckAll;
 
-/** A text says why a load would show nothing. Without a `WatchedLoad`, only the checks judge it. */
-async function learnForLoad(
-  run: Run,
-  learner: Learner,
-  outlines: readonly JourneyOutline[],
-): Promise<WatchedLoad | Pick<WatchedLoad, 'known'> | string | undefined> {
-  const hasUncheckedWrites = [...learner.source.stage.host.performed.values()].some(
+/** After the dry run. Otherwise the faults come at their times, and only the checks judge the load. */
+function isScheduled(run: Run, { host }: Stage, outlines: readonly JourneyOutline[]): boolean {
+  const hasUncheckedWrites = [...host.performed.values()].some(
     ({ outline, steps }) => !isChecked(outline) && steps.some(({ name }) => !isRead(name)),
   );
   const isJudged =
     (hasUncheckedWrites || !outlines.some(isChecked)) && run.config.checkers?.includes('effects') !== false;
-  try {
-    if (!isJudged && !needsBaseline(run)) return undefined;
-    await forgetLastRun(learner.context);
-    const baselines = await learner.learn().finally(learner.stepAside);
-    const obstacle = noteBackgroundWork(run, learner.context, baselines.journeys);
-    const isPlanned = run.config.isAll || run.plan.faults.some(({ trial }) => trial !== undefined);
-    if (obstacle !== undefined || !(isJudged || isPlanned)) return obstacle;
-    if (baselines.journeys.length < outlines.length)
-      throw new Halt(baselines.doubts[0] ?? 'a journey with `t.race` has no single baseline');
-    if (isJudged) return await prepareJudgedLoad(run, learner, baselines);
-    const { instance } = learner.context;
-    return { known: { instance, journeys: baselines.journeys, aim: new Aim(run, instance, baselines.journeys) } };
-  } catch (error) {
-    if (!(error instanceof Halt)) throw error;
-    if (needsBaseline(run)) return error.message;
-    run.remarks.add({ text: error.message, preventsValid: !outlines.some(isChecked) });
-    return undefined;
-  } finally {
-    learner.stepAside();
-  }
+  return isJudged || needsBaseline(run);
+}
+
+/** The generator schedules whole customers, but only their steps are operations of the history. */
+async function loadOfChecked(
+  run: Run,
+  deployment: Deployment,
+  stage: Stage,
+  outlines: readonly JourneyOutline[],
+): Promise<void> {
+  const { clock, workload, remarks, links, seen } = run;
+  const { host, settler, activity } = stage;
+  for (const { name } of outlines.filter((one) => !isChecked(one)))
+    remarks.add({ text: `${name} has no \`check\`, so its effects are not judged`, preventsValid: false });
+  const written = new Set<string>();
+  const clients: OwnClients = {
+    workload: mixOf(workload.name, workload.description, outlines),
+    recorder: { append: (entry) => Object.assign({ index: 0, time: clock.now() }, entry) },
+    opDeadlineMs: longestDurationMs,
+    client: {
+      pureFunctions: [],
+      async invoke({ f }) {
+        const outline = outlines.find(({ name }) => name === f) as JourneyOutline;
+        const { steps } = await host.perform(outline, { isUnderLoad: true });
+        if (steps.every(({ outcome }) => outcome !== 'no answer')) return { type: 'ok', value: null };
+        return { type: 'info', error: { code: 'indeterminate', message: 'a step got no answer' } };
+      },
+      close: () => host.interrupt('the load has ended'),
+    },
+  };
+  await load(run, deployment, clients, activity.background).finally(
+    links.onTraffic(({ edge, effect }) => void (effect === 'applied' && written.add(edge))),
+  );
+  // A short run without a plan has few faults. The user must know the links that they never met.
+  const hit = new Set(seen.faults.flatMap(({ targets }) => targets));
+  const spared = [...written].filter((link) => ![link, ...link.split('->')].some((part) => hit.has(part)));
+  const listed = spared.length > 5 ? `${spared.slice(0, 5).join(', ')} and others` : spared.join(', ');
+  if (seen.coverage === undefined && hit.size > 0 && spared.length > 0)
+    remarks.add({ text: `no fault hit the writes on ${listed}; \`harness explore\` tries each`, preventsValid: false });
+
+  const healed = await settler.heal('the load');
+  for (const remark of healed.remarks) remarks.add(remark);
+  if (!healed.isWhole) stage.doubts.push('not all nodes were running');
+  run.enter('quiesce');
 }
 
 /** Adds to `checks`. Returns why a load would show nothing. */

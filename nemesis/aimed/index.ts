@@ -39,8 +39,7 @@ export interface AimedOptions {
   isConnected(connection: number): boolean;
   /** The nodes of this one's role. */
   replicasOf(node: string): readonly string[];
-  /** Without a request on a link that can't be read. */
-  onHit?(request: RequestView | undefined): void;
+  onHit?(): void;
 }
 
 /** A broker may deliver before it confirms. If it died in between, the publisher would repeat the message. */
@@ -147,7 +146,7 @@ export class AimedFault {
       if (request !== undefined) this.#open.add(request.receivedAt);
       if (request?.connection !== undefined) this.#connections.push(request.connection);
       this.#first.resolve(request);
-      this.#options.onHit?.(request);
+      this.#options.onHit?.();
       return true;
     };
     const pass = ({ name, method, purpose }: RequestView, why = ''): undefined => {

@@ -32,6 +32,8 @@ export interface PauseOptions extends Patience {
   /** If no node comes here in half of `catchMs`, any point of `work` will do. */
   readonly point: PausePoint;
   readonly catchMs: number;
+  /** With one customer at a time: have its equal requests before `point` passed? `undefined`: it is none of them. */
+  isDue?(request: Sent['head']): boolean | undefined;
   /** How much longer it lasts after the takeover. */
   readonly holdMs: number;
 }
@@ -66,7 +68,9 @@ export async function pauseAtWork(
     const isEarly = msOf(context.now() - beganAt) < catchMs / 2;
     const wanted = isEarly ? [options.point] : work.points;
     const point = wanted.find(
-      (one) => !(isServing && (one.request.isShared || isBegin(request.head))) && isAt(one, request, watch.sent),
+      (one) =>
+        !(isServing && (one.request.isShared || isBegin(request.head))) &&
+        isAt(one, request, watch.sent, options.isDue),
     );
     if (point === undefined) return undefined;
     // The lease of a claim from before the watch can't be found.
@@ -116,7 +120,12 @@ export async function pauseAtWork(
 
 const secondsOf = (ns: number): number => Math.round(ns / 1e9);
 
-function isAt({ job, request, kind }: PausePoint, one: Sent, sent: readonly Sent[]): boolean {
+function isAt(
+  { job, request, kind }: PausePoint,
+  one: Sent,
+  sent: readonly Sent[],
+  isDue: PauseOptions['isDue'],
+): boolean {
   const own = sent.filter((other) => other.from === one.from && other !== one);
   if (kind === 'begin' && isBegin(one.head)) {
     // One BEGIN looks like another, so the request before it must tell. Some drivers send none of its own.
@@ -130,6 +139,9 @@ function isAt({ job, request, kind }: PausePoint, one: Sent, sent: readonly Sent
   const [customer] = one.customers;
   // Only the request that brought the work could tell whose it is.
   if (customer === undefined && start === -1 && job.requests[0]?.does === 'start') return false;
+  // A poll may return a job that is still under way, so to count from the last one is only a guess.
+  const counted = isDue?.(one.head);
+  if (counted !== undefined) return counted;
   // A job may send one statement several times, as for a debit and a credit.
   const twins = job.requests.filter((other) => isLike(request, other.to, other));
   const ofJob =

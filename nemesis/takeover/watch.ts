@@ -41,7 +41,7 @@ function valuesIn(text: string, { path, idempotencyKey }: Sent['head']): Sent['v
 export function watchWork(
   plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>,
   id: string,
-  { points, nodes, idPrefix }: BackgroundWork,
+  { points, nodes, idPrefix, ownersOf }: BackgroundWork,
   decide: (request: Sent, isServing: boolean) => FaultAction | undefined,
 ): WorkWatch {
   const jobs = [...new Set(points.map(({ job }) => job))];
@@ -60,7 +60,8 @@ export function watchWork(
     );
   const add = ({ from, to }: EdgeName, head: Sent['head'], text = ''): Sent => {
     const like = likeOf({ from, to }, head);
-    const customers = [...new Set(keyPattern ? `${head.path} ${text}`.match(keyPattern) : [])];
+    const named = (keyPattern && `${head.path} ${text}`.match(keyPattern)) || ownersOf?.(head);
+    const customers = [...new Set(named)];
     const one: Sent = { from, to, head, like, customers, values: like.length > 0 ? valuesIn(text, head) : new Map() };
     sent.push(one);
     return one;

@@ -353,6 +353,7 @@ export class MessageConnection implements CallerConnection {
     }
     exchange.responseBytes += part.bytes.length;
     exchange.journeys?.addResponse(part.bytes);
+    exchange.request.readResponse?.(part.bytes);
     const rewritten = rewriteResponse(exchange, part);
     if (rewritten === undefined) return;
     const { bytes, answer } = rewritten;

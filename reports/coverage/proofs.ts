@@ -112,7 +112,13 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
   if (result.verdict === 'valid') return undefined;
   if (result.verdict === 'unknown') return unknown(`The ${name} checker could not decide.`);
   const nemesisOf = ({ data }: Evidence) => evidence.faults.find(({ id }) => id === data?.['fault'])?.nemesis;
-  const proofOf = (one: Evidence): string => (nemesisOf(one) === 'pause-leader' ? 'fencing' : 'exactly-once');
+  // An outage after a pause, or a write that the paused node has only repeated, says nothing about fences.
+  const isOfTakeover = ({ data }: Evidence): boolean =>
+    evidence.effects?.judged?.endings.find(({ id }) => id === data?.['ending'])?.isOfTakeover === true ||
+    evidence.effects?.judged === undefined ||
+    data?.['ending'] === undefined;
+  const proofOf = (one: Evidence): string =>
+    nemesisOf(one) === 'pause-leader' && isOfTakeover(one) ? 'fencing' : 'exactly-once';
   const isShared = sharedCheckers.includes(name);
   const examples = result.evidence.filter(({ kind }) => kind === 'violation');
   const own = examples.filter((one) => !isShared || proofOf(one) === claim.id);

@@ -56,7 +56,7 @@ export function showEndings(exploration: Exploration): readonly ShownEnding[] {
       verdict: verdictOfEnding(ending),
       status,
       label: `${endingKinds[ending.kind].label ?? ending.kind}, ${status}`,
-      when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.retries ? ', and the customer retries' : ''}`,
+      when: `${simplest === undefined ? `In the trial ${ending.trial}` : whenOf(simplest)}${ending.besides ? ` (${ending.besides})` : ''}${ending.retries ? ', and the customer retries' : ''}`,
       standing,
       place: placeOf(simplest, exploration),
       trials: trials.filter((trial) => trial.endings.includes(ending.id)),
@@ -97,10 +97,7 @@ function withKnown(
   };
 }
 
-function standingOf(
-  ending: Ending,
-  { horizonMs, acceptFile, isUnderLoad }: Exploration,
-): { status: string; standing: string } {
+function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { status: string; standing: string } {
   const { ruling, isConfirmed } = ending;
   const horizon = formatDuration(horizonMs).replace('.0 ', ' ');
   const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
@@ -114,7 +111,7 @@ function standingOf(
     ruling === undefined
       ? { status, standing }
       : { status: `rejected, ${status}`, standing: `Rejected ${reason} ${standing}`.trimEnd() };
-  if (isUnderLoad) return told(...standingUnderLoad(ending, horizon));
+  if (ending.customers !== undefined) return told(...standingUnderLoad(ending, horizon));
   if (isConfirmed === undefined)
     return told('unconfirmed', `It counts only if it recurs and persists for ${horizon}. That was not tried.`);
   return isConfirmed
@@ -125,7 +122,7 @@ function standingOf(
     : told('did not recur', `Repeating the trial and watching it for ${horizon} did not confirm it.`);
 }
 
-/** A load doesn't repeat every fault, so only `confirmedBy` may say that the harm came again. */
+/** A crowd is not always repeated, so only `confirmedBy` may say that the harm came again. */
 function standingUnderLoad(
   { isConfirmed, confirmedBy, kind }: Ending,
   horizon: string,
@@ -147,7 +144,8 @@ export function reachOf(endings: readonly Ending[], trials: readonly Trial[]): s
   const kinds = trials.map(({ failures }) => failures[0]?.failure);
   const faults = kinds.filter((kind) => kind !== 'none').length;
   const parts = [
-    customers > 0 ? `for ${plural(customers, 'customer')}` : endings[0]?.harmed && 'in the sum over all customers',
+    customers > 0 && `for ${plural(customers, 'customer')}`,
+    customers === 0 && endings[0]?.customers === 0 && endings[0].harmed && 'in the sum over all customers',
     faults > 0 && `under ${kinds.includes('several') ? 'several faults' : plural(faults, 'fault')}`,
     kinds.includes('none') && `${faults > 0 ? 'and also ' : ''}without faults`,
   ];

@@ -21,8 +21,8 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a command under load', patient, () =>
       'on',
       atPayments,
       'sh journey.sh jar',
-      2,
-      /can't run concurrently/,
+      0,
+      /customers come one at a time/,
     ],
     ['is not blamed on the system if it fails', 'on', atPayments, 'sh missing.sh', 2, /fails without faults/],
   ])('%s', async (_, fix, nemesis, command, expected, text) => {
@@ -58,7 +58,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the plan of faults', patient, () => {
 
 describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a service whose health check fails after a fault', patient, () => {
   it.each([
-    ['is restarted, so that the plan goes on', 'off', 1, 'until the services are restarted'],
+    ['is replaced, so that the plan goes on', 'off', 1, 'does not recover'],
     ['is valid if it recovers', 'on', 0, 'exactly once'],
   ])('%s', async (_, fix, expected, text) => {
     const project = await projectOf('never-reconnects');

@@ -22,8 +22,7 @@ function buggyOf(name: string, recording: Recording, real: readonly string[] = [
 }
 
 /** The accept file has no say in a retry storm. */
-const isOfStorm = (recording: Recording): boolean =>
-  'load' in recording && recording.unreplayed['storms'] === 'invalid';
+const isOfStorm = (recording: Recording): boolean => recording.unreplayed?.['storms'] === 'invalid';
 
 const buggy: readonly Buggy[] = [
   ...namesIn('cases').flatMap((name) => {

@@ -38,10 +38,10 @@ export function itemsOf({ findings, questions }: Replayed, labels: Labels): read
 }
 
 const commands = ['explore', 'test'] as const;
-const commandOf = (recording: Recording): (typeof commands)[number] => ('load' in recording ? 'test' : 'explore');
+const commandOf = (recording: Recording): (typeof commands)[number] => (recording.unreplayed ? 'test' : 'explore');
 
 const unreplayedIn = (recording: Recording): readonly string[] =>
-  Object.entries('load' in recording ? recording.unreplayed : {}).map(([name, verdict]) => `${name} was ${verdict}`);
+  Object.entries(recording.unreplayed ?? {}).map(([name, verdict]) => `${name} was ${verdict}`);
 
 export async function boardOfApplications(): Promise<string> {
   const all = await Promise.all(

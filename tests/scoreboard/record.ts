@@ -3,10 +3,10 @@ import assert from 'node:assert';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import type { EffectsEvidence } from '../../core/evidence/effects.ts';
 import type { RunVerdict } from '../../core/history/index.ts';
 import type { Entry, Log } from '../../harness/scheduler/verdict/log.ts';
 import { entriesOf, lanesIn } from '../../harness/scheduler/verdict/log.ts';
-import type { JudgedLoad } from '../../harness/stress/verdict/index.ts';
 import type { Recording } from './recording.ts';
 import { checkersOfLoad } from './replay.ts';
 
@@ -39,23 +39,21 @@ function ofExploration(run: string): Recording {
 }
 
 function ofLoad(run: string): Recording {
-  const { recording: whole, judged, isAfterMistake }: JudgedLoad = JSON.parse(read(run, 'effects.json'));
-  assert(whole, `${run} has no recording, so test again`);
+  assert(existsSync(path.join(run, 'attempts.jsonl')), `${run} has no journal, so test again`);
+  const { judged, isAfterMistake }: EffectsEvidence = JSON.parse(read(run, 'effects.json'));
   assert(!isAfterMistake, `a mistake in the test has kept ${run} from being invalid, which a replay would not know`);
   const { workingDirectory } = JSON.parse(read(run, 'run.json'));
   const { checkers }: RunVerdict = JSON.parse(read(run, 'verdict.json'));
-  const load: typeof whole = {
-    ...whole,
-    faults: whole.faults.map((fault) => ({ ...fault, command: '' })),
-    crashes: whole.crashes.map((one) => ({ ...one, crash: { ...one.crash, stack: [] } })),
-    stories: {},
-  };
+  const log: Log = read(run, 'attempts.jsonl')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line, portable));
   const unreplayed = Object.entries(checkers)
     .filter(([name, { verdict }]) => verdict !== 'valid' && !checkersOfLoad.some((one) => one.name === name))
     .map(([name, { verdict }]) => [name, verdict]);
   return {
-    accepted: textIfAny(path.resolve(run, workingDirectory, judged.acceptFile)),
-    load: JSON.parse(JSON.stringify(load, portable)),
+    accepted: textIfAny(path.resolve(run, workingDirectory, judged?.acceptFile ?? '')),
+    log: withoutJudgements(log),
     unreplayed: Object.fromEntries(unreplayed),
   };
 }
@@ -67,9 +65,15 @@ function withoutJudgements(lane: Log): Log {
   );
   return lane.flatMap((entry): Entry | Log => {
     if (entry.is === 'observed') {
-      const { ending: _, ...rest } = entry;
-      return { ...rest, suspects: [] };
+      const { ending, example: _, ...rest } = entry;
+      // No later entry says whether the harm of a crowd has come again.
+      const ofCrowd = ending?.customers !== undefined && {
+        customers: ending.customers,
+        isConfirmed: ending.isConfirmed,
+      };
+      return { ...rest, suspects: [], ...(ofCrowd && { ofCrowd }) };
     }
+    if (entry.is === 'crowded') return { ...entry, harms: [], customers: [] };
     if (entry.is === 'crashed') return { ...entry, crash: { ...entry.crash, stack: [] } };
     if (entry.is !== 'attempted') return droppedEntries.includes(entry.is) ? [] : entry;
     // An attempt is logged before the control that shows its odd reads to come without a fault too.

@@ -19,16 +19,17 @@ interface OfAnyRun {
   readonly accepted: string;
   /** Of a case: the verdicts that are right. */
   readonly right?: readonly Verdict[];
+  /** A load's other checkers that were not `valid`. They need its traffic or logs, so a replay takes their word. */
+  readonly unreplayed?: Readonly<Record<string, Verdict>>;
 }
 
 interface OfExploration extends OfAnyRun {
   readonly log: Log;
 }
 
+/** Of version 0.5.0. A later one has a log. */
 interface OfLoad extends OfAnyRun {
   readonly load: LoadRecording;
-  /** The run's other checkers that were not `valid`. They need its traffic or logs, so a replay takes their word. */
-  readonly unreplayed: Readonly<Record<string, Verdict>>;
 }
 
 const label = z.strictObject({ is: z.enum(['real', 'by design', 'noise', 'wrong', 'UNLABELLED']), why: z.string() });

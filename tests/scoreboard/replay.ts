@@ -37,10 +37,10 @@ interface Judged {
 export async function replay(recording: Recording): Promise<Replayed> {
   const rulings = rulingsIn(recording.accepted);
   const { verdict, exploration } = await ('load' in recording
-    ? replayLoad(recording.load, rulings, Object.values(recording.unreplayed))
+    ? replayLoad(recording.load, rulings)
     : replayExploration(recording.log, rulings));
   return {
-    verdict,
+    verdict: mergeVerdicts([verdict, ...Object.values(recording.unreplayed ?? {})]),
     findings: findingsOf(exploration).filter(({ isSettled }) => !isSettled),
     questions: dueQuestionsOf(exploration),
   };
@@ -54,11 +54,11 @@ const servedToTheEnd = {
   recovery: { withinMs: 0, overtime: { from: 2, to: 2, isUsedUp: false } },
 };
 
-async function replayLoad(load: LoadRecording, rulings: Rulings, others: readonly Verdict[]): Promise<Judged> {
+async function replayLoad(load: LoadRecording, rulings: Rulings): Promise<Judged> {
   const judged = judgeLoad(load, rulings, 'accepted.yaml');
   const evidence = evidenceOf({ ...servedToTheEnd, effects: judged });
   const results = await Promise.all(checkersOfLoad.map(async (checker) => checker.check(evidence, noLimits)));
-  return { verdict: mergeVerdicts([...results.map(({ verdict }) => verdict), ...others]), exploration: judged.judged };
+  return { verdict: mergeVerdicts(results.map(({ verdict }) => verdict)), exploration: judged.judged };
 }
 
 async function replayExploration(log: Log, rulings: Rulings): Promise<Judged> {
@@ -76,12 +76,17 @@ function judgeLane(lane: Log, rulings: Rulings): Log {
   const journeys = entriesOf(lane, 'learned').flatMap((entry) => entry.journeys);
   const oracle = new Oracle(new Map(journeys.map((journey) => [journey.name, loadBaseline(journey)])), rulings);
   const attempts = new Map(entriesOf(lane, 'attempted').map((one) => [one.attempt, one]));
+  const bookkeeping = entriesOf(lane, 'bookkeeping').flatMap(({ names }) => names);
   return lane.map((entry) => {
     if (entry.is !== 'observed') return entry;
     const { attempt, trial, retries, atMs } = entry;
-    const { finding, suspects } = oracle.assess(loadObservation(attempts.get(attempt) ?? {}));
+    const seen = loadObservation(attempts.get(attempt) ?? {});
+    const { finding, suspects } = oracle.assess({
+      ...seen,
+      bookkeeping: [...(seen.bookkeeping ?? []), ...bookkeeping],
+    });
     const ending = finding && { ...judgementIn(finding), trial, retries, command: '', test: '', foundAfterMs: atMs };
-    return { ...entry, suspects, ...(ending && { ending }) };
+    return { ...entry, suspects, ...(ending && { ending: { ...ending, ...Reflect.get(entry, 'ofCrowd') } }) };
   });
 }
 

@@ -41,6 +41,7 @@ const forbidden = [
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
   ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],
   ['explorer-imports-run-one-way', 'harness/baseline/logic/plan/seams.ts', 'harness/baseline/logic/oracle/index.ts'],
+  ['stress-imports-run-one-way', 'harness/stress/inject/window.ts', 'harness/stress/drive/index.ts'],
   ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'harness/baseline/logic/model/effect.ts'],
 ] as const;
 

@@ -1,5 +1,5 @@
 /** The usual fix of a finding, if the evidence supports one. No advice is better than wrong advice. */
-import { breaksPromise, type Exploration, endingKinds } from '../exploration.ts';
+import { breaksPromise, type Ending, type Exploration, endingKinds } from '../exploration.ts';
 import type { FixName } from '../fixes.ts';
 import type { Placed } from './causes.ts';
 import { messageAt } from './consumer.ts';
@@ -72,7 +72,7 @@ function likeliestFixOf({ ending, trials: [trial] }: Placed): FixName | undefine
   const failure = trial?.failures[0]?.failure ?? '';
   if (fix === undefined || endingKinds[kind].needsName) return fix;
   // A provider knows no fencing token.
-  if (failure === 'pause-leader' && !isOutside) return 'fencing';
+  if (failure === 'pause-leader' && !isOutside && !isPausedAlone(ending)) return 'fencing';
   if (failure === 'race-consumer' && harmed?.is === 'missing') return 'outbox';
   if (isOfRace || failure.startsWith('race')) return 'lock-or-constraint';
   // Nothing was repeated, so the other answer is the service's own error.
@@ -86,3 +86,7 @@ function likeliestFixOf({ ending, trials: [trial] }: Placed): FixName | undefine
     ? 'one-transaction'
     : 'outbox';
 }
+
+/** Without a successor, the paused node has repeated its own call after a time-out, and no fence would stop that. */
+const isPausedAlone = ({ seen, isOfTakeover }: Ending): boolean =>
+  seen !== undefined && 'judgedBy' in seen && !isOfTakeover;

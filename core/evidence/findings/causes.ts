@@ -45,18 +45,21 @@ export function stepAt<One extends Seam>(seam: Seam, seams: readonly One[]): One
   return isServed ? last : (steps.findLast(isWrite) ?? last);
 }
 
-export function placed(ending: Ending, { trials: all, journeys, isUnderLoad }: Exploration): Placed {
+export function placed(ending: Ending, { trials: all, journeys }: Exploration): Placed {
   const trials = all
     .filter(({ name, endings }) => name === ending.trial || endings.includes(ending.id))
     .toSorted((a, b) => Number(b.name === ending.trial) - Number(a.name === ending.trial));
   const seams = journeys.find(({ name }) => name === ending.journey)?.seams ?? [];
   const steps = trials.flatMap(({ failures: [first] }) => (first && stepAt(first.seam, seams)) ?? []);
   // Which trial has met it first depends on the lanes, but the order of the steps doesn't.
-  const step = ((isUnderLoad && stepThatWrites(ending, seams)) || seams.find((seam) => steps.includes(seam)))?.request;
+  const step = (
+    (ending.customers !== undefined && stepThatWrites(ending, seams)) ||
+    seams.find((seam) => steps.includes(seam))
+  )?.request;
   return { ending, trials, step: step && withoutNumbers(step) };
 }
 
-/** Under load, chance decides which faults harm a customer, and the id of a finding must not depend on that. */
+/** In a crowd, chance decides which faults harm a customer, and the id of a finding must not depend on that. */
 function stepThatWrites({ harmed }: Ending, seams: readonly Seam[]): Seam | undefined {
   const writers = seams.filter((seam) => harmed !== undefined && writes(seam, harmed.table));
   const [step, ...others] = new Set(

@@ -108,6 +108,8 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     Number(isSettled(one.ending)),
     worstFirst.indexOf(verdictOfEnding(one.ending)),
     Number(isTail(one)),
+    // A customer who was told of success has no reason to try again.
+    Number(exploration.isUnderLoad === true && one.ending.told !== 'success'),
   ]);
   const [lead] = sorted;
   const endings = sorted.map(({ ending }) => ending);

@@ -45,7 +45,7 @@ async function judgeAgain(flag: string, args: Arguments, context: CommandContext
   const { quiet, verbose, json, reporters, allowUnknown, runsDirectory } = await configOf(args, context);
   const [last] = await loadsFor(flag, args, context);
   const { StoredLoad } = await import('../../stress/findings/index.ts');
-  const load = new StoredLoad(await readRun(last, registry), args['accept-file']?.toString());
+  const load = await StoredLoad.open(await readRun(last, registry), args['accept-file']?.toString());
   if (!quiet) io.stderr(`judging ${path.relative(workingDirectory, last)} again\n`);
   if (args['review'] === true) await askAbout(() => load.judge().judged, load.acceptFile, io);
   if (args['record-known'] === true) recordAsKnown(load.judge().judged, io);

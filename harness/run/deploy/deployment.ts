@@ -17,7 +17,6 @@ import { otherPortOf, refuseUnlistedPort } from './listeners.ts';
 import { changeMembers } from './membership.ts';
 import type { DeployOptions } from './options.ts';
 import { createReadiness } from './readiness.ts';
-import { Relapses } from './relapses.ts';
 import type { Site } from './site.ts';
 import type { LinkedStandIns } from './stand-ins.ts';
 import { prepareNodes } from './start-nodes.ts';
@@ -45,7 +44,6 @@ export interface Deployment extends Pick<Site, 'unfenced'> {
   runVersion(node: string, version: string): Promise<boolean>;
   /** See `TargetProbe`. */
   readonly membership?: ChangingMembers;
-  readonly relapses: Relapses;
   /** If this node is down, its restart policy will start it. */
   comesBack(node: string): boolean;
   /**
@@ -71,9 +69,8 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
   const urls = new Map(nodes.map((node) => [node.name, urlOf(node)]));
   options.atEnd(trustNodes(urls.values()));
   const portOf = (node: TargetNode): number => addressOf(node).port;
-  const relapses = new Relapses((node) => ends.countOf(node), options.now);
   const wait = {
-    readiness: relapses.watch(createReadiness(options, urls, site)),
+    readiness: createReadiness(options, urls, site),
     portOf,
     signal: options.signal,
     timeoutMs: options.healthyMs,
@@ -129,7 +126,6 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     },
     clientUrls,
     clientLink,
-    relapses,
     standIns: site.standIns,
     unfenced: site.unfenced,
     async redirects() {

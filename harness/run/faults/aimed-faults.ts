@@ -19,7 +19,8 @@ export interface ArmedFault {
 export interface AimedFaults {
   /** Those that are not healed yet. */
   readonly armed: ReadonlySet<ArmedFault>;
-  arm(failure: Failure, occurrences: Occurrences): ArmedFault;
+  /** `nemesis`: the one of `harness test` that it is a fault of. It then counts from its hit, and not without one. */
+  arm(failure: Failure, occurrences: Occurrences, nemesis?: string): ArmedFault;
   /** For a fault that aims by itself. The caller must heal it. `at`: its request, in words. */
   inject(
     nemesis: string,
@@ -29,6 +30,17 @@ export interface AimedFaults {
   healAll(): Promise<unknown>;
 }
 
+/** By the results of a run, which all its copies share. */
+const counts = new WeakMap<Run['seen'], number>();
+
+/** One that neither an earlier fault nor one of the schedule has. */
+function newFaultId({ seen, plan }: Pick<Run, 'seen' | 'plan'>, nemesis: string): string {
+  for (let count = (counts.get(seen) ?? 0) + 1; ; count += 1) {
+    counts.set(seen, count);
+    if (![...plan.faults, ...seen.faults].some(({ id }) => id === `${nemesis}-${count}`)) return `${nemesis}-${count}`;
+  }
+}
+
 export function openAimedFaults(run: Run, deployment: Deployment, isSuspended: () => boolean): AimedFaults {
   const armed = new Set<ArmedFault>();
   const roleOf = (node: string): string | undefined => deployment.nodes.find(({ name }) => name === node)?.role;
@@ -36,10 +48,13 @@ export function openAimedFaults(run: Run, deployment: Deployment, isSuspended: (
     deployment.nodes.flatMap(({ name, role }) => (role === roleOf(node) ? name : []));
   const healAll = (): Promise<unknown> => Promise.all([...armed].map(({ heal }) => heal()));
   run.atEnd(async () => void (await healAll()));
-  let count = 0;
-  const inject: AimedFaults['inject'] = (nemesis, at, fault) => {
-    count += 1;
-    const planned = { id: `${nemesis}-${count}`, nemesis, atMs: 0, options: { at } };
+  const inject = (
+    nemesis: string,
+    at: string,
+    fault: Pick<Nemesis, 'inject'>,
+    asSeen = (record: FaultRecord): FaultRecord | [] => record,
+  ): ReturnType<AimedFaults['inject']> => {
+    const planned = { id: newFaultId(run, nemesis), nemesis, atMs: 0, options: { at } };
     const healing = new AbortController();
     const ended = runOne(planned, fault, {
       contextFor: () => contextFor(run, planned, deployment),
@@ -48,7 +63,7 @@ export function openAimedFaults(run: Run, deployment: Deployment, isSuspended: (
       active: run.activeFaults,
       signal: healing.signal,
     }).then((record) => {
-      run.seen.faults = [...run.seen.faults, record];
+      run.seen.faults = run.seen.faults.concat(asSeen(record));
       for (const one of armed) if (one.id === planned.id) armed.delete(one);
       return record;
     });
@@ -62,10 +77,20 @@ export function openAimedFaults(run: Run, deployment: Deployment, isSuspended: (
     armed,
     healAll,
     inject,
-    arm(failure, occurrences) {
+    arm(failure, occurrences, nemesis) {
       const { isConnected } = run.links;
-      const fault = new AimedFault({ failure, occurrences, isSuspended, replicasOf, isConnected });
-      const { id, heal } = inject(failure.name, occurrences.description, fault);
+      let hitAt: number | undefined;
+      const onHit = (): void => {
+        hitAt ??= run.clock.now();
+      };
+      const fault = new AimedFault({ failure, occurrences, isSuspended, replicasOf, isConnected, onHit });
+      const fromHit = (record: FaultRecord): FaultRecord | [] => (hitAt ? { ...record, startedAt: hitAt } : []);
+      const { id, heal } = inject(
+        nemesis ?? failure.name,
+        occurrences.description,
+        fault,
+        nemesis ? fromHit : undefined,
+      );
       const one: ArmedFault = { id, fault, heal };
       armed.add(one);
       return one;

@@ -1,4 +1,6 @@
 /** Collects the evidence for the checkers, from the results of the phases and from the files of the run. */
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
 import { isOmitted } from '../../../core/evidence/coverage.ts';
 import { type RunEvidence, rulesRevision } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
@@ -12,11 +14,14 @@ export async function gather(run: Run): Promise<RunEvidence> {
   const { faults, nodes, replicas, ledger, control, recovery, journeys, effects, coverage } = seen;
   // The target without its functions. Checkers read settings such as `retries` from it.
   const setup = { nodes, target: JSON.parse(JSON.stringify(target)) as object, revision: rulesRevision };
+  const copies = (await readdir(directory)).filter((name) => /^copy-\d+$/.test(name));
+  const ofCopies = await Promise.all(['', ...copies].map((copy) => readNodeLogs(path.join(directory, copy), target)));
   return {
     ...setup,
     history: recorder.operations,
     traffic: await readTraffic(traffic.path, registry, setup, { secrets: run.secrets }),
-    ...(await readNodeLogs(directory, target)),
+    logs: ofCopies.flatMap(({ logs }) => logs),
+    output: ofCopies.flatMap(({ output }) => output),
     faults,
     windows: windows.all,
     signals: await readSignals(signals.path),

@@ -34,6 +34,8 @@ export const runFiles = {
   /** Of `harness explore`. The second is written line by line. */
   exploration: 'exploration.json',
   trials: 'trials.jsonl',
+  /** The same log of a run under load. */
+  attempts: 'attempts.jsonl',
   verdict: 'verdict.json',
   /** The structured log lines of the nodes, as the target parsed them. */
   events: 'events.jsonl',

@@ -47,6 +47,7 @@ export function copyEvidence(from: string, to: string): void {
     clientLog,
     schedule,
     settings,
+    runFiles.attempts,
     'logs',
     ...ofControl,
   ];

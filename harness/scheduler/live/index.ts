@@ -1,12 +1,26 @@
 /**
- * The scheduler's work on a system. `wiring.ts` puts it together, and `trials/explorer.ts` tells its course. Each folder
- * imports only those before it:
+ * The scheduler's work on a system. `wiring.ts` puts it together, and `trials/explorer.ts` tells its course. Each
+ * folder imports only those before it:
  *
  * 1. `record/`: appends to the log, and writes the files of a run.
- * 2. `attempt/`: one visit under a failure or in a race, until its ending is clear.
+ * 2. `attempt/`: one visit under a failure or in a race, or one crowd, until its ending is clear.
  * 3. `trials/`: does what the log says is due, from the first trial to the last confirmation.
  */
-export type { LessonStore } from './attempt/index.ts';
+export {
+  type AttemptContext,
+  asIfByOne,
+  type Crowd,
+  groupOf,
+  isOfCustomer,
+  type LessonStore,
+  nameOfSum,
+  type PlannedPause,
+  type PlayedFault,
+  pausePointsOf,
+  type Share,
+  type Sum,
+  sumInWords,
+} from './attempt/index.ts';
 export {
   changeSince,
   claim,
@@ -20,12 +34,15 @@ export {
   logIn,
   type OtherLanes,
   openJournal,
+  openJournalOfLoad,
   progressOf,
   readEarlier,
   readJournal,
+  readJournalOfLoad,
   reportsDue,
   resultAfter,
   seenFrom,
   type Work,
 } from './record/index.ts';
+export { type Load, questionsOnVariation, type Rehearsal, unplaced } from './trials/index.ts';
 export { type WiredExploration, wireExploration } from './wiring.ts';

@@ -6,12 +6,14 @@ import { msOf } from '../../../core/util/nanoseconds.ts';
 import { Halt } from '../../baseline/index.ts';
 import { Instances, type InstancesOptions } from './attempt/index.ts';
 import { Recorder, type RecorderOptions } from './record/index.ts';
-import { type ExplorerOptions, exploreLane, limitsOf, type Repeat } from './trials/index.ts';
+import { type ExplorerOptions, exploreLane, type Load, limitsOf, type Repeat } from './trials/index.ts';
 
 export interface Wiring
   extends Pick<InstancesOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons'>,
     Partial<Omit<RecorderOptions, 'nowMs'>> {
   readonly options: ExplorerOptions;
+  /** Absent: it is an exploration. */
+  readonly load?: Load | undefined;
   readonly horizonMs: number;
   readonly commit?: string | undefined;
   /** The trials of a stopped exploration that need not be made again. */
@@ -29,7 +31,7 @@ export interface WiredExploration {
 const nothing = (): void => undefined;
 
 export function wireExploration({ options, horizonMs, commit, done = [], ...wiring }: Wiring): WiredExploration {
-  const { rulings, repeat, note = nothing, noteFinding = note, onEntry = nothing } = wiring;
+  const { rulings, repeat, load, note = nothing, noteFinding = note, onEntry = nothing } = wiring;
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
   const { ignored, rejected } = rulings;
   const recorder = new Recorder({ note, noteFinding, onEntry, nowMs: () => msOf(clock.now()) });
@@ -42,14 +44,21 @@ export function wireExploration({ options, horizonMs, commit, done = [], ...wiri
   const held = done.flatMap(({ suspects = [], ...trial }) => (suspects.every(rulings.isIgnored) ? trial : []));
   recorder.add({
     is: 'began',
-    settings: { horizonMs, acceptFile, ignored, rejected, ...defined({ shards, commit }) },
+    settings: {
+      horizonMs,
+      acceptFile,
+      ignored,
+      rejected,
+      ...defined({ shards, commit }),
+      ...(load && { isUnderLoad: true }),
+    },
     held,
   });
   const timeLeftMs = (): number => (limitsOf(options).budgetMs ?? Number.POSITIVE_INFINITY) - msOf(clock.now());
-  const instances = new Instances({ ...wiring, ages, timeLeftMs, recorder, comparesLibraries: compareLibraries });
+  const instances = new Instances({ ...wiring, load, ages, timeLeftMs, recorder, comparesLibraries: compareLibraries });
   async function explore(): Promise<boolean> {
     try {
-      await exploreLane(instances, options, repeat);
+      await exploreLane(instances, options, repeat, load);
       return true;
     } catch (error) {
       if (!(error instanceof Halt)) throw error;

@@ -67,8 +67,8 @@ export function explorationOf(log: Log): Exploration {
   const needs = [...new Set(entriesOf(log, 'judged again').flatMap((one) => one.needs))];
   const isShort = lanes.some(isCutShort);
   const isUnexplained = isShort && doubts.length === 0 && !endings.some(wouldBeInvalid);
-  if (isUnexplained)
-    needs.push('the exploration was cut short by an ending that no longer counts, so continue with --resume');
+  const [run, advice] = settings.isUnderLoad ? ['run', 'test again'] : ['exploration', 'continue with --resume'];
+  if (isUnexplained) needs.push(`the ${run} was cut short by an ending that no longer counts, so ${advice}`);
   const observed = new Set(entriesOf(log, 'observed').map(({ ending }) => ending?.id));
   const shards = [...new Set(beginnings.flatMap((one) => one.shards?.made ?? []))].sort((a, b) => a - b);
   return {

@@ -1,5 +1,6 @@
 /** The log of an exploration, and the pure functions that read it: what is due, and what was found. */
 
+export { type DueGroup, likelyOutagesIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
 export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
@@ -9,6 +10,7 @@ export {
   type Entry,
   entriesOf,
   type Fact,
+  type Harm,
   type Log,
   lanesIn,
   type Planned,

@@ -2,7 +2,16 @@
  * What an exploration has observed, in order. Entries are plain data and are never changed: `next.ts` reads from them
  * what is due, and `exploration.ts` what was found. A log of lanes or shards is their logs, one after the other.
  */
-import type { Crash, Ending, Exploration, Question, SpentMs, Trial } from '../../../core/evidence/exploration.ts';
+import type { CustomerRecord, EffectFinding } from '../../../core/evidence/effects.ts';
+import type {
+  Crash,
+  Ending,
+  Exploration,
+  PlacedFailure,
+  Question,
+  SpentMs,
+  Trial,
+} from '../../../core/evidence/exploration.ts';
 import type { CallSite } from '../../../core/evidence/index.ts';
 import type { ExploreOptions, Observation, Stored } from '../../baseline/index.ts';
 
@@ -24,6 +33,10 @@ export interface Planned {
   readonly race?: string;
   /** Why its failure may hit another request than the planned one. */
   readonly doubt?: string;
+  /** Under load: so many trials may be screened in one group with it. */
+  readonly groupSize?: number;
+  /** Under load: a restart may hide what earlier faults have done. */
+  readonly isKill?: true;
 }
 
 export interface AttemptOfTrial {
@@ -33,9 +46,17 @@ export interface AttemptOfTrial {
   readonly attempt: number;
 }
 
+export interface Harm {
+  readonly ending: Ending;
+  /** What the story of its customer must show. */
+  readonly example: Pick<EffectFinding, 'words' | 'writes' | 'fault'>;
+}
+
 /** Work after the trials, which `next.ts` explains. */
 export type Check =
   | { readonly is: 'horizon' | 'crash control' | 'last look' }
+  | { readonly is: 'as before'; readonly isLast: boolean }
+  | { readonly is: 'crowd repeat'; readonly crowd: number }
   | { readonly is: 'cut timers' | 'late change' | 'race control' | 'confirmation'; readonly of: AttemptOfTrial }
   | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
 
@@ -44,7 +65,7 @@ interface Kinds {
   began: {
     readonly settings: Pick<
       Exploration,
-      'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected' | 'commit' | 'lanes'
+      'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected' | 'commit' | 'lanes' | 'isUnderLoad'
     >;
     /** The trials that have passed in the run which this one resumes. */
     readonly held: readonly Trial[];
@@ -56,11 +77,27 @@ interface Kinds {
   attempted: {
     /** Counts from 1 in each lane. */
     readonly attempt: number;
-    readonly purpose: 'trial' | 'repetition' | 'lead-in' | 'probe' | 'control';
+    readonly purpose: 'trial' | 'repetition' | 'lead-in' | 'probe' | 'control' | 'crowd';
     readonly trial?: string;
     /** What the oracle was given at the last look. */
     readonly seen: Stored<Observation>;
+    /** Under load: who it was, and the ids of the faults that have hit. */
+    readonly customer?: CustomerRecord;
+    readonly faults?: readonly string[];
   };
+  /** Many customers have come at once. That clears trials, but finds nothing. See `crowds.ts`. */
+  crowded: {
+    readonly purpose: 'rehearsal' | 'control' | 'group' | 'storm' | 'soak' | 'repetition' | 'twin';
+    readonly customers: readonly CustomerRecord[];
+    /** Whose faults it had, and those of a group that must be made alone. */
+    readonly trials: readonly string[];
+    readonly inDoubt: readonly string[];
+    readonly faults: readonly { readonly id: string; readonly name: string; readonly failure: PlacedFailure }[];
+    /** The endings that were not expected, each once. */
+    readonly harms: readonly Harm[];
+  };
+  /** A control has shown that a retry or a takeover changes these tables and columns by itself. */
+  bookkeeping: { readonly names: readonly string[] };
   /** One of the tries of a trial is over. `trials.ts` says whether another is due. */
   tried: Pick<AttemptOfTrial, 'trial' | 'retries'> & {
     readonly ms: number;
@@ -90,6 +127,8 @@ interface Kinds {
     readonly excuses?: readonly string[];
     /** Absent: it was expected. It has what the oracle was given, so `rejudge.ts` can judge it again. */
     readonly ending?: Ending;
+    /** Of an ending in a crowd. */
+    readonly example?: Harm['example'];
     /** No timer can put its ending right. */
     readonly isFinal?: true;
     /** It ended as soon as it looked right, so a service may still have timers for it. */

@@ -4,6 +4,7 @@
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { type Times, timeIn } from './budget.ts';
+import { crowdRepeat, type DueGroup, groupAround, likelyOutagesIn } from './crowds.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
 import {
@@ -34,7 +35,7 @@ export interface DueTry extends NextTry {
   readonly claims: readonly string[];
 }
 
-export type Due = DueTry | Fact<'end of trials'> | Check;
+export type Due = DueTry | DueGroup | Fact<'end of trials'> | Check;
 
 /** What took longer is most likely the work of a later trial, and the repetition would take as long. */
 const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
@@ -56,13 +57,19 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
     if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
     // So a user who stops the run early has confirmed findings.
-    return toConfirm(lane, trials, endings) ?? amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
+    const confirmation = toConfirm(lane, trials, endings);
+    if (confirmation !== undefined) return confirmation;
+    return isUnderLoad(lane)
+      ? underLoad(lane, trials)
+      : amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
   const isBroken = news.some((ending) => ending.ruling === undefined && breaksPromise(ending));
   return (
     reopenedTrial(lane, trials) ??
+    asBefore(lane) ??
+    crowdRepeat(lane, policy.isKnown) ??
     (isBroken ? undefined : cutTimers(lane)) ??
     horizon(lane) ??
     (isBroken ? undefined : crashControl(lane)) ??
@@ -78,7 +85,12 @@ export function isCutShort(lane: Log): boolean {
   const end = entriesOf(lane, 'end of trials').at(-1);
   if (end === undefined || end.isLast) return end !== undefined;
   const due =
-    reopenedTrial(lane, trialsIn(lane)) ?? cutTimers(lane) ?? horizon(lane) ?? crashControl(lane) ?? lateChange(lane);
+    reopenedTrial(lane, trialsIn(lane)) ??
+    crowdRepeat(lane) ??
+    cutTimers(lane) ??
+    horizon(lane) ??
+    crashControl(lane) ??
+    lateChange(lane);
   return hasTried(lane) && due !== undefined;
 }
 
@@ -116,6 +128,27 @@ function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Du
     firstTry(chosen) ?? { is: 'end of trials', ...(isLeft && { why: 'the budget was used up' }) }
   );
 }
+
+const isUnderLoad = (lane: Log): boolean => entriesOf(lane, 'began')[0]?.settings.isUnderLoad === true;
+
+/** Each outage costs a long wait and a new copy, so trials that are likely to repeat one come last. */
+function underLoad(lane: Log, trials: readonly TrialState[]): Due {
+  const last = likelyOutagesIn(lane, trials);
+  const due = amongTrials(lane, [...trials.filter((one) => !last.includes(one)), ...last], {});
+  if (due.is !== 'try') return due;
+  const kills = trials.filter(({ isKill }) => isKill);
+  const isFirstKill =
+    kills.some(({ trial }) => trial.name === due.trial) && kills.every((one) => one.tries.length === 0);
+  if (isFirstKill && hasTried(lane) && checksOf(lane, 'as before').length === 0)
+    return { is: 'as before', isLast: false };
+  return groupAround(due.trial, lane, trials) ?? due;
+}
+
+/** A fault may leave one replica or one connection broken, which a single customer can miss. */
+const asBefore = (lane: Log): Due | undefined =>
+  isUnderLoad(lane) && !checksOf(lane, 'as before').some(({ check }) => 'isLast' in check && check.isLast)
+    ? { is: 'as before', isLast: true }
+    : undefined;
 
 /** The samples of a group are made together, where its first member stands. */
 function firstTry(trials: readonly TrialState[]): DueTry | undefined {

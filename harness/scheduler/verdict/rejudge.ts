@@ -19,9 +19,12 @@ export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== und
 export function rejudge(log: Log, rulings: Rulings, acceptFile: string): Log {
   const stored = explorationOf(log);
   const judged = lanesIn(log).flatMap((lane) => rejudgeLane(lane, rulings, acceptFile));
+  const [again, resume] = stored.isUnderLoad
+    ? ['test again', 'test again']
+    : ['explore again', 'continue with --resume'];
   const needs = [
-    ...reasonsToRunAgain(stored, rulings).map((why) => `${why}, so explore again`),
-    ...reasonsToResume(explorationOf(judged), rulings).map((why) => `${why}, so continue with --resume`),
+    ...reasonsToRunAgain(stored, rulings).map((why) => `${why}, so ${again}`),
+    ...reasonsToResume(explorationOf(judged), rulings).map((why) => `${why}, so ${resume}`),
   ];
   // Only now has each entry of the file had its chance to match.
   const withUnused = judged.map((entry) =>
@@ -41,7 +44,14 @@ function rejudgeLane(lane: Log, rulings: Rulings, acceptFile: string): Log {
       const removed = (entry.settings.ignored ?? []).filter((key) => !rulings.stillIgnores(key));
       return { ...entry, settings: { ...entry.settings, acceptFile, ignored: [...rulings.ignored, ...removed] } };
     }
-    if (entry.is === 'observed') return judgeAgain(entry, oracle, rulings);
+    if (entry.is === 'observed') return judgeAgain(withSecondTry(entry, lane, oracle), oracle, rulings);
+    if (entry.is === 'crowded') {
+      const harms = entry.harms.flatMap((harm) => {
+        const { ending } = judgeAgain({ suspects: [], ending: harm.ending }, oracle, rulings);
+        return ending === undefined || ending.ruling?.is === 'accepted' ? [] : { ...harm, ending };
+      });
+      return { ...entry, harms };
+    }
     // Its ending may have another id now, and would look withdrawn.
     if (entry.is === 'sighted') return observed.has(entry.id) ? [] : entry;
     const isAsked = entry.is === 'question' || (entry.is === 'late' && !entry.isOutside);
@@ -49,9 +59,22 @@ function rejudgeLane(lane: Log, rulings: Rulings, acceptFile: string): Log {
   });
 }
 
-function judgeAgain({ ending, ...entry }: Entry<'observed'>, oracle: Oracle, rulings: Rulings): Entry<'observed'> {
+/** An attempt that only its second try has put right has no ending. But the accept file may now reject its first. */
+function withSecondTry(entry: Entry<'observed'>, lane: Log, oracle: Oracle): Entry<'observed'> {
+  const { attempt, trial, retries } = entry;
+  const attempted = entriesOf(lane, 'attempted')[attempt - 1];
+  if (entry.ending !== undefined || attempted?.seen.secondTry === undefined) return entry;
+  const { finding } = oracle.assess(loadObservation(attempted));
+  if (finding?.ruling?.is !== 'rejected') return entry;
+  return { ...entry, ending: { ...judgementIn(finding), trial, retries, command: '', test: '', foundAfterMs: 0 } };
+}
+
+type Judged = Pick<Entry<'observed'>, 'ending' | 'suspects'>;
+
+function judgeAgain<One extends Judged>(given: One, oracle: Oracle, rulings: Rulings): Omit<One, 'ending'> & Judged {
+  const { ending, ...entry } = given;
   const open = (more: readonly string[]): readonly string[] =>
-    [...new Set([...entry.suspects, ...more])].filter((name) => !rulings.isIgnored(name));
+    [...new Set([...given.suspects, ...more])].filter((name) => !rulings.isIgnored(name));
   if (ending === undefined) return { ...entry, suspects: open([]) };
   const {
     ruling,
@@ -70,7 +93,10 @@ function judgeAgain({ ending, ...entry }: Entry<'observed'>, oracle: Oracle, rul
   const hasSecret = [...ending.with, ...ending.without].some(hasMask);
   if (hasSecret && (finding === undefined ? !isAllIgnored(ending, rulings) : ruling !== undefined))
     return { ...again, ending };
-  return { ...again, ...(finding && { ending: { ...rest, ...judgementIn(finding) } }) };
+  // A load can't be continued, and it has shown that ending all the same.
+  const isRejected = seen.judgedBy !== undefined && finding?.ruling?.is === 'rejected';
+  const confirmed = isRejected && { isConfirmed: true, confirmedBy: 'the accept file rejects it' };
+  return { ...again, ...(finding && { ending: { ...rest, ...judgementIn(finding), ...confirmed } }) };
 }
 
 const isAllIgnored = (ending: Ending, { isIgnored }: Rulings): boolean =>

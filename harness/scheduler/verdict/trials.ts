@@ -41,6 +41,8 @@ export function trialsIn(lane: Log): readonly TrialState[] {
   const standingOf = byTrial(standingIn(lane));
   const crashesOf = byTrial(entriesOf(lane, 'crashed'));
   const held = new Map(entriesOf(lane, 'began')[0]?.held.map((trial) => [trial.name, trial]));
+  const bookkeeping = entriesOf(lane, 'bookkeeping').flatMap(({ names }) => names);
+  const isCompared = (name: string): boolean => !bookkeeping.some((one) => `${name}.`.startsWith(`${one}.`));
   const plans = entriesOf(lane, 'planned').flatMap(({ trials }) => trials);
   const states = plans.map((plan): TrialState => {
     const { name } = plan.trial;
@@ -49,7 +51,10 @@ export function trialsIn(lane: Log): readonly TrialState[] {
     const { suspects: _, ...planned } = held.get(name) ?? plan.trial;
     const isChosen = planned.status === 'skipped' && planned.why === undefined;
     const progress = isChosen ? progressOf(tries, plan.doubt) : {};
-    const suspects = untried ? [] : distinct(observedOf(name).flatMap((one) => one.suspects));
+    const suspects = untried ? [] : distinct(observedOf(name).flatMap((one) => one.suspects)).filter(isCompared);
+    const byChance = distinct(
+      standingOf(name).flatMap(({ ending }) => (ending.customers === undefined ? [] : ending.id)),
+    );
     const crashes = distinct(crashesOf(name).map(({ crash }) => crash.id));
     const excuses = distinct(observedOf(name).flatMap((one) => one.excuses ?? []));
     const trial: Trial = {
@@ -58,6 +63,7 @@ export function trialsIn(lane: Log): readonly TrialState[] {
       ...untried,
       endings: distinct(standingOf(name).map(({ ending }) => ending.id)),
       ...(suspects.length > 0 && { suspects }),
+      ...(byChance.length > 0 && { byChance }),
       ...(crashes.length > 0 && { crashes }),
       ...(excuses.length > 0 && { excuses }),
     };

@@ -12,14 +12,20 @@ export function watchCpu(run: Run): void {
   run.seen.cpu ??= sampleCpu(run, 1000);
 }
 
-/** Writes to `run.seen.cpuUnderLoad`. These samples are too rare to show in latencies. */
+/** Writes to `run.seen.cpuUnderLoad`. These samples are too rare to show in latencies. Call it once for each copy. */
 export function watchCpuUnderLoad(run: Run): void {
-  run.seen.cpuUnderLoad ??= sampleCpu(run, 5000);
+  const isFurtherCopy = run.seen.cpuUnderLoad !== undefined;
+  if (isFurtherCopy && run.seen.cpu !== undefined) run.seen.cpu = sampleCpu(run, 1000, run.seen.cpu);
+  run.seen.cpuUnderLoad = sampleCpu(run, 5000, run.seen.cpuUnderLoad);
 }
 
-/** The result grows until the run ends. */
-function sampleCpu({ runId, config, clock, stalls, atEnd }: Run, intervalMs: number): readonly CpuSample[] {
-  const samples: CpuSample[] = [];
+/** The result grows until this copy is stopped. */
+function sampleCpu(
+  { runId, config, clock, stalls, atEnd }: Run,
+  intervalMs: number,
+  earlier: readonly CpuSample[] = [],
+): readonly CpuSample[] {
+  const samples = [...earlier];
   const measure = startCpuMeter({ runId, inContainers: config.driver === 'docker' });
   let [from, stalledBeforeNs] = [clock.now(), stalls.totalNs()];
   const interval = setInterval(() => {

@@ -6,7 +6,6 @@
 import { randomUUID } from 'node:crypto';
 import path from 'node:path';
 import { promisedBy } from '../../../checkers/isolation/index.ts';
-import type { EdgeName } from '../../../core/contracts/links.ts';
 import { usualSecondsOf } from '../../../core/evidence/link-load.ts';
 import { isDrawn } from '../../../core/evidence/pairs.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
@@ -30,10 +29,9 @@ import {
   runOnce,
   withTwinsAsReplicas,
 } from '../../run/index.ts';
-import { inject, type PlanState } from '../inject/index.ts';
-import { prepareToLearn } from '../inject/picks/index.ts';
-import type { Knowledge } from '../plan/index.ts';
+import { prepareToLearn } from '../inject/index.ts';
 import { calibrateLoad } from './calibration.ts';
+import { followCourse, type PlanState } from './course.ts';
 import { watchCpu, watchCpuUnderLoad } from './cpu-watch.ts';
 import { watchForViolation } from './fail-fast.ts';
 import { prepareToFit } from './fit.ts';
@@ -41,14 +39,12 @@ import { LinkMeter } from './link-meter.ts';
 import { overtime } from './overtime.ts';
 import { sampleProxies } from './sampler/index.ts';
 
+export { LinkMeter };
+
 /** For operations that keep their own deadlines and records. */
 export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'> & {
   /** In place of the run's. */
   readonly workload: Workload;
-  /** Of each journey, if they were learned. */
-  readonly seams: readonly (readonly EdgeName[])[];
-  /** For a plan of faults. */
-  readonly known?: Knowledge | undefined;
 };
 
 /** Writes the results of clients and faults to `run.seen`. When the load ends, active faults end too. */
@@ -62,13 +58,9 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   if (fitLoad !== undefined) await awaitLeader(run, deployment);
   const client = own?.client ?? (await readyClient(run, deployment));
   seen.ratePerSecond = calibrated?.ratePerSecond;
-  watchCpuUnderLoad(run);
   const isSteady = needsSteadyLoad(run);
-  if (isSteady) watchCpu(run);
-  const meter = new LinkMeter(withTwinsAsReplicas(run, deployment.nodes), own?.seams);
-  run.atEnd(run.links.onTraffic((record) => meter.add(record)));
-  seen.traffic = { load: () => meter.load, usual: () => usualSecondsOf(run.windows.all), roleOf: meter.roleOf };
-  sampleProxies(run, meter);
+  const meter = new LinkMeter(withTwinsAsReplicas(run, deployment.nodes));
+  measure(run, meter);
   const loading = new AbortController();
   const endLoad = (): void => loading.abort(new Error('the load has ended'));
   signal.addEventListener('abort', endLoad, { once: true });
@@ -78,8 +70,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   const injecting = new AbortController();
   loading.signal.addEventListener('abort', () => injecting.abort(loading.signal.reason), { once: true });
   // A plan decides by itself when the load ends, and so do pairs that are drawn again.
-  const mayPlan =
-    run.plan.faults.length > 0 && (own?.known !== undefined || config.isAll === true || run.plan.faults.some(isDrawn));
+  const mayPlan = run.plan.faults.length > 0 && (config.isAll === true || run.plan.faults.some(isDrawn));
   let plan: PlanState = mayPlan ? 'running' : 'none';
   const extend = extensionsOf(run);
   const { resume, generator, ...scheduled } = workload.load({
@@ -96,9 +87,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   });
   const clients = runClients({
     ...scheduled,
-    generator: mayPlan
-      ? until(() => plan === 'done', own?.known?.aim.admission.filter(generator) ?? generator)
-      : generator,
+    generator: mayPlan ? until(() => plan === 'done', generator) : generator,
     async afterwards() {
       injecting.abort(new Error('the load has ended'));
       await injected;
@@ -112,10 +101,9 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
     signal: loading.signal,
   });
   let failure: { readonly error: unknown } | undefined;
-  const injected = inject(run, deployment, learn, injecting.signal, {
+  const injected = followCourse(run, deployment, learn, injecting.signal, {
     calibration: calibrated?.calibration,
     fitLoad,
-    known: own?.known,
     onPlan(state) {
       plan = state;
     },
@@ -141,6 +129,15 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   }
   if (failure !== undefined) throw failure.error;
   run.evidence.throwIfLost();
+}
+
+/** Counts the requests on the links of this copy, and samples its signals and the CPU, until it is stopped. */
+export function measure(run: Run, meter: LinkMeter): void {
+  watchCpuUnderLoad(run);
+  if (needsSteadyLoad(run)) watchCpu(run);
+  run.atEnd(run.links.onTraffic((record) => meter.add(record)));
+  run.seen.traffic = { load: () => meter.load, usual: () => usualSecondsOf(run.windows.all), roleOf: meter.roleOf };
+  sampleProxies(run, meter);
 }
 
 export const needsSteadyLoad = ({ plan, registry }: Run): boolean =>
@@ -206,7 +203,7 @@ function watchViolations(
   { config, workload, target, observer, directory, doubt }: Run,
   endLoad: () => void,
 ): () => Promise<void> {
-  // A plan of faults judges the customers of journeys itself.
+  // The customers of journeys are no operations on registers.
   const isAsked = config.failFast && workload.journeys === undefined;
   if (!isAsked && !Object.keys(workload.functions).some((f) => registerWrites.has(f))) return () => Promise.resolve();
   observer.violationsSoFar(0);

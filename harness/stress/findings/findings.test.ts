@@ -7,6 +7,7 @@ import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
 import { noEvidence, type RunEvidence } from '../../../core/evidence/run.ts';
 import { Secrets } from '../../../core/secrets/index.ts';
+import { type Purchase, Shop } from '../../../tests/test-support/crowded-shop.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import { knownFileOf, readKnown, readRulings, recordKnown } from '../../baseline/index.ts';
 import { membersOfAll } from '../../config/index.ts';
@@ -24,7 +25,6 @@ import {
   writeReports,
 } from '../../run/index.ts';
 import { judgeLoad, type LoadRecording } from '../verdict/index.ts';
-import { type Purchase, Shop } from '../verdict/test-support/shop.ts';
 import { narrowedTo, StoredLoad, withFindings } from './index.ts';
 
 const io = { stdout() {}, stderr() {}, colour: false } as unknown as RunIo;
@@ -79,7 +79,7 @@ function team() {
       directory,
       recording,
       judged: evidence.effects?.judged as Exploration,
-      stored: async () => new StoredLoad(await readRun(directory, registry)),
+      stored: async () => StoredLoad.open(await readRun(directory, registry)),
     };
   }
   const record = async (load: Load) =>

@@ -1,7 +1,8 @@
 /**
  * What a team does with the findings of a load, once the checkers have run:
  *
- * - `of-checkers.ts` adds retry storms and forbidden log lines to the endings.
+ * - `effects.ts` reads them from the journal, and `of-checkers.ts` adds retry storms and forbidden log lines to the
+ *   endings.
  * - `known.ts` marks the known ones, and gives the verdict of the rest, which decides the exit code.
  * - `recheck.ts` says whether a finding is fixed, and `stored.ts` judges a finished run again.
  */
@@ -12,6 +13,8 @@ import { marked, verdictOfNew } from './known.ts';
 import { violationsIn, withViolations } from './of-checkers.ts';
 import { rechecked } from './recheck.ts';
 
+export { effectsIn } from './effects.ts';
+export { hasNewStorm } from './of-checkers.ts';
 export { narrowedTo } from './recheck.ts';
 export { StoredLoad } from './stored.ts';
 

@@ -4,12 +4,16 @@ import { createHash } from 'node:crypto';
 import { logPattern } from '../../../checkers/log-pattern/index.ts';
 import { storms } from '../../../checkers/storms/index.ts';
 import type { Ending, Exploration, Trial } from '../../../core/evidence/exploration.ts';
-import { factsOf, type RunEvidence } from '../../../core/evidence/index.ts';
+import { type FaultRecord, factsOf, type RunEvidence } from '../../../core/evidence/index.ts';
+import { noEvidence } from '../../../core/evidence/run.ts';
 import { storm } from '../../../core/evidence/storm.ts';
 import type { CheckResult, RunVerdict } from '../../../core/history/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
-import { checkLimits } from '../../run/index.ts';
-import { type LoadRecording, unplaced } from '../verdict/index.ts';
+import type { KnownEndings } from '../../baseline/index.ts';
+import { checkLimits, type Run } from '../../run/index.ts';
+import { unplaced } from '../../scheduler/index.ts';
+import type { NamedFaults } from './effects.ts';
 
 interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'summary' | 'command'>> {
   /** The name of its fault or trial. */
@@ -36,6 +40,21 @@ export async function violationsIn(
   ];
 }
 
+/** For `--fail-fast`: have these faults shown a storm that the known file doesn't have? */
+export async function hasNewStorm(
+  { seen, config }: Run,
+  faults: readonly FaultRecord[],
+  known: KnownEndings,
+): Promise<boolean> {
+  const { nodes, traffic, cpu } = seen;
+  const evidence = { ...noEvidence, workload: '', faults, nodes, ...defined({ linkLoad: traffic?.load(), cpu }) };
+  if (config.checkers?.includes(storms.name) === false) return false;
+  const found = await violationsIn(evidence, {
+    checkers: { [storms.name]: await storms.check(evidence, checkLimits) },
+  });
+  return found.some(({ id, checker }) => !known.has({ id, checker } as Ending, ''));
+}
+
 /** Those of a run that is judged again. The accept file has no say in them. */
 export const storedViolationsIn = ({ endings, trials }: Exploration): readonly Violation[] =>
   endings.flatMap(({ id, checker, summary, command, trial }) => {
@@ -46,8 +65,8 @@ export const storedViolationsIn = ({ endings, trials }: Exploration): readonly V
 /** The checker names only the worst link of a storm. A known link must not hide the next, so it is asked again. */
 async function stormsIn(evidence: RunEvidence, found: ReturnType<typeof dataIn>): Promise<readonly Violation[]> {
   const { linkLoad, faults, effects } = evidence;
-  assert(linkLoad && effects?.recording, 'a judged storm has the load of its links, and a recording');
-  const recorded = (effects.recording as LoadRecording).faults;
+  assert(linkLoad, 'a judged storm has the load of its links');
+  const recorded = (effects?.recording as NamedFaults | undefined)?.faults ?? [];
   const own = found.map(({ clause, fault, from, to }): Violation => {
     const { name: cause = anyFault, command = '' } = recorded.find(({ id }) => id === fault) ?? {};
     const [callee] = faults.flatMap((one) => (one.id === fault ? [factsOf(one, storm)?.callee] : []));

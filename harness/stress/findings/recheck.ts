@@ -3,12 +3,12 @@ import type { Exploration } from '../../../core/evidence/exploration.ts';
 import type { Finding } from '../../../core/evidence/findings/index.ts';
 import { type Recheck, resultsOfRecheck } from '../../baseline/index.ts';
 import { membersOfAll, type ResolvedConfig } from '../../config/index.ts';
-import type { LoadRecording } from '../verdict/index.ts';
+import type { NamedFaults } from './effects.ts';
 import { type CheckedLoad, verdictWith } from './known.ts';
 
 /** Keeps the nemeses that have shown these findings, or all if one of them can't be told. */
 export function narrowedTo(findings: readonly Finding[], config: ResolvedConfig, recording: object): ResolvedConfig {
-  const { faults } = recording as LoadRecording;
+  const { faults } = recording as NamedFaults;
   const shown = findings
     .flatMap(({ trials }) => trials)
     .map(({ name, journey }) => faults.find((one) => [one.name, `${journey}: ${one.name}`].includes(name))?.nemesis);

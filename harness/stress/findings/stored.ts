@@ -1,9 +1,12 @@
 /** Judges a finished load again, by what the accept file and the known file say now. It starts nothing. */
 import assert from 'node:assert';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { hasMask, type Secrets } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { readRulings, reasonsToRunAgain } from '../../baseline/index.ts';
+import { type Rulings, readRulings, reasonsToRunAgain } from '../../baseline/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
 import {
   copyEvidence,
@@ -18,48 +21,67 @@ import {
   startRunClock,
   writeReports,
 } from '../../run/index.ts';
-import { type JudgedLoad, judgeLoad, type LoadRecording } from '../verdict/index.ts';
+import { type Log, readJournalOfLoad, rejudge } from '../../scheduler/index.ts';
+import { judgeLoad, type LoadRecording } from '../verdict/index.ts';
+import { effectsIn } from './effects.ts';
 import { marked, verdictOfNew, verdictWith } from './known.ts';
 import { storedViolationsIn, withViolations } from './of-checkers.ts';
+
+type Judged = EffectsEvidence & { readonly judged: Exploration };
 
 export class StoredLoad {
   readonly acceptFile: string;
   readonly #run: FinishedRun;
   readonly #secrets: Secrets;
-  readonly #stored: JudgedLoad;
-  readonly #recording: LoadRecording;
-  #hasLostSecrets = false;
+  readonly #stored: Judged;
+  /** Absent: the run is of version 0.5.0, whose recording has all that its judge needs. */
+  readonly #log: Log | undefined;
 
   /** Without an accept file, it takes that of the run. */
-  constructor(run: FinishedRun, acceptFile?: string) {
+  static async open(run: FinishedRun, acceptFile?: string): Promise<StoredLoad> {
+    const { runDirectory } = run.report.run;
+    const hasJournal = existsSync(path.join(runDirectory, runFiles.attempts));
+    return new StoredLoad(run, hasJournal ? await readJournalOfLoad(runDirectory) : undefined, acceptFile);
+  }
+
+  private constructor(run: FinishedRun, log: Log | undefined, acceptFile?: string) {
     const { effects } = run.report.evidence;
     assert(effects?.judged && effects.recording, 'the run has a recording');
     this.#run = run;
-    this.#stored = effects as JudgedLoad;
+    this.#stored = effects as Judged;
+    this.#log = log;
     this.#secrets = secretsOfStored(run);
-    this.#recording = this.#secrets.revealed(this.#stored.recording, () => {
-      this.#hasLostSecrets = true;
-    });
     this.acceptFile = acceptFile ?? effects.judged.acceptFile;
   }
 
   /** Its endings have masks in place of secrets, and are not marked as known. */
-  judge(): JudgedLoad {
-    const [stored, recording] = [this.#stored, this.#recording];
+  judge(): Judged {
+    const stored = this.#stored;
     const rulings = readRulings(this.acceptFile, this.#secrets);
+    const now = this.#log ? effectsIn(rejudge(this.#log, rulings, this.acceptFile)) : this.#judgeRecording(rulings);
+    const judged = withViolations(now.judged, storedViolationsIn(stored.judged));
+    const compared = stored.compared.filter((table) => !rulings.isIgnored(table));
+    return { ...stored, compared, ...now, judged: this.#secrets.shown(judged) };
+  }
+
+  #judgeRecording(rulings: Rulings): Judged {
+    const stored = this.#stored;
+    let hasLostSecrets = false;
+    const recording = this.#secrets.revealed(stored.recording as LoadRecording, () => {
+      hasLostSecrets = true;
+    });
     const { journeys, ignored, doubts } = recording;
     const needs = reasonsToRunAgain({ ...stored.judged, journeys, ignored }, rulings).map(
       (why) => `${why}, so test again`,
     );
     const now = judgeLoad({ ...recording, doubts: [...doubts, ...needs] }, rulings, this.acceptFile);
-    this.#refuseIfMasksMatter(now.judged);
+    if (hasLostSecrets) this.#refuseIfMasksMatter(now.judged);
     const earlier = new Map(stored.findings.map((one) => [one.customer, one]));
     const findings = now.findings.map((one) => {
       const { words, writes, table } = earlier.get(one.customer) ?? {};
       return { ...one, ...defined({ words, writes: table === one.table ? writes : undefined }) };
     });
-    const judged = withViolations({ ...now.judged, needs }, storedViolationsIn(stored.judged));
-    return { ...stored, ...now, recording, findings, judged: this.#secrets.shown(judged) };
+    return { ...now, recording, findings, judged: { ...now.judged, needs } };
   }
 
   /** Stores the new verdict as a new run, with these settings changed. */
@@ -83,7 +105,7 @@ export class StoredLoad {
   /** The artifact of a CI job lacks the values behind its masks, which may then make or hide a difference. */
   #refuseIfMasksMatter(now: Exploration): void {
     const lines = [...now.endings, ...this.#stored.judged.endings].flatMap((one) => [...one.with, ...one.without]);
-    if (!this.#hasLostSecrets || !lines.some(hasMask)) return;
+    if (!lines.some(hasMask)) return;
     throw new UsageError({
       code: 'run-unreadable',
       happened: `a finding of the run in ${this.#run.report.run.runDirectory} has a secret, which is masked`,

@@ -1,6 +1,6 @@
 /** What the oracle has said of a customer, of a sum in one period, or of a crash. */
-import { breaksPromise, type Ending } from '../../../core/evidence/exploration.ts';
-import { deviationOf, type JudgedEnding, parseLine, tablesOf } from '../../baseline/index.ts';
+import { breaksPromise } from '../../../core/evidence/exploration.ts';
+import { deviationsIn, type JudgedEnding } from '../../baseline/index.ts';
 import type { Blame, RecordedCustomer } from './recording.ts';
 
 export interface Assessed {
@@ -9,7 +9,7 @@ export interface Assessed {
   /** A sum may have several. Empty: no fault can have touched it. */
   readonly blames: readonly Blame[];
   /** Absent: it is as expected. */
-  readonly ending: (JudgedEnding & Pick<Ending, 'isOfTakeover'>) | undefined;
+  readonly ending: JudgedEnding | undefined;
   /** See `Assessment`. */
   readonly suspects: readonly string[];
   /** The id of a crash. */
@@ -24,13 +24,6 @@ export interface Assessed {
 export const isHarm = (ending: JudgedEnding | undefined): ending is JudgedEnding =>
   ending !== undefined && (breaksPromise(ending) || ending.excuses !== undefined);
 
-/** See `deviationOf`. */
-export function deviationsIn({ ending }: Pick<Assessed, 'ending'>): readonly string[] {
-  if (!isHarm(ending)) return [];
-  const rows = { missing: ending.without.map(parseLine), extra: ending.with.map(parseLine) };
-  return tablesOf([...rows.missing, ...rows.extra]).map((table) => deviationOf(table, rows));
-}
-
 export const deviationsOfControls = (all: readonly Assessed[]): readonly string[] => [
-  ...new Set(all.filter(({ blames }) => blames.length === 0).flatMap(deviationsIn)),
+  ...new Set(all.filter(({ blames }) => blames.length === 0).flatMap(({ ending }) => deviationsIn(ending))),
 ];

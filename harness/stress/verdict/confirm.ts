@@ -5,8 +5,6 @@
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
-import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
-import { isTableOf, objectsOf } from '../../baseline/index.ts';
 import type { Assessed } from './assessed.ts';
 import type { LoadRecording, RecordedFault } from './recording.ts';
 import { bestFirst } from './trials.ts';
@@ -17,60 +15,34 @@ const chanceMax = 0.001;
 const faultsForCertainty = 3;
 /** But a long fault exposes so many customers that each may meet one who differs by itself. */
 const chanceForCertainty = 0.02;
-const repeatsMax = 3;
-/** Of the faults after which customers had one harm, so many are repeated. */
-const suspectsMax = 3;
 const controlsLeast = { afterFault: 3, inAll: 12, atMost: 80 };
-
-/** What would decide about one harm: another fault like this one, or more customers without any. */
-export type Experiment =
-  | { readonly repeats: string; readonly isOfSum: boolean; readonly mayBeLate: boolean }
-  | { readonly controls: number };
-
-interface Weighed {
-  readonly confirmedBy?: string;
-  readonly next?: Experiment;
-}
 
 const harmOf = ({ ending, customer, journey }: Assessed): string | undefined =>
   ending && wouldBeInvalid(ending)
     ? [journey, ending.kind, ending.harmed?.table, customer === undefined].join()
     : undefined;
 
-export function confirm(
-  all: readonly Assessed[],
-  recording: LoadRecording,
-): { readonly assessed: readonly Assessed[]; readonly experiments: readonly Experiment[] } {
+export function confirm(all: readonly Assessed[], recording: LoadRecording): readonly Assessed[] {
   const faults = new Map(recording.faults.map((fault) => [fault.id, fault]));
   const faultsOf = ({ blames }: Assessed): readonly RecordedFault[] =>
     blames.flatMap(({ fault }) => faults.get(fault) ?? []);
   const results = new Map<Assessed, Pick<Assessed, 'confirmedBy' | 'wasRepeated'>>();
-  const experiments: Experiment[] = [];
   const harmed = all.filter((one) => harmOf(one) !== undefined && one.ending?.kind !== 'stuck');
   for (const same of groupBy(harmed, (one) => `${harmOf(one)} ${one.ending?.isOfTakeover}`).values()) {
     for (const one of same) results.set(one, { confirmedBy: evidenceIn(one, faultsOf(one)) });
     const [lead] = bestFirst(same, recording) as [Assessed];
-    const weighed = suspectsOf(same, recording, faultsOf).map((fault) => {
-      const own = recording.faults.filter(({ name }) => name === fault.name);
-      const result = weigh(lead, own, all, recording);
+    for (const name of new Set(same.flatMap(faultsOf).map((fault) => fault.name))) {
+      const own = recording.faults.filter((fault) => fault.name === name);
+      const byRepeats = weigh(lead, own, all, recording);
       for (const one of same.filter((other) => isOnlyOf(other, own)))
-        results.set(one, {
-          confirmedBy: results.get(one)?.confirmedBy ?? result.confirmedBy,
-          wasRepeated: own.length > 1,
-        });
-      return result;
-    });
-    const next = weighed.slice(0, lead.customer ? suspectsMax : undefined).find((one) => one.next)?.next;
-    if (next !== undefined && !same.some((one) => results.get(one)?.confirmedBy)) experiments.push(next);
+        results.set(one, { confirmedBy: results.get(one)?.confirmedBy ?? byRepeats, wasRepeated: own.length > 1 });
+    }
   }
-  return { assessed: all.map((one) => ({ ...one, ...results.get(one) })), experiments };
+  return all.map((one) => ({ ...one, ...results.get(one) }));
 }
 
 const isOnlyOf = ({ blames }: Assessed, faults: readonly RecordedFault[]): boolean =>
   blames.length > 0 && blames.every(({ fault }) => faults.some(({ id }) => id === fault));
-
-const isAtTable = ({ failure: { seam } }: RecordedFault, table = ''): boolean =>
-  table.startsWith(`${seam.to}/`) || objectsOf({ name: seam.request }).some((object) => isTableOf(object, table));
 
 /** What makes an experiment needless. */
 function evidenceIn(
@@ -87,33 +59,13 @@ function evidenceIn(
     : undefined;
 }
 
-/** One fault of each name, the likeliest cause first. */
-function suspectsOf(
-  same: readonly Assessed[],
-  recording: LoadRecording,
-  faultsOf: (one: Assessed) => readonly RecordedFault[],
-): readonly RecordedFault[] {
-  const table = same[0]?.ending?.harmed?.table;
-  const all = bestFirst(same, recording).flatMap((one) =>
-    sortedByRanks(faultsOf(one), (fault) => [Number(!isAtTable(fault, table))]),
-  );
-  const byName = [...groupBy(all, ({ name }) => name).values()];
-  const aimed = new Set(same.flatMap(({ blames }) => blames.flatMap(({ is, fault }) => (is === 'hit' ? fault : []))));
-  // The best bet is one that was aimed at a harmed customer, and then one that has harmed many.
-  const likeliest = same[0]?.customer
-    ? sortedByRanks(byName, (equal) => [Number(!equal.some(({ id }) => aimed.has(id))), -equal.length])
-    : byName;
-  return likeliest.flatMap((equal) => equal.slice(0, 1));
-}
-
-/** `faults`: all of one name. */
+/** `faults`: all of one name. Returns what confirms the harm. */
 function weigh(
   lead: Assessed,
   faults: readonly RecordedFault[],
   all: readonly Assessed[],
   { customers }: LoadRecording,
-): Weighed {
-  const [first] = faults as [RecordedFault];
+): string | undefined {
   const isOfSum = lead.customer === undefined;
   const hasHarm = (one: Assessed): boolean => harmOf(one) === harmOf(lead);
   const peers = all.filter(
@@ -133,13 +85,7 @@ function weigh(
 
   const chance = chanceOf(harmed, touched.length, harmedInAll, peers.length);
   const isSignificant = !isOfSum && harmful > 1 && chance <= chanceMax;
-  if (!isSignificant && (harmful < faultsForCertainty || harmful < made)) {
-    const repeats = faults.filter(({ isRepeat }) => isRepeat).length;
-    const isExhausted = repeats >= Math.min(repeatsMax, harmful + 1);
-    const mayBeLate = lead.ending?.kind === 'doubled' && (harmful > 0 || isAtTable(first, lead.ending.harmed?.table));
-    const model = touched.find(hasHarm)?.blames[0]?.fault ?? first.id;
-    return isExhausted ? {} : { next: { repeats: model, isOfSum, mayBeLate } };
-  }
+  if (!isSignificant && (harmful < faultsForCertainty || harmful < made)) return undefined;
 
   const own = customers.filter(({ journey }) => journey === lead.journey);
   const controlsIn = (some: typeof own): number => some.filter(({ blame }) => blame === undefined).length;
@@ -148,20 +94,15 @@ function weigh(
   const exposed = touched.reduce((sum, { period }) => sum + (period ? period.to - period.from : 1), 0);
   const needed = isSignificant ? 0 : Math.min(controlsLeast.atMost, Math.max(controlsLeast.inAll, 2 * exposed));
   const lacking = Math.max(controlsLeast.afterFault - controlsIn(customers.slice(since)), needed - controlsIn(own));
-  if (lacking > 0) return { next: { controls: lacking } };
+  if (lacking > 0) return undefined;
   // Customers who have only come after a fault are nearly controls.
   const isWidespread = peers.some((one) => hasHarm(one) && one.blames[0]?.is === 'later' && !touched.includes(one));
-  if (!isOfSum && touched !== groups[0] && chance > (isWidespread ? chanceMax : chanceForCertainty)) {
-    const left = controlsLeast.atMost - controlsIn(own);
-    return left > 0 ? { next: { controls: Math.min(left, controlsLeast.inAll) } } : {};
-  }
-  return {
-    confirmedBy: counted`it came with ${harmful} of ${made} such fault[s], and for none of ${controlsIn(own)} customer[s] without a fault`,
-  };
+  if (!isOfSum && touched !== groups[0] && chance > (isWidespread ? chanceMax : chanceForCertainty)) return undefined;
+  return counted`it came with ${harmful} of ${made} such fault[s], and for none of ${controlsIn(own)} customer[s] without a fault`;
 }
 
 /** Fisher's exact test: the chance that `drawn` of `all` customers include at least `least` of the `harmed`. */
-export function chanceOf(least: number, drawn: number, harmed: number, all: number): number {
+function chanceOf(least: number, drawn: number, harmed: number, all: number): number {
   const logOfChoices = (of: number, count: number): number =>
     Array.from({ length: count }, (_, at) => Math.log((of - at) / (at + 1))).reduce((sum, one) => sum + one, 0);
   let chance = 0;

@@ -1,9 +1,16 @@
 /** Asks the oracle about each customer: first by itself, and then with what the other customers have shown. */
 import assert from 'node:assert';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
-import { areSameState, type InCrowd, type JudgedEnding, leavingOut, loadObservation } from '../../baseline/index.ts';
-import { isRead } from '../../load/index.ts';
-import { type Assessed, deviationsIn, deviationsOfControls, isHarm } from './assessed.ts';
+import {
+  areSameState,
+  deviationsIn,
+  type InCrowd,
+  isOnlyTurnedAway,
+  type JudgedEnding,
+  leavingOut,
+  loadObservation,
+} from '../../baseline/index.ts';
+import { type Assessed, deviationsOfControls, isHarm } from './assessed.ts';
 import { victimsIn } from './outages.ts';
 import type { LoadRecording, RecordedCustomer, Sighting } from './recording.ts';
 import type { Standards } from './standards.ts';
@@ -40,7 +47,9 @@ export function assessCustomers(recording: LoadRecording, standards: Standards):
 
   const alone = recording.customers.map((customer) => assessOne(customer, {}));
   const withoutFaults = deviationsOfControls(alone);
-  const harmed = new Map(alone.filter(({ ending }) => isHarm(ending)).map((one) => [one.customer, deviationsIn(one)]));
+  const harmed = new Map(
+    alone.filter(({ ending }) => isHarm(ending)).map((one) => [one.customer, deviationsIn(one.ending)]),
+  );
   const { uncertain = [], ownerless = [] } = recording.crowd;
   // A row without an owner can explain a loss, but no second row with one.
   const common = {
@@ -103,11 +112,3 @@ function assess(sighting: Sighting, crowd: InCrowd, standards: Standards): OfSig
 }
 
 const hasRows = (ending: JudgedEnding): boolean => ending.with.length + ending.without.length > 0;
-
-/** Under load, a system may well turn customers away. But it must not refuse a write, and then do all the work. */
-function isOnlyTurnedAway(ending: JudgedEnding, isAllDone: boolean): boolean {
-  const { kind, ruling, seen, told, excuses } = ending;
-  const isRefused =
-    told === 'another answer' && seen.steps.some(({ name, outcome }) => outcome === 'refused' && !isRead(name));
-  return kind === 'review' && !ruling && !excuses && !hasRows(ending) && !(isRefused && isAllDone);
-}

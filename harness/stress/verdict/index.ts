@@ -1,67 +1,48 @@
 /**
- * Judges the recording of a run under load with the explorer's oracle. It is pure, so a run calls it at each look, and
- * `harness test --rejudge` once the accept file has changed.
+ * Judges the recording that a load of version 0.5.0 has stored, for `--rejudge`, `--review` and `--record-known`. That
+ * version put all faults on one system, and has recorded whom it blamed. Later runs have a journal instead.
  *
  * 1. `customers.ts` asks the oracle about each customer, and `sums.ts` about what has no owner.
  * 2. `confirm.ts` decides whether a fault is the cause of each harm.
  * 3. `trials.ts` gives that the form of an exploration, which findings, reports, review and known files work on.
  */
-import type { EffectFinding, EffectsEvidence } from '../../../core/evidence/effects.ts';
-import { type Ending, type Exploration, questionsOf, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { type EffectFinding, type EffectsEvidence, effectFindingOf } from '../../../core/evidence/effects.ts';
+import { type Ending, type Exploration, questionsOf } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { leavingOut, parseLine, type Rulings, tablesOf } from '../../baseline/index.ts';
+import { groupOf, questionsOnVariation } from '../../scheduler/index.ts';
 import type { Assessed } from './assessed.ts';
-import { confirm, type Experiment } from './confirm.ts';
+import { confirm } from './confirm.ts';
 import { assessCustomers } from './customers.ts';
-import { assessOutages, unwellAmong } from './outages.ts';
-import { groupOf, type LoadRecording } from './recording.ts';
+import { assessOutages } from './outages.ts';
+import type { LoadRecording } from './recording.ts';
 import { Standards } from './standards.ts';
 import { assessSums } from './sums.ts';
 import { bestFirst, trialsAndEndings, withTakeoverApart } from './trials.ts';
-import { questionsOnVariation } from './variation.ts';
 
-export * from './recording.ts';
-export { unplaced } from './trials.ts';
+export type { LoadRecording } from './recording.ts';
 
 export interface JudgedLoad extends EffectsEvidence {
   readonly recording: LoadRecording;
   readonly judged: Exploration;
 }
 
-/** What a run that is under way needs besides. */
-export interface SoFar {
-  readonly experiments: readonly Experiment[];
-  /** The customers who were not served, or lack some of their work. */
-  readonly unwell: ReadonlySet<string>;
-}
-
-/** Spares the looks of one run from judging the same sighting again. */
-export type Memo = Map<string, Standards>;
-
 export function judgeLoad(recording: LoadRecording, rulings: Rulings, acceptFile: string): JudgedLoad {
-  const { experiments: _, unwell: __, ...judged } = judgeSoFar(recording, rulings, acceptFile);
-  return judged;
-}
-
-export function judgeSoFar(
-  recording: LoadRecording,
-  rulings: Rulings,
-  acceptFile: string,
-  memo: Memo = new Map(),
-): JudgedLoad & SoFar {
   const { horizonMs, journeys, masks, notCompared, ignored, rejected, doubts, unowned } = recording;
-  const standardsWithout = (leftOut: readonly string[]): Standards => {
-    const known = memo.get(leftOut.join()) ?? new Standards({ ...recording, leftOut }, rulings);
-    memo.set(leftOut.join(), known);
-    return known;
-  };
-  const strict = standardsWithout(recording.leftOut);
-  const controls = recording.customers.filter(({ blame }) => blame === undefined);
-  const varying = questionsOnVariation(assessCustomers({ ...recording, customers: controls }, strict), strict, rulings);
-  const standards = standardsWithout([...recording.leftOut, ...varying.map(({ name }) => name)]);
+  const strict = new Standards(recording, rulings);
+  const controls = assessCustomers(
+    { ...recording, customers: recording.customers.filter(({ blame }) => !blame) },
+    strict,
+  );
+  const ofControls = controls.flatMap(({ ending }) => ending ?? []);
+  const varying = questionsOnVariation(ofControls, (journey) => strict.baselineOf(journey, 'own'), rulings);
+  const standards = new Standards(
+    { ...recording, leftOut: [...recording.leftOut, ...varying.map(({ name }) => name)] },
+    rulings,
+  );
   const customers = assessCustomers(recording, standards);
   const sums = assessSums(recording, customers, standards);
-  const { assessed: all, experiments } = confirm(
+  const all = confirm(
     [
       ...customers,
       ...sums.assessed,
@@ -103,8 +84,6 @@ export function judgeSoFar(
     doubts: [...doubts, ...questionsOf(judged).map(({ text }) => text)],
     recording,
     judged,
-    experiments,
-    unwell: unwellAmong(all, recording),
   };
 }
 
@@ -153,15 +132,10 @@ function entryOf(
   uncured: ReadonlySet<string>,
 ): EffectFinding | [] {
   if (own === undefined || ending === undefined || ending.ruling?.is === 'accepted') return [];
-  const { id, kind, harmed, fix, ruling, excuses, acceptance } = ending;
   return {
-    ending: id,
-    kind,
+    ...effectFindingOf(ending),
     summary: own.summary,
-    ...defined({ table: harmed?.table, column: harmed?.column, customer: customer?.key, fix, acceptance }),
-    ...defined({ fault: blames.length === 1 ? blames[0]?.fault : undefined }),
-    ...(ruling ? { isRejected: true } : defined({ excuse: excuses?.[0]?.because })),
-    ...(wouldBeInvalid(ending) && !ending.isConfirmed && { excuse: 'no repeat of its fault has confirmed that' }),
-    ...((kind === 'stuck' || uncured.has(customer?.key ?? '')) && { isOutage: true }),
+    ...defined({ customer: customer?.key, fault: blames.length === 1 ? blames[0]?.fault : undefined }),
+    ...(uncured.has(customer?.key ?? '') && { isOutage: true }),
   };
 }

@@ -1,6 +1,6 @@
 /** An outage is one ending, however many customers it has blocked. */
 import { digestOf } from '../../baseline/index.ts';
-import { type Assessed, isHarm } from './assessed.ts';
+import type { Assessed } from './assessed.ts';
 import type { Cure, LoadRecording } from './recording.ts';
 import type { Standards } from './standards.ts';
 
@@ -8,19 +8,6 @@ const cures: Readonly<Record<Cure, string>> = {
   expiry: 'until the harness lets a lock expire that the fault has left',
   restart: 'until the services are restarted',
 };
-
-/** A policy may accept that an email is lost once, but not that all are. */
-const lacksWork = ({ ending }: Assessed): boolean =>
-  isHarm(ending) &&
-  ending.harmed?.is === 'missing' &&
-  (ending.ruling?.is !== 'accepted' || ending.ruling.isByPolicy === true);
-
-export function unwellAmong(all: readonly Assessed[], { customers }: LoadRecording): ReadonlySet<string> {
-  const lacking = all
-    .filter(lacksWork)
-    .flatMap(({ customer, period }) => customer ?? customers.slice(period?.from, period?.to));
-  return new Set([...lacking, ...customers.filter(({ outcome }) => outcome !== 'served')].map(({ key }) => key));
-}
 
 /** Those whose missing work is the outage's. Without a cure, something may merely have run out. */
 export const victimsIn = ({ outages }: LoadRecording): ReadonlySet<string> =>

@@ -1,12 +1,9 @@
-/** All that a run under load has seen of its customers: plain data, which `effects.json` has as `recording`. */
+/** All that a load of version 0.5.0 has seen of its customers, as its `effects.json` has it under `recording`. */
 import type { CustomerRecord } from '../../../core/evidence/effects.ts';
 import type { Crash, Exploration, PlacedFailure, Question } from '../../../core/evidence/exploration.ts';
-import { defined } from '../../../core/util/defined.ts';
-import { type Change, type Effect, type InCrowd, lineOf, type Observation, type Stored } from '../../baseline/index.ts';
+import type { InCrowd, Observation, Stored } from '../../baseline/index.ts';
 import type { ToldStep } from '../../load/index.ts';
-
-/** The rows that a table gets, changes or loses. Either all of them have owners, or only their sum is judged. */
-export const groupOf = ({ is, table }: Pick<Change, 'is' | 'table'>): string => `${is} ${table}`;
+import type { Share, Sum } from '../../scheduler/index.ts';
 
 export interface LoadRecording
   extends Required<Pick<Exploration, 'horizonMs' | 'journeys' | 'masks' | 'notCompared' | 'ignored' | 'rejected'>> {
@@ -84,27 +81,6 @@ export interface RecordedCustomer extends CustomerRecord {
   readonly blame?: Blame;
   /** The tables to which a write with its id was applied again, after its response was lost. */
   readonly resent?: readonly string[];
-}
-
-export interface Sum extends Pick<Effect, 'kind'> {
-  readonly journey: string;
-  /** What one customer of that journey leaves there, as a line. */
-  readonly usual: string;
-  /** Absent: rows or messages are counted. */
-  readonly column?: string;
-}
-
-export const storeSum = (journey: string, effect: Effect, column: string | undefined): Sum => ({
-  journey,
-  kind: effect.kind,
-  usual: lineOf(effect),
-  ...defined({ column }),
-});
-
-/** What one customer adds to a sum: after 0, 1, … steps, and on the way. */
-export interface Share {
-  readonly states: readonly number[];
-  readonly passing: readonly number[];
 }
 
 /** The time up to a look at the system at rest. The counts are of all periods so far. */

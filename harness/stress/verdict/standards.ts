@@ -11,7 +11,8 @@ import {
   Oracle,
   type Rulings,
 } from '../../baseline/index.ts';
-import { groupOf, type LoadRecording } from './recording.ts';
+import { groupOf } from '../../scheduler/index.ts';
+import type { LoadRecording } from './recording.ts';
 
 export class Standards {
   /** For all effects of a journey, and for those that a customer owns. */

@@ -3,21 +3,11 @@
  * oracle is asked as if one customer had caused the deviation, so that its excuses and the accept file apply.
  */
 import type { Question } from '../../../core/evidence/exploration.ts';
-import { counted } from '../../../core/util/counted.ts';
-import {
-  type Effect,
-  type InCrowd,
-  leavingOut,
-  minus,
-  type Observation,
-  parseFormula,
-  parseLine,
-  rounded,
-  textOfFormula,
-} from '../../baseline/index.ts';
+import { type InCrowd, type Observation, rounded } from '../../baseline/index.ts';
+import { asIfByOne, nameOfSum, type Sum, sumInWords } from '../../scheduler/index.ts';
 import { type Assessed, deviationsOfControls } from './assessed.ts';
 import type { AssessedCustomer } from './customers.ts';
-import type { Blame, LoadRecording, Period, Sum } from './recording.ts';
+import type { Blame, LoadRecording, Period } from './recording.ts';
 import type { Standards } from './standards.ts';
 
 type Range = readonly [least: number, most: number];
@@ -30,8 +20,6 @@ interface Movement {
   readonly customers: number;
 }
 
-const nameOf = ({ usual, column }: Sum): string => [parseLine(usual).table, column ?? []].flat().join('.');
-
 export function assessSums(
   recording: LoadRecording,
   customers: readonly AssessedCustomer[],
@@ -43,7 +31,7 @@ export function assessSums(
   const assessed: Assessed[] = [];
   const questions: Question[] = [];
   for (const [at, sum] of sums.entries()) {
-    const name = nameOf(sum);
+    const name = nameOfSum(sum);
     if (standards.isLeftOut(name)) continue;
     const movementIn = (from: Period, to: Period): Movement => movementOf(at, from, to, customers);
     const whole = movementIn(start, periods.at(-1) ?? start);
@@ -73,7 +61,7 @@ export function assessSums(
     assessed.push(...own);
     // No difference may vanish without a word.
     if (own.every(({ ending, suspects }) => ending === undefined && suspects.length === 0))
-      questions.push({ name, text: inWords(sum, whole, whole.likely) });
+      questions.push({ name, text: sumInWords(sum, whole, whole.likely) });
   }
   return { assessed, questions };
 }
@@ -126,34 +114,18 @@ function assess(
   seen: Partial<Observation>,
   standards: Standards,
 ): Pick<Assessed, 'ending' | 'suspects'> {
-  const { journey, column, kind } = sum;
-  const usual: Effect = { ...parseLine(sum.usual), kind };
+  const { journey } = sum;
   const isCertain = !isIn(movement.actual, movement.possible);
-  const isTooMuch = isAbove(movement) !== (usual.cells.get(column ?? '')?.startsWith('-') === true);
-  const instead = isTooMuch ? twice(usual, column) : leavingOut([usual], (name) => name === nameOf(sum));
+  const { effects, isTooMuch } = asIfByOne(sum, isAbove(movement), standards.baselineOf(journey, 'whole').done);
   const { finding, suspects } = standards.once(sum, JSON.stringify([isTooMuch, isCertain, seen]), () =>
     standards.assessUsual(journey, {
       ...seen,
-      effects: [...minus(standards.baselineOf(journey, 'whole').done, [usual]), ...instead],
+      effects,
       crowd: { ...seen.crowd, hasUnserved: !isCertain },
     }),
   );
   const summary = isCertain
-    ? `${inWords(sum, movement, movement.possible)}, so one was applied ${isTooMuch ? 'twice' : 'not at all'}`
-    : inWords(sum, movement, movement.likely);
+    ? `${sumInWords(sum, movement, movement.possible)}, so one was applied ${isTooMuch ? 'twice' : 'not at all'}`
+    : sumInWords(sum, movement, movement.likely);
   return { suspects, ending: finding && { ...finding, summary } };
-}
-
-function inWords(sum: Sum, { actual, customers }: Movement, [least, most]: Range): string {
-  const { is } = parseLine(sum.usual);
-  const what =
-    sum.column === undefined ? `has ${actual} ${is === 'added' ? 'new' : is} entries` : `has moved by ${actual}`;
-  return `${nameOf(sum)} ${what} instead of ${least === most ? least : `${least} to ${most}`} for ${counted`${customers} customer[s]`}`;
-}
-
-function twice(effect: Effect, column: string | undefined): readonly Effect[] {
-  if (column === undefined) return [effect, effect];
-  const { terms, constant } = parseFormula(effect.cells.get(column) ?? '');
-  const doubled = { constant: 2 * constant, terms: terms.map((term) => ({ ...term, factor: 2 * term.factor })) };
-  return [{ ...effect, cells: new Map(effect.cells).set(column, textOfFormula(doubled)) }];
 }

@@ -2,22 +2,16 @@
  * Gives what was assessed under load the form of an exploration: equal faults are a trial, and equal ends an ending.
  */
 import assert from 'node:assert';
-import type { Ending, Exploration, PlacedFailure, Trial } from '../../../core/evidence/exploration.ts';
+import type { Ending, Exploration, Trial } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
-import { digestOf, judgementIn } from '../../baseline/index.ts';
+import { asOfTakeover, judgementIn } from '../../baseline/index.ts';
+import { unplaced } from '../../scheduler/index.ts';
 import type { Assessed } from './assessed.ts';
 import type { LoadRecording, RecordedFault } from './recording.ts';
 
 type Cause = Pick<RecordedFault, 'name' | 'journey' | 'failure' | 'command'>;
-
-/** A failure at no seam of a journey. */
-export const unplaced = (failure: string, inWords: string, to = ''): PlacedFailure => ({
-  failure,
-  inWords,
-  seam: { from: '', to, request: '' },
-});
 
 const noFault: Cause = { name: 'no fault', failure: unplaced('none', 'no fault is injected'), command: '' };
 
@@ -30,8 +24,8 @@ export function causeOf({ blames }: Assessed, { faults }: LoadRecording): Cause 
 }
 
 export function withTakeoverApart(one: Assessed, recording: LoadRecording): Assessed {
-  if (one.ending?.harmed === undefined || causeOf(one, recording).failure.failure !== 'pause-leader') return one;
-  return { ...one, ending: { ...one.ending, id: digestOf(`${one.ending.id} takeover`), isOfTakeover: true } };
+  if (one.ending === undefined || causeOf(one, recording).failure.failure !== 'pause-leader') return one;
+  return { ...one, ending: asOfTakeover(one.ending) };
 }
 
 const trialName = (cause: Pick<Cause, 'name' | 'journey'>, journey: string): string =>

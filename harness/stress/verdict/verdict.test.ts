@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
+import { type Purchase, Shop } from '../../../tests/test-support/crowded-shop.ts';
 import { rulingsOf } from '../../baseline/logic/oracle/test-support/order.ts';
-import { type Purchase, Shop } from './test-support/shop.ts';
 
 const turnedAway = { orders: 0, payments: 0, receipts: 0, stock: 0, parcels: 0, outcome: 'failed' } as const;
 

@@ -86,9 +86,7 @@ interface Run extends LearningContext {
 type Seen = Pick<CleanRun, 'visit' | 'wentOn' | 'wentOnUnseen'> &
   Partial<Pick<CleanRun, 'earlier' | 'readsBefore' | 'path'>>;
 
-/** Under load, a request that was abandoned can't be told from one that has timed out. */
-const faultFree = ({ isForLoad }: Run, mayAbandon: 'browser' | 'any') =>
-  ({ retries: true, isFaultFree: true, ...(!isForLoad && { mayAbandon }) }) as const;
+const faultFree = (mayAbandon: 'browser' | 'any') => ({ retries: true, isFaultFree: true, mayAbandon }) as const;
 const coldTriesMax = 4;
 
 export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
@@ -131,7 +129,7 @@ export function runPlain(
 ): Promise<CleanRun> {
   const { settler, signal, state } = context.instance.system;
   return runAndCleanUp({ ...context, name, mode: 'plain', lateness }, async (run) => {
-    const visit = await run.instance.visit(name, faultFree(run, 'any'));
+    const visit = await run.instance.visit(name, faultFree('any'));
     await awaitWork(run, visit);
     if (awaits !== undefined) await settler.waitWhile(awaits, settler.horizonMs, signal);
     const wentOn = await awaitLateWork(run);
@@ -167,7 +165,7 @@ async function visitUntilAnswered(run: Run): Promise<Visit> {
   for (let tries = 1; ; tries += 1) {
     const mayBeCompiling = instance.system.mayCompile && msOf(clock.now() - beganAt) < compileMs.withRetries;
     const isLast = tries >= coldTriesMax && !mayBeCompiling;
-    const visit = await instance.visit(name, faultFree(run, isLast ? 'any' : 'browser'));
+    const visit = await instance.visit(name, faultFree(isLast ? 'any' : 'browser'));
     if (!visit.steps.some(isTimedOut) || isLast) return visit;
     await instance.settle();
     await instance.cleanUp();
@@ -196,7 +194,7 @@ async function visitWithPauses(run: Run, earlier: Change[][], last?: LastPause):
     lastStep = step;
     return pausing;
   };
-  const visit = await instance.visit(run.name, { ...faultFree(run, 'browser'), beforeStep });
+  const visit = await instance.visit(run.name, { ...faultFree('browser'), beforeStep });
   await awaitWork(run, visit);
   return { visit, wentOn: await awaitLateWork(run), ...(last === undefined && { earlier, readsBefore }) };
 }

@@ -12,7 +12,7 @@ import {
   type PausePoint,
 } from '../../../../nemesis/takeover/index.ts';
 import type { Row, Snapshot } from '../../../targets/index.ts';
-import { type Baseline, changesBetween, isTableOf, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
+import { type Baseline, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
 import { type Instance, rowOf } from '../system/index.ts';
 import { aftermathOf } from './aftermath.ts';
 import { isSetByClaim } from './claimed.ts';
@@ -45,8 +45,6 @@ export class StoreLeases implements Leases {
   readonly writes: NodeWrites;
   /** Is called for each. */
   onTakeover: ((seen: AfterTakeover) => void) | undefined;
-  /** The rows that have changed just after a resume, in the tables of the rest of that job. See `rowOf`. */
-  readonly staleRows: { readonly pausedAt: number; readonly rows: ReadonlySet<string> }[] = [];
   readonly options: LeaseOptions;
 
   constructor(options: LeaseOptions) {
@@ -165,12 +163,7 @@ class Watch implements LeaseWatch {
     const isOfClaim = (table: string, column: string): boolean => isSetByClaim(holding.claim, table, column);
     const looks = { atPause: stores.snapshot, beforeResume: this.#beforeResume, afterwards: await instance.snapshot() };
     const isOfOtherCustomer = (text: string): boolean => this.#isOfOtherCustomer(text, holding.customers);
-    const { requests, durationMs } = holding.point.job;
-    const objects = requests.slice(requests.indexOf(holding.point.request)).flatMap(objectsOf);
-    const rows = changesBetween(looks.beforeResume, looks.afterwards).filter(({ table }) =>
-      objects.some((object) => isTableOf(object, table)),
-    );
-    this.#leases.staleRows.push({ pausedAt: this.#paused.at, rows: new Set(rows.map(rowOf)) });
+    const { durationMs } = holding.point.job;
     if (this.#aged.length > 0) await instance.system.clock.sleep(durationMs).then(() => this.#restore());
     return aftermathOf({ ...looks, isOfJob, isOfClaim, isOfOtherCustomer }, masks);
   }

@@ -24,6 +24,11 @@ export function codeSource(
       const stage = await stageOf(run, deployment);
       const readsIn = async ({ record, reads = [], steps }: Performance): Promise<Reads> =>
         readsOf(stage, reads, steps, await stage.performer('idsOf', record.key).catch(() => new Map()));
+      const ask = async ({ record: { thrown } }: Performance, some: readonly Check[]): Promise<CheckOutcome> => {
+        if (thrown !== undefined) return together([thrown]);
+        await askAll(run, stage, some);
+        return together(some.map(({ outcome }) => outcome));
+      };
       return {
         stage,
         isSparing: () => stage.host.isSparing,
@@ -34,7 +39,11 @@ export function codeSource(
             key,
             ids: withHeader((await readsIn(journey)).ids, key),
             failure: thrown?.message,
-            stepsIn: () => toldIn(journey).map(withOutcomeOnly),
+            steps: toldIn(journey).map(withOutcomeOnly),
+            ...defined({
+              mistake: thrown?.is === 'error' ? thrown.message : undefined,
+              check: journey.outline.hasCheck ? () => ask(journey, checksOf([journey])) : undefined,
+            }),
           };
         },
         async visit(name, { beforeStep, ...customer }) {
@@ -50,11 +59,6 @@ export function codeSource(
           });
           const { key, words, thrown } = journey.record;
           const checks = [...checksOf([journey]), ...totalsOf(outlines)];
-          const ask = async (some: readonly Check[]): Promise<CheckOutcome> => {
-            if (thrown !== undefined) return together([thrown]);
-            await askAll(run, stage, some);
-            return together(some.map(({ outcome }) => outcome));
-          };
           const reads = await readsIn(journey);
           return {
             reads,
@@ -70,8 +74,8 @@ export function codeSource(
                 ? undefined
                 : run.recorder.operations.find((one) => one.key === key && one.error)?.error?.message,
               mistake: thrown?.is === 'error' ? thrown.message : stage.doubts[0],
-              check: checks.length > 0 || thrown !== undefined ? () => ask(checks) : undefined,
-              recheck: outline.hasCheck ? () => ask(checksOf([journey])) : undefined,
+              check: checks.length > 0 || thrown !== undefined ? () => ask(journey, checks) : undefined,
+              recheck: outline.hasCheck ? () => ask(journey, checksOf([journey])) : undefined,
             }),
           };
         },

@@ -9,6 +9,8 @@ export interface Execution {
   readonly deadlineMs: number;
   /** What counts towards the deadline. Default: all time. */
   readonly elapsedMs?: () => number;
+  /** It goes on beyond its deadline for now. `elapsedMs`: see above. */
+  readonly isSpared?: (elapsedMs: number) => boolean;
   /** It has nothing more to do, and is asked to end. */
   readonly mayBeEnded?: () => boolean;
   readonly variables?: Readonly<Record<string, string>>;
@@ -31,7 +33,7 @@ const graceMs = 1500;
 /** Nothing of its process group is left when this resolves. */
 export function execute(
   [program = '', ...args]: readonly string[],
-  { log, signal, deadlineMs, elapsedMs, mayBeEnded, variables }: Execution,
+  { log, signal, deadlineMs, elapsedMs, isSpared, mayBeEnded, variables }: Execution,
 ): Promise<Executed> {
   const output = new Output(log);
   const env = { ...process.env, ...variables };
@@ -47,9 +49,12 @@ export function execute(
   const beganAt = performance.now();
   let askedAt: number | undefined;
   let isOverdue = false;
+  let limitMs = deadlineMs;
   const timer = setInterval(() => {
     const now = performance.now();
-    isOverdue = (elapsedMs?.() ?? now - beganAt) >= deadlineMs;
+    const ms = elapsedMs?.() ?? now - beganAt;
+    if (ms >= limitMs && isSpared?.(ms) === true) limitMs = 1000 * (Math.floor(ms / 1000) + 1);
+    isOverdue = ms >= limitMs;
     if (isOverdue || output.isTooLong || now - (askedAt ?? now) > graceMs) kill();
     else if (askedAt === undefined && mayBeEnded?.() === true) {
       askedAt = now;
@@ -68,7 +73,7 @@ export function execute(
     child.on('error', ({ message }) => end('error', `could not start (${message}), and so ended`));
     child.on('exit', (code, killedBy) => {
       if (output.isTooLong) end('output', `printed more than the limit of ${logMebibytesMax} MiB, and was ended`);
-      else if (code === null && isOverdue) end('deadline', `was ended after ${deadlineMs / 1000} s`);
+      else if (code === null && isOverdue) end('deadline', `was ended after ${limitMs / 1000} s`);
       else end(String(code ?? killedBy), `ended with ${code ?? killedBy}`);
     });
   }).finally(() => {

@@ -86,12 +86,14 @@ export interface Visit {
 }
 
 /** A customer who has come among others. */
-export interface Arrival extends Pick<Visit, 'ids'> {
+export interface Arrival extends Pick<Visit, 'ids' | 'check' | 'mistake'> {
   readonly key: string;
   /** How its program or its code has failed. */
   readonly failure: string | undefined;
-  /** What these requests of it were told. A journey in code knows that without them. */
-  stepsIn(sent: readonly (TrafficRecord | RequestView)[]): readonly ToldStep[];
+  /** A journey in code knows what it was told. */
+  readonly steps?: readonly ToldStep[];
+  /** What these requests of a command were told. */
+  stepsIn?(sent: readonly (TrafficRecord | RequestView)[]): readonly ToldStep[];
 }
 
 export interface OpenSource {

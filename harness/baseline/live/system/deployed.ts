@@ -94,7 +94,7 @@ export async function connect(
     };
     ends.push({ node, exit, how, at: clock.now(), ...(!expected && { output: lastLines() }) });
   });
-  const { stage, isSparing, visit } = await source.open(run, deployment);
+  const { stage, isSparing, visit, arrive } = await source.open(run, deployment);
   const state = await openState(run, deployment, stage, access);
   const nodes = withTwinsAsReplicas(run, deployment.nodes);
   // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
@@ -118,6 +118,8 @@ export async function connect(
     state,
     isSparing,
     visit,
+    ...(arrive && { arrive }),
+    idPrefix: run.idPrefix,
     settler: stage.settler,
     standIns: stage.standIns,
     awaitedWebhooks: awaitedWebhooks(

@@ -34,6 +34,8 @@ export class Instance {
   readonly names = new RequestNames();
   /** The mistakes of stand-ins that came up in optional trials, such as a route that only a race needs. */
   readonly optionalMistakes = new Set<string>();
+  /** A fault has paused one of its nodes, or cut it off. */
+  wasPaused = false;
   /** The change log sets it. */
   setAside: Customer['setAside'];
   /** Those whose commands wait before their clean-up. A race may have two. */
@@ -45,9 +47,13 @@ export class Instance {
   #down: Busy | undefined;
   #lifeless: readonly string[] = [];
 
-  constructor(system: RunningSystem) {
-    const { plane, settler, clock, isSparing } = system;
-    this.system = system;
+  #isCrowded = false;
+
+  constructor(given: RunningSystem) {
+    this.system = given;
+    const plane = unlessCrowded(given.plane, () => this.#isCrowded);
+    const system = { ...given, plane };
+    const { settler, clock, isSparing } = system;
     const { background } = settler.activity;
     this.seams = new SeamWatch({
       plane,
@@ -97,6 +103,16 @@ export class Instance {
     const earlier = mistakes.length;
     return work().finally(() => {
       for (const text of mistakes.slice(earlier)) this.optionalMistakes.add(text);
+    });
+  }
+
+  /**
+   * Suspends all that keeps single customers repeatable, such as the turns of pollers. A crowd meets the real system.
+   */
+  async asItIs<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#isCrowded = true;
+    return work().finally(() => {
+      this.#isCrowded = false;
     });
   }
 
@@ -223,4 +239,21 @@ export class Instance {
     const restarted = ends.slice(this.#ends.taken).map(({ node }) => node);
     this.#lifeless = [...new Set(closed.filter((node) => !restarted.includes(node)).map(this.roleOf))];
   }
+}
+
+function unlessCrowded(plane: RunningSystem['plane'], isCrowded: () => boolean): RunningSystem['plane'] {
+  const gated =
+    <Given extends unknown[], Result>(ask: (...given: Given) => Result) =>
+    (...given: Given): Result | undefined =>
+      isCrowded() ? undefined : ask(...given);
+  return {
+    ...plane,
+    addRule: ({ decide, decideAtResponse, decideTurn, ...rule }) =>
+      plane.addRule({
+        ...rule,
+        decide: gated(decide),
+        ...(decideAtResponse && { decideAtResponse: gated(decideAtResponse) }),
+        ...(decideTurn && { decideTurn: gated(decideTurn) }),
+      }),
+  };
 }

@@ -32,6 +32,8 @@ export class Noise {
   readonly durations = new Set<string>();
   /** As `table.column`: numbers that were left behind once, and caught up with the next customer. */
   readonly cursors = new Set<string>();
+  /** Tables and `table.column` that a retry or a takeover changes by itself. */
+  readonly bookkeeping = new Set<string>();
   /** The tables in which rows with a stack trace were left out. */
   readonly errorLogs = new Set<string>();
   readonly #known = {

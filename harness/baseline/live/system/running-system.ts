@@ -20,9 +20,11 @@ export interface NodeEnd {
   readonly output?: Promise<readonly string[]>;
 }
 
-export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit'>, Pick<AimedFaults, 'arm'> {
+export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit' | 'arrive'>, Pick<AimedFaults, 'arm'> {
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** What the ids of its customers begin with. */
+  readonly idPrefix: string;
   readonly settler: Settler;
   readonly plane: Pick<
     ProxyPlane,

@@ -94,7 +94,7 @@ export class ChangesSince {
 }
 
 function changeOf(
-  { table, key, is, values, messages }: RowDifference,
+  { table, key, is, values, messages, published }: RowDifference,
   period: Period,
   nowMs: number,
   cursors: ReadonlyMap<string, Cursor>,
@@ -116,6 +116,7 @@ function changeOf(
     ...(freshIds.size > 0 && { freshIds }),
     ...(appointments.size > 0 && { appointments }),
     ...(messages !== undefined && { messages }),
+    ...(published !== undefined && { published }),
   };
 }
 
@@ -138,8 +139,11 @@ function differencesOf(
 ): readonly RowDifference[] {
   const { kind, isKeyless } = table;
   if (kind === 'topic') {
-    const messages = [...is.keys()].filter((key) => !was.has(key)).length;
-    return messages === 0 ? [] : [{ table, key: '', is: 'added', values: new Map(), messages }];
+    const keys = [...is.keys()].filter((key) => !was.has(key));
+    // The traffic numbers its messages.
+    const [messages, published] = [keys.length, keys.filter((key) => /^\d+$/.test(key)).length];
+    const counts = { messages, ...(published < messages && { published }) };
+    return messages === 0 ? [] : [{ table, key: '', is: 'added', values: new Map(), ...counts }];
   }
   // Keys of a cache go by themselves.
   const gone = new Map(kind === 'cache' ? [] : [...was].filter(([key]) => !is.has(key)));

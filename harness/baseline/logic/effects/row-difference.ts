@@ -7,7 +7,7 @@ export interface Values {
   readonly is: unknown;
 }
 
-export interface RowDifference extends Pick<Change, 'key' | 'is' | 'messages'> {
+export interface RowDifference extends Pick<Change, 'key' | 'is' | 'messages' | 'published'> {
   readonly table: Table;
   /** By column. Only those that differ. */
   readonly values: ReadonlyMap<string, Values>;

@@ -21,6 +21,10 @@ export interface Change {
   readonly appointments?: ReadonlyMap<string, string>;
   /** Of a topic: how many it has got. */
   readonly messages?: number;
+  /**
+   * Those that the traffic shows, if that is not all. The last id of a stream counts as one, however many it has got.
+   */
+  readonly published?: number;
   readonly by?: Author;
 }
 

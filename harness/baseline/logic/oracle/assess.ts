@@ -20,6 +20,7 @@ import { judge } from './judge.ts';
 import { raisedBy } from './raise.ts';
 import { oddReadsIn } from './read-back.ts';
 import { Tolerance } from './tolerance.ts';
+import { underLoad } from './under-load.ts';
 import { baselineWithout, type Standard, weigh, withoutSuspects } from './weigh.ts';
 
 export class Oracle {
@@ -43,16 +44,26 @@ export class Oracle {
     return withoutSuspects(effects, this.#rulings);
   }
 
+  assess(seen: Observation): Assessment {
+    const { journey, judgedBy, bookkeeping = [] } = seen;
+    // The accept file may have ruled on it since.
+    const isLeftOut = (name: string): boolean => bookkeeping.includes(name) && !this.#rulings.isNamed(name);
+    const whole = this.#baselines.get(journey);
+    const baseline = whole && bookkeeping.length > 0 ? baselineWithout(whole, isLeftOut) : whole;
+    const assessed = this.#assess(seen, baseline, (name) => isLeftOut(name) || this.#rulings.isIgnored(name));
+    return judgedBy === undefined || baseline === undefined ? assessed : underLoad(assessed, seen, baseline);
+  }
+
   /** An ending that differs only in what a policy allows is accepted. Any other is named after the rest. */
-  assess(given: Observation): Assessment {
+  #assess(given: Observation, baseline: Baseline | undefined, isLeftOut: (name: string) => boolean): Assessment {
     const rulings = this.#rulings;
-    const overwritten = given.overwritten?.filter((name) => !rulings.isIgnored(name));
+    const overwritten = given.overwritten?.filter((name) => !isLeftOut(name));
     const seen = {
       ...given,
-      effects: leavingOut(given.effects, rulings.isIgnored),
+      effects: leavingOut(given.effects, isLeftOut),
       ...(overwritten && { overwritten }),
     };
-    const standard = { baseline: this.#baselines.get(seen.journey), rulings, written: this.#written };
+    const standard = { baseline, rulings, written: this.#written };
     const strict = assessAttempt(seen, standard);
     if (strict.finding === undefined || strict.finding.ruling !== undefined || !rulings.hasPolicies) return strict;
     const tolerance = new Tolerance(rulings);

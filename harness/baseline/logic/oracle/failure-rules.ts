@@ -167,5 +167,9 @@ export function unfinished(facts: FailureFacts): Found {
   if (told !== 'success' || extra.length === 0 || extra.some(({ kind }) => kind === 'cache')) return undefined;
   if (doubled.length > 0 || lacking(facts).length > 0 || !unfamiliar.every(isWaiting)) return undefined;
   const left = briefly(asShown(extra, missing), asShown(missing, extra));
-  return `the effects are there, but ${listed(left)} is left unfinished`;
+  // A record that is left in a passing state may be the very effect that the customer has come for.
+  const done = extra.some((one) => one.kind === 'rows' && !isWaiting(one))
+    ? 'the customer saw success'
+    : 'the effects are there';
+  return `${done}, but ${listed(left)} is left unfinished`;
 }

@@ -33,6 +33,15 @@ export interface Observation extends Circumstances {
   readonly changedByReads?: readonly string[];
   /** As `table.column`: numbers that a mere delay makes grow. They are not compared. */
   readonly durations?: readonly string[];
+  /** Tables and `table.column` that a retry or a takeover changes by itself. They are not compared. */
+  readonly bookkeeping?: readonly string[];
+  /**
+   * Of `harness test`, where a system may turn customers away. Only the effects count then, or only the check if the
+   * journey has one.
+   */
+  readonly judgedBy?: 'effects' | 'check';
+  /** The same: another node has taken over from a paused one. That harm has a cause and a fix of its own. */
+  readonly isOfTakeover?: true;
   /** How many webhooks a run without faults gets. */
   readonly webhooks?: number;
   readonly readBack?: ReadsBack;
@@ -42,7 +51,7 @@ export interface Observation extends Circumstances {
 export interface JudgedEnding
   extends EndingLines,
     Omit<Judgement, 'violation'>,
-    Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace' | 'harmed' | 'declinedCharge'> {
+    Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace' | 'isOfTakeover' | 'harmed' | 'declinedCharge'> {
   readonly hasFailedCheck: boolean;
   readonly brief: NonNullable<Ending['brief']>;
   readonly seen: Observation;

@@ -4,7 +4,6 @@ export { Oracle } from './assess.ts';
 export { readBodies, steadySteps } from './bodies.ts';
 export { briefly } from './brief.ts';
 export type { Baseline } from './compare.ts';
-export { deviationOf } from './crowd-excuses.ts';
 export type { InCrowd, SecondTry } from './facts.ts';
 export { type Assessment, isOpen, type JudgedEnding, mayTryAgain, type Observation } from './finding.ts';
 export { readRulings } from './judge.ts';
@@ -15,3 +14,4 @@ export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.t
 export { judgementIn, loadBaseline, loadObservation, type Stored, storeBaseline, storeObservation } from './stored.ts';
 export { times } from './summary.ts';
 export { sideWorkIn } from './unawaited.ts';
+export { asOfTakeover, deviationsIn, isOnlyTurnedAway } from './under-load.ts';

@@ -1,4 +1,5 @@
 /** Makes trials of seams. */
+import type { EdgeName } from '../../../../core/contracts/links.ts';
 import type { Seam, Trial } from '../../../../core/evidence/exploration.ts';
 import { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 import { landmarksIn } from './landmarks.ts';
@@ -12,6 +13,15 @@ import { aliasOf, type SeenSeam, seamName } from './seams.ts';
 export interface PlannedFailure {
   readonly kind: FailureKind;
   readonly seam: SeenSeam;
+  /** Under `harness test`: the nemesis whose fault it is, and what its options say. */
+  readonly nemesis?: {
+    readonly name: string;
+    covers(edge: EdgeName): boolean;
+    /** How long a lost request or response keeps its caller waiting. */
+    readonly silenceMs: number;
+    /** The idle system sends that request too, or only some customers do. So only an id finds it. */
+    readonly isById: boolean;
+  };
 }
 
 /**
@@ -29,6 +39,8 @@ export interface PlannedTrial
   /** A race has one of these, and nothing in `planned`. */
   readonly schedule?: Schedule;
   readonly overlap?: Overlap;
+  /** Nor has a load with faults that hit many customers. */
+  readonly load?: 'storm' | 'soak';
   readonly tier: Tier;
   /** The trials that share it may end alike. */
   readonly group?: SampleGroup;

@@ -9,6 +9,7 @@ export {
   usualAcceptFile,
 } from './accept-file.ts';
 export { type FrameworkTable, frameworkTableNamed, frameworkTableWith } from './frameworks.ts';
+export type { KnownEndings } from './known.ts';
 export { withoutKnown } from './known.ts';
 export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
 export { libraryOf, libraryOfRow, listsDoneJobs, sweepOf, withoutLibraryData } from './libraries.ts';

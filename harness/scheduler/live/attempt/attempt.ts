@@ -3,6 +3,8 @@
  * other attempt. What differs between trials is in `kinds/`.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { defined } from '../../../../core/util/defined.ts';
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { isOpen, storeObservation } from '../../../baseline/index.ts';
 import { entriesOf } from '../../verdict/index.ts';
 import { ageingOf } from './ageing.ts';
@@ -12,6 +14,7 @@ import { kindOf } from './kinds/index.ts';
 import type { AttemptKind } from './kinds/kind.ts';
 import { recordLate } from './late.ts';
 import { watchForStack } from './logged-stack.ts';
+import { failedTestOf } from './look.ts';
 import { readBack } from './read-back.ts';
 import { tryAgain } from './second-try/index.ts';
 import { KeptRequests } from './second-try/request.ts';
@@ -25,7 +28,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   const attempt = { ...wanted, number: entriesOf(log, 'attempted').length + 1 };
   const kind = kindOf(attempt);
   const isJudged = attempt.trial !== undefined && !attempt.isUnjudged;
-  const requests = isJudged && kind.isTriedAgain ? new KeptRequests(context.instance) : undefined;
+  const requests = isJudged && kind.isTriedAgain && !context.load ? new KeptRequests(context.instance) : undefined;
   const keepStack = await watchForStack(context, attempt);
 
   let reopen = (): void => undefined;
@@ -46,7 +49,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
 
   // 4. Observe: send the customer's reads again, then its failed step, and write into the log what was seen. Whether
   // that counts for the trial, the task decides afterwards (`trials/keep.ts`).
-  const isReadBack = kind.isReadBack !== false && isJudged;
+  const isReadBack = kind.isReadBack !== false && isJudged && !context.load;
   const read = isReadBack
     ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
     : ofStores;
@@ -60,13 +63,11 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
 }
 
 /** A test that has waited before its clean-up tells only now whether it has passed. */
-async function afterCleanUp(
-  { instance, oracle }: AttemptContext,
-  { learned }: Attempt,
-  outcome: Outcome,
-): Promise<Outcome> {
-  const { steps, failedTest } = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
-  const seen = { ...outcome.seen, steps, failedTest: learned.failedExit === undefined ? failedTest : undefined };
+async function afterCleanUp(context: AttemptContext, { learned }: Attempt, outcome: Outcome): Promise<Outcome> {
+  const { instance, oracle } = context;
+  const ended = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
+  const { steps } = ended;
+  const seen = { ...outcome.seen, steps, failedTest: failedTestOf(context, learned, ended) };
   if (seen.race !== undefined || isDeepStrictEqual(seen, outcome.seen)) return outcome;
   const { finding, compared } = oracle.assess(seen);
   return { ...outcome, seen, finding, compared, findingInStores: finding, visit: { ...outcome.visit, steps } };
@@ -83,11 +84,25 @@ function sparingLaterTrials(
   return kind.isRestored ? sameStart.around(excused) : excused();
 }
 
-function record(context: AttemptContext, { number, purpose, trial }: NumberedAttempt, outcome: Outcome): void {
+function record(context: AttemptContext, { number, purpose, trial, learned }: NumberedAttempt, outcome: Outcome): void {
   // Responses may hold secrets under any name, so they are stored only if they show something.
   const { readBack: _, ...withoutReads } = outcome.seen;
   const seen = storeObservation(outcome.oddReads?.length ? outcome.seen : withoutReads);
-  context.recorder.add({ is: 'attempted', attempt: number, purpose, ...(trial && { trial: trial.name }), seen });
+  const { subject, compared, faults } = outcome;
+  const customer = context.load && {
+    ...{ key: subject.journey ?? `attempt-${number}`, journey: learned.name },
+    ...{ from: nsOf(outcome.beganMs), to: nsOf(outcome.endedMs) },
+    outcome: compared.told === 'success' ? ('served' as const) : ('failed' as const),
+  };
+  const ofLoad = customer && defined({ customer, faults: outcome.missed === undefined ? faults : undefined });
+  context.recorder.add({
+    is: 'attempted',
+    attempt: number,
+    purpose,
+    ...defined({ trial: trial?.name }),
+    seen,
+    ...ofLoad,
+  });
   recordLate(context, outcome.late);
 }
 

@@ -1,12 +1,17 @@
 /** One customer's journey under a failure or in a race, until its ending is clear. Begin with `attempt.ts`. */
 
 export { makeAttempt } from './attempt.ts';
+export * from './crowd/index.ts';
 export { recordEnds, recordLateEnds } from './ends.ts';
 export { Instances, type InstancesOptions, type LessonStore } from './instances.ts';
 export { DataLost } from './kinds/between.ts';
 export { kindOf } from './kinds/index.ts';
 export { readLateChanges, recordLate } from './late.ts';
+export type { PlannedPause, UnderLoad } from './load.ts';
+export type { Owners } from './owners.ts';
 export { CheckBrokenForGood, learnOrders, NoRace } from './races/learn.ts';
 export { apartForNoReason } from './races/visit.ts';
 export { readBack, withReadings } from './read-back.ts';
+export { pausePointsOf } from './reapers.ts';
+export * from './task.ts';
 export * from './types.ts';

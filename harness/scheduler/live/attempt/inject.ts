@@ -1,9 +1,12 @@
 /** A visit under failures: arm them, let the customer make the journey, heal. */
+import { whyUnproven } from '../../../../core/evidence/faults.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
-import type { Disturbance, Instance, Learned, RunningSystem, Visit } from '../../../baseline/index.ts';
+import type { Change, Disturbance, Instance, Learned, RunningSystem, Visit } from '../../../baseline/index.ts';
 import { occurrencesAt, type PlannedFailure } from '../../../baseline/index.ts';
-import { delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
+import { type ArmedFault, delayMs, everyAttemptMs, pollMs, proofWaitMs, requestWaitMs } from '../../../run/index.ts';
+import { Owners } from './owners.ts';
 import type { Played } from './races/sent.ts';
 import type { Story } from './races/story.ts';
 
@@ -22,6 +25,14 @@ export interface Injected {
   readonly silentMs?: number;
   /** A caller has given up on a request that a race held. That is a time-out, for which there are other trials. */
   readonly wasHeldTooLong?: true;
+  /** The ids of its faults. */
+  readonly faults?: readonly string[];
+  /** See `Ending`. */
+  readonly besides?: string;
+  /**
+   * Another node has taken over. `changes`: by then, before the paused one went on. `leased`: the tables of its lease.
+   */
+  readonly takeover?: { readonly changes: readonly Change[]; readonly leased: readonly string[] };
   /** The pause that a control would have to repeat. */
   readonly paused?: Disturbance;
   /** See `Observation`. */
@@ -42,20 +53,24 @@ const endless = Number.POSITIVE_INFINITY;
 /** `age` lets timers fire early, for a second failure that waits for a recovery job. */
 export async function visitUnderFailures(
   instance: Instance,
-  { name, pauseMs }: Pick<Learned, 'name' | 'pauseMs'>,
+  learned: Learned,
   failures: readonly PlannedFailure[],
   retries: boolean,
   age?: () => Promise<unknown>,
 ): Promise<Injected> {
   const { system, seams, roleOf } = instance;
   const progress: Progress = { hasEnded: false, hadNoAnswer: false };
+  const { name, pauseMs } = learned;
   seams.begin();
-  const healed = failures.map(async (planned, at) => {
-    const { fault, heal } = system.arm(planned.kind.failure as Failure, occurrencesAt(planned, seams, roleOf));
-    await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, at > 0 ? age : undefined);
-    if (fault.hits > 0) await letLast(system, fault, planned, progress);
-    const failed = (await heal()).proofs.find(({ holds }) => !holds);
-    return failed && (failed.detail ?? `nothing shows that ${failed.claim}`);
+  const owners = failures.some(({ nemesis }) => nemesis?.isById) ? new Owners(instance) : undefined;
+  const faults: string[] = [];
+  const healed = failures.map((planned, at) => {
+    const { kind, seam, nemesis } = planned;
+    const aim = owners?.aimAt(seam, learned) ?? occurrencesAt(planned, seams, roleOf);
+    const covers: typeof aim.covers = (edge) => aim.covers(edge) && nemesis?.covers(edge) !== false;
+    const armed = system.arm(kind.failure as Failure, { ...aim, covers }, nemesis?.name);
+    faults.push(armed.id);
+    return awaitFault(system, armed, planned, pauseMs, progress, at > 0 ? age : undefined);
   });
   const onNoAnswer = (): void => {
     progress.hadNoAnswer = true;
@@ -64,10 +79,32 @@ export async function visitUnderFailures(
     progress.hasEnded = true;
   });
   void visiting.then(({ steps }) => steps.some(({ outcome }) => outcome !== 'ok') && onNoAnswer(), onNoAnswer);
-  const [visit, misses] = await Promise.all([visiting, Promise.all(healed)]);
+  const [visit, misses] = await Promise.all([visiting, Promise.all(healed)]).finally(owners?.stop);
   system.settler.activity.markChanged();
   const missed = misses.find((why) => why !== undefined);
-  return { visit, ...(missed !== undefined && { missed }) };
+  return { visit, faults, ...defined({ missed, besides: failures.map(resetOf).find(Boolean) }) };
+}
+
+/** A client may survive a lost response, and not the end of its connection. That needs another fix. */
+function resetOf({ kind: { failure }, seam: { from, to, view } }: PlannedFailure): string | undefined {
+  const isReset = failure.name.startsWith('lost-') && (!('how' in failure) || failure.how === 'reset');
+  return isReset && view?.protocol !== 'http1'
+    ? `to lose it, the harness also reset the connection from ${from} to ${to}`
+    : undefined;
+}
+
+/** Heals it once it has hit and lasted, or can't hit any more. Resolves with why it had no effect. */
+export async function awaitFault(
+  system: RunningSystem,
+  { fault, heal }: ArmedFault,
+  planned: PlannedFailure,
+  pauseMs: number,
+  progress: Progress,
+  age?: () => Promise<unknown>,
+): Promise<string | undefined> {
+  await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, age);
+  if (fault.hits > 0) await letLast(system, fault, planned, progress);
+  return whyUnproven(await heal());
 }
 
 async function awaitHit(
@@ -95,7 +132,7 @@ async function awaitHit(
 function letLast(
   { settler, clock, signal }: RunningSystem,
   fault: AimedFault,
-  { kind: { failure, lasts, isLong }, seam }: PlannedFailure,
+  { kind: { failure, lasts, isLong }, seam, nemesis }: PlannedFailure,
   progress: Progress,
 ): Promise<void> {
   const hitAt = clock.now();
@@ -108,9 +145,11 @@ function letLast(
     const keepsCallerWaiting = failure.name === 'hold' || ('how' in failure && failure.how === 'silence');
     // It may use up its grace period.
     const isDeploy = 'does' in failure && failure.does === 'deploy';
+    const downMs = failure.name === 'crash-point' && nemesis ? Number.POSITIVE_INFINITY : 0;
+    if (nemesis?.silenceMs && keepsCallerWaiting) return fault.state !== 'spent' && ms < nemesis.silenceMs;
     return keepsCallerWaiting
       ? ms < delayMs
-      : fault.state !== 'spent' && ms < (isDeploy ? proofWaitMs.inTest : proofWaitMs.inTrial);
+      : fault.state !== 'spent' && ms < Math.max(downMs, isDeploy ? proofWaitMs.inTest : proofWaitMs.inTrial);
   };
   return settler.waitWhile(() => goesOn(msOf(clock.now() - hitAt)), endless, signal);
 }

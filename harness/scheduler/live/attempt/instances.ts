@@ -4,8 +4,10 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import {
   awaitBacklog,
   ChangeLog,
+  type CleanRun,
   Halt,
   type Instance,
+  isOpen,
   journeyOf,
   type Learned,
   type Learning,
@@ -16,16 +18,20 @@ import {
   Noise,
   notComparedIn,
   Oracle,
+  parseLine,
   type Race,
   type Recalled,
   type Rulings,
   recall,
   type Scope,
   sideWorkIn,
+  Unrepeatable,
   Withdrawal,
   withoutReset,
 } from '../../../baseline/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
+import { groupOf, Observer } from './crowd/effects/index.ts';
+import type { Crowding } from './crowd/types.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
 import { withRaces } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
@@ -38,7 +44,7 @@ export interface LessonStore {
 }
 
 export interface InstancesOptions
-  extends Pick<AttemptContext, 'rulings' | 'ages' | 'timeLeftMs' | 'recorder' | 'source'> {
+  extends Pick<AttemptContext, 'rulings' | 'ages' | 'timeLeftMs' | 'recorder' | 'source' | 'load'> {
   /** `number` counts from 1. */
   start(number: number): Promise<Instance>;
   /** `false`: there can't be a second instance. */
@@ -62,6 +68,10 @@ export class Instances {
   starts = 0;
   readonly noise = new Noise();
   readonly orders = new Map<Race, Orders>();
+  /** Under load, once the journeys are learned. */
+  crowding: Crowding | undefined;
+  /** Why a journey can't come in a crowd. */
+  fixtures: string | undefined;
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
@@ -142,8 +152,19 @@ export class Instances {
         context.recorder.announce(failedExit);
     };
     const progress = context.recorder.learning;
-    this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope, progress })
+    const runs: (CleanRun & { readonly name: string })[] = [];
+    const onRun: LearningContext['onRun'] = (name, run, mode) => {
+      const { laterParts, notice, cleanUp, failedExit } = run.visit;
+      if (laterParts ?? notice ?? cleanUp) this.fixtures = `${name} prepares or removes data by itself`;
+      if (mode === 'cold') return;
+      if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
+        throw new Unrepeatable(failedExit.text);
+      runs.push({ ...run, name });
+    };
+    const forLoad = context.load && ({ onRun, isForLoad: true } as const);
+    this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope, progress, ...forLoad })
       .then((learning) => {
+        if (forLoad) return learning;
         progress.show(
           learning.racing.size > 0 ? 'running the actors of each race one after the other' : 'planning the trials',
         );
@@ -151,7 +172,29 @@ export class Instances {
       })
       .finally(() => doubtCrashes(context, this.#doubted));
     this.#context = { ...context, journeys: this.journeys, oracle: oracleOf(this.journeys, context.rulings) };
+    if (forLoad) this.crowding = this.#crowdingFrom(runs, context.instance);
     return this.#learning;
+  }
+
+  #crowdingFrom(runs: readonly (CleanRun & { readonly name: string })[], first: Instance): Crowding {
+    const runsOf = ({ name }: Learned): typeof runs => runs.filter((run) => run.name === name);
+    const system = (): Instance['system'] => (this.#context?.instance ?? first).system;
+    const observer = new Observer({
+      masks: this.masks,
+      references: this.journeys.map((learned) => ({
+        ...learned,
+        runs: runsOf(learned).map((run) => ({ ...run, ids: run.visit.ids })),
+      })),
+      calls: () => system().standIns.calls,
+      get idPrefix() {
+        return system().idPrefix;
+      },
+    });
+    return {
+      observer,
+      usualSteps: this.journeys.flatMap(runsOf).flatMap(({ visit }) => visit.steps),
+      varying: new Set(),
+    };
   }
 
   async #recallOrLearn(context: LearningContext): Promise<Learning> {
@@ -179,8 +222,19 @@ export class Instances {
       finding?.seen.forgetful !== undefined ||
       this.#context?.instance.isWhole === false ||
       this.isMisled ||
+      this.#lacksOnlyShared(finding) ||
       (finding?.hasFailedCheck === true && this.options.source.checksEverything)
     );
+  }
+
+  /**
+   * If that work comes late, nothing tells it from the next customer's. It could look like a double, or hide a loss.
+   */
+  #lacksOnlyShared(finding: Outcome['finding']): boolean {
+    const { observer } = this.crowding ?? {};
+    if (observer === undefined || !this.options.canReset || !isOpen(finding)) return false;
+    const isShared = (line: string): boolean => observer.unowned.includes(groupOf(parseLine(line)));
+    return finding.harmed?.is === 'missing' && [...finding.without, ...finding.with].every(isShared);
   }
 
   /** The next attempt starts a new instance. */

@@ -8,7 +8,7 @@ export function recordLate({ masks, recorder }: AttemptContext, all: readonly La
   for (const { change, owner, at } of all) {
     const [line] = linesOf(masks.effectsOf([change]));
     // The orders of a double click stop in the middle of a journey, which a sweeper may well tidy up.
-    if (line === undefined || owner?.schedule?.race.repeated !== undefined) continue;
+    if (line === undefined || owner?.isUnfinished || owner?.schedule?.race.repeated !== undefined) continue;
     const { table, cells } = change;
     const attempt = owner?.trial && {
       trial: owner.trial.name,

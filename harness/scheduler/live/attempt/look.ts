@@ -12,6 +12,7 @@ import {
   keysThatStay,
   killedBy,
   type LateChange,
+  type Learned,
   leaveSenderInDoubt,
   minus,
   type Observation,
@@ -58,10 +59,43 @@ export async function readChanges(
   return { changes: withoutErrorLogs(context, attempt, changes), late, lateSuspects };
 }
 
+/** What the oracle must know of any customer of this journey who has made these changes. */
+export function circumstancesOf(
+  { instance, changeLog, masks, source, load }: AttemptContext,
+  learned: Learned,
+  changes: readonly Change[],
+): Omit<Observation, 'steps' | 'effects'> {
+  const { state, settler } = instance.system;
+  const { durations, cursors, bookkeeping } = changeLog.noise;
+  const { followers } = masks.references;
+  const webhooks = learned.seams.filter(({ from }) => from !== clients && instance.nodesOf(from) === 0).length;
+  return {
+    journey: learned.name,
+    suite: source.suite?.name,
+    ...aboutTables(changes, learned, settler.activity.background.polls),
+    leftOut: state.notCompared?.().map(({ name }) => name) ?? [],
+    unmasked: masks.unmaskedIn(learned.states.flat()),
+    ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
+    ...(durations.size > 0 && { durations: [...durations] }),
+    ...(bookkeeping.size > 0 && { bookkeeping: [...bookkeeping] }),
+    ...(followers.length > 0 && { followers, cursors: followers.filter((name) => cursors.has(name)) }),
+    ...(webhooks > 0 && { webhooks }),
+    ...(load && { judgedBy: load.judgedBy(learned) }),
+    unaged: state.sqlite?.tablesWithTimes().filter((name) => changes.some(({ table }) => table === name)),
+  };
+}
+
+/** Under load, a command may well fail where the system turns its customer away. */
+export const failedTestOf = (
+  { load }: AttemptContext,
+  { failedExit }: Learned,
+  visit: { readonly failedTest?: string | undefined },
+): string | undefined => ((failedExit ?? load) === undefined ? visit.failedTest : undefined);
+
 export function seenIn(
   context: AttemptContext,
   attempt: Attempt,
-  { visit, played, overwritten }: Injected,
+  { visit, played, overwritten, takeover }: Injected,
   { changes, check }: Reading,
   busy: Busy | undefined,
 ): Observation {
@@ -72,16 +106,13 @@ export function seenIn(
   const rolesThat = (ended: Crash['how']): readonly string[] => [
     ...new Set(instance.crashes.flatMap(({ node, how }) => (how === ended ? instance.roleOf(node) : []))),
   ];
-  const { drift, durations, cursors } = context.changeLog.noise;
-  const { followers } = context.masks.references;
+  const { drift } = context.changeLog.noise;
   const effects = minus((orders ?? context).masks.effectsOf(changes), drift.get(learned.name) ?? []);
-  const webhooks = learned.seams.filter(({ from }) => from !== clients && instance.nodesOf(from) === 0).length;
   const staying = race ? [] : keysThatStay(learned, { steps: visit.steps, changes, effects }, context.changeLog.latest);
   return {
-    journey: learned.name,
-    suite: context.source.suite?.name,
+    ...circumstancesOf(context, learned, changes),
     steps: visit.steps,
-    failedTest: learned.failedExit === undefined ? visit.failedTest : undefined,
+    failedTest: failedTestOf(context, learned, visit),
     effects: [...effects, ...staying],
     ...(race &&
       orders && {
@@ -93,17 +124,8 @@ export function seenIn(
         },
       }),
     ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
-    ...aboutTables(changes, learned, instance.system.settler.activity.background.polls),
-    leftOut: instance.system.state.notCompared?.().map(({ name }) => name) ?? [],
-    unmasked: context.masks.unmaskedIn(learned.states.flat()),
-    ...(learned.reads?.suspected.length && { changedByReads: learned.reads.suspected }),
-    ...(durations.size > 0 && { durations: [...durations] }),
-    ...(followers.length > 0 && { followers, cursors: followers.filter((name) => cursors.has(name)) }),
-    ...(webhooks > 0 && { webhooks }),
     ...(overwritten && { overwritten }),
-    unaged: instance.system.state.sqlite
-      ?.tablesWithTimes()
-      .filter((name) => changes.some(({ table }) => table === name)),
+    ...(takeover && context.load && { isOfTakeover: true }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: [...rolesThat('died'), ...instance.lifeless],

@@ -1,4 +1,5 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
+import { breaksPromise } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isOpen, mayTryAgain, sweepOf } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
@@ -8,6 +9,7 @@ import { allowingForCopy } from './failed-copy.ts';
 import type { Injected } from './inject.ts';
 import { type Reading, read, seenIn } from './look.ts';
 import { type Look, nextStep } from './next-step.ts';
+import { awaitReaper, claimsIn } from './reapers.ts';
 import { type Assessed, type AttemptContext, type NumberedAttempt, type Outcome, watchKey } from './types.ts';
 import { afterAnotherCustomer, makeDue, waitingJobsIn } from './waiting-jobs.ts';
 
@@ -58,11 +60,23 @@ export class Settling {
         next = (await this.#ageing.of(state.changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
       }
       if (next === 'wait') await this.#pause(wait, state);
-      if (next === 'lasted' && state.finding !== undefined) this.#context.lasting.add(state.finding.id);
       if (next === 'done') return this.#end(visited, state, false);
+      if (next === 'lasted' && (await this.#isReaped(visited, state, wait))) continue;
+      if (next === 'lasted' && state.finding !== undefined) this.#context.lasting.add(state.finding.id);
       const final = next === 'lasted' && (await this.#withJobsTested(visited, state, wait));
       if (final) return this.#end(visited, final, look.isHorizonOver);
     }
+  }
+
+  /** See `reapers.ts`. The wait begins again if this resolves with `true`. */
+  async #isReaped(visited: Injected, first: State, wait: HorizonWait): Promise<boolean> {
+    const { learned, trial, mode } = this.#attempt;
+    const claimsOf = ({ finding, seen, changes }: State): readonly string[] =>
+      trial && !mode && finding && breaksPromise(finding) ? claimsIn(this.#context, learned, seen, changes) : [];
+    const look = async (): Promise<readonly string[]> => claimsOf(await this.#read(visited, wait, undefined));
+    const isFreed = await awaitReaper(this.#context, claimsOf(first), look);
+    if (isFreed) wait.markProgress();
+    return isFreed;
   }
 
   /** See `waiting-jobs.ts`. `undefined`: a job was made due, so the wait begins again. */
@@ -162,7 +176,10 @@ export class Settling {
     const hasAged = this.#ageing.hasAged || this.#wasMadeDue;
     const alone = { from: this.#before.at, to: instance.system.clock.now() };
     // From now on, a change of these rows is late, and belongs to this attempt.
-    changeLog.close({ owner: this.#attempt, changes: state.changes, ids: visited.visit.ids });
+    const isUnfinished =
+      this.#attempt.purpose === 'probe' && (state.compared.told !== 'success' || isOpen(state.finding));
+    const owner = isUnfinished ? { ...this.#attempt, isUnfinished } : this.#attempt;
+    changeLog.close({ owner, changes: state.changes, ids: visited.visit.ids });
     return {
       ...(state.finding === undefined && missedIfExpected !== undefined && { missed: missedIfExpected }),
       ...visited,

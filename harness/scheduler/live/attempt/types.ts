@@ -1,5 +1,4 @@
 /** What an attempt is given, and what it yields. */
-import assert from 'node:assert';
 import type { Subject } from '../../../../core/evidence/journeys.ts';
 import type {
   Assessment,
@@ -25,6 +24,7 @@ import type {
 import type { Entry } from '../../verdict/index.ts';
 import type { Recorder } from '../record/index.ts';
 import type { Injected } from './inject.ts';
+import type { UnderLoad } from './load.ts';
 import type { SameStart } from './races/same-start.ts';
 
 export interface Attempt {
@@ -47,6 +47,8 @@ export interface Attempt {
   readonly slowAt?: SeenSeam;
   /** It only prepares the attempt that counts. */
   readonly isUnjudged?: boolean;
+  /** It was not served as usual, so the rest of its work may come at any time. That is no late effect of a fault. */
+  readonly isUnfinished?: boolean;
   /** Once it has begun. */
   readonly number?: number;
 }
@@ -88,20 +90,6 @@ export interface Outcome extends Injected, Assessed {
   readonly laterDifference?: string;
 }
 
-/** `reset` stops the system, and the next attempt starts a new one. */
-export type Action = Attempt | 'reset';
-
-/**
- * Work that needs attempts or resets. It can't make them itself, but yields each to the loop in `trials/explorer.ts`.
- */
-export type Task<Result = void> = AsyncGenerator<Action, Result, Outcome | undefined>;
-
-export async function* outcomeOf(attempt: Attempt): Task<Outcome> {
-  const outcome = yield attempt;
-  assert(outcome !== undefined, 'every attempt has an outcome');
-  return outcome;
-}
-
 /** What is learned of a race. */
 export interface Orders {
   readonly all: readonly Order[];
@@ -124,6 +112,8 @@ export interface AttemptContext extends LearningContext {
   /** Of the races that are learned. */
   readonly orders: ReadonlyMap<Race, Orders>;
   readonly ages: boolean;
+  /** Absent: it is an exploration. */
+  readonly load: UnderLoad | undefined;
   /** Of `--budget`. */
   timeLeftMs(): number;
   /** Both are there once the journeys are learned. */

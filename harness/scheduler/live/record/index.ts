@@ -2,7 +2,14 @@
 
 export { changeSince, currentCommit } from './change.ts';
 export { logIn } from './earlier-logs.ts';
-export { type Journal, openJournal, readEarlier, readJournal } from './journal.ts';
+export {
+  type Journal,
+  openJournal,
+  openJournalOfLoad,
+  readEarlier,
+  readJournal,
+  readJournalOfLoad,
+} from './journal.ts';
 export {
   claim,
   claimOf,

@@ -6,10 +6,11 @@ import path from 'node:path';
 import { z } from 'zod';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../../core/history/index.ts';
+import type { Secrets } from '../../../../core/secrets/index.ts';
 import { type ExploreSettings, exploreOptionsSchema } from '../../../baseline/index.ts';
 import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
 import { locatedConfig, maskedSettings, realSettings, runFiles, secretsOf, storedConfig } from '../../../run/index.ts';
-import type { Log } from '../../verdict/index.ts';
+import type { Entry, Log } from '../../verdict/index.ts';
 import { logIn } from './earlier-logs.ts';
 
 const head = z.object({
@@ -24,11 +25,24 @@ export function openJournal(
   { config, options }: Omit<ExploreSettings, 'done'>,
   secrets = secretsOf(config),
 ): (entries: Log) => void {
-  const append = (value: object): void =>
-    appendFileSync(path.join(directory, runFiles.trials), `${JSON.stringify(value)}\n`);
-  append(maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets));
-  return (entries) => secrets.shown(entries).forEach(append);
+  const file = path.join(directory, runFiles.trials);
+  const settings = maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets);
+  appendFileSync(file, `${JSON.stringify(settings)}\n`);
+  return appenderTo(file, secrets);
 }
+
+/** A run of `harness test` has its settings in other files, and only its log in this one. */
+export const openJournalOfLoad = (directory: string, secrets: Secrets): ((entries: Log) => void) =>
+  appenderTo(path.join(directory, runFiles.attempts), secrets);
+
+export const readJournalOfLoad = async (directory: string): Promise<Log> =>
+  (await readJsonLines(path.join(directory, runFiles.attempts), (value) => value as Entry)).values;
+
+const appenderTo =
+  (file: string, secrets: Secrets) =>
+  (entries: Log): void => {
+    for (const entry of secrets.shown(entries)) appendFileSync(file, `${JSON.stringify(entry)}\n`);
+  };
 
 export interface Journal extends Omit<ExploreSettings, 'done'> {
   readonly log: Log;

@@ -114,6 +114,10 @@ export interface Blueprint {
   readonly flushMs?: number;
   /** Each order moves a shared counter. If that fails, a timer in memory tries again after this time. */
   readonly recountsAfterMs?: number | undefined;
+  /** A debit that fails is sent again only if it was applied. Its loss and its double can cancel in the total. */
+  readonly debitsWrongly?: true;
+  /** Of a timer: it tries three times, which is enough for any single failure. */
+  readonly givesUp?: true;
   /** Once an effect has failed, all later ones do, until a restart. Orders are still stored. */
   readonly losesItsClient?: true;
   /** So long after a cart is made, a row is added that names no customer. */

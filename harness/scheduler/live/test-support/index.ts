@@ -33,6 +33,8 @@ export interface Simulation
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
   readonly lessons?: LessonStore;
+  /** It is a run of `harness test`. */
+  readonly load?: Wiring['load'];
   readonly done?: readonly Trial[];
   /** Changes what the explorer sees of each instance. */
   readonly system?: (simulated: RunningSystem, progress: () => readonly string[]) => RunningSystem;
@@ -71,6 +73,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     failFast = false,
     done = [],
     lessons,
+    load,
     source,
     ...given
   } = simulation;
@@ -88,6 +91,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     done,
     rulings,
     lessons,
+    load,
     canReset: true,
     source: { journeys: ['order'], checksEverything: false, ...source },
     start: async () => new Instance(system(await simulateSystem(shop, time, clock), progress)),

@@ -131,6 +131,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       const { serve: _, ...told } = request;
       const view: RequestView = Object.assign(head, told);
       let action: FaultAction | undefined;
+      for (const rule of request.journeys ? rules : []) rule.read?.(view, Buffer.from(String(request.journeys)));
       for (const rule of rules) action ??= rule.decide(view);
       const { copies, turn } = view;
       if (copies) delete view.copies;

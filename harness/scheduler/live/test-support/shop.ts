@@ -115,6 +115,7 @@ export class Service {
     if (this.#has('swallowed debit'))
       await this.#clients.write(order, count('wallets', 'balance', -5)).catch(() => undefined);
     if (this.#has('blind retry')) await this.#retrying(() => this.#clients.write(order, count('stock', 'left', -1)));
+    if (this.#shop.debitsWrongly) await this.#debitWrongly(order);
     if (this.#has('blind retry of credits')) await this.#retrying(() => this.#clients.write(order, debit));
     if (this.#has('blind retry of a total'))
       await this.#retrying(() => this.#clients.write(order, count('sales', 'total', 1)));
@@ -158,6 +159,13 @@ export class Service {
     const write = (): Promise<unknown> => this.#clients.write(order, [name, once]);
     const later = (): Promise<unknown> => this.#process.sleep(againMs).then(write);
     await write().catch(() => void later().catch(() => undefined));
+  }
+
+  async #debitWrongly(order: string): Promise<void> {
+    const [name, take] = count('stock', 'left', -1);
+    let isApplied = false;
+    const write = (): Promise<unknown> => this.#clients.write(order, [name, (rows) => (isApplied = take(rows))]);
+    await write().catch(() => isApplied && write());
   }
 
   async #flush(): Promise<void> {
@@ -255,6 +263,7 @@ export class Service {
 
   #finishLater(order: string): Promise<void> {
     const finish = (): Promise<void> => this.#fulfilIfPending(order);
+    if (this.#shop.givesUp) return this.#retrying(finish).catch(() => undefined);
     return this.#has('retry only at start') ? finish().catch(() => undefined) : this.#untilDone(finish);
   }
 

@@ -111,10 +111,15 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       };
     },
   });
+  const come = (customer: Customer): Promise<Visit> => {
+    const order = `q${String(++serial).padStart(idLengths.key - 1, '0')}`.padEnd(idLengths.id, '0');
+    return visit(shop, order, customer, time, (name, handle) => send(clients, order, name, handle));
+  };
   return {
     clock,
     settler,
     startedAt,
+    idPrefix: 'q'.padEnd(idLengths.prefix, '0'),
     plane: { ...plane, cut: backends.cut },
     signal: new AbortController().signal,
     nodes: nodes.all,
@@ -131,9 +136,10 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     restartsSlowly: false,
     isSparing: () => false,
     arm: armOn(network, nodes, clock),
-    visit(_journey, customer) {
-      const order = `q${String(++serial).padStart(idLengths.key - 1, '0')}`.padEnd(idLengths.id, '0');
-      return visit(shop, order, customer, time, (name, handle) => send(clients, order, name, handle));
+    visit: (_journey, customer) => come(customer),
+    async arrive() {
+      const { steps, ids, subject } = await come({ retries: true, afterSpared: async () => undefined });
+      return { key: subject.journey ?? '', steps, ids, failure: undefined };
     },
     kill: (node) => nodes.driver.kill(node),
     stop: (node) => nodes.driver.stop(node),
@@ -151,6 +157,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
 function armOn({ plane }: Network, { driver }: Nodes, clock: Clock): RunningSystem['arm'] {
   // An aimed fault uses nothing else of its context.
   const context = { ...clock, plane, driver, note: () => undefined } as unknown as NemesisContext;
+  let count = 0;
   return (failure, occurrences) => {
     const { isConnected } = plane;
     const fault = new AimedFault({
@@ -160,8 +167,8 @@ function armOn({ plane }: Network, { driver }: Nodes, clock: Clock): RunningSyst
       isSuspended: () => false,
       replicasOf: (node) => [node],
     });
-    const [id, healing] = [failure.name, new AbortController()];
-    const healed = fault.inject({ id, nemesis: id, atMs: 0, options: {} }, context, healing.signal);
+    const [id, healing] = [`${failure.name}-${++count}`, new AbortController()];
+    const healed = fault.inject({ id, nemesis: failure.name, atMs: 0, options: {} }, context, healing.signal);
     const heal = (): typeof healed => {
       healing.abort(id);
       return healed;
@@ -220,7 +227,7 @@ async function visit(
     ...(actors && { actors }),
     mayRetry: hasRetry && steps.at(-1)?.outcome === 'no answer',
     repeatable: hasRetry ? steps.map(({ name }) => name) : [],
-    subject: { title: 'order', words: [] },
+    subject: { title: 'order', journey: order.slice(0, idLengths.key), words: [] },
     ids: new Map([['id', order]]),
   };
 }

@@ -19,7 +19,7 @@ import {
 } from '../../../baseline/index.ts';
 import { entriesOf, estimateIn, leftMsIn, waitingIn, widening } from '../../verdict/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
-import { expectedMsOf, type Pace, planInWords } from './expected-time.ts';
+import { expectedMsOf, planInWords } from './expected-time.ts';
 import type { Lane } from './lane.ts';
 import { limitsOf, spareLeastMs } from './limits.ts';
 import { trialsOf } from './planner.ts';
@@ -36,18 +36,20 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   options.others?.started();
   const scope = scopeOf(lane, context, pace);
   await learn(lane, context, scope);
-  plan(lane, context, scope, pace);
+  lane.planner.expectedMsOf = (trial) =>
+    expectedMsOf(trial, instances.journeys.find(({ name }) => name === trial.journey) as Learned, pace);
+  if (lane.load === undefined) plan(lane, context, scope);
 }
 
 async function learn(
-  { options, instances, recorder, planner }: Lane,
+  { options, instances, recorder, planner, load }: Lane,
   context: AttemptContext,
   scope: Scope,
 ): Promise<void> {
   options.status?.('learn');
   const isWanted = (journey: string): boolean =>
     !options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
-  const { journeys, doubts, questions, racing, lessons } = await instances.learn(isWanted, scope);
+  const { journeys, doubts, questions, racing, lessons } = await instances.learn(isWanted, load ? undefined : scope);
   for (const name of racing.keys()) if (!isWanted(name)) recorder.notice(`the race of ${name} is left out by --skip`);
   if (lessons.reading.length > 0)
     recorder.notice(`these tests write nothing, and are left out: ${lessons.reading.join(', ')}`);
@@ -56,8 +58,10 @@ async function learn(
     recorder.notice(
       `${name} shows something else in each copy of the system, such as a build id, so each copy is compared with its own`,
     );
+  if (load !== undefined) recorder.learning.show('a few customers at once');
   planner.lacksJourney = doubts.length > 0;
-  const blind = await describeBlindSpots(journeys, context, instances.unread);
+  const writing = journeys.filter(({ states }) => states.flat().length > 0);
+  const blind = await describeBlindSpots(load && writing.length > 0 ? writing : journeys, context, instances.unread);
   const { leftOut, changedFiles } = lessons;
   recorder.add({
     is: 'learned',
@@ -66,7 +70,12 @@ async function learn(
     ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
     ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
   });
-  recorder.ask([...questionsOnWebhooks(journeys, context), ...journeys.flatMap(({ reads }) => reads?.questions ?? [])]);
+  // A load reads nothing back, and doesn't promise to try each handler.
+  if (load === undefined)
+    recorder.ask([
+      ...questionsOnWebhooks(journeys, context),
+      ...journeys.flatMap(({ reads }) => reads?.questions ?? []),
+    ]);
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)
     if (preventsValid) recorder.doubtAtOnce(text);
@@ -74,14 +83,12 @@ async function learn(
   recorder.ask([...questions, ...blind.questions]);
 }
 
-function plan(lane: Lane, context: AttemptContext, scope: Scope, pace: Pace): void {
+function plan(lane: Lane, context: AttemptContext, scope: Scope): void {
   const { options, instances, recorder, planner } = lane;
   const { instance } = context;
   const all = instances.journeys;
   const ofAll = all.flatMap(({ seams }) => seams);
   planner.precautions = precautionsFor(instance.system, ofAll, options);
-  planner.expectedMsOf = (trial) =>
-    expectedMsOf(trial, all.find(({ name }) => name === trial.journey) as Learned, pace);
   const isPossible = isPossibleAt(instance.system, ofAll, (text) => recorder.notice(text));
   const { earlier, others, rechecking } = options;
   const described = entriesOf(recorder.log, 'learned').flatMap(({ journeys }) => journeys);

@@ -3,6 +3,7 @@ import { type Check, type Fact, type Standing, standingIn } from '../../verdict/
 import type { Task } from '../attempt/index.ts';
 import { confirm } from './confirm.ts';
 import { controlCrashes } from './crashes.ts';
+import { checkAsBefore, repeatCrowd } from './crowds/index.ts';
 import { awaitHorizon } from './horizon.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
@@ -11,6 +12,8 @@ import { makeAmongSuspects, makeAndProbe } from './suspects.ts';
 
 /** As the progress line and `phasesMs` call them. */
 const phaseOf: Readonly<Record<Check['is'], string>> = {
+  'as before': 'control',
+  'crowd repeat': 'confirm',
   'cut timers': 'late effects',
   horizon: 'late effects',
   'crash control': 'control',
@@ -31,6 +34,12 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
     return record({ isElsewhere: true });
   options.status?.(phaseOf[check.is]);
   switch (check.is) {
+    case 'as before':
+      yield* checkAsBefore(lane, check.isLast);
+      return record();
+    case 'crowd repeat':
+      yield* repeatCrowd(lane, check.crowd);
+      return record();
     case 'confirmation':
       return record(yield* confirm(lane, standing(check.of.attempt)));
     case 'late change': {

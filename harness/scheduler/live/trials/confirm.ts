@@ -15,6 +15,8 @@ export async function* confirm(lane: Lane, first: Standing): Task<Pick<Fact<'che
   const attempt = attemptOf(lane, first);
   // The harness orders only some requests of a race, so it can't tell whether the others came as before.
   const isRace = (attempt.trial.schedule ?? attempt.trial.overlap) !== undefined;
+  // Each such fault may take out one replica, or one connection of a pool.
+  const mayAddUp = lane.load !== undefined && first.ending.kind === 'stuck';
   let { silentMs } = attempt;
   for (let made = 1; ; made += 1) {
     const outcome = yield* makeAndProbe(lane, { ...attempt, silentMs, mode: 'watched' });
@@ -22,7 +24,11 @@ export async function* confirm(lane: Lane, first: Standing): Task<Pick<Fact<'che
     const counts = (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
     const hasRecurred = finding !== undefined && (finding.id === first.ending.id || breaksPromise(finding));
     const tookSameCourse =
-      !isRace && apart === undefined && compared.told === first.ending.told && seen.busy?.kind !== 'node-down';
+      !isRace &&
+      !mayAddUp &&
+      apart === undefined &&
+      compared.told === first.ending.told &&
+      seen.busy?.kind !== 'node-down';
     if ((counts && (hasRecurred || tookSameCourse)) || made === repetitionsMax)
       return counts ? { again: outcome.number } : {};
     silentMs ??= outcome.silentMs;

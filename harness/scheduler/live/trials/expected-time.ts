@@ -16,12 +16,16 @@ const restartShare = 0.4;
 /** A race has two customers, and its serial orders are learned. */
 const runsOfRace = 2;
 
+/** A storm of the usual length, with its recovery. */
+const loadMs = 20_000;
+
 export function expectedMsOf(
-  { planned }: PlannedTrial,
+  { planned, load }: PlannedTrial,
   { runMs, repeatable }: Pick<Learned, 'runMs' | 'repeatable'>,
   { startMs, horizonMs }: Pace,
 ): number {
   const [first] = planned;
+  if (load !== undefined) return loadMs + 2 * runMs;
   if (first === undefined) return runsOfRace * runMs;
   const { failure, lasts, isLong, isRepeated } = first.kind;
   const waits = [

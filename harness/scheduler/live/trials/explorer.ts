@@ -1,5 +1,5 @@
 /**
- * The one loop of an exploration. `next` reads from the log what is due, and the task for that asks for attempts and
+ * The one loop of a run. `next` reads from the log what is due, and the task for that asks for attempts and
  * resets, one at a time. Only `perform` makes them, so no attempt ever begins inside another. Runs that learn a
  * baseline or a race are no attempts: nothing judges them.
  */
@@ -7,25 +7,42 @@ import assert from 'node:assert';
 import { describeUnread } from '../../../baseline/index.ts';
 import { lastLookAfterMs } from '../../../run/index.ts';
 import { next } from '../../verdict/index.ts';
-import { type Action, type Instances, makeAttempt, type Outcome, type Task } from '../attempt/index.ts';
+import {
+  type Action,
+  type CrowdOutcome,
+  type Instances,
+  makeAttempt,
+  makeCrowd,
+  type Outcome,
+  type Task,
+} from '../attempt/index.ts';
 import { learnAndPlan } from './begin.ts';
 import { makeCheck } from './checks.ts';
+import { recordUnrepeated, rehearseAndPlan, screen } from './crowds/index.ts';
 import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
 import { limitsOf } from './limits.ts';
+import type { Load } from './load.ts';
 import { Planner } from './planner.ts';
 import { Races } from './races.ts';
 import { Tries } from './tries.ts';
 
 /** Closes the system in the end, whatever has happened. */
-export async function exploreLane(instances: Instances, options: ExplorerOptions, repeat: Repeat): Promise<void> {
+export async function exploreLane(
+  instances: Instances,
+  options: ExplorerOptions,
+  repeat: Repeat,
+  load?: Load,
+): Promise<void> {
   const { recorder, source } = instances.options;
   const planner = new Planner(recorder, source.isOfShard ? { ...options, shard: undefined } : options);
-  const lane: Lane = { options, instances, recorder, planner, experiments: new Set(), repeat, suspects: [] };
+  const lane: Lane = { options, instances, recorder, planner, load, experiments: new Set(), repeat, suspects: [] };
   try {
     await learnAndPlan(lane);
+    if (load !== undefined) await runTask(lane, rehearseAndPlan(lane, load));
     await doWhatIsDue(lane);
     options.onDone?.();
   } finally {
+    recordUnrepeated(lane);
     await instances.close().finally(() => {
       const { remarks, questions } = describeUnread(instances.unread, instances.journeys);
       recorder.remark(remarks);
@@ -46,6 +63,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
     // The time between two tasks belongs to neither.
     recorder.timesheet.take();
     if (due.is === 'end of trials') tries.end(due);
+    else if (due.is === 'group') await runTask(lane, screen(lane, due));
     else await runTask(lane, due.is === 'try' ? tries.make(due) : makeCheck(lane, races, due));
     const isRecorded = recorder.log.slice(entries).some(({ is }) => is !== 'attempted');
     assert(isRecorded, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
@@ -63,8 +81,10 @@ async function runTask(lane: Lane, task: Task): Promise<void> {
     );
 }
 
-async function perform(lane: Lane, action: Action): Promise<Outcome | undefined> {
+async function perform(lane: Lane, action: Action): Promise<Outcome | CrowdOutcome | undefined> {
   const { instances, recorder } = lane;
+  if (action !== 'reset' && 'play' in action)
+    return recorder.timesheet.during('other', () => makeCrowd(instances, action), action.purpose);
   if (action !== 'reset')
     return recorder.timesheet.during(
       action.trial ? 'other' : 'control',

@@ -2,20 +2,13 @@
 import { type AttemptContext, readLateChanges, recordLateEnds, type Task } from '../attempt/index.ts';
 import { controlled } from './controls.ts';
 import type { Lane } from './lane.ts';
-import { withoutFaults } from './noise-controls.ts';
-import { findCulprit, makeAndProbe, probe } from './suspects.ts';
+import { makeAndProbe, probeSuspects } from './suspects.ts';
 
 /** Each journey runs once more without faults, to show that its fault-free state is final too. */
 export async function* awaitHorizon(lane: Lane): Task {
   const { instances, recorder } = lane;
   const journeys = instances.journeys.filter(({ race }) => race === undefined);
-  for (const learned of journeys) {
-    const outcome = yield* withoutFaults(lane, learned, 'probe');
-    const isServed = outcome.compared.told === 'success' && outcome.finding === undefined;
-    if (isServed || (yield* probe(lane, learned, outcome)) === undefined) continue;
-    if (!(yield* findCulprit(lane)))
-      recorder.doubt(`after the last trial, ${learned.name} no longer worked without faults`, 'any trial');
-  }
+  yield* probeSuspects(lane, journeys);
   const context = await instances.open();
   const { settler, clock, signal } = context.instance.system;
   await recorder.timesheet.during('horizon', () => settler.outlastTimers(clock.now(), signal));

@@ -1,5 +1,7 @@
 /** Does what the log says is due, from the first trial to the last confirmation. */
 
+export { questionsOnVariation, unplaced } from './crowds/index.ts';
 export { exploreLane } from './explorer.ts';
 export type { ExplorerOptions, Repeat } from './lane.ts';
 export { limitsOf } from './limits.ts';
+export type { Load, Rehearsal } from './load.ts';

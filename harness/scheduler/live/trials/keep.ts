@@ -1,5 +1,6 @@
 /** Makes an attempt count for its trial, and replaces a system that it has left unfit. */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isOpen, type JudgedEnding, judgementIn, withoutReset } from '../../../baseline/index.ts';
 import { entriesOf, standingIn } from '../../verdict/index.ts';
@@ -62,7 +63,14 @@ export async function recordEnding(lane: Lane, attempt: TrialAttempt, outcome: O
 async function endingOf(lane: Lane, finding: JudgedEnding, attempt: TrialAttempt, outcome: Outcome): Promise<Ending> {
   const { trial, retries } = attempt;
   const foundAfterMs = lane.recorder.sight(finding, trial);
-  const ending = { ...judgementIn(finding), ...lane.repeat(trial), trial: trial.name, retries, foundAfterMs };
+  const ending = {
+    ...judgementIn(finding),
+    ...lane.repeat(trial),
+    trial: trial.name,
+    retries,
+    foundAfterMs,
+    ...defined({ besides: outcome.besides }),
+  };
   // A story takes time to read, so only the first trial with an ending gets one.
   const same = standingIn(lane.recorder.log).filter((one) => one.ending.id === finding.id);
   const hasStory = same.some((one) => one.trial === trial.name && one.ending.story !== undefined);

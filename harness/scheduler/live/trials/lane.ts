@@ -7,6 +7,7 @@ import type { Clock } from '../../../run/index.ts';
 import { type AttemptOfTrial, entriesOf, type Recheck } from '../../verdict/index.ts';
 import type { Instances, Outcome, TrialAttempt } from '../attempt/index.ts';
 import type { OtherLanes, Recorder } from '../record/index.ts';
+import type { Load, Rehearsal } from './load.ts';
 import type { Planner } from './planner.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
@@ -33,13 +34,27 @@ export interface ExplorerOptions extends ExploreOptions {
   onPause?(): Promise<void>;
 }
 
-export type Repeat = (trial: PlannedTrial) => Pick<Ending, 'command' | 'test'>;
+export type Repeat = (trial: Pick<PlannedTrial, 'name' | 'journey'>) => Pick<Ending, 'command' | 'test'>;
+
+export interface Rehearsed extends Rehearsal {
+  /** So many customers came at once. */
+  readonly size: number;
+  /**
+   * By journey and shared table: how often each customer has written there. Absent: the parts of a shared number can't
+   * be told apart, so there are no groups.
+   */
+  readonly writes: ReadonlyMap<string, ReadonlyMap<string, number>> | undefined;
+}
 
 export interface Lane {
   readonly options: ExplorerOptions;
   readonly instances: Instances;
   readonly recorder: Recorder;
   readonly planner: Planner;
+  /** Absent: it is an exploration. */
+  readonly load: Load | undefined;
+  /** Under load, once it has rehearsed. */
+  rehearsed?: Rehearsed;
   /** The experiments of `noise-controls.ts` that have been made. */
   readonly experiments: Set<string>;
   /** Says how a user repeats a trial. */
@@ -56,5 +71,12 @@ export function attemptOf(lane: Lane, { trial: name, retries }: Omit<AttemptOfTr
   const learned = lane.instances.journeys.find((one) => one.name === trial?.journey);
   assert(trial !== undefined && learned !== undefined, `${name} is due, but was never planned`);
   const hasty = entriesOf(lane.recorder.log, 'tried').find((one) => one.trial === name && one.silentMs !== undefined);
-  return { purpose: 'repetition', learned, trial, retries, silentMs: hasty?.silentMs };
+  // The customers of a load retry where their journey allows it.
+  return {
+    purpose: 'repetition',
+    learned,
+    trial,
+    retries: retries || (lane.load !== undefined && learned.repeatable.length > 0),
+    silentMs: hasty?.silentMs,
+  };
 }

@@ -42,6 +42,7 @@ import {
   type Task,
   withReadings,
 } from '../attempt/index.ts';
+import { learnRetryMarks, learnTokens, mayHaveTokens } from './bookkeeping.ts';
 import type { Lane } from './lane.ts';
 
 export async function* withoutNoise(lane: Lane, attempt: Attempt, begin: () => Task<Outcome>): Task<Outcome> {
@@ -50,6 +51,8 @@ export async function* withoutNoise(lane: Lane, attempt: Attempt, begin: () => T
     if (await learnRestarts(lane, outcome)) continue;
     if (lane.instances.needsResetAfter(outcome)) return outcome;
     const isComparable = (outcome.missed ?? outcome.mistake ?? outcome.seen.race ?? outcome.seen.busy) === undefined;
+    if (isComparable && (await learnRetryMarks(lane, attempt, outcome))) continue;
+    if (isComparable && (yield* learnTakeover(lane, attempt, outcome))) continue;
     if (isComparable && (yield* learnCursors(lane, attempt, outcome))) continue;
     if (isComparable && (yield* learnDurations(lane, attempt, outcome))) continue;
     if (isComparable && (yield* learnDrift(lane, attempt, outcome))) continue;
@@ -98,6 +101,15 @@ function disturbancesIn({ instance }: AttemptContext, { ends, paused }: Outcome)
     !restartsSlowly && instance.nodesOf(instance.roleOf(node)) > 1 ? { does: 'pause', node } : [],
   );
   return [...restarts, ...(paused === undefined ? takeovers : [paused])];
+}
+
+/** After a takeover, the next customer shows what that has changed for all. */
+async function* learnTakeover(lane: Lane, { learned }: Attempt, outcome: Outcome): Task<boolean> {
+  const { finding, paused, ends } = outcome;
+  if (!isOpen(finding) || (paused ?? ends[0] ?? lane.load) === undefined) return false;
+  const suspected = await mayHaveTokens(lane, learned, outcome);
+  if (!isUntried(lane, 'tokens', suspected)) return false;
+  return learnTokens(lane, learned, yield* outcomeOf({ purpose: 'control', learned, retries: false }), outcome.changes);
 }
 
 /** The changes in stores that no fault-free run has had, not even in passing. */

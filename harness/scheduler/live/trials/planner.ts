@@ -4,6 +4,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import {
   automaticRaces,
   type ExploreOptions,
+  endsNode,
   fillsBudget,
   isNamed,
   isSuspectedTable,
@@ -73,6 +74,8 @@ export class Planner {
   /** See `Planned`. */
   spareUntilMs: number | undefined;
   expectedMsOf: (trial: PlannedTrial) => number = () => 0;
+  /** See `Planned`. */
+  groupSizeOf: (trial: PlannedTrial) => number | undefined = () => undefined;
   readonly #groups = new Map<SampleGroup, number>();
   readonly #recorder: Recorder;
   readonly #options: ExploreOptions & { readonly secrets?: Secrets };
@@ -155,7 +158,12 @@ export class Planner {
       ...(isChosen && { expectedMs: Math.round(this.expectedMsOf(trial)) }),
       ...(isSampled && { sample: { ...group, group: this.#groups.get(group) ?? 0, position: seam?.atMs ?? 0 } }),
       ...(isSampled && fillsBudget(options) && { fillsBudget: true }),
-      ...defined({ race: schedule && raceInWords(schedule.race), doubt: seam?.doubt }),
+      ...defined({
+        race: schedule && raceInWords(schedule.race),
+        doubt: seam?.doubt,
+        groupSize: this.groupSizeOf(trial),
+      }),
+      ...(trial.planned[0]?.nemesis && endsNode(trial.planned[0].kind) && { isKill: true }),
     };
   }
 

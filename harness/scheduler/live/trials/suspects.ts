@@ -6,8 +6,9 @@
 import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { endsNode, isOpen, type Learned } from '../../../baseline/index.ts';
-import { standingIn } from '../../verdict/index.ts';
+import { likelyOutagesIn, standingIn } from '../../verdict/index.ts';
 import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
+import { learnTokens } from './bookkeeping.ts';
 import { controlled, customersToMendPools } from './controls.ts';
 import { isDisturbed, keep, resetAfter } from './keep.ts';
 import type { Lane } from './lane.ts';
@@ -16,7 +17,7 @@ import { withoutFaults } from './noise-controls.ts';
 /** So many endings in a row may wait for a trial that passes. If the system is broken, all are made again. */
 const unprobedMax = 4;
 
-const isServed = ({ compared, finding }: Outcome): boolean => compared.told === 'success' && !isOpen(finding);
+export const isServed = ({ compared, finding }: Outcome): boolean => compared.told === 'success' && !isOpen(finding);
 
 /** Makes an attempt, and records its ending. `mayRepeat`: another will follow if late work has disturbed this one. */
 export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayRepeat: boolean): Task<Outcome> {
@@ -25,12 +26,13 @@ export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayR
   yield* probeBefore(lane, attempt);
   const outcome = yield* controlled(lane, attempt);
   const isProbed = needsProbe(lane, attempt, outcome) && !instances.needsResetAfter(outcome);
-  const stuck = isProbed ? yield* probe(lane, attempt.learned, outcome) : undefined;
+  const isHasty = isProbed && likelyOutagesIn(recorder.log).some(({ trial }) => trial.name === attempt.trial.name);
+  const stuck = isProbed ? yield* probe(lane, attempt.learned, outcome, isHasty) : undefined;
   // After a reset, no probe could tell any more whether a suspect had broken the system.
   const losesSuspects = instances.needsResetAfter(outcome) && lane.suspects.some(({ unprobed }) => unprobed);
   if (canReset && (stuck !== undefined || losesSuspects)) {
     yield* findCulprit(lane, attempt);
-    return yield* makeAndProbe(lane, attempt);
+    return yield* makeAndProbe(lane, attempt, isHasty);
   }
   if (stuck !== undefined) {
     const names = [...new Set([lane.suspects.at(-1)?.attempt.trial.name ?? [], attempt.trial.name].flat())];
@@ -44,9 +46,9 @@ export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayR
 }
 
 /** The same with a probe in any case, so that the ending is certainly this attempt's. */
-export async function* makeAndProbe(lane: Lane, attempt: TrialAttempt): Task<Outcome> {
+export async function* makeAndProbe(lane: Lane, attempt: TrialAttempt, isHasty = false): Task<Outcome> {
   const first = yield* controlled(lane, { ...attempt, purpose: 'repetition' });
-  const stuck = lane.instances.needsResetAfter(first) ? undefined : yield* probe(lane, attempt.learned, first);
+  const stuck = lane.instances.needsResetAfter(first) ? undefined : yield* probe(lane, attempt.learned, first, isHasty);
   if (stuck?.laterDifference !== undefined)
     lane.recorder.doubt(
       `after ${attempt.trial.name}, ${stuck.laterDifference}; if that comes without a fault too, ignore it in the accept file`,
@@ -64,6 +66,17 @@ async function* probeBefore(lane: Lane, { learned, trial }: TrialAttempt): Task 
   else yield* findCulprit(lane);
 }
 
+/** Each of these journeys runs once more without faults. */
+export async function* probeSuspects(lane: Lane, journeys: readonly Learned[]): Task {
+  for (const learned of journeys) {
+    const outcome = yield* withoutFaults(lane, learned, 'probe');
+    const isUsual = outcome.compared.told === 'success' && outcome.finding === undefined;
+    if (isUsual || (yield* probe(lane, learned, outcome)) === undefined) continue;
+    if (!(yield* findCulprit(lane)))
+      lane.recorder.doubt(`after the last trial, ${learned.name} no longer worked without faults`, 'any trial');
+  }
+}
+
 function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
   if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isUnaimed)))
     return true;
@@ -75,16 +88,26 @@ function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, comp
   return (isNew && (wouldBeInvalid(finding) || !canReset)) || waiting >= (canReset ? unprobedMax : 1);
 }
 
-/** Returns `undefined` if the next customer is served as usual, and otherwise `before` with that as its ending. */
-export async function* probe(lane: Lane, learned: Learned, before: Outcome): Task<Outcome | undefined> {
+/**
+ * Returns `undefined` if the next customer is served as usual, and otherwise `before` with that as its ending.
+ * `isHasty`: such an outage has been waited out before.
+ */
+export async function* probe(
+  lane: Lane,
+  learned: Learned,
+  before: Outcome,
+  isHasty = false,
+): Task<Outcome | undefined> {
   const { instance, oracle } = await lane.instances.open();
   const { clock, signal, settler } = instance.system;
   // A circuit breaker may stay open for a while, and each step may have to be compiled.
   const compileMs = instance.isColdFor(learned.name) ? learned.steps.length * instance.compilation.patienceMs : 0;
-  const until = clock.now() + nsOf(settler.horizonMs + compileMs);
+  const patienceMs = Math.max(settler.horizonMs, isHasty ? 0 : (lane.load?.recoverWithinMs ?? 0));
+  const until = clock.now() + nsOf(patienceMs + compileMs);
   let last = yield* withoutFaults(lane, learned, 'probe');
+  if (lane.load && (await learnTokens(lane, learned, last))) last = yield* withoutFaults(lane, learned, 'probe');
   for (let made = 1; !isServed(last) && (made < customersToMendPools || clock.now() <= until); made += 1) {
-    await clock.sleep(100 * made, signal);
+    await clock.sleep(Math.min(100 * made, 2000), signal);
     last = yield* withoutFaults(lane, learned, 'probe');
   }
   if (isServed(last)) return undefined;

@@ -6,6 +6,7 @@ import { type NodeCount, Pairs, type PlannedTrial } from '../../../baseline/inde
 import { type DueTry, entriesOf, type Fact } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimOf } from '../record/index.ts';
+import { tryLoad } from './crowds/index.ts';
 import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
@@ -33,7 +34,7 @@ export class Tries {
   }
 
   async *make(due: DueTry): Task {
-    const { options, recorder, planner } = this.#lane;
+    const { options, recorder, planner, load } = this.#lane;
     const leaveOut = (as: Fact<'untried'>['as'], trial = due.trial): void => recorder.add({ is: 'untried', trial, as });
     const lost = due.claims.filter(
       (one) => options.claim?.(claimOf(planner.planned.get(one) as PlannedTrial)) === false,
@@ -41,6 +42,14 @@ export class Tries {
     for (const trial of lost) leaveOut(ofAnotherLane, trial);
     if (lost.length > 0) return;
     options.status?.('trials');
+    const needless = load?.whyNot(due.trial);
+    if (needless !== undefined) return leaveOut(needless);
+    const last = entriesOf(recorder.log, 'tried').at(-1);
+    if (load?.intervalMs && last) {
+      const { clock, signal } = (await this.#lane.instances.open()).instance.system;
+      await clock.sleep(last.atMs + load.intervalMs - recorder.nowMs, signal);
+    }
+    if (planner.planned.get(due.trial)?.load !== undefined) return yield* tryLoad(this.#lane, due.trial);
     const beganMs = recorder.nowMs;
     const attempt: TrialAttempt = { ...attemptOf(this.#lane, due), purpose: 'trial' };
     const race = attempt.trial.schedule?.race;
@@ -56,14 +65,14 @@ export class Tries {
   }
 
   #record({ trial, retries, mayRepeat }: DueTry, attempt: TrialAttempt, outcome: Outcome, beganMs: number): void {
-    const { recorder } = this.#lane;
+    const { recorder, load } = this.#lane;
     const { missed, mistake, apart, finding } = outcome;
     const counts = (missed ?? mistake ?? apart) === undefined && !(mayRepeat && isDisturbed(outcome));
     const isSpoilt = entriesOf(recorder.log, 'spoilt').length > 0;
     const hasFound = counts && finding !== undefined && wouldBeInvalid(finding);
     const mayWaitLonger = (attempt.silentMs ?? missed ?? mistake) === undefined && !hasFound && !isSpoilt;
     const silentMs = mayWaitLonger ? outcome.silentMs : undefined;
-    if (counts && silentMs === undefined) this.#learnFrom(attempt, outcome);
+    if (counts && silentMs === undefined && !load) this.#learnFrom(attempt, outcome);
     const race = attempt.trial.schedule?.race;
     const wasApart = entriesOf(recorder.log, 'tried').some((one) => one.trial === trial && one.apart !== undefined);
     const obstacle = mistake ?? (apart === apartForNoReason && wasApart ? apart : undefined);
@@ -76,7 +85,7 @@ export class Tries {
       spentMs: recorder.timesheet.take(),
       ...defined({ missed, mistake, apart, silentMs }),
       isDisturbed: isDisturbed(outcome),
-      mayRetry: outcome.visit.mayRetry && !attempt.trial.planned[0]?.kind.isRepeated && !isSpoilt,
+      mayRetry: !load && outcome.visit.mayRetry && !attempt.trial.planned[0]?.kind.isRepeated && !isSpoilt,
       isAged: counts && outcome.hasAged && finding === undefined && outcome.course === undefined,
     });
   }

@@ -366,6 +366,7 @@ export class Connection implements CallerConnection {
     const end = call.response.read(bytes);
     const { state } = call.response;
     call.responseBytes += end;
+    call.request.readResponse?.(bytes.subarray(0, end));
     this.#returnPath.send(call, end === bytes.length ? bytes : bytes.subarray(0, end));
     if (state === 'complete') call.respondedAt ??= at;
     // The caller gets no part of this response, so it must not get the bytes that follow either.

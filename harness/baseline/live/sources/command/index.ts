@@ -26,6 +26,7 @@ import { Gate } from './gate.ts';
 import { arrive, type LaunchPlace, launch } from './launch.ts';
 import { mayStillRemove } from './outline.ts';
 import { Pace } from './pace.ts';
+import { watchPolling } from './polling.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
 import { fittingFor, setUpSuite, withOwnFiles } from './suites/in-run.ts';
@@ -76,16 +77,16 @@ export function commandSource(
       const nextKey = (): string =>
         run.idPrefix + (visits++).toString(36).padStart(idLengths.key - idLengths.prefix, '0');
       const gates: Gate[] = [];
+      const shared = { run, stage, fitting, isPolling: watchPolling(run) };
       // This rule comes before that of the seams, and before all faults.
       run.links.addRule({ id: 'fixtures', decide: (request) => gates.at(-1)?.decide(request) });
       run.links.onTraffic((record) => gates.at(-1)?.note(record));
       return {
         stage,
         isSparing: () => gates.at(-1)?.isSparing === true,
-        arrive: (journey, signal) =>
-          arrive({ run, stage, fitting, key: nextKey() }, known.get(journey) as Known, signal),
+        arrive: (journey, signal) => arrive({ ...shared, key: nextKey() }, known.get(journey) as Known, signal),
         visit(journey, customer) {
-          const place = { run, stage, readBack, key: nextKey(), gates, fitting, checkContact, part: partOf(journey) };
+          const place = { ...shared, readBack, key: nextKey(), gates, checkContact, part: partOf(journey) };
           return visit(place, known.get(withoutPart(journey)) as Known, customer);
         },
       };

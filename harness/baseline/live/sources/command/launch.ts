@@ -16,15 +16,17 @@ export interface LaunchPlace {
   readonly stage: Stage;
   readonly fitting: Fitting;
   readonly key: string;
+  isPolling(elapsedMs: number): boolean;
 }
 
 export async function launch(
-  { run, stage, fitting, key }: LaunchPlace,
+  { run, stage, fitting, key, isPolling }: LaunchPlace,
   command: Known,
   execution: Omit<Execution, 'log'>,
 ): Promise<Executed> {
   const executed = await execute([...fitting.enter, ...command.argv], {
     ...execution,
+    isSpared: isPolling,
     log: path.join(run.directory, runFiles.clientLog),
     variables: {
       ...command.variables,

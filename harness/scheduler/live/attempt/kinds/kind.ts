@@ -1,6 +1,7 @@
 import type { Ageing } from '../ageing.ts';
 import type { Injected } from '../inject.ts';
-import type { Attempt, AttemptContext, Task } from '../types.ts';
+import type { Task } from '../task.ts';
+import type { Attempt, AttemptContext } from '../types.ts';
 
 /** What sets some attempts apart from the others. */
 export interface AttemptKind {

@@ -5,7 +5,8 @@
  */
 import { failureKinds, type PlannedFailure } from '../../../../baseline/index.ts';
 import { visitUnderFailures } from '../inject.ts';
-import { type AttemptContext, outcomeOf, type Task, type TrialAttempt } from '../types.ts';
+import { outcomeOf, type Task } from '../task.ts';
+import type { AttemptContext, TrialAttempt } from '../types.ts';
 import type { AttemptKind } from './kind.ts';
 
 /** The customer who is judged comes after those failures, and meets none. */

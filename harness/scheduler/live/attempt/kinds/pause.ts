@@ -1,13 +1,25 @@
 /** An attempt in which a node is paused in the middle of its background work, until another has taken that over. */
+import type { RequestView } from '../../../../../core/contracts/links.ts';
+import { whyUnproven } from '../../../../../core/evidence/faults.ts';
 import { factsOf } from '../../../../../core/evidence/index.ts';
-import { takeover, whyNoTakeover } from '../../../../../core/evidence/takeover.ts';
+import { type TakeoverFacts, takeover, whyNoTakeover } from '../../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { pauseAtWork } from '../../../../../nemesis/takeover/index.ts';
-import { pausePointsIn, StoreLeases, seamName } from '../../../../baseline/index.ts';
+import {
+  type AfterTakeover,
+  changesBetween,
+  pausePointsIn,
+  rowOf,
+  StoreLeases,
+  seamName,
+  tablesOf,
+  withNames,
+} from '../../../../baseline/index.ts';
 import { defaults } from '../../../../config/index.ts';
 import { requestWaitMs } from '../../../../run/index.ts';
 import type { Injected } from '../inject.ts';
+import type { PlannedPause } from '../load.ts';
 import type { Attempt, AttemptContext } from '../types.ts';
 import type { AttemptKind } from './kind.ts';
 
@@ -21,43 +33,82 @@ export const pause: AttemptKind = {
   visit: visitWithPause,
 };
 
-async function visitWithPause(context: AttemptContext, { learned, trial, retries }: Attempt): Promise<Injected> {
-  const { instance, masks, journeys, ages } = context;
-  const { nodes, settler, inject, plane } = instance.system;
-  const { horizonMs } = settler;
-  const point = pausePointsIn(learned.seams, (role) => instance.nodesOf(role) > 1).find(({ seam }) =>
-    trial?.planned.some((planned) => seamName(planned.seam) === seamName(seam)),
-  );
+async function visitWithPause(context: AttemptContext, attempt: Attempt): Promise<Injected> {
+  const { instance, changeLog, load } = context;
+  const { learned, trial, retries } = attempt;
+  const { nodes, settler, inject } = instance.system;
+  const planned = load?.pauseOf(trial?.name ?? '') ?? pauseOfExploration(context, attempt);
   instance.seams.begin();
-  if (point === undefined || inject === undefined)
+  if (planned === undefined || inject === undefined)
     return { visit: await instance.visit(learned.name, { retries }), apart: 'it is not background work here' };
 
-  const catchMs = requestWaitMs.inTrial(point.seam.atMs) + learned.pauseMs + horizonMs;
-  const giveUpMs = horizonsUntilGivingUp * horizonMs;
-  const reaperMs = Math.min(defaults.budgetMs, context.timeLeftMs());
-  const points = [point];
-  // Also in a confirmation: without ageing, the takeover would not come again.
-  const leases = new StoreLeases({ instance, plane, masks, journeys, points, ages });
-  const lease = await leases.open();
-  const options = { work: { points, nodes }, lease, point, catchMs, horizonMs, giveUpMs, reaperMs, holdMs: 0 };
-  const { ended, heal } = inject(takeover.nemesis, point.place, {
+  const { point, leases, onMade, ...times } = planned;
+  const catchMs = requestWaitMs.inTrial(point.seam.atMs) + learned.pauseMs + settler.horizonMs;
+  const isDue = (request: object): boolean | undefined => {
+    const seen = instance.seams.seamOf(request as RequestView);
+    return seen?.name === point.seam.name && !point.seam.isPoll ? seen.occurrence >= point.seam.occurrence : undefined;
+  };
+  const options = { ...times, isDue, work: { points: [point], nodes }, lease: await leases.open(), point, catchMs };
+  const { latest } = changeLog;
+  let after: AfterTakeover | undefined;
+  leases.onTakeover = (seen) => {
+    after = seen;
+  };
+  const { id, ended, heal } = inject(takeover.nemesis, point.place, {
     inject: (fault, ofFault, signal) =>
       pauseAtWork(fault, options, ofFault, AbortSignal.any([signal, instance.system.signal])),
   });
   const [visit, record] = await Promise.all([instance.visit(learned.name, { retries }), ended])
     .finally(heal)
-    .finally(leases.writes.stop);
+    .finally(load ? undefined : leases.writes.stop);
   settler.activity.markChanged();
 
   const facts = factsOf(record, takeover);
-  const failed = record.proofs.find(({ holds }) => !holds);
-  if (facts === undefined) return { visit, missed: failed?.detail ?? 'no node was paused' };
+  if (facts === undefined) return { visit, missed: whyUnproven(record) ?? 'no node was paused' };
+  onMade(facts);
+  instance.wasPaused = true;
   const pausedMs = msOf(facts.resumedAt - facts.pausedAt);
   const apart = `no node took over within ${Math.round(pausedMs / 1000)} s; ${whyNoTakeover(facts)}`;
+  const changes = after ? changeLog.noise.without(changesBetween(latest, after.snapshot)) : [];
+  const by = instance.sent.author();
   return {
     visit,
+    faults: [id],
     paused: { does: 'pause', node: facts.node, forMs: controlFactor * pausedMs },
-    ...(facts.successor === undefined && { apart }),
-    ...defined({ overwritten: facts.staleWrite.overwritten }),
+    // Under load, the checker of takeovers says whether there were enough.
+    ...(facts.successor === undefined && load === undefined && { apart }),
+    ...(facts.successor !== undefined && {
+      takeover: {
+        changes: withNames(changes, visit.ids).map((change) => ({ ...change, by })),
+        leased: tablesOf(changes.filter((change) => after?.rows.has(rowOf(change)))),
+      },
+    }),
+    ...defined({ overwritten: facts.staleWrite.overwritten, besides: besidesPause(facts) }),
   };
+}
+
+function pauseOfExploration(context: AttemptContext, { learned, trial }: Attempt): PlannedPause | undefined {
+  const { instance, masks, journeys, ages } = context;
+  const { plane, settler } = instance.system;
+  const point = pausePointsIn(learned.seams, (role) => instance.nodesOf(role) > 1).find(({ seam }) =>
+    trial?.planned.some((planned) => seamName(planned.seam) === seamName(seam)),
+  );
+  return (
+    point && {
+      horizonMs: settler.horizonMs,
+      point,
+      // Also in a confirmation: without ageing, the takeover would not come again.
+      leases: new StoreLeases({ instance, plane, masks, journeys, points: [point], ages }),
+      giveUpMs: horizonsUntilGivingUp * settler.horizonMs,
+      reaperMs: Math.min(defaults.budgetMs, context.timeLeftMs()),
+      holdMs: 0,
+      onMade: () => undefined,
+    }
+  );
+}
+
+function besidesPause({ lease, role }: TakeoverFacts): string | undefined {
+  const names = lease?.names.join(', ');
+  if (lease?.endedBy === 'disconnecting') return `the harness also cut the connection from ${role} to ${names}`;
+  return lease?.endedBy === undefined ? undefined : `the harness also aged the lease in ${names}`;
 }

@@ -1,0 +1,53 @@
+/**
+ * An attempt with many customers at once: a group, a storm, a soak, or a control without faults.
+ *
+ * 1. `crowd.ts` lets them come, and notes what each is told. `group.ts` gives each the fault of one trial.
+ * 2. `settling.ts` waits for their work, and `effects/` finds what each has left.
+ * 3. `judge.ts` asks the oracle about that. What follows from it, the task decides (`trials/crowds/`).
+ */
+import assert from 'node:assert';
+import { msOf } from '../../../../../core/util/nanoseconds.ts';
+import { recordLateEnds } from '../ends.ts';
+import type { Instances } from '../instances.ts';
+import { readLateChanges, recordLate } from '../late.ts';
+import { Crowd } from './crowd.ts';
+import { CrowdSettling } from './settling.ts';
+import type { CrowdAttempt, CrowdOutcome } from './types.ts';
+
+export { type Crowd, isOfCustomer } from './crowd.ts';
+export * from './effects/index.ts';
+export { groupWith, mayShare } from './group.ts';
+export type { CrowdLook, JudgedCustomer } from './judge.ts';
+export type { CrowdAttempt, CrowdOutcome, PlayedFault } from './types.ts';
+
+export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Promise<CrowdOutcome> {
+  const context = await instances.open();
+  const { instance, changeLog, recorder } = context;
+  const { crowding } = instances;
+  const { ends } = instance.system;
+  assert(crowding !== undefined, 'a lane with a load has learned for crowds');
+  await readLateChanges(context);
+  await recordLateEnds(context);
+  const [beganMs, earlierEnds] = [recorder.nowMs, ends.length];
+  const crowd = new Crowd(instance, crowding.usualSteps);
+  const settling = new CrowdSettling(context, crowding, attempt, crowd);
+  const played = await instance
+    .asItIs(async () => {
+      const faults = await recorder.timesheet.during('visit', () => attempt.play(crowd), 'customers');
+      instance.system.signal.throwIfAborted();
+      const playedMs = recorder.nowMs;
+      return { faults, playedMs, judge: await recorder.timesheet.during('settling', () => settling.after()) };
+    })
+    .finally(() => crowd.close());
+
+  recordLate(context, changeLog.asLate(settling.lateAt(changeLog.latest)));
+  changeLog.close();
+  const owners = new Map(
+    played.judge().customers.map(({ customer: { key, learned, ids }, changes, finding }) => {
+      const owner = { purpose: 'control' as const, learned, retries: true, isUnfinished: finding !== undefined };
+      changeLog.close({ owner, changes, ids });
+      return [key, owner];
+    }),
+  );
+  return { ...played, crowd, owners, beganMs, workedMs: msOf(settling.changedAt), ends: ends.slice(earlierEnds) };
+}

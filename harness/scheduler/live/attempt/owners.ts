@@ -1,0 +1,153 @@
+/**
+ * Tells whose a request is before it is forwarded: by the customer's id in it, by an id that the system has given to
+ * that customer, or by an earlier statement of its transaction. It counts each customer's equal requests, so that a
+ * debit and a credit with one statement stay two seams.
+ */
+import type { EdgeName, RequestView } from '../../../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
+import { hasFailed } from '../../../../core/evidence/storm.ts';
+import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
+import type { Instance, Learned, SeenSeam } from '../../../baseline/index.ts';
+import { requestName, withOneNameForScripts } from '../../../load/index.ts';
+
+interface Owned {
+  readonly signature: string;
+  readonly owners: readonly string[];
+  /** How many such requests its first owner has had, with this one. */
+  readonly count: number;
+}
+
+/** The request of the first customer who sends it, and whom nothing else has touched. */
+export interface Aim extends Occurrences {
+  customer: string | undefined;
+}
+
+const searchedBytes = 16_384;
+/** No two customers have such a word by chance, as they do a serial number or a time. */
+const anyId = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\da-z])(?=[a-z]*\d)(?=\d*[a-z])[\da-z]{12,}/gi;
+
+const nameOf = ({ from, to }: EdgeName, name: string): string => `${from}>${to} ${withOneNameForScripts(name)}`;
+const signatureOf = (seam: SeenSeam): string => `${nameOf(seam, seam.name)}\n${seam.view?.shape}`;
+
+export class Owners {
+  readonly stop: () => void;
+  readonly #instance: Instance;
+  readonly #anyKey: RegExp;
+  readonly #texts = new WeakMap<RequestView, string>();
+  /** By the time of their arrival. */
+  readonly #owned = new Map<number, Owned>();
+  /** By an id that the system has given. Empty: several customers have sent it. */
+  readonly #followed = new Map<string, string>();
+  /** By customer and signature. */
+  readonly #counts = new Map<string, number>();
+  /** By connection. */
+  readonly #transactions = new Map<number | undefined, { readonly id: string; readonly owners: readonly string[] }>();
+  /** By signature: how many owners such requests have had, and how often one customer has sent it at most. */
+  readonly #sent = new Map<string, { readonly owners: Set<number>; mostOften: number }>();
+  /** By name: requests that have had no effect. */
+  readonly #inVain = new Set<string>();
+  /** A second fault could hide what the first has done to them. */
+  readonly #touched = new Set<string>();
+
+  /** Must come before any fault, because the first rule that acts hides a request from the others. */
+  constructor(instance: Instance) {
+    const { plane, idPrefix } = instance.system;
+    this.#instance = instance;
+    this.#anyKey = keyPatternOf(idPrefix);
+    const removeRule = plane.addRule({
+      id: 'owners',
+      read: (request, bytes) => void this.#texts.set(request, bytes.toString('latin1', 0, searchedBytes)),
+      decide: (request) => void this.#begin(request),
+    });
+    const stopListening = plane.onTraffic((record) => this.#end(record));
+    this.stop = () => {
+      removeRule();
+      stopListening();
+    };
+  }
+
+  readonly of = ({ receivedAt }: Pick<RequestView, 'receivedAt'>): readonly string[] =>
+    this.#owned.get(receivedAt)?.owners ?? [];
+
+  /** Has each such request had an owner? */
+  haveIds(seam: SeenSeam): boolean {
+    return this.#sent.get(signatureOf(seam))?.owners.has(0) === false;
+  }
+
+  /** Is it the same among others as alone? It may be part of a batch then, or find its lock taken. */
+  standsOut(seam: SeenSeam, journey: Learned): boolean {
+    const { owners = [], mostOften = 0 } = this.#sent.get(signatureOf(seam)) ?? {};
+    const wasInVain = seam.record?.effect !== 'none' && this.#inVain.has(nameOf(seam, seam.name));
+    return [...owners].join() === '1' && !wasInVain && mostOften >= twinsOf(seam, journey).length;
+  }
+
+  aimAt(seam: SeenSeam, journey: Learned): Aim {
+    const { roleOf } = this.#instance;
+    const nth = twinsOf(seam, journey).filter(({ occurrence }) => occurrence <= seam.occurrence).length;
+    const aim: Aim = {
+      customer: undefined,
+      description: `${seam.from}->${seam.to} ${seam.request}`,
+      covers: ({ from, to }) => roleOf(from) === seam.from && roleOf(to) === seam.to,
+      matches: ({ receivedAt }) => {
+        const { signature, count, owners: [owner, other] = [] } = this.#owned.get(receivedAt) ?? {};
+        if (signature !== signatureOf(seam) || count !== nth || owner === undefined || other) return false;
+        if (aim.customer === undefined && !this.#touched.has(owner)) aim.customer = owner;
+        if (aim.customer === owner) this.#touched.add(owner);
+        return aim.customer === owner;
+      },
+      counts: (_request, seen) => seam.record?.effect === 'none' || seen?.effect !== 'none',
+      nth: 1,
+      times: 1,
+    };
+    return aim;
+  }
+
+  #nameOf({ from, to }: EdgeName, request: RequestView | TrafficRecord): string {
+    const { roleOf, names } = this.#instance;
+    return nameOf({ from: roleOf(from), to: roleOf(to) }, names.steady(requestName(request), request.ids));
+  }
+
+  #begin(request: RequestView): void {
+    if (request.purpose === 'setup') return;
+    const text = [request.path, ...Object.values(request.headers), this.#texts.get(request)].join(' ');
+    const [keys, ids] = [text.match(this.#anyKey), text.match(anyId) ?? []];
+    const owners = this.#withTransaction(request, keys ?? ids.flatMap((id) => this.#followed.get(id) || []));
+    if (owners.length === 0 && this.#instance.system.settler.activity.background.mayInclude(request)) return;
+    const [owner = '', other] = owners;
+    if (owner !== '' && other === undefined) this.#follow(request, owner, ids);
+    const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
+    const count = (this.#counts.get(`${owner} ${signature}`) ?? 0) + 1;
+    const sent = this.#sent.get(signature) ?? { owners: new Set(), mostOften: 0 };
+    this.#counts.set(`${owner} ${signature}`, count);
+    this.#sent.set(signature, { owners: sent.owners.add(owners.length), mostOften: Math.max(count, sent.mostOften) });
+    this.#owned.set(request.receivedAt, { signature, owners, count });
+  }
+
+  /** A response may list what others have ordered, so only a request shows that customers share an id. */
+  #follow(request: RequestView, owner: string, sent: readonly string[]): void {
+    for (const id of sent) this.#followed.set(id, (this.#followed.get(id) ?? owner) === owner ? owner : '');
+    let leftBytes = searchedBytes;
+    request.readResponse = (bytes) => {
+      const returned = bytes.toString('latin1', 0, Math.max(0, leftBytes)).match(anyId) ?? [];
+      leftBytes -= bytes.length;
+      for (const id of returned) if (!this.#followed.has(id)) this.#followed.set(id, owner);
+    };
+  }
+
+  #end(record: TrafficRecord): void {
+    const owners = this.of(record);
+    if (hasFailed(record)) for (const key of owners) this.#touched.add(key);
+    else if (record.effect === 'none' && owners.length > 0) this.#inVain.add(this.#nameOf(record, record));
+  }
+
+  #withTransaction({ connection, transaction: id }: RequestView, named: readonly string[]): readonly string[] {
+    const open = this.#transactions.get(connection);
+    const owners = [...new Set([...(open !== undefined && open.id === id ? open.owners : []), ...named])];
+    if (id !== undefined) this.#transactions.set(connection, { id, owners });
+    return owners;
+  }
+}
+
+const twinsOf = (seam: SeenSeam, { seams, unsteady }: Learned): readonly SeenSeam[] =>
+  [...seams, ...unsteady].filter((other) => signatureOf(other) === signatureOf(seam));

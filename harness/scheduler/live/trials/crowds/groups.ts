@@ -1,0 +1,52 @@
+/** Screens several trials at once. Each is either cleared, or left for a try of its own. */
+import assert from 'node:assert';
+import { tablesOf } from '../../../../baseline/index.ts';
+import type { DueGroup } from '../../../verdict/index.ts';
+import { groupWith, type JudgedCustomer, type Task } from '../../attempt/index.ts';
+import { attemptOf, type Lane } from '../lane.ts';
+import { type Crowded, makeAndLook, recordAttempt, recordCrowd, recordTry } from './harms.ts';
+
+export async function* screen(lane: Lane, { trials }: DueGroup): Task {
+  const { recorder, load, options } = lane;
+  const [first = assert.fail('a group has trials')] = trials;
+  const needless = load?.whyNot(first);
+  if (needless !== undefined) return recorder.add({ is: 'untried', trial: first, as: needless });
+  options.status?.('trials');
+  const members = trials.map((trial) => attemptOf(lane, { trial, retries: false }));
+  const { learned } = attemptOf(lane, { trial: first, retries: false });
+  const planned = members.map(({ trial }) => trial);
+  const crowded = yield* makeAndLook(lane, groupWith(planned, learned, trials.length), first);
+  const { look, faults, ends, harms, isWell, beganMs } = crowded;
+
+  const customerOf = (trial: string): JudgedCustomer | undefined => {
+    const { customer: key, missed } = faults.find(({ name }) => name === trial) ?? {};
+    return look.customers.find(({ customer }) => missed === undefined && customer.key === key);
+  };
+  const odd = trials.filter((trial) => !hasPassed(lane, crowded, customerOf(trial)));
+  const { strays, crowd } = look.observed;
+  const areRowsClear = [...look.ofAll, ...look.inexact, ...strays, ...(crowd.uncertain ?? [])].length === 0;
+  // Without the odd ones, the shared numbers of the others may be exact. So those get another group.
+  const inDoubt = isWell && ends.length === 0 && (areRowsClear || odd.length > 0) ? odd : trials;
+  recordCrowd(lane, 'group', crowded, { trials, inDoubt, harms });
+  for (const member of areRowsClear ? members.filter(({ trial }) => !inDoubt.includes(trial.name)) : []) {
+    const { name } = member.trial;
+    const { seen, customer } = customerOf(name) as JudgedCustomer;
+    const ids = faults.flatMap((fault) => (fault.name === name ? fault.id : []));
+    const number = recordAttempt(lane, name, seen, { beganMs, suspects: [], hasTimersFromMs: crowded.playedMs }, ids);
+    Object.assign(crowded.owners.get(customer.key) ?? {}, member, { number });
+    recordTry(lane, name, (recorder.nowMs - beganMs) / trials.length);
+  }
+  if (!isWell) yield 'reset';
+}
+
+/** Its fault has hit it, and its ending is the expected one beyond any doubt. */
+function hasPassed({ rehearsed }: Lane, { crowd }: Crowded, judged: JudgedCustomer | undefined): boolean {
+  if (judged === undefined || judged.finding !== undefined || judged.suspects.length > 0) return false;
+  const { key, journey, isAnswerUnknown, mistake } = judged.customer;
+  // In a total, its loss could cancel the double of another.
+  const hasUsualWrites = [...(rehearsed?.writes?.get(journey) ?? [])].every(
+    ([table, usual]) =>
+      crowd.writesOf(key, table).length === (tablesOf(judged.seen.effects).includes(table) ? usual : 0),
+  );
+  return hasUsualWrites && !isAnswerUnknown && mistake === undefined && !judged.seen.crowd?.isAged;
+}

@@ -1,0 +1,123 @@
+/**
+ * A crowd has harmed a customer in a way that no trial does alone. It is repeated on a fresh copy, and so is a twin
+ * without its faults, since stock also runs out by itself. Then its faults are halved while the harm keeps coming.
+ */
+import assert from 'node:assert';
+import { type Ending, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
+import { type Entry, entriesOf, type Harm, sortOf, unexplainedIn, unrepeatedIn } from '../../../verdict/index.ts';
+import { type CrowdAttempt, groupWith, type Task } from '../../attempt/index.ts';
+import { attemptOf, type Lane } from '../lane.ts';
+import { makeAndLook, recordCrowd, recordHarm, recordWithoutFaults, unplaced } from './harms.ts';
+
+type Faults = Entry<'crowded'>['faults'];
+
+const repeatsMax = 2;
+/** Each may cost two new copies. */
+const halvingsMax = 3;
+
+export async function* repeatCrowd(lane: Lane, number: number): Task {
+  const { log } = lane.recorder;
+  const first = entriesOf(log, 'crowded')[number] ?? assert.fail(`there was a crowd ${number}`);
+  const all = unexplainedIn(log, number, lane.options.isKnown);
+  // Customers who have come after the faults can't be repeated without all of those.
+  const grave = all.filter(({ ending }) => wouldBeInvalid(ending) && first.purpose !== 'control');
+  let again: readonly Harm[] = [];
+  for (let made = 0; made < repeatsMax && again.length < grave.length; made += 1)
+    again = [...new Set([...again, ...(yield* recurringWith(lane, first, first.faults, grave))])];
+  const withoutFaults = again.length === 0 ? [] : yield* recurringWith(lane, first, [], again);
+  const confirmed = again.filter((harm) => !withoutFaults.includes(harm));
+  const needed = confirmed.length === 0 ? [] : yield* halved(lane, first, confirmed);
+
+  const where = lane.instances.options.canReset ? 'on a fresh copy' : 'on the same system';
+  const proof = { isConfirmed: true, confirmedBy: `it came again ${where}, and not in a twin without faults` };
+  const company = first.purpose === 'group' && { besides: 'it needs concurrent customers' };
+  for (const harm of all)
+    if (withoutFaults.includes(harm)) await recordWithoutFaults(lane, harm);
+    else if (confirmed.includes(harm)) record(lane, first, needed, harm, { ...proof, ...company });
+    else record(lane, first, first.faults, harm, seenOnce(first, harm));
+}
+
+/** For a run that ends early. The trials of a group's harms are still due alone, so those say nothing yet. */
+export function recordUnrepeated(lane: Lane): void {
+  const { log } = lane.recorder;
+  for (const number of unrepeatedIn(log)) {
+    const first = entriesOf(log, 'crowded')[number] as Entry<'crowded'>;
+    if (first.purpose === 'group') continue;
+    for (const harm of unexplainedIn(log, number)) record(lane, first, first.faults, harm, seenOnce(first, harm));
+  }
+}
+
+function seenOnce({ purpose }: Entry<'crowded'>, { ending }: Harm): Partial<Ending> {
+  const besides = 'it was seen once, among many customers';
+  return wouldBeInvalid(ending) ? { isConfirmed: false, besides } : purpose === 'group' ? { besides } : {};
+}
+
+function record(lane: Lane, first: Entry<'crowded'>, faults: Faults, harm: Harm, result: Partial<Ending>): void {
+  const { journey } = harm.ending;
+  // One trial alone would form no group.
+  const whole = first.purpose === 'group' && lane.repeat({ name: '', journey });
+  recordHarm(lane, { ...harm, ending: { ...harm.ending, ...result, ...whole } }, causeOf(first, faults, harm, result));
+}
+
+/** Those of `harms` that come on a fresh copy with these faults. */
+async function* recurringWith(
+  lane: Lane,
+  first: Entry<'crowded'>,
+  faults: Faults,
+  harms: readonly Harm[],
+): Task<readonly Harm[]> {
+  const { instances, load } = lane;
+  const [trial = ''] = first.trials;
+  const purpose = faults.length > 0 ? 'repetition' : 'twin';
+  const ids = faults.map(({ id }) => id);
+  const attempt: CrowdAttempt =
+    first.purpose === 'group'
+      ? groupWith(
+          faults.map(({ name }) => attemptOf(lane, { trial: name, retries: false }).trial),
+          attemptOf(lane, { trial, retries: false }).learned,
+          first.trials.length,
+        )
+      : { purpose, hasFaults: true, play: async (crowd) => (await load?.play(trial, crowd, ids)) ?? [] };
+  if (instances.options.canReset) yield 'reset';
+  // A twin is waited for and probed just as long, or it would show less.
+  const crowded = yield* makeAndLook(lane, { ...attempt, purpose, hasFaults: true }, trial);
+  recordCrowd(lane, purpose, crowded);
+  if (!crowded.isWell) yield 'reset';
+  const sorts = crowded.harms.flatMap(({ ending }) =>
+    purpose === 'twin' || wouldBeInvalid(ending) ? sortOf(ending) : [],
+  );
+  return harms.filter(({ ending }) => sorts.includes(sortOf(ending)));
+}
+
+async function* halved(lane: Lane, first: Entry<'crowded'>, harms: readonly Harm[]): Task<Faults> {
+  let { faults } = first;
+  for (let made = 0; made < halvingsMax && faults.length > 1; made += 1) {
+    const middle = Math.ceil(faults.length / 2);
+    const before = faults;
+    for (const half of [before.slice(0, middle), before.slice(middle)])
+      if (faults === before && (yield* recurringWith(lane, first, half, harms)).length === harms.length) faults = half;
+    if (faults === before) break;
+  }
+  return faults;
+}
+
+/** `undefined`: it is the trial of that customer, or of that storm. */
+function causeOf(
+  { purpose }: Entry<'crowded'>,
+  faults: Faults,
+  { ending: { journey, customer } }: Harm,
+  { isConfirmed }: Partial<Ending>,
+): Parameters<typeof recordHarm>[2] {
+  if (purpose === 'storm' || (purpose === 'group' && !isConfirmed && customer !== undefined)) return undefined;
+  if (purpose === 'control')
+    return { name: `${journey}: after the faults`, failures: [unplaced('several', 'customers come after the faults')] };
+  const failures = faults.map(({ failure }) => failure);
+  const names = [...new Set(faults.map(({ name }) => name.replace(`${journey}: `, '')))];
+  if (purpose === 'group' || faults.length <= 2) return { name: `${journey}: ${names.join(' + ')}`, failures };
+  const inWords = `one of the faults from ${faults[0]?.id} to ${faults.at(-1)?.id} hits`;
+  const [nemesis = '', other] = names;
+  return {
+    name: `${journey}: ${other ? 'several faults' : nemesis}`,
+    failures: [unplaced(other ? 'several' : nemesis, inWords)],
+  };
+}

@@ -1,0 +1,89 @@
+/**
+ * Screen in groups, confirm alone. A group only clears trials: any that it leaves in doubt is made again by itself. A
+ * harm in a group, a storm or the soak is no finding either. If no trial has it alone, that crowd is repeated.
+ */
+import { type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { standingIn } from './endings.ts';
+import { type Check, checksOf, entriesOf, type Harm, type Log } from './log.ts';
+import { type TrialState, trialsIn } from './trials.ts';
+
+export interface DueGroup {
+  readonly is: 'group';
+  readonly trials: readonly string[];
+}
+
+const linkOf = ({ trial }: TrialState): string =>
+  JSON.stringify(trial.failures.map(({ seam }) => [seam.from, seam.to]));
+
+/** The trials on a link where a fault has caused an outage. They will probably cause it again. */
+export function likelyOutagesIn(lane: Log, trials = trialsIn(lane)): readonly TrialState[] {
+  const outages = standingIn(lane).flatMap(({ ending }) => (ending.kind === 'stuck' ? ending.id : []));
+  const links = trials.filter(({ trial }) => trial.endings.some((id) => outages.includes(id))).map(linkOf);
+  return trials.filter((one) => one.tries.length === 0 && links.includes(linkOf(one)));
+}
+
+/** `undefined`: this trial, which is due, is made alone. A group that has cleared nothing halves the next. */
+export function groupAround(name: string, lane: Log, trials: readonly TrialState[]): DueGroup | undefined {
+  const groups = entriesOf(lane, 'crowded').filter(({ purpose }) => purpose === 'group');
+  const alone = [
+    ...groups.flatMap(({ inDoubt }) => inDoubt),
+    ...likelyOutagesIn(lane, trials).map((one) => one.trial.name),
+  ];
+  const fit = trials.filter(
+    ({ groupSize, nextTry, tries, trial }) => groupSize && nextTry && tries.length === 0 && !alone.includes(trial.name),
+  );
+  const first = fit.find(({ trial }) => trial.name === name);
+  const fruitless = groups.filter(({ trials: all, inDoubt }) => inDoubt.length === all.length).length;
+  const members = fit
+    .filter(({ trial }) => trial.journey === first?.trial.journey)
+    .slice(0, (first?.groupSize ?? 0) >> fruitless)
+    .map(({ trial }) => trial.name);
+  return members.length > 1 && members.includes(name) ? { is: 'group', trials: members } : undefined;
+}
+
+/** The same thing is wrong, whatever else differs. */
+export const sortOf = ({ harmed, kind }: Pick<Ending, 'harmed' | 'kind'>): string =>
+  harmed === undefined || kind === 'stuck' ? kind : `${harmed.is} ${harmed.table}`;
+
+type IsKnown = (ending: Ending, trial: string) => boolean;
+
+/** Those of this crowd that no finding stands for. */
+export function unexplainedIn(lane: Log, crowd: number, isKnown?: IsKnown): readonly Harm[] {
+  const standing = standingIn(lane);
+  const { harms = [], inDoubt = [] } = entriesOf(lane, 'crowded')[crowd] ?? {};
+  const isExplained = ({ ending: harm }: Harm): boolean =>
+    standing.some(({ ending, trial }) => {
+      // A finding that doesn't fail the run must not hide another bug with the same harm.
+      const isSettled = ending.ruling?.is === 'accepted' || (isKnown?.(ending, trial) && !inDoubt.includes(trial));
+      return ending.id === harm.id || (!isSettled && standsFor(ending, harm));
+    });
+  // Alone, the harness has waited longer for such a trial, or has judged it by more.
+  const notable = trialsIn(lane).flatMap(({ trial: { name, endings, suspects, isAged } }) =>
+    inDoubt.includes(name) && (endings.length > 0 || suspects || isAged) ? name : [],
+  );
+  const isOfNotable = ({ customer, trial }: Ending): boolean =>
+    customer ? notable.includes(trial) : notable.length > 0;
+  return harms.filter((harm) => !isExplained(harm) && (wouldBeInvalid(harm.ending) || !isOfNotable(harm.ending)));
+}
+
+/** An ending that is only to review stands for none that fails the run, unless it comes without faults too. */
+function standsFor(found: Ending, harm: Ending): boolean {
+  const isOfSort = sortOf(found) === sortOf(harm);
+  if (found.journey !== harm.journey || found.isOfTakeover) return false;
+  if (!wouldBeInvalid(harm))
+    return isOfSort || (harm.harmed !== undefined && found.harmed?.table === harm.harmed.table);
+  return isOfSort && (wouldBeInvalid(found) || found.excuses?.[0]?.id === 'also-without-faults');
+}
+
+/** The crowds whose harms still need a repeat. */
+export function unrepeatedIn(lane: Log, isKnown?: IsKnown): readonly number[] {
+  const repeated = checksOf(lane, 'crowd repeat').flatMap(({ check }) => ('crowd' in check ? check.crowd : []));
+  return entriesOf(lane, 'crowded').flatMap(({ harms }, at) =>
+    harms.length > 0 && !repeated.includes(at) && unexplainedIn(lane, at, isKnown).length > 0 ? at : [],
+  );
+}
+
+export function crowdRepeat(lane: Log, isKnown?: IsKnown): Check | undefined {
+  const [crowd] = unrepeatedIn(lane, isKnown);
+  return crowd === undefined ? undefined : { is: 'crowd repeat', crowd };
+}

@@ -1,0 +1,4 @@
+/** Which faults the nemeses and flags of a run ask for, and what became of each. */
+export { anywhere, type Entry, omitted, type Step } from './entry.ts';
+export { type Plan, planOf } from './plan.ts';
+export { type Made, storeCoverage } from './store.ts';

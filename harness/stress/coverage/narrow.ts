@@ -1,0 +1,61 @@
+/** `--only` and `--skip`, and the words for a plan that is narrowed. */
+import { isNamed, withPartsOfNames } from '../../baseline/index.ts';
+import { membersOfAll, quoted, type ResolvedConfig } from '../../config/index.ts';
+import { type Entry, isStep, omitted } from './entry.ts';
+
+type Flags = Pick<ResolvedConfig, 'only' | 'skip'>;
+
+/** The name of a nemesis means all its faults, such as `closed` of `lost-response`. */
+function matcherOf(entries: readonly Entry[], given: string): (entry: Entry) => boolean {
+  if (membersOfAll.includes(given)) return ({ nemesis }) => nemesis === given;
+  const [pattern = given] = withPartsOfNames({ only: [given], skip: [] }, entries).only;
+  return (entry) => isNamed(entry, pattern);
+}
+
+export function narrowed(entries: readonly Entry[], { only, skip = [] }: Flags): readonly Entry[] {
+  const wanted = only?.map((pattern) => matcherOf(entries, pattern));
+  const skipped = skip.map((pattern) => matcherOf(entries, pattern));
+  return entries.map((entry) => {
+    if (wanted?.some((matches) => matches(entry)) === false) return omitted(entry, 'left out', 'left out by --only');
+    return skipped.some((matches) => matches(entry)) ? omitted(entry, 'left out', 'left out by --skip') : entry;
+  });
+}
+
+/** A misspelt `--only` must not leave a smaller plan that passes. */
+export function remarksOnPatterns(
+  entries: readonly Entry[],
+  flags: Flags,
+): readonly { readonly text: string; readonly preventsValid: boolean }[] {
+  const example = entries.find(isStep) ?? entries[0];
+  const advice = example ? `names are like ${quoted(example.name)}, and coverage.json has all` : 'this run has no plan';
+  return (['only', 'skip'] as const).flatMap((flag) =>
+    (flags[flag] ?? [])
+      .filter((pattern) => !entries.some(matcherOf(entries, pattern)))
+      .map((pattern) => ({
+        text: `--${flag} ${quoted(pattern)} matches no fault; ${advice}`,
+        preventsValid: flag === 'only',
+      })),
+  );
+}
+
+/** The options that choose among seams, with the values that choose all. */
+const choosing = {
+  from: [''],
+  to: [''],
+  name: [''],
+  key: [''],
+  kind: ['', 'effect'],
+  role: [''],
+  targets: ['any'],
+  how: ['in-turn', 'usual'],
+};
+
+export function scopeOf({ nemeses, only = [], skip = [] }: Flags & Pick<ResolvedConfig, 'nemeses'>): readonly string[] {
+  const ofOptions = nemeses.flatMap(({ name, options }) => {
+    const set = Object.entries(choosing).filter(([key, all]) => key in options && !all.includes(String(options[key])));
+    return set.length > 0 && membersOfAll.includes(name)
+      ? [name, ...set.map(([key]) => `${key}=${options[key]}`)].join(':')
+      : [];
+  });
+  return [...ofOptions, ...only.map((one) => `--only ${quoted(one)}`), ...skip.map((one) => `--skip ${quoted(one)}`)];
+}

@@ -1,0 +1,82 @@
+/** From the nemeses of a run, or from its schedule, to the entries of its plan. */
+import { isDeepStrictEqual } from 'node:util';
+import { isDrawn } from '../../../core/evidence/pairs.ts';
+import { defaultsOf, type PlannedFault } from '../../../nemesis/index.ts';
+import { membersOfAll } from '../../config/index.ts';
+import { withOneNameForScripts } from '../../load/index.ts';
+import { entryNamed, type Run } from '../../run/index.ts';
+import { anywhere, type Entry, isStep, omitted, type Step } from './entry.ts';
+import { narrowed, remarksOnPatterns } from './narrow.ts';
+
+export interface Plan {
+  /** In the order of the journeys. */
+  readonly entries: readonly Entry[];
+  /** Those that get a fault, in the order in which they do. */
+  readonly steps: readonly Step[];
+  /** The faults that are no part of the plan, and come at their times. */
+  readonly timed: readonly PlannedFault[];
+}
+
+/** Empty if the nemesis has no trials. */
+type EntriesOf = (fault: PlannedFault) => readonly Entry[];
+
+/** Only a random fault reads these, so the plan has one if the user has set them. */
+const ofRandomAim = ['count', 'times', 'windowMs'];
+
+/**
+ * Kills come last, because a restart ends timers in memory and runs start-up code. Either could hide what an earlier
+ * fault has done. A declared storm is the exception: its checker takes the rest of the load for the recovery.
+ */
+const phaseOf = ({ nemesis, trial }: Step): number =>
+  nemesis === 'retry-storm' && trial === undefined ? 4 : ['pause-leader', 'retry-storm', 'kill'].indexOf(nemesis) + 1;
+
+/** `scheduled`: what the run would inject without a plan. */
+export function planOf(run: Run, scheduled: readonly PlannedFault[], entriesOf: EntriesOf = () => []): Plan {
+  if (run.isReplay) return replayOf(scheduled, entriesOf);
+  const { config, registry, inapplicable = [], remarks } = run;
+  const all: Entry[] = inapplicable.map(({ nemesis, why }) => omitted(anywhere(nemesis), 'does not apply', why));
+  let timed = scheduled;
+  for (const { name: nemesis, options } of config.nemeses) {
+    const own = entriesOf({ id: `${nemesis}-1`, nemesis, atMs: 0, options });
+    const hasSteps = own.some(isStep);
+    // Options may name what no customer writes, such as a read or a database's node. Those faults keep their times.
+    const namesNoSeam = !hasSteps && own.some((one) => !isStep(one) && one.state === 'left out');
+    if (namesNoSeam)
+      remarks.add({
+        text: `the options of ${nemesis} name no seam of the plan, so it aims by chance`,
+        preventsValid: false,
+      });
+    if (!hasSteps && !(config.isAll && membersOfAll.includes(nemesis))) continue;
+    timed = timed.filter((one) => isDrawn(one) || one.nemesis !== nemesis || !isDeepStrictEqual(one.options, options));
+    const defaults = defaultsOf(entryNamed(registry.nemeses, 'nemesis', nemesis));
+    const isSet = (option: string): boolean => options[option] !== defaults[option];
+    const isByChance = hasSteps ? ofRandomAim.some(isSet) : own.length === 0 || namesNoSeam;
+    all.push(...own, ...(isByChance ? [{ ...anywhere(nemesis), options }] : []));
+  }
+  // A nemesis may be given twice, each time for other seams.
+  const isNeeded = (entry: Entry): boolean =>
+    isStep(entry) ||
+    (all.find((one) => one.name === entry.name && isStep(one)) ?? all.find(({ name }) => name === entry.name)) ===
+      entry;
+  const entries = narrowed(all.filter(isNeeded), config);
+  for (const remark of remarksOnPatterns(entries, config)) remarks.add(remark);
+  const steps = entries
+    .filter(isStep)
+    .toSorted((a, b) => phaseOf(a) - phaseOf(b) || (a.trial?.rank ?? 0) - (b.trial?.rank ?? 0));
+  return { entries, steps, timed };
+}
+
+/** The faults of a stored schedule find their seams again by their names. */
+function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf): Plan {
+  const byChoice = new Map<string, readonly Entry[]>();
+  const byTrial = new Map(scheduled.flatMap((fault) => (fault.trial ? [[fault.trial, fault] as const] : [])));
+  const entries = [...byTrial].map(([trial, fault]): Entry => {
+    const { nemesis, options } = fault;
+    const choice = JSON.stringify([nemesis, options]);
+    const own = byChoice.get(choice) ?? entriesOf(fault);
+    byChoice.set(choice, own);
+    const step = own.filter(isStep).find(({ name }) => withOneNameForScripts(name) === withOneNameForScripts(trial));
+    return step ?? omitted({ name: trial, nemesis, seam: trial }, 'not hit', 'this system has no such seam');
+  });
+  return { entries, steps: entries.filter(isStep), timed: scheduled.filter(({ trial }) => trial === undefined) };
+}

@@ -1,0 +1,73 @@
+/** The copies of the system on which one run makes its attempts. The first is the run's own deployment. */
+import { mkdirSync, symlinkSync } from 'node:fs';
+import path from 'node:path';
+import {
+  connect,
+  Instance,
+  type JourneySource,
+  LineFinder,
+  mendPools,
+  type OpenSource,
+  type Rulings,
+} from '../../baseline/index.ts';
+import { type Deployment, deploy, openRun, type Run, stopCopy } from '../../run/index.ts';
+
+export interface Copy {
+  readonly run: Run;
+  readonly deployment: Deployment;
+  readonly instance: Instance;
+  readonly source: OpenSource;
+}
+
+export class Copies {
+  /** It runs until the next one starts, or the run ends. */
+  current!: Copy;
+  readonly #first: Pick<Copy, 'run' | 'deployment'>;
+  readonly #source: JourneySource;
+  readonly #rulings: Rulings;
+  #later: Run | undefined;
+
+  constructor(first: Pick<Copy, 'run' | 'deployment'>, source: JourneySource, rulings: Rulings) {
+    this.#first = first;
+    this.#source = source;
+    this.#rulings = rulings;
+  }
+
+  async start(number: number): Promise<Copy> {
+    const { run, deployment } = number === 1 ? this.#first : await this.#replace(number);
+    const source = await this.#source.open(run, deployment);
+    const access = { rulings: this.#rulings, allowWrites: false };
+    const instance = new Instance({
+      ...(await connect(run, deployment, { ...this.#source, open: async () => source }, access)),
+      lines: LineFinder.of(run.hooks),
+      startedAt: run.openedAt,
+      close: async () => ({ remarks: [], leftovers: [] }),
+    });
+    const { config } = run;
+    // Journeys in code have a dry run for that.
+    if (config.attach && config.command) await mendPools(instance, config, this.#source.journeys);
+    this.current = { run, deployment, instance, source };
+    return this.current;
+  }
+
+  /** Stops the last copy, unless that is the run's own. */
+  async stop(): Promise<void> {
+    const [failure] = this.#later === undefined ? [] : await stopCopy(this.#later);
+    if (failure !== undefined) throw failure;
+  }
+
+  async #replace(number: number): Promise<Pick<Copy, 'run' | 'deployment'>> {
+    const first = this.#first.run;
+    const [failure] = await stopCopy(this.#later ?? first);
+    if (failure !== undefined) throw failure;
+    const directory = path.join(first.directory, `copy-${number}`);
+    mkdirSync(directory);
+    // A story reads the traffic beside the logs of its nodes.
+    const traffic = path.basename(first.traffic.path);
+    symlinkSync(path.join('..', traffic), path.join(directory, traffic));
+    const observer = { ...first.observer, phase: () => undefined };
+    const run = openRun(first, { ...first, directory, observer, hooks: undefined }, first);
+    this.#later = run;
+    return { run, deployment: await deploy(run) };
+  }
+}

@@ -1,0 +1,212 @@
+/** The plan of one run and its loads, as the scheduler asks for them. */
+
+import { whyUnproven } from '../../../core/evidence/faults.ts';
+import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { messageOf } from '../../../core/util/message-of.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
+import type { PlannedFault } from '../../../nemesis/index.ts';
+import { Halt, type KnownEndings, type Learned, type PlannedTrial, type StoreLeases } from '../../baseline/index.ts';
+import { defaults } from '../../config/index.ts';
+import type { Run } from '../../run/index.ts';
+import {
+  type AttemptContext,
+  type Crowd,
+  type Load,
+  type PlayedFault,
+  type Rehearsal,
+  unplaced,
+} from '../../scheduler/index.ts';
+import { type Plan, planOf, type Step } from '../coverage/index.ts';
+import { hasNewStorm } from '../findings/index.ts';
+import { budgetOf, type Injected, injectFaults, prepareToLearn } from '../inject/index.ts';
+import { entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
+import { Arrivals } from './arrivals.ts';
+import type { Copies, Copy } from './copies.ts';
+
+/** With less left of `--time`, no random fault would fit into a soak. */
+const soakLeastMs = 1000;
+
+export class CustomerLoad implements Load {
+  readonly recoverWithinMs: number;
+  readonly reaperMs: number;
+  readonly concurrency: number | undefined;
+  readonly intervalMs: number | undefined;
+  planned: Plan = { entries: [], steps: [], timed: [] };
+  /** By trial: what its storm or soak has injected, and how long its load took. */
+  readonly played = new Map<string, Injected & { readonly ms: number }>();
+  soak = '';
+  readonly #run: Run;
+  readonly #copies: Copies;
+  readonly #known: KnownEndings;
+  readonly #pauses = new Pauses();
+  #learned: Omit<Parameters<typeof noteBackgroundWork>[1], 'instance'> | undefined;
+  #arrivals!: Arrivals;
+  #leases: StoreLeases | undefined;
+  #scheduled: readonly PlannedFault[];
+  #spare: readonly Step[] = [];
+  #plannedAt = 0;
+  #hasFound = false;
+
+  constructor(run: Run, copies: Copies, known: KnownEndings) {
+    const { recoverWithinMs = defaults.recoverWithinMs, budgetMs = 0, concurrency } = run.config;
+    this.recoverWithinMs = recoverWithinMs;
+    // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
+    this.reaperMs = Math.max(budgetMs, defaults.budgetMs) / 2;
+    this.concurrency = concurrency;
+    this.intervalMs = run.config.nemesisIntervalMs;
+    this.#run = run;
+    this.#copies = copies;
+    this.#known = known;
+    this.#scheduled = run.plan.faults;
+  }
+
+  judgedBy({ hasCheck }: Learned): 'effects' | 'check' {
+    return hasCheck || this.#run.config.checkers?.includes('effects') === false ? 'check' : 'effects';
+  }
+
+  onLearned({ masks, journeys, ages, instance }: AttemptContext): void {
+    void instance.system.lines?.end();
+    this.#learned = { masks, journeys, ages };
+    this.#arrivals = new Arrivals(this.#copies.current, journeys);
+    this.follow(this.#copies.current);
+  }
+
+  /** Call it for each further copy. */
+  follow(copy: Copy): void {
+    const noted = this.#learned && noteBackgroundWork(copy.run, { ...this.#learned, instance: copy.instance });
+    if (typeof noted === 'string') throw new Halt(noted);
+    this.#leases = noted;
+    if (this.#learned) this.#arrivals.follow(copy);
+  }
+
+  async before(crowd: Crowd, rehearsal: Rehearsal): Promise<void> {
+    const { plan, clock, signal, enter, windows } = this.#run;
+    const { run, deployment, instance } = this.#copies.current;
+    const usualMs = this.#arrivals.chooseRate(rehearsal);
+    const restMs = plan.faults.length === 0 ? plan.faultsMs + plan.cleanAfterMs : 0;
+    const pick = (await prepareToLearn(run, deployment, instance.system.settler.activity.background))();
+    await this.#arrivals.during(crowd, async () => {
+      enter('warm-up');
+      await clock.sleep(plan.warmUpMs, signal);
+      enter('clean-before');
+      await clock.sleep(Math.max(plan.cleanBeforeMs + restMs, usualMs), signal);
+      windows.end();
+    });
+    this.#scheduled = pick();
+  }
+
+  async after(crowd: Crowd): Promise<void> {
+    const { plan, clock, signal, limits, enter, windows, doubt } = this.#run;
+    // Customers may be well, but an orchestrator would send none to such a node.
+    await this.#copies.current.deployment.healthy(signal, limits.healthyMs).catch((error: unknown) => {
+      if (!signal.aborted) doubt(`after the faults, ${messageOf(error)}`);
+    });
+    enter('clean-after');
+    await this.#arrivals.during(crowd, () => clock.sleep(plan.cleanAfterMs, signal).finally(windows.end));
+  }
+
+  plan({ instance, journeys }: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[] {
+    const { run, deployment } = this.#copies.current;
+    if (run.plan.faults.length === 0) return [];
+    const setting = { run, deployment, instance, journeys, rehearsal };
+    this.planned = planOf(this.#run, this.#scheduled, (fault) => entriesOf(fault, setting, this.#pauses));
+    this.#plannedAt = run.clock.now();
+    this.#run.enter('faults');
+    const { steps } = this.planned;
+    const trials = steps.flatMap(({ trial }) => trial ?? []);
+    const isNeeded = this.planned.timed.length + this.#unaimed.length > 0;
+    if (rehearsal.obstacle?.hasFixtures) {
+      const faults = [...new Set([...this.planned.timed, ...this.#unaimed].map(({ nemesis }) => nemesis))];
+      if (isNeeded)
+        run.doubt(
+          `${faults.join(', ')} needs customers who keep coming, but ${rehearsal.obstacle.text}; move the set-up to --prepare, and leave out the clean-up`,
+        );
+      return trials;
+    }
+    if (!isNeeded && (run.config.isTimeOpen || run.isReplay)) return trials;
+    const journey = journeys[0]?.name ?? '';
+    this.soak = `${journey}: soak`;
+    this.#spare = run.isReplay ? [] : [...randomSteps(steps, setting), ...this.#unaimed];
+    const failures = [unplaced('several', 'the faults of this run hit')];
+    const soak = {
+      name: this.soak,
+      journey,
+      failures,
+      planned: [],
+      rank: 0,
+      ...(!isNeeded && { isOptional: true as const }),
+    };
+    return [...trials, { ...soak, load: 'soak', tier: 'reduced' }];
+  }
+
+  get #unaimed(): readonly Step[] {
+    return this.planned.steps.filter(({ trial }) => trial === undefined);
+  }
+
+  /** What the storms have left of `--time`. Faults that have times need all of it. */
+  get #soakMs(): number {
+    const { plan, config } = this.#run;
+    if (this.planned.timed.length > 0) return plan.faultsMs;
+    return config.isTimeOpen ? 0 : [...this.played.values()].reduce((left, { ms }) => left - ms, plan.faultsMs);
+  }
+
+  whyNot(trial: string): ReturnType<Load['whyNot']> {
+    const budget = budgetOf(this.#run);
+    if (this.#hasFound) return { status: 'skipped', why: 'stopped by --fail-fast' };
+    if (trial !== this.soak && msOf(this.#run.clock.now() - this.#plannedAt) > budget.ms)
+      return { status: 'skipped', why: budget.why };
+    const isIdle =
+      trial === this.soak && this.#soakMs < soakLeastMs && this.planned.timed.length + this.#unaimed.length === 0;
+    return isIdle ? { status: 'skipped', why: 'the storms have used up --time' } : this.#pauses.whyNot(trial);
+  }
+
+  pauseOf(trial: string): ReturnType<Load['pauseOf']> {
+    return this.#leases && this.#pauses.of(trial, this.#leases);
+  }
+
+  async play(trial: string, crowd: Crowd, again?: readonly string[]): Promise<readonly PlayedFault[]> {
+    const { run, deployment } = this.#copies.current;
+    const { clock, signal, seen, config } = run;
+    const storm = this.planned.steps.find((step) => step.trial?.name === trial);
+    const first = this.played.get(trial);
+    const window =
+      first !== undefined && again !== undefined
+        ? { timed: first.made.filter(({ id }) => again.includes(id)), faultsMs: first.ms, isRepeat: true as const }
+        : storm
+          ? { timed: [this.#faultOf(storm)], faultsMs: 0, isRepeat: true as const }
+          : {
+              timed: this.planned.timed,
+              steps: this.#unaimed,
+              spare: this.#spare,
+              faultsMs: Math.max(0, this.#soakMs),
+            };
+    if (seen.backgroundWork) seen.backgroundWork = { ...seen.backgroundWork, ownersOf: crowd.owners.of };
+    const beganAt = clock.now();
+    const injected = await this.#arrivals.during(crowd, async () => {
+      const made = await injectFaults(run, deployment, window, signal);
+      if (again === undefined) seen.faults = [...seen.faults, ...made.records];
+      if (again === undefined)
+        this.played.set(trial, { ...made, ms: Math.max(window.faultsMs, msOf(clock.now() - beganAt)) });
+      await clock.sleep(window.faultsMs - msOf(clock.now() - beganAt), signal);
+      return made;
+    });
+    if (config.failFast && storm && again === undefined)
+      this.#hasFound ||= await hasNewStorm(run, injected.records, this.#known);
+    return injected.records.map((record) => ({
+      id: record.id,
+      name: storm?.name ?? record.nemesis,
+      failure: storm?.trial?.failures[0] ?? unplaced(record.nemesis, inWords(record)),
+      missed: whyUnproven(record),
+    }));
+  }
+
+  #faultOf({ nemesis, options }: Step): PlannedFault {
+    const taken = [...this.#run.seen.faults, ...this.planned.timed].map(({ id }) => id);
+    let number = 1;
+    while (taken.includes(`${nemesis}-${number}`)) number += 1;
+    return { id: `${nemesis}-${number}`, nemesis, atMs: 0, options };
+  }
+}
+
+const inWords = ({ nemesis, targets }: FaultRecord): string =>
+  `${nemesis} hits ${targets.join(', ').replaceAll('->', ' → ')}`;

@@ -1,0 +1,16 @@
+/** One small run of `harness test` whose command can have only one customer at a time. */
+import { expect, it } from 'vitest';
+import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import { projectOf } from './support/project.ts';
+
+it.runIf(hasOwnNetworksAnd('redis-server', 'curl'))('a command hides no second charge by cleaning up', async () => {
+  const project = await projectOf('cleans-up');
+  const { code, stdout } = await project.test({
+    command: './journey.sh by-store',
+    horizon: '1s',
+    options: { BUG: 'pay' },
+    more: ['--nemesis', 'lost-response:from=api:to=cache,retry-storm', '--fail-fast'],
+  });
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/DOUBLED.*cache\/paid.*customers come one at a time/);
+  expect(code, stdout).toBe(1);
+});

@@ -1,0 +1,209 @@
+/** A shop in memory, whose rows refer to each other by serial keys and by a UUID, and share a stock. */
+import { randomUUID } from 'node:crypto';
+import {
+  type Assessment,
+  type Change,
+  changesBetween,
+  journeyOf,
+  type Learned,
+  Masks,
+  Noise,
+  Oracle,
+  type Rulings,
+  readRulings,
+  storeObservation,
+  withNames,
+} from '../../harness/baseline/index.ts';
+import { unplaced } from '../../harness/scheduler/index.ts';
+import type { CrowdCustomer } from '../../harness/scheduler/live/attempt/crowd/crowd.ts';
+import { type Observed, Observer } from '../../harness/scheduler/live/attempt/crowd/effects/index.ts';
+import { CrowdJudge, type CrowdLook } from '../../harness/scheduler/live/attempt/crowd/judge.ts';
+import { type JudgedLoad, judgeLoad, type LoadRecording } from '../../harness/stress/verdict/index.ts';
+import type { Row, Snapshot } from '../../harness/targets/stores/state.ts';
+
+const idPrefix = 'qshop000';
+const step = { name: 'POST /orders', outcome: 'ok', status: 201, attempts: 1 } as const;
+
+/** How often each write of one customer happens. Default: once. */
+export interface Purchase extends Partial<Record<'orders' | 'payments' | 'receipts' | 'stock' | 'parcels', number>> {
+  readonly outcome?: CrowdCustomer['outcome'];
+  /** It runs at the same time as the one before it. */
+  readonly overlaps?: true;
+  /** The name of the fault that hits it. */
+  readonly fault?: string;
+  readonly cents?: number;
+  readonly batch?: number;
+}
+
+export class Shop {
+  readonly #tables = new Map<string, Map<string, Row>>();
+  readonly #sequences = new Map<string, number>();
+  readonly #customers: CrowdCustomer[] = [];
+  readonly #observer: Observer;
+  readonly #before: Snapshot;
+  readonly #faults: LoadRecording['faults'][number][] = [];
+  readonly #periods: LoadRecording['periods'][number][] = [];
+  /** By customer: the fault that has hit it, or else the last one before it. A control has none. */
+  readonly #blames = new Map<string, NonNullable<LoadRecording['customers'][number]['blame']>>();
+  readonly #rulings: Rulings;
+  readonly #masks: Masks;
+  readonly #baseline!: Learned;
+  readonly #reference: string;
+  #left = 1_000_000;
+  #visits = 0;
+
+  /** `reference`: the column by which a payment refers to its order. */
+  constructor(reference = 'order_id', rulings: Rulings = readRulings('none.accepted.yaml')) {
+    this.#reference = reference;
+    const runs = [1, 2, 3].map(() => {
+      const before = this.#snapshot();
+      const { ids } = this.buy();
+      return { ids, earlier: [], path: [], changes: withNames(changesBetween(before, this.#snapshot()), ids) };
+    });
+    const masks = new Masks(rulings.isIgnored);
+    masks.learn(runs.map(({ changes }) => changes));
+    const done = masks.effectsOf(runs[0]?.changes ?? []);
+    const baseline = {
+      name: 'buy',
+      runs,
+      seams: [],
+      steps: [step],
+      states: [[], done],
+      path: done.map((one) => ({ forms: [one] })),
+    };
+    this.#observer = new Observer({ references: [baseline], masks, idPrefix, calls: () => [] });
+    this.#before = this.#snapshot();
+    this.#rulings = rulings;
+    this.#masks = masks;
+    this.#baseline = baseline as unknown as Learned;
+    this.#customers.length = 0;
+  }
+
+  buy({
+    orders = 1,
+    payments = 1,
+    receipts = 1,
+    stock = 1,
+    parcels = 1,
+    outcome = 'served',
+    overlaps,
+    fault,
+    cents = 500,
+    batch = 1,
+  }: Purchase = {}): CrowdCustomer {
+    const from = 10 * ++this.#visits;
+    const key = idPrefix + this.#visits.toString(36).padStart(5, '0');
+    const token = randomUUID();
+    const order = this.insert(
+      'orders',
+      { email: `${key}000@shop.example`, token, label: `standard-parcel ${token}` },
+      orders,
+    );
+    this.insert('payments', { [this.#reference]: order, cents, batch }, payments);
+    this.insert('receipts', { about: token }, receipts);
+    this.insert('parcels', { size: 'standard-parcel' }, parcels);
+    this.#left -= 20 * stock;
+    const answers = [[outcome === 'served' ? step : ({ ...step, outcome: 'no answer', status: 500 } as const)]];
+    const ids = new Map([['id', `${key}000`]]);
+    const customer = {
+      key,
+      journey: 'buy',
+      from: overlaps ? from - 10 : from,
+      to: from + 5,
+      outcome,
+      answers,
+      ids,
+      sent: new Map(),
+      learned: this.#baseline,
+    };
+    this.#customers.push(customer);
+    if (fault !== undefined) this.#faults.push(faultOf(fault, this.#faults.length + 1));
+    const last = this.#faults.at(-1);
+    if (last !== undefined) this.#blames.set(key, { fault: last.id, is: fault === undefined ? 'later' : 'hit' });
+    return customer;
+  }
+
+  sendControls(count: number): void {
+    for (let at = 0; at < count; at += 1) this.#blames.delete(this.buy().key);
+  }
+
+  /** Returns the last key. With 0 `times` it only uses one up, as a rollback does. */
+  insert(table: string, row: Row, times = 1): number {
+    const rows = this.#tables.get(table) ?? new Map<string, Row>();
+    const id = (this.#sequences.get(table) ?? 0) + 1;
+    this.#sequences.set(table, id);
+    if (times > 0) this.#tables.set(table, rows.set(`["${id}"]`, { id, ...row }));
+    return times > 1 ? this.insert(table, row, times - 1) : id;
+  }
+
+  /** As a crowd is judged. */
+  look(): CrowdLook {
+    const context = {
+      ...{ masks: this.#masks, rulings: this.#rulings, journeys: [this.#baseline], source: {} },
+      oracle: new Oracle(new Map([['buy', this.#baseline]]), this.#rulings),
+      changeLog: { noise: new Noise() },
+      instance: { system: { state: {}, settler: { activity: { background: { polls: [] } } } } },
+    };
+    const besides = { crowd: {}, leftOut: [], of: () => ({}) };
+    return new CrowdJudge(context as never, this.#observer).judge(this.#observe(), this.#customers, besides);
+  }
+
+  /** Ends a period, and judges what version 0.5.0 would have recorded so far. */
+  async judge(rulings = this.#rulings): Promise<JudgedLoad> {
+    const observed = this.#observe();
+    const { sums, unowned } = this.#observer;
+    const { crowd, leftOut, orphans, questions, totals } = observed;
+    const all = this.#customers;
+    if (this.#periods.at(-1)?.customers === all.length) this.#periods.pop();
+    this.#periods.push({ at: 0, customers: all.length, faults: this.#faults.length, totals });
+    const recording = {
+      ...{ horizonMs: 1000, journeys: [journeyOf(this.#baseline)], checked: [], masks: [], notCompared: [] },
+      ...{ ignored: rulings.ignored, rejected: rulings.rejected, unowned, leftOut, orphans, crowd, questions },
+      ...{ faults: this.#faults, missed: [], sums: sums.all, periods: this.#periods },
+      ...{ crashes: [], outages: [], doubts: [], stories: {} },
+      customers: all.map(({ key, journey, from, to, outcome, lastWriteAt }, sighting) => ({
+        ...{ key, journey, from, to, outcome, lastWriteAt, sighting, blame: this.#blames.get(key) },
+      })),
+      sightings: all.map((one) => ({
+        seen: storeObservation({ journey: 'buy', steps: one.answers.flat(), effects: observed.effectsOf(one.key) }),
+        otherAnswers: [],
+        shares: sums.sharesOf(one),
+      })),
+    };
+    return judgeLoad(JSON.parse(JSON.stringify(recording)), rulings, 'explore.accepted.yaml');
+  }
+
+  /** As the explorer sees it: the only customer between two snapshots. */
+  buyAlone(purchase: Purchase): Assessment {
+    const before = this.#snapshot();
+    const { ids, answers } = this.buy(purchase);
+    const effects = this.#masks.effectsOf(withNames(changesBetween(before, this.#snapshot()), ids));
+    return new Oracle(new Map([['buy', this.#baseline]]), this.#rulings).assess({
+      journey: 'buy',
+      steps: answers.flat(),
+      effects,
+    });
+  }
+
+  #observe(): Observed {
+    const changes: readonly Change[] = changesBetween(this.#before, this.#snapshot());
+    return this.#observer.observe(() => changes, this.#customers, this.#faults.length > 0);
+  }
+
+  #snapshot(): Snapshot {
+    const tables = new Map(this.#tables).set('stock', new Map([['["widget"]', { left: this.#left }]]));
+    return { unread: [], tables: [...tables].map(([name, rows]) => ({ name, kind: 'rows', rows: new Map(rows) })) };
+  }
+}
+
+function faultOf(name: string, number: number): LoadRecording['faults'][number] {
+  const nemesis = 'lost-response';
+  return {
+    id: `${nemesis}-${number}`,
+    nemesis,
+    name: `buy: ${name}`,
+    journey: 'buy',
+    failure: unplaced(nemesis, name),
+    command: '',
+  };
+}
