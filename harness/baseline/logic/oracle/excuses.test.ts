@@ -126,4 +126,13 @@ describe('suspected bookkeeping', () => {
     ['refund_requests', []],
     ['logs.example/audit', []],
   ])('of %s is %j', (text, names) => expect(suspectsIn(effectsOf({ text }))).toEqual(names));
+
+  it.each([
+    ['points=-25', 'next_discount=+25', []],
+    ['points=-25', 'next_discount=+30', ['b.next_discount']],
+    ['points=-1', 'next_run=+1', ['b.next_run']],
+    ['stock=-2', 'version=+2', ['b.version']],
+  ])('beside %s, of %s is %j', (one, other, names) =>
+    expect(suspectsIn(effectsOf({ one: `a changed ${one}`, other: `b changed ${other}` }))).toEqual(names),
+  );
 });

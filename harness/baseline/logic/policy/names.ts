@@ -14,7 +14,8 @@ export const wordLists = {
   counter: 'versions? revisions? seq sequences? serial nonce hits views visits requests? heartbeats?',
   log: 'logs? audits? auditlogs? history histories traces? metrics? stats? statistics',
   runs: 'runs? executions? claims? leases? events?',
-  lease: 'rev epoch generation lock locked claimed worker next duration elapsed',
+  epoch: 'rev epoch generation',
+  lease: 'lock locked claimed worker next duration elapsed',
   trace: 'caches? cached last seen accessed updated expires',
   notice: `notifications? notices? e?mails? outbox events? webhooks? activity activities actions? feeds? sessions?
     tokens? verifications? idempotency`,
@@ -87,10 +88,12 @@ export function isSuspectedTable(table: string): boolean {
   return namesLog(table) || hasWord(words, 'counter') || /:id$|[/:]requests$/.test(table);
 }
 
+const namesCounter = (column: string): boolean =>
+  hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'epoch');
+
 /** `locked_amount` is none. */
 export const isSuspectedColumn = memoized(
-  (column): boolean =>
-    hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'lease') && !namesValue(column),
+  (column): boolean => (namesCounter(column) || hasWord(column, 'lease')) && !namesValue(column),
 );
 
 /** Of a table or a `table.column`: a plain read may write it. */
@@ -186,5 +189,20 @@ export function suspectsIn(effects: readonly Effect[]): readonly string[] {
     if (kind === 'cache' || (!isOutside(effect) && isSuspectedTable(table))) return table;
     return [...cells.keys()].filter(isSuspectedColumn).map((column) => `${table}.${column}`);
   });
-  return [...new Set(names)];
+  const amounts = names.length === 0 ? [] : amountsIn(effects);
+  return [...new Set(names)].filter((name) => !amounts.includes(name));
+}
+
+/**
+ * What one column loses, another gains: `next_discount=+25` beside `points=-25` is an amount, whatever its name
+ * suggests. A counter may match by chance, and so may any step of 1.
+ */
+function amountsIn(effects: readonly Effect[]): readonly string[] {
+  const moves = effects.flatMap(({ table, cells }) =>
+    [...cells].flatMap(([column, value]) =>
+      /^[+-](?!1$)[\d.]+$/.test(value) && !namesCounter(column) ? { table, column, by: value.slice(1) } : [],
+    ),
+  );
+  const ofRecords = new Set(moves.flatMap(({ column, by }) => (isSuspectedColumn(column) ? [] : by)));
+  return moves.flatMap(({ table, column, by }) => (ofRecords.has(by) ? `${table}.${column}` : []));
 }
