@@ -19,7 +19,7 @@ const patienceMs = 2000;
 const earliestMs = 500;
 const shortestGapMs = 1000;
 const shortestCleanMs = 500;
-const slowestPerSecond = 1;
+export const slowestPerSecond = 1;
 /** A fault with a shorter duration or delay would have no effect. */
 const leastMs = 50;
 

@@ -11,7 +11,7 @@ import {
   scheduleSettings,
 } from '../../../run/index.ts';
 import { detectionTimes } from '../score/detection.ts';
-import type { Candidate, LengthOf } from './candidate.ts';
+import { type Candidate, type LengthOf, slowestPerSecond } from './candidate.ts';
 
 export interface Subject {
   readonly directory: string;
@@ -44,7 +44,9 @@ export async function openSubject(
     throw notFailed(directory, verdict.verdict, checker, violated);
   const { report } = await readRun(directory, registry);
   const detectedMs = detectionTimes(report)[wanted] ?? undefined;
-  const ratePerSecond = config.rate ?? entryNamed(workloads, 'workload', config.workload).defaults.ratePerSecond;
+  // Customers of a command who came one at a time have no rate.
+  const usual = workloads.find(({ name }) => name === config.workload)?.defaults.ratePerSecond ?? slowestPerSecond;
+  const ratePerSecond = config.rate ?? usual;
   return {
     directory,
     config,
