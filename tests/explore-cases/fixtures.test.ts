@@ -11,6 +11,6 @@ it.runIf(hasOwnNetworksAnd('redis-server', 'curl'))('a command hides no second c
     options: { BUG: 'pay' },
     more: ['--nemesis', 'lost-response:from=api:to=cache,retry-storm', '--fail-fast'],
   });
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/DOUBLED.*cache\/paid.*customers come one at a time/);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/DOUBLED.*cache\/paid.*Customers come one at a time/);
   expect(code, stdout).toBe(1);
 });
