@@ -13,10 +13,11 @@ import type { CrowdLook } from './judge.ts';
 /** Beyond the states of its path, for those that only failures have. */
 const spareSteps = 10;
 
-/** A job that only goes round its queues, or counts its attempts, comes no further. */
+/** A job that only goes round its queues, or counts its attempts, comes no further. One that is done has a `topic`. */
 function workIn(effects: readonly Effect[]): readonly string[] {
   const suspects = suspectsIn(effects);
-  return leavingOut(effects.filter(isRecord), (name) => suspects.includes(name)).map(lineOf);
+  const work = effects.filter((one) => isRecord(one) || one.kind === 'topic');
+  return leavingOut(work, (name) => suspects.includes(name)).map(lineOf);
 }
 
 const works = new WeakMap<readonly Effect[], readonly string[]>();
