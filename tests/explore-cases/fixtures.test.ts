@@ -1,6 +1,7 @@
 /** One small run of `harness test` whose command can have only one customer at a time. */
 import { expect, it } from 'vitest';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import { startHarness } from '../test-support/whole-run.ts';
 import { projectOf } from './support/project.ts';
 
 it.runIf(hasOwnNetworksAnd('redis-server', 'curl'))('a command hides no second charge by cleaning up', async () => {
@@ -13,4 +14,8 @@ it.runIf(hasOwnNetworksAnd('redis-server', 'curl'))('a command hides no second c
   });
   expect(stdout.replace(/\s+/g, ' ')).toMatch(/DOUBLED.*cache\/paid.*Customers come one at a time/);
   expect(code, stdout).toBe(1);
+
+  // Such a run has no rate.
+  const shrunk = await startHarness(project.file('.'), 'shrink runs/latest --runs 1 --max-runs 1'.split(' ')).finished;
+  expect(shrunk.code, shrunk.stdout + shrunk.stderr).toBe(0);
 });
