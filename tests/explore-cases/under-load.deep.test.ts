@@ -22,7 +22,7 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a command under load', patient, () =>
       atPayments,
       'sh journey.sh jar',
       0,
-      /customers come one at a time/,
+      /Customers come one at a time/,
     ],
     ['is not blamed on the system if it fails', 'on', atPayments, 'sh missing.sh', 2, /fails without faults/],
   ])('%s', async (_, fix, nemesis, command, expected, text) => {
