@@ -1,6 +1,6 @@
 /** `harness explore`, from its settings to its reports.  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { verdictOfEnding } from '../../core/evidence/exploration.ts';
 import { defined } from '../../core/util/defined.ts';
@@ -9,6 +9,7 @@ import {
   type ExploreSettings,
   handlingOf,
   Instance,
+  isWholeName,
   knownFileOf,
   mendPools,
   prepareSource,
@@ -38,8 +39,8 @@ import {
   type Entry,
   explorationOf,
   folderOfLane,
-  type LaneMessage,
   type Log,
+  lessonStoreOf,
   type OtherLanes,
   openJournal,
   progressOf,
@@ -47,10 +48,11 @@ import {
   recheckedIn,
   reportsDue,
   resultAfter,
+  tellerOf,
   type WiredExploration,
   wireExploration,
 } from '../scheduler/index.ts';
-import { lessonStoreOf } from './lessons.ts';
+import { finalLogs, logsSoFar } from './lanes.ts';
 import { publish, publishSoFar } from './publish.ts';
 import { commandFor, testFor } from './repeat.ts';
 
@@ -110,17 +112,11 @@ export async function runExploration(
     phaseAt = clock.now();
   };
   const isOwn = (trial: string): boolean => claims === undefined || claim(claims, options.lane?.index ?? 1, trial);
-  function tell(message: LaneMessage): void {
-    if (options.lane !== undefined) {
-      // The target may have left a line open.
-      io.stdout('\n');
-      io.stdout(`${JSON.stringify(secrets.shown(message))}\n`);
-    } else if ('text' in message) observer.note(message.text);
-  }
+  const tell = tellerOf(options.lane !== undefined, io, secrets, observer.note);
   const isReportDue = reportsDue();
   async function onPause(): Promise<void> {
     if (options.lane !== undefined || !isReportDue(recorder.log, others?.findings ?? 0)) return;
-    const soFar = (await others?.soFar()) ?? [];
+    const soFar = await logsSoFar(others?.all ?? [], recorder.log);
     await publishSoFar(run, explorationOf([...recorder.log, ...soFar, ...(soFar.length > 0 ? [joined] : [])]), io);
   }
   const { only, skip } = options;
@@ -145,7 +141,11 @@ export async function runExploration(
       onPause,
     },
     horizonMs,
-    lessons: lessonStoreOf(settings, directory, [horizonMs, source.journeys], signal),
+    lessons: lessonStoreOf({
+      ...{ options, directory, signal },
+      shaping: [commandFor(settings.config, options, ''), horizonMs, source.journeys],
+      earlier: () => runsToLearnFrom(settings, directory),
+    }),
     commit,
     rulings,
     source,
@@ -202,13 +202,16 @@ export async function runExploration(
     };
     await others?.begin({
       settings: { config, options },
-      recorder,
       prepared,
       directory,
       beganAt,
       shareAt,
       usedPorts: ports.used,
+      nowMs: () => recorder.nowMs,
+      // The first entry has the trials that have passed earlier.
+      beginning: () => recorder.log.slice(0, 1),
       note: observer.note,
+      notice: (text) => recorder.notice(text),
     });
     if (await explore()) {
       const { endings } = withoutKnown(known.mark(explorationOf(recorder.log)));
@@ -225,8 +228,8 @@ export async function runExploration(
     }
   } finally {
     deadline.lift();
-    status(others?.haveStarted ? 'other lanes' : phase);
-    ofLanes = (await others?.join(isOver && !deadline.signal.aborted)) ?? [];
+    status(others?.all.length ? 'other lanes' : phase);
+    ofLanes = await finalLogs((await others?.join(isOver && !deadline.signal.aborted)) ?? [], recorder);
     // A phase is counted when the next begins, and none follows this one.
     status(phase);
     observer.stop();
@@ -251,6 +254,21 @@ export async function runExploration(
     ...instances.leftovers,
     ...(others?.leftovers ?? []),
   ]);
+}
+
+const earlierRunsMax = 20;
+
+function runsToLearnFrom({ options, done }: ExploreSettings, directory: string): readonly string[] {
+  const repeatsTrials = options.only.length > 0 && options.only.every(isWholeName);
+  // Lessons have the marks of the change that they were learned for.
+  if ((!repeatsTrials && done.length === 0) || options.changed !== undefined) return [];
+  const runs = path.dirname(directory);
+  const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
+  return names
+    .sort()
+    .slice(-earlierRunsMax)
+    .reverse()
+    .map((name) => path.join(runs, name));
 }
 
 const isWhole = ({ only, skip, shard, changed }: ExploreSettings['options']): boolean =>

@@ -8,9 +8,9 @@ export {
   type Entry,
   entriesOf,
   explorationOf,
-  heldIn,
   type Log,
   recheckedIn,
   rejudge,
   standingIn,
+  stillHeldIn,
 } from './verdict/index.ts';

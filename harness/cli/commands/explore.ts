@@ -1,20 +1,16 @@
-import { UsageError } from '../../config/index.ts';
 import { runExploration } from '../../explore/index.ts';
 import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
 import { judgeAgain } from '../explore/judge-again.ts';
-import { lanesFor } from '../explore/lanes.ts';
 import { recheckSettingsOf } from '../explore/recheck.ts';
 import { exploreSettingsOf } from '../explore/settings.ts';
 import { ofStoredRun } from '../findings/flags.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
+import { endWithFirstLane, lanesWanted, withBeginning } from '../lanes/command.ts';
+import { lanesFor } from '../lanes/lanes.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { printPlan } from '../system/print-plan.ts';
-
-const lanesMax = 32;
-/** For the command that this one runs again in namespaces, so that a budget counts from here. */
-const beganVariable = 'SEAMPROOF_BEGAN_AT';
 
 export const exploreCommand: Command = {
   name: 'explore',
@@ -47,36 +43,21 @@ export const exploreCommand: Command = {
     },
   ],
   ownsNodes: true,
-  async run(args, context) {
-    const { io, registry } = context;
+  async run(args, given) {
+    const context = withBeginning(given);
+    const { io, registry, beganAt } = context;
     if (args['recheck'] === undefined && ofStoredRun.some((flag) => args[flag] === true))
       return judgeAgain(args, context);
-    const beganAt = Number(context.environment[beganVariable] ?? Date.now());
-    const runAgain: typeof context.runAgain = (how) =>
-      context.runAgain({ ...how, environment: { ...how.environment, [beganVariable]: String(beganAt) } });
-    const lanes = args['lanes'] === undefined ? undefined : Number(args['lanes']);
-    if (lanes !== undefined && (!Number.isInteger(lanes) || lanes < 1 || lanes > lanesMax))
-      throw new UsageError({
-        code: 'invalid-value',
-        happened: `--lanes is ${String(args['lanes'])}`,
-        expected: `1 to ${lanesMax}`,
-      });
+    const lanes = lanesWanted(args);
     const settings = await (args['recheck'] === undefined ? exploreSettingsOf : recheckSettingsOf)(args, context);
-    await printPlan(settings.config, context);
-    const others = lanesFor(settings, lanes, context);
+    const { config, options } = settings;
+    await printPlan(config, context);
+    const others = options.lane === undefined ? lanesFor('explore', config, lanes, context) : undefined;
     const elsewhere =
-      (await runInOwnNetworks([settings.config], { ...context, runAgain })) ??
-      (settings.options.lane === undefined
-        ? await runWithOwnLoopback(settings.config, { ...context, runAgain })
-        : undefined);
+      (await runInOwnNetworks([config], context)) ??
+      (options.lane === undefined ? await runWithOwnLoopback(config, context) : undefined);
     if (elsewhere !== undefined) return elsewhere;
-    // A lane ends with the command that started it, which holds its input open. A second signal would cut
-    // its clean-up short.
-    if (settings.options.claims !== undefined)
-      process.stdin
-        .once('end', () => io.signal.aborted || process.kill(process.pid, 'SIGTERM'))
-        .resume()
-        .unref();
+    if (options.claims !== undefined) endWithFirstLane(context);
     return exitCodeAfter((await runExploration(settings, registry, io, others, beganAt)).exitCode, io.signal);
   },
 };

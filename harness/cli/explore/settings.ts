@@ -3,15 +3,9 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
-import {
-  type ExploreOptions,
-  type ExploreSettings,
-  readRulings,
-  usualAcceptFile,
-  whyOutdated,
-} from '../../baseline/index.ts';
+import { type ExploreOptions, type ExploreSettings, readRulings, usualAcceptFile } from '../../baseline/index.ts';
 import { durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
-import { canRejudge, explorationOf, heldIn, readJournal, rejudge } from '../../scheduler/index.ts';
+import { readJournal, stillHeldIn } from '../../scheduler/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';
@@ -41,13 +35,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
         happened: "a run with --changed can't be resumed, since its trials may be of older code",
         advice: 'run it again, with a larger --budget if that was used up',
       });
-    const rulings = readRulings(options.acceptFile);
-    const stored = explorationOf(log);
-    // A trial that has passed may have an ending now, if the accept file rejects what its first try had left.
-    const judged = canRejudge(stored) ? rejudge(log, rulings, options.acceptFile) : log;
-    const stillHeld = heldIn(judged).map(({ name }) => name);
-    const done =
-      whyOutdated(stored, rulings).length > 0 ? [] : heldIn(log).filter(({ name }) => stillHeld.includes(name));
+    const done = stillHeldIn(log, readRulings(options.acceptFile), options.acceptFile);
     const { quiet, verbose, json, reporters } = given;
     const output = options.lane === undefined ? { quiet, verbose, json, reporters } : {};
     // The earlier run has given only the order, and may be gone.

@@ -12,7 +12,6 @@ export {
   type Crowd,
   groupOf,
   isOfCustomer,
-  type LessonStore,
   nameOfSum,
   type PlannedPause,
   type PlayedFault,
@@ -31,7 +30,9 @@ export {
   type Journal,
   type LaneMessage,
   laneMessageIn,
+  lessonStoreOf,
   logIn,
+  type OtherLane,
   type OtherLanes,
   openJournal,
   openJournalOfLoad,
@@ -42,6 +43,7 @@ export {
   reportsDue,
   resultAfter,
   seenFrom,
+  tellerOf,
   type Work,
 } from './record/index.ts';
 export { type Load, questionsOnVariation, type Rehearsal, unplaced } from './trials/index.ts';

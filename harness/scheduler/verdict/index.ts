@@ -18,5 +18,5 @@ export {
 export { type DueTry, next } from './next.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';
 export { canRejudge, rejudge } from './rejudge.ts';
-export { heldIn } from './resume.ts';
+export { heldIn, stillHeldIn } from './resume.ts';
 export { assertFollows } from './transitions.ts';

@@ -1,8 +1,19 @@
 /** What `--resume` needn't make again. */
 import type { Trial } from '../../../core/evidence/exploration.ts';
+import { type Rulings, whyOutdated } from '../../baseline/index.ts';
+import { explorationOf } from './exploration.ts';
 import { cutTimersIn } from './late-changes.ts';
 import { checksOf, entriesOf, horizonMsIn, type Log, lanesIn } from './log.ts';
+import { canRejudge, rejudge } from './rejudge.ts';
 import { trialsIn } from './trials.ts';
+
+/** By the accept file as it is now. A trial that has passed may have an ending, if that rejects what it had left. */
+export function stillHeldIn(log: Log, rulings: Rulings, acceptFile: string): readonly Trial[] {
+  const stored = explorationOf(log);
+  if (whyOutdated(stored, rulings).length > 0) return [];
+  const now = new Set(heldIn(canRejudge(stored) ? rejudge(log, rulings, acceptFile) : log).map(({ name }) => name));
+  return heldIn(log).filter(({ name }) => now.has(name));
+}
 
 /** Trials with an ending or a crash are made again, because the accept file may have changed. */
 export function heldIn(log: Log): readonly Trial[] {

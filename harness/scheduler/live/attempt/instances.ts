@@ -12,7 +12,6 @@ import {
   type Learned,
   type Learning,
   type LearningContext,
-  type Lessons,
   learnSource,
   Masks,
   Noise,
@@ -20,7 +19,6 @@ import {
   Oracle,
   parseLine,
   type Race,
-  type Recalled,
   type Rulings,
   recall,
   type Scope,
@@ -30,18 +28,13 @@ import {
   withoutReset,
 } from '../../../baseline/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
+import type { LessonStore } from '../record/index.ts';
 import { groupOf, Observer } from './crowd/effects/index.ts';
 import type { Crowding } from './crowd/types.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
 import { withRaces } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
-
-/** Where a run keeps what it has learned, and finds what another has. */
-export interface LessonStore {
-  find(): Promise<Recalled | undefined>;
-  keep(lessons: Lessons): void;
-}
 
 export interface InstancesOptions
   extends Pick<AttemptContext, 'rulings' | 'ages' | 'timeLeftMs' | 'recorder' | 'source' | 'load'> {

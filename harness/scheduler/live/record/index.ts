@@ -17,9 +17,12 @@ export {
   folderOfLane,
   type LaneMessage,
   laneMessageIn,
+  type OtherLane,
   type OtherLanes,
   seenFrom,
+  tellerOf,
   type Work,
 } from './lanes.ts';
+export { type LessonStore, lessonStoreOf } from './lessons.ts';
 export { confirmedBy, progressOf, reportsDue, resultAfter, roughly } from './progress.ts';
 export { Recorder, type RecorderOptions } from './recorder.ts';

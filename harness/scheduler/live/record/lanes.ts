@@ -6,10 +6,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
+import type { Secrets } from '../../../../core/secrets/index.ts';
 import { digestOf, type ExploreSettings, labelOf, type PlannedTrial } from '../../../baseline/index.ts';
-import type { PreparedRun } from '../../../run/index.ts';
+import type { PreparedRun, RunIo } from '../../../run/index.ts';
 import { entriesOf, type Log } from '../../verdict/index.ts';
-import type { Recorder } from './recorder.ts';
 
 /** What the first lane knows of the others. */
 export interface OtherLanes {
@@ -23,15 +23,24 @@ export interface OtherLanes {
   offer(work: Work): void;
   /** Those that have not ended, with the first. */
   readonly count: number;
-  readonly haveStarted: boolean;
+  /** Those that were started. */
+  readonly all: readonly OtherLane[];
   /** How many findings they have confirmed. */
   readonly findings: number;
   /** One of them has ended as invalid. */
   readonly haveFound: boolean;
   readonly leftovers: readonly string[];
-  soFar(): Promise<Log>;
-  /** Resolves with what they have explored. `atOnce`: they are stopped. */
-  join(atOnce: boolean): Promise<Log>;
+  /** Resolves with those that have claimed a trial, once all have ended. `atOnce`: they are stopped. */
+  join(atOnce: boolean): Promise<readonly OtherLane[]>;
+}
+
+export interface OtherLane {
+  readonly index: number;
+  /** The directory of its run, once that has begun. */
+  readonly run: string;
+  readonly beganAfterMs: number;
+  /** Of its error output. */
+  lastLine(): string;
 }
 
 export interface Work {
@@ -49,7 +58,6 @@ export interface Work {
 
 export interface FirstLane {
   readonly settings: Omit<ExploreSettings, 'done'>;
-  readonly recorder: Recorder;
   readonly prepared: PreparedRun;
   readonly directory: string;
   /** See `lane` of the options. */
@@ -58,7 +66,12 @@ export interface FirstLane {
   readonly usedPorts: ReadonlySet<number>;
   /** The folder of the claims, or `undefined` once it is clear that no other lane starts. */
   shareAt(claims: string | undefined): void;
+  nowMs(): number;
+  /** What the log of a further lane begins with. */
+  beginning(): Log;
+  /** A note is only shown. A notice is a part of the report. */
   note(text: string): void;
+  notice(text: string): void;
 }
 
 /** Where a further lane keeps its run: beside the claims, in the run of the first. */
@@ -82,6 +95,17 @@ export function laneMessageIn(line: string): LaneMessage | undefined {
     return undefined;
   }
 }
+
+/** A further lane sends its messages to the first. The first shows its own. */
+export const tellerOf =
+  (isFurther: boolean, io: RunIo, secrets: Secrets, note: (text: string) => void) =>
+  (message: LaneMessage): void => {
+    if (isFurther) {
+      // The target may have left a line open.
+      io.stdout('\n');
+      io.stdout(`${JSON.stringify(secrets.shown(message))}\n`);
+    } else if ('text' in message) note(message.text);
+  };
 
 const trialsBeganMs = (log: Log): number => entriesOf(log, 'planned')[0]?.atMs ?? 0;
 

@@ -18,7 +18,7 @@ import type { Rulings } from '../../../baseline/logic/policy/accept-file.ts';
 import { checkLimits } from '../../../run/judge/index.ts';
 import type { Clock } from '../../../run/stage/settle.ts';
 import { explorationOf, type Log } from '../../verdict/index.ts';
-import type { LessonStore } from '../attempt/instances.ts';
+import type { LessonStore } from '../record/index.ts';
 import { progressOf } from '../record/progress.ts';
 import type { ExplorerOptions } from '../trials/lane.ts';
 import { type Wiring, wireExploration } from '../wiring.ts';

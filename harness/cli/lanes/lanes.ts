@@ -1,5 +1,5 @@
 /**
- * The first lane of an exploration starts the further ones, and collects their logs. It calls `begin` before its system
+ * The first lane of a run starts the further ones, and waits for them. It calls `begin` before its system
  * starts, `offer` whenever it knows better how much work there is, and `join` in the end.
  *
  * Lanes are *asked for* with `--lanes`, and start as early as they can. Otherwise they are *spare*, and are added while
@@ -10,29 +10,17 @@ import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInside } from '../../../drivers/networks/enter.ts';
-import type { ExploreSettings } from '../../baseline/index.ts';
-import { exitCodes, UsageError } from '../../config/index.ts';
+import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { runLimits } from '../../run/index.ts';
-import {
-  type FirstLane,
-  type Log,
-  type OtherLanes,
-  openJournal,
-  readJournal,
-  seenFrom,
-  type Work,
-} from '../../scheduler/index.ts';
+import { type FirstLane, type OtherLane, type OtherLanes, openJournal, type Work } from '../../scheduler/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { withEngine } from '../own-loopback.ts';
-import { LaneProcess } from './lane-process.ts';
+import { type LaneCommand, LaneProcess } from './lane-process.ts';
 import { canBeApart, obstacleIn, obstacleTogether, watchProject } from './one-lane.ts';
 import { lanesMaxOf, lanesThatFit, Room, workLeastMs } from './room.ts';
 
-interface Lane {
-  readonly index: number;
+interface Lane extends OtherLane {
   readonly process: LaneProcess;
-  readonly folder: string;
-  readonly beganAfterMs: number;
 }
 
 /** How long the load is watched before a decision. Many lanes may all wait at once by chance, so it takes longer. */
@@ -40,7 +28,8 @@ const watchMs = { starting: 1500, fewLanes: 5000, manyLanes: 15_000 };
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
-  { config, options }: ExploreSettings,
+  command: LaneCommand,
+  config: ResolvedConfig,
   wanted: number | undefined,
   context: RegistryContext,
 ): OtherLanes | undefined {
@@ -50,11 +39,12 @@ export function lanesFor(
       happened: '--attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  return wanted === 1 || options.lane !== undefined ? undefined : new Lanes(wanted, context);
+  return wanted === 1 ? undefined : new Lanes(command, wanted, context);
 }
 
 class Lanes implements OtherLanes {
   readonly areAskedFor: boolean;
+  readonly #command: LaneCommand;
   readonly #countMax: number;
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
@@ -75,7 +65,8 @@ class Lanes implements OtherLanes {
   /** Why no more lanes fitted when the trials began. Later the reason is always that few trials are left. */
   #whyNoRoom: string | undefined;
 
-  constructor(wanted: number | undefined, context: RegistryContext) {
+  constructor(command: LaneCommand, wanted: number | undefined, context: RegistryContext) {
+    this.#command = command;
     this.areAskedFor = wanted !== undefined;
     this.#countMax = wanted ?? lanesMaxOf(availableParallelism());
     this.#context = context;
@@ -86,8 +77,8 @@ class Lanes implements OtherLanes {
     return 1 + this.#lanes.filter(({ process }) => !process.isClosed).length;
   }
 
-  get haveStarted(): boolean {
-    return this.#lanes.length > 0;
+  get all(): readonly OtherLane[] {
+    return this.#lanes;
   }
 
   get haveFound(): boolean {
@@ -100,7 +91,7 @@ class Lanes implements OtherLanes {
 
   get leftovers(): readonly string[] {
     const unclean = this.#lanes.filter(({ process }) => process.exitCode === exitCodes.leftovers.code);
-    return unclean.map(({ index, folder }) => `what lane ${index} could not clean up; see ${folder}`);
+    return unclean.map(({ index, run }) => `what lane ${index} could not clean up; see ${path.dirname(run)}`);
   }
 
   get #claims(): string {
@@ -114,7 +105,8 @@ class Lanes implements OtherLanes {
     if (!this.areAskedFor) this.#obstacle = obstacleIn(first, this.#context);
     if (this.#obstacle !== undefined) return;
     if (this.#hasNamespaces)
-      for (let index = 2; index <= this.#countMax; index += 1) this.#shells.push(new LaneProcess(environment, true));
+      for (let index = 2; index <= this.#countMax; index += 1)
+        this.#shells.push(new LaneProcess(this.#command, environment, true));
     await Promise.all(this.#shells.map(({ isWaiting }) => isWaiting));
     io.signal.addEventListener('abort', () => stop(this.#lanes));
     mkdirSync(this.#claims);
@@ -173,7 +165,7 @@ class Lanes implements OtherLanes {
       const load = room.loadOf(work.runsMs);
       const fit = lanesThatFit({ ...load, readyWithinMs, lanes: this.count, isLearning: work.isGuess, leftMs });
       if (!work.isGuess) this.#whyNoRoom ??= fit.why;
-      if (fit.lanes > 1 && !this.haveStarted)
+      if (fit.lanes > 1 && this.#lanes.length === 0)
         this.#first.note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
       this.#growTo(Math.min(fit.lanes, this.#countMax));
     }
@@ -185,7 +177,7 @@ class Lanes implements OtherLanes {
     if (this.#obstacle === undefined && !this.#hasNamespaces) {
       // Namespaces remove this obstacle, but only for lanes that have not started yet.
       const together = obstacleTogether(this.#first, this.areAskedFor);
-      if (together !== undefined && !this.haveStarted && canBeApart(this.#first, this.#context))
+      if (together !== undefined && this.#lanes.length === 0 && canBeApart(this.#first, this.#context))
         this.#hasNamespaces = true;
       else this.#obstacle = together;
     }
@@ -194,7 +186,7 @@ class Lanes implements OtherLanes {
   }
 
   #growTo(count: number): void {
-    const { directory, settings, prepared, recorder, beganAt, note } = this.#first;
+    const { directory, settings, prepared, nowMs, beginning, beganAt, note } = this.#first;
     const environment = { ...this.#context.environment, ...(this.#hasNamespaces && withEngine) };
     // The first lane reports for all.
     const config = { ...settings.config, reporters: ['junit'], json: false, quiet: false };
@@ -203,21 +195,16 @@ class Lanes implements OtherLanes {
       const options = { ...settings.options, lane, claims: this.#claims };
       const folder = path.resolve(directory, `lane-${index}`);
       mkdirSync(folder);
-      // The first entry has the trials that have passed earlier.
-      openJournal(folder, { config, options }, prepared.secrets)(recorder.log.slice(0, 1));
-      const process = this.#shells.shift() ?? new LaneProcess(environment, this.#hasNamespaces);
+      openJournal(folder, { config, options }, prepared.secrets)(beginning());
+      const process = this.#shells.shift() ?? new LaneProcess(this.#command, environment, this.#hasNamespaces);
       process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`));
-      this.#lanes.push({ index, process, folder, beganAfterMs: recorder.nowMs });
+      const run = path.join(folder, 'latest');
+      this.#lanes.push({ index, process, run, beganAfterMs: nowMs(), lastLine: () => process.lastLine });
     }
   }
 
-  async soFar(): Promise<Log> {
-    const logs = await Promise.all(this.#lanes.map((lane) => this.#logOf(lane)));
-    return logs.filter((log) => log.some(({ is }) => is === 'planned')).flat();
-  }
-
-  async join(atOnce: boolean): Promise<Log> {
-    const { recorder, settings } = this.#first;
+  async join(atOnce: boolean): Promise<readonly OtherLane[]> {
+    const { notice, settings } = this.#first;
     const all = this.#lanes;
     // 1. Start no more, and wait for those that have work.
     this.#joining.abort();
@@ -231,40 +218,27 @@ class Lanes implements OtherLanes {
     const idle = this.#idle();
     const [failure] = all.flatMap((lane) => failureOf(lane, idle.includes(lane)) ?? []);
     if (idle.length === all.length) this.#stayAlone(failure);
-    else if (failure !== undefined) recorder.notice(failure);
-    // 3. Collect the logs. A lane that broke off may have found something, also in a trial that is not required.
-    const logs: Log[] = [];
-    for (const lane of all.filter((one) => !idle.includes(one))) {
-      const log = await this.#logOf(lane);
-      if (!log.some(({ is }) => is === 'ended'))
-        recorder.doubt(`lane ${lane.index} ended without a verdict: ${lane.process.lastLine}`);
-      logs.push(log);
-    }
+    else if (failure !== undefined) notice(failure);
     rmSync(this.#claims, { recursive: true, force: true });
-    return logs.flat();
+    return all.filter((one) => !idle.includes(one));
   }
 
   /** The lanes that have claimed no trial. */
   #idle(): readonly Lane[] {
-    const files = this.haveStarted ? readdirSync(this.#claims) : [];
+    const files = this.#lanes.length > 0 ? readdirSync(this.#claims) : [];
     const working = new Set(files.map((file) => Number(readFileSync(path.join(this.#claims, file), 'utf8'))));
     return this.#lanes.filter(({ index }) => !working.has(index));
   }
 
   /** No further lane has made a trial. The report says why only if lanes were asked for, or would have paid. */
   #stayAlone(failure: string | undefined): void {
-    const { recorder, note, shareAt } = this.#first;
+    const { notice, note, shareAt } = this.#first;
     shareAt(undefined);
     if (this.#plannedTrialsMs === 0) return;
-    const why = this.#obstacle ?? failure ?? (this.haveStarted ? undefined : this.#whyNoRoom);
+    const why = this.#obstacle ?? failure ?? (this.#lanes.length > 0 ? undefined : this.#whyNoRoom);
     const text = `there is only one lane, since ${why ?? 'the trials were over before another had started'}`;
-    if (this.areAskedFor || this.#plannedTrialsMs >= workLeastMs) recorder.notice(text);
+    if (this.areAskedFor || this.#plannedTrialsMs >= workLeastMs) notice(text);
     else note(text);
-  }
-
-  async #logOf({ folder, beganAfterMs }: Lane): Promise<Log> {
-    const journal = await readJournal(path.join(folder, 'latest')).catch(() => undefined);
-    return seenFrom(this.#first.recorder.log, journal?.log ?? [], beganAfterMs);
   }
 }
 

@@ -1,28 +1,33 @@
 /**
- * What an exploration has learned, for its further lanes and for the run that repeats one of its trials. It has
- * requests with their headers, so it lies in `data/`, which CI doesn't upload.
+ * What a run has learned, for its further lanes and for a run that repeats or continues it. It has requests with their
+ * headers, so it lies in `data/`, which CI doesn't upload.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
-import { digestOf, type ExploreSettings, isWholeName, type Lessons, type Recalled } from '../baseline/index.ts';
-import { runFiles } from '../run/index.ts';
-import type { LessonStore } from '../scheduler/index.ts';
-import { commandFor } from './repeat.ts';
+import { digestOf, type ExploreOptions, type Lessons, type Recalled } from '../../../baseline/index.ts';
+import { runFiles } from '../../../run/index.ts';
 
-const earlierRunsMax = 20;
+export interface LessonStore {
+  find(): Promise<Recalled | undefined>;
+  keep(lessons: Lessons): void;
+}
+
+interface Learner {
+  readonly options: Pick<ExploreOptions, 'acceptFile' | 'claims' | 'lane'>;
+  readonly directory: string;
+  /** All else that learning depends on. */
+  readonly shaping: unknown;
+  readonly signal: AbortSignal;
+  /** The runs whose lessons would do, the best first. */
+  earlier(): readonly string[];
+}
+
 const pollMs = 200;
 
-/** `shaping`: what else learning depends on. */
-export function lessonStoreOf(
-  settings: ExploreSettings,
-  directory: string,
-  shaping: unknown,
-  signal: AbortSignal,
-): LessonStore {
-  const { options, done } = settings;
-  const key = keyOf(settings, shaping);
+export function lessonStoreOf({ options, directory, shaping, signal, earlier }: Learner): LessonStore {
+  const key = keyOf(options.acceptFile, shaping);
   async function ofFirstLane(claims: string): Promise<Recalled | undefined> {
     const first = path.dirname(claims);
     // The first lane stops this one if it can't learn.
@@ -31,13 +36,7 @@ export function lessonStoreOf(
     return lessons && { lessons, isSpare: options.lane?.isSpare === true };
   }
   function ofEarlierRun(): Recalled | undefined {
-    const repeatsTrials = options.only.length > 0 && options.only.every(isWholeName);
-    // Lessons have the marks of the change that they were learned for.
-    if ((!repeatsTrials && done.length === 0) || options.changed !== undefined) return undefined;
-    const runs = path.dirname(directory);
-    const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
-    for (const name of names.sort().slice(-earlierRunsMax).reverse()) {
-      const from = path.join(runs, name);
+    for (const from of earlier()) {
       const kept = keptIn(from);
       // A journey that was dropped may work now.
       if (kept?.key === key) return kept.lessons.doubts.length === 0 ? { lessons: kept.lessons, from } : undefined;
@@ -57,11 +56,11 @@ export function lessonStoreOf(
 }
 
 /** Their form is private to one build of the harness. */
-function keyOf({ config, options }: ExploreSettings, shaping: unknown): string {
+function keyOf(acceptFile: string, shaping: unknown): string {
   // The package is bundled, and has no file of this module.
   const ctimeMs = statSync(new URL('../cli/main.js', import.meta.url), { throwIfNoEntry: false })?.ctimeMs;
-  const accepted = existsSync(options.acceptFile) ? readFileSync(options.acceptFile, 'utf8') : '';
-  return digestOf(JSON.stringify([ctimeMs, commandFor(config, options, ''), accepted, shaping]));
+  const accepted = existsSync(acceptFile) ? readFileSync(acceptFile, 'utf8') : '';
+  return digestOf(JSON.stringify([ctimeMs, accepted, shaping]));
 }
 
 function keptIn(directory: string): { readonly key: string; readonly lessons: Lessons } | undefined {
