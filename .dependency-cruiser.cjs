@@ -23,7 +23,18 @@ const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
   to: { path: ours, pathNot: allowed },
 });
 
-const stressParts = ['verdict', 'coverage', 'inject', 'drive', 'findings', 'plan', 'customers', 'several'];
+const stressParts = [
+  'verdict',
+  'budget',
+  'coverage',
+  'inject',
+  'drive',
+  'findings',
+  'parts',
+  'plan',
+  'customers',
+  'several',
+];
 
 /** The parts of a tree import only those before them, and are imported only through their `index.ts`. */
 const layered = (tree, parts) => [

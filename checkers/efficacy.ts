@@ -4,7 +4,7 @@
  * `invalid`.
  */
 
-import type { Coverage } from '../core/evidence/coverage.ts';
+import { type Coverage, faultsOfWhole } from '../core/evidence/coverage.ts';
 import { randomPair } from '../core/evidence/facts.ts';
 import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/index.ts';
 import { drawOf, isDrawn, isPairProven, pairOf } from '../core/evidence/pairs.ts';
@@ -34,7 +34,8 @@ function faultsRequested(evidence: RunEvidence): boolean {
 }
 
 export function checkEfficacy(evidence: RunEvidence): CheckResult {
-  const { faults, revision = 1 } = evidence;
+  const { revision = 1 } = evidence;
+  const faults = faultsOfWhole(evidence);
   const judged = faults.map((fault) => ({ fault, shortcomings: shortcomingsOf(fault) }));
   const failing = judged.filter(({ shortcomings }) => shortcomings.length > 0);
   // Before revision 3, no pair was drawn again, and any proven pick made up for one whose request never came.
@@ -65,7 +66,7 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
   const neverInjected = requestedNemeses(evidence).filter((name) => !faults.some((fault) => injectedBy(fault, name)));
   if (!faultsRequested(evidence)) return result('unknown', 'No fault was requested.');
   if (neverInjected.length > 0) return result('unknown', `Requested but never injected: ${neverInjected.join(', ')}.`);
-  const lack = lackOfTakeover(evidence);
+  const lack = lackOfTakeover({ ...evidence, faults });
   if (lack !== undefined) return { ...result('unknown', lack), summary: lack };
   const gap = evidence.coverage && gapIn(evidence.coverage);
   if (gap !== undefined) return { ...result('unknown', gap), summary: gap };
@@ -89,8 +90,11 @@ export function checkEfficacy(evidence: RunEvidence): CheckResult {
 function gapIn({ entries }: Coverage): string | undefined {
   const hit = entries.filter(({ state }) => state === 'hit');
   const open = entries.filter(({ state }) => state === 'not hit');
+  // A shard may have none of a small plan.
   if (open.length === 0)
-    return hit.length > 0 ? undefined : 'The plan has no fault: each is left out, or does not apply.';
+    return hit.length > 0 || entries.some(({ elsewhere }) => elsewhere)
+      ? undefined
+      : 'The plan has no fault: each is left out, or does not apply.';
   const reasons = [...groupBy(open, ({ why }) => why)].map(
     ([why, [first, ...others]]) =>
       `Not hit: ${first?.name}${others.length > 0 ? ` and ${others.length} more` : ''}, because ${why}.`,

@@ -4,6 +4,7 @@
  */
 
 import path from 'node:path';
+import { faultsOfWhole } from '../core/evidence/coverage.ts';
 import { takeoversInWords } from '../core/evidence/takeover.ts';
 import { groupBy } from '../core/util/group-by.ts';
 import { coverageIn, coverageLines, proofLines, proofsIn, scopeOf } from './coverage/index.ts';
@@ -232,7 +233,7 @@ function furtherFindings({ groups }: RunStory, paint: Paint, isWhole = false): r
 
 /** What became of the stale write of each paused leader. */
 function takeoverLines({ evidence }: ReportInput): readonly string[] {
-  return takeoversInWords(evidence.faults).flatMap((text) =>
+  return takeoversInWords(faultsOfWhole(evidence)).flatMap((text) =>
     wrapText(escapeLine(text), width - 4, 4).map((line, position) => `${position === 0 ? '•' : ' '} ${line}`),
   );
 }

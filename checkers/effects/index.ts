@@ -3,6 +3,7 @@
  * results, and gives the verdict.
  */
 
+import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import {
   type CustomerRecord,
   type EffectFinding,
@@ -32,7 +33,8 @@ export const effects: Checker = {
   check: checkEffects,
 };
 
-function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
+function checkEffects(evidence: RunEvidence): CheckResult {
+  const [seen, faults] = [evidence.effects, faultsOfWhole(evidence)];
   if (seen === undefined) return resultMaker(question, {})('unknown', 'No effects of customers were compared.');
   const customers = new Map(seen.customers.map((one) => [one.key, one]));
   const served = seen.customers.filter(({ outcome }) => outcome === 'served').length;
@@ -53,7 +55,8 @@ function checkEffects({ effects: seen, faults }: RunEvidence): CheckResult {
       finding.kind === 'lost' && `That was still so after ${seen.horizonMs / 1000} s without work (--horizon).`,
       fix && `The usual fix is ${fixes[fix]}.`,
     ];
-    const hit = fault && { fault: fault.id, atMs: Math.max(customer?.from ?? 0, fault.startedAt) / 1e6 + 1 };
+    const when = fault && !finding.part && { atMs: Math.max(customer?.from ?? 0, fault.startedAt) / 1e6 + 1 };
+    const hit = fault && { fault: fault.id, ...when };
     findings.violation(clauses.find((clause) => clause === finding.kind) ?? 'wrong-state', {
       summary: sentences.filter(Boolean).join(' '),
       data: { ...dataOf(finding, customer, faults), ...hit },
@@ -113,6 +116,7 @@ function dataOf(
   customer: CustomerRecord | undefined,
   faults: readonly FaultRecord[],
 ): NonNullable<Evidence['data']> {
-  const { table, acceptance, ending } = finding;
-  return defined({ subject: customer && subjectOf(finding, customer, faults), table, acceptance, ending });
+  const { table, acceptance, ending, part } = finding;
+  const subject = part === undefined ? customer && subjectOf(finding, customer, faults) : undefined;
+  return defined({ subject, table, acceptance, ending });
 }

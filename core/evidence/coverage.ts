@@ -1,6 +1,6 @@
 /** The plan of faults of a run under load, and what became of each. */
 import { z } from 'zod';
-import { faultKind } from './faults.ts';
+import { type FaultRecord, faultKind } from './faults.ts';
 
 /** What a loss or a kill of the plan records, under the name of its nemesis. */
 export const atSeam = faultKind(
@@ -28,6 +28,8 @@ export interface CoverageEntry {
   readonly why?: string;
   /** The ids of the faults that hit it. */
   readonly faults: readonly string[];
+  /** It is left out because it belongs to another one. Once all are joined, no entry has this. */
+  readonly elsewhere?: 'lane' | 'shard';
 }
 
 /** The content of `coverage.json`. */
@@ -38,7 +40,18 @@ export interface Coverage {
   readonly isAll: boolean;
   /** The flags and options that have narrowed the plan, such as `--skip kill` or `lost-response:to=db`. */
   readonly scope: readonly string[];
+  /**
+   * Those of other lanes and shards, and of the run that this one continues. Their ids begin with the name of that
+   * part, as in `lane-2/kill-3`, and their times are those of its clock.
+   */
+  readonly faultsOfParts?: readonly FaultRecord[];
 }
+
+/** For what asks which faults there were, and not when. */
+export const faultsOfWhole = (evidence: {
+  readonly faults: readonly FaultRecord[];
+  readonly coverage?: Coverage | undefined;
+}): readonly FaultRecord[] => [...evidence.faults, ...(evidence.coverage?.faultsOfParts ?? [])];
 
 /** Has the plan made no fault of this nemesis? Then the coverage says why, and no checker need miss them. */
 export function isOmitted(nemesis: string, coverage: Coverage | undefined): boolean {

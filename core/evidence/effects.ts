@@ -26,6 +26,8 @@ export interface EffectFinding {
   /** The ids of its ending in `judged`, and of the fault that has touched it. Runs of 0.4.0 have neither. */
   readonly ending?: string;
   readonly fault?: string;
+  /** The lane or shard that has found it, and that has its traffic. Absent: this run itself. */
+  readonly part?: string;
   readonly kind: EndingKind;
   /** A clause. */
   readonly summary: string;

@@ -5,18 +5,23 @@
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
 import { describeTested, exitCodes, type ResolvedConfig } from '../config/index.ts';
-import type { CountedRun, CountedRunWithReport, Repetition } from '../stress/index.ts';
+import type { CountedRun, CountedRunWithReport, Repetition, Wishes } from '../stress/index.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 
-/** Resolves with the most serious exit code of all runs. `plan` replaces the faults that the configuration asks for. */
+/**
+ * Resolves with the most serious exit code of all runs. `plan` replaces the faults that the configuration asks for.
+ * `wishes` are for a single run.
+ */
 export async function runRepeatedly(
   config: ResolvedConfig,
   { io, registry }: CommandContext,
   plan?: SchedulePlan,
+  wishes?: Wishes,
 ): Promise<number> {
   const { runTest } = await import('../stress/run-test.ts');
-  if (config.repeat === 1) return exitCodeAfter((await runTest(config, registry, io, plan)).exitCode, io.signal);
+  if (config.repeat === 1)
+    return exitCodeAfter((await runTest(config, registry, io, plan, wishes)).exitCode, io.signal);
   const [{ repeatRun }, { runCounted }] = await Promise.all([
     import('../stress/several/repeat.ts'),
     import('../stress/several/counted-run.ts'),

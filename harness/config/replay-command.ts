@@ -17,9 +17,10 @@ import type { SettingKey } from './settings.ts';
  * leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
-  const { command, test, acceptFile, discovery, only, skip, budgetMs } = config;
+  const { command, test, acceptFile, discovery, only, skip, budgetMs, shard, changed } = config;
   const budget = budgetMs === undefined ? undefined : formatDuration(budgetMs);
-  const narrowing = config.schedule === undefined ? { only, skip } : {};
+  const narrowing =
+    config.schedule === undefined ? { only, skip, changed, shard: shard && `${shard.index}/${shard.of}` } : {};
   const words = [
     ...Object.entries({ ...discovery, test, acceptFile, ...narrowing, budget }).flatMap(([key, value = []]) =>
       [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),

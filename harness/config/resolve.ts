@@ -33,7 +33,17 @@ export interface ResolveOptions extends ConfigSources {
   readonly customers?:
     | Pick<
         ResolvedConfig,
-        'command' | 'test' | 'acceptFile' | 'findsLines' | 'discovery' | 'budgetMs' | 'only' | 'skip'
+        | 'command'
+        | 'test'
+        | 'acceptFile'
+        | 'findsLines'
+        | 'discovery'
+        | 'budgetMs'
+        | 'only'
+        | 'skip'
+        | 'shard'
+        | 'changed'
+        | 'since'
       >
     | undefined;
   /** Draws a random seed. Called if no seed is given. */

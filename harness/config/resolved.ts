@@ -55,13 +55,19 @@ export const resolvedConfigSchema = z
     isAll: z.literal(true).exactOptional(),
     /** No time was given, so a plan of faults decides the length of the load. */
     isTimeOpen: z.literal(true).exactOptional(),
-    /** How much longer than `timeMs` a plan may take. Absent: the default. */
+    /** How long the run may take beyond `timeMs`, or in all if the time is open. Absent: it has no limit. */
     budgetMs: durationMs.exactOptional(),
     /** `false`: no timestamps are set back, and no lease is ended early. */
     ages: z.literal(false).exactOptional(),
     /** Texts in the names of the plan's faults that choose them, or leave them out. */
     only: z.array(name).min(1).readonly().exactOptional(),
     skip: z.array(name).min(1).readonly().exactOptional(),
+    /** It makes only this part of the plan. */
+    shard: z.strictObject({ index: count, of: count }).exactOptional(),
+    /** A revision of git. Only the faults at what has changed since must be made. */
+    changed: name.exactOptional(),
+    /** The directory of an earlier run. What is new since comes first. */
+    since: name.exactOptional(),
     /** Operations per second. Absent: the default of the workload. */
     rate: z.number().positive().exactOptional(),
     /** Absent: `poisson`, whatever the workload, since earlier versions knew nothing else. */

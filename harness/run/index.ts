@@ -14,10 +14,11 @@ export { contextFor, limitsOf } from './faults/context.ts';
 export { type FaultRunnerOptions, type FaultTurns, runFaults, runOne } from './faults/fault-runner.ts';
 export { flush } from './gather/flush.ts';
 export { gather } from './gather/index.ts';
+export { readNodeLogs } from './gather/node-logs.ts';
 export { trafficFilter } from './gather/traffic.ts';
 export type { ObserverSettings, RunIo, RunObserver } from './io.ts';
 export { isCutOff, judgeCutOff, writeBeginning } from './judge/cut-off.ts';
-export { checkLimits, exitCodeOf, type Judgement, judge } from './judge/index.ts';
+export { checkersOf, checkLimits, exitCodeOf, type Judgement, judge } from './judge/index.ts';
 export { type RunResult, report, reportError, writeReports } from './judge/report.ts';
 export { countOperations, type Identity, identify, summarize } from './judge/summary.ts';
 export { withDefinitions } from './own-definitions.ts';
@@ -65,6 +66,7 @@ export {
   forReports,
   readRun,
   readRunSetup,
+  readStoredConfig,
   secretsOfStored,
 } from './stored/saved-run.ts';
 export { lengthMs, readSchedule, scheduleSettings, writeSchedule } from './stored/schedule-file.ts';

@@ -15,14 +15,14 @@ import {
   type Run,
   type RunObserver,
   runFiles,
+  type Use,
 } from '../run/index.ts';
-import { underLoad } from './under-load.ts';
 
 /**
  * Adds the control to `run.seen`, and its figures to the faults of the run. Its files go into a subdirectory of the
  * run's directory.
  */
-export async function exerciseControl(run: Run): Promise<void> {
+export async function exerciseControl(run: Run, use: Use): Promise<void> {
   const { config, seen, limits } = run;
   const bug = controlBugOf(run);
   const directory = path.join(run.directory, runFiles.control);
@@ -41,7 +41,7 @@ export async function exerciseControl(run: Run): Promise<void> {
       limits: { ...limits, patience: limits.patienceWhenInterrupted },
     },
   );
-  await exercise(control, underLoad);
+  await exercise(control, use);
   const evidence = await gather(control);
   const { faults, traffic } = evidence;
   writeFileSync(path.join(directory, runFiles.faults), `${JSON.stringify(run.secrets.stored(faults), undefined, 2)}\n`);

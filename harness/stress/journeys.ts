@@ -19,6 +19,7 @@ import {
 } from '../run/index.ts';
 import { type Customers, openCustomers } from './customers/index.ts';
 import { load, type OwnClients } from './drive/index.ts';
+import type { Share } from './parts/index.ts';
 import { needsBaseline } from './plan/index.ts';
 
 /** Writes `run.seen.journeys`. */
@@ -26,6 +27,7 @@ export async function exerciseJourneys(
   run: Run,
   deployment: Deployment,
   outlines: readonly JourneyOutline[],
+  share: Share,
 ): Promise<void> {
   let stage = await stageInThread(run, deployment);
   run.signal.throwIfAborted();
@@ -37,7 +39,8 @@ export async function exerciseJourneys(
       if (copy !== run) stage = await stageInThread(copy, nodes);
       return stage;
     });
-    if (needsBaseline(run) || !outlines.every(isChecked)) customers = await openCustomers(run, deployment, source);
+    if (needsBaseline(run) || !outlines.every(isChecked))
+      customers = await openCustomers(run, deployment, source, share);
     run.observer.phase('dry run');
     const problem = await dryRun(run, stage, outlines, checks);
     if (problem !== undefined) {
@@ -49,7 +52,7 @@ export async function exerciseJourneys(
     for (const text of obstacles ?? []) run.remarks.add({ text, preventsValid: !outlines.some(isChecked) });
     run.signal.throwIfAborted();
 
-    if (run.seen.effects === undefined) {
+    if (run.seen.effects === undefined && share.options.lane === undefined) {
       const checked = (): Promise<void> => loadOfChecked(run, deployment, stage, outlines);
       await (customers?.copy.instance.asItIs(checked) ?? checked());
     }

@@ -4,7 +4,6 @@ import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Hooks } from '../../core/contracts/hooks.ts';
 import type { SchedulePlan } from '../../nemesis/index.ts';
-import type { Recheck } from '../baseline/index.ts';
 import type { ResolvedConfig } from '../config/index.ts';
 import {
   createRunDirectory,
@@ -29,8 +28,10 @@ import {
   writeBeginning,
   writeSchedule,
 } from '../run/index.ts';
+import { setDeadline } from './budget/index.ts';
 import { exerciseControl } from './control.ts';
 import { hooksFor, mayRetryWithoutHooks } from './hooks.ts';
+import type { Share, Wishes } from './parts/index.ts';
 import { underLoad } from './under-load.ts';
 
 /**
@@ -42,29 +43,40 @@ export async function runTest(
   registry: Registry,
   io: RunIo,
   given?: SchedulePlan,
-  recheck?: Recheck,
+  wishes: Wishes = {},
 ): Promise<RunResult> {
   const prepared = await prepare(config, registry, given);
-  const use = config.command && (await (await import('./command.ts')).useOfCommand(prepared, config.command));
-  return carryOut(prepared, io, use, { hooks: await hooksFor(prepared), recheck });
+  const stopping = new AbortController();
+  const hasCustomers = (config.command ?? prepared.workload.journeys) !== undefined;
+  const share = hasCustomers
+    ? await (await import('./parts/index.ts')).Share.open(prepared, wishes, io, stopping)
+    : undefined;
+  const use = await underLoad(prepared, share);
+  const lift = setDeadline(prepared, wishes.beganAt ?? Date.now(), stopping);
+  const signal = AbortSignal.any([io.signal, stopping.signal]);
+  return carryOut(prepared, { ...io, signal }, use, {
+    hooks: wishes.lane ? undefined : await hooksFor(prepared),
+    share,
+  }).finally(lift);
 }
 
 interface Extras {
   readonly hooks?: Hooks | undefined;
-  readonly recheck?: Recheck | undefined;
+  readonly share?: Share | undefined;
 }
 
-/** The same for a run that is prepared. `use` replaces its load. */
+/** The same for a run that is prepared, with `use` as its load. */
 export async function carryOut(
   prepared: PreparedRun,
   io: RunIo,
-  use: Use = underLoad,
-  { hooks, recheck }: Extras = {},
+  use: Use,
+  { hooks, share }: Extras = {},
 ): Promise<RunResult> {
   const { config } = prepared;
   limitGarbage(config, 15);
-  let run = begin(prepared, io, hooks);
+  let run = begin(prepared, io, share, hooks);
   try {
+    await share?.begin(run);
     let hasStarted = false;
     try {
       await exercise(run, (_, deployment) => {
@@ -74,29 +86,37 @@ export async function carryOut(
     } catch (error) {
       if (hasStarted || !(await mayRetryWithoutHooks(run, error))) throw error;
       const failed = run;
+      await share?.end(failed, true);
       failed.observer.stop();
-      run = begin(prepared, io);
+      run = begin(prepared, io, share);
       renameSync(failed.directory, path.join(run.directory, 'with-hooks'));
+      await share?.begin(run);
       await exercise(run, use);
     }
-    if (config.control && !io.signal.aborted) await exerciseControl({ ...run, hooks: undefined });
+    const lanes = (await share?.end(run)) ?? [];
+    if (config.control && !io.signal.aborted) await exerciseControl({ ...run, hooks: undefined }, use);
     run.observer.phase('check');
+    if (run.seen.effects === undefined) remarkOnPlanFlags(run);
     const evidence = await gather(run);
     // The heap is at its largest now, and a pause can't disturb the load any more.
     limitGarbage(config, 5);
     const judgement = await judge(run, evidence);
-    const results =
-      (evidence.effects ?? recheck) === undefined
-        ? { evidence, judgement }
-        : await (await import('./findings/index.ts')).withFindings(run, evidence, judgement, recheck);
+    const results = share ? await share.judge(run, evidence, judgement, lanes) : { evidence, judgement };
     run.observer.phase('report');
     return await report(run, results.evidence, results.judgement, io);
   } catch (error) {
+    await share?.end(run, true);
     await reportError(run, error, io);
     throw error;
   } finally {
     run.observer.stop();
   }
+}
+
+function remarkOnPlanFlags({ config, remarks, signal, isReplay }: Run): void {
+  for (const flag of ['shard', 'changed', 'since'] as const)
+    if (config[flag] !== undefined && !signal.aborted && !isReplay)
+      remarks.add({ text: `--${flag} has had no effect, because this run has made no trials`, preventsValid: false });
 }
 
 /** V8 would let the heap grow to four times what is in use, which is gigabytes with the evidence of an hour. */
@@ -105,11 +125,11 @@ function limitGarbage(config: ResolvedConfig, percent: number): void {
 }
 
 /** Creates the run's directory, and writes the planned faults into it. */
-function begin(prepared: PreparedRun, io: RunIo, hooks?: Hooks): Run {
+function begin(prepared: PreparedRun, io: RunIo, share: Share | undefined, hooks?: Hooks): Run {
   const { config, plan } = prepared;
   io.maskWith?.(prepared.secrets);
   const clock = startRunClock();
-  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  const directory = createRunDirectory(share?.folderOfLane ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
   writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan });
   writeBeginning(directory, prepared, clock.startedAtIso);
@@ -120,6 +140,7 @@ function begin(prepared: PreparedRun, io: RunIo, hooks?: Hooks): Run {
     observer: io.observe(config, clock.now),
     limits: runLimits,
     hooks,
+    ...(share && { ports: share.ports }),
   });
   for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });
   return run;

@@ -128,7 +128,7 @@ function start(
   };
   const result = (async (): Promise<Results> => {
     const run = openRun(prepared, place);
-    await exercise(run, underLoad);
+    await exercise(run, await underLoad(run, undefined));
     const { seen, recorder, windows, remarks } = run;
     return {
       ...seen,

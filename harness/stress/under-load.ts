@@ -1,10 +1,19 @@
 /** What `harness test` does with a target that is ready. */
-import { type Deployment, type Run, settle } from '../run/index.ts';
+import { type PreparedRun, settle, type Use } from '../run/index.ts';
 import { load } from './drive/index.ts';
+import type { Share } from './parts/index.ts';
 
-export async function underLoad(run: Run, deployment: Deployment): Promise<void> {
-  const { journeys } = run.workload;
-  if (journeys !== undefined) return (await import('./journeys.ts')).exerciseJourneys(run, deployment, journeys);
-  await load(run, deployment);
-  await settle(run, deployment);
+/** `share` is absent unless its customers are a command or journeys. */
+export async function underLoad(prepared: PreparedRun, share: Share | undefined): Promise<Use> {
+  const { command } = prepared.config;
+  const { journeys } = prepared.workload;
+  if (share && command) return (await import('./command.ts')).useOfCommand(prepared, command, share);
+  if (share && journeys) {
+    const { exerciseJourneys } = await import('./journeys.ts');
+    return (run, deployment) => exerciseJourneys(run, deployment, journeys, share);
+  }
+  return async (run, deployment) => {
+    await load(run, deployment);
+    await settle(run, deployment);
+  };
 }

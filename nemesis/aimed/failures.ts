@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Choice, FaultAction, Loss, RequestView } from '../../core/contracts/links.ts';
 import { copyLabel, type TrafficRecord } from '../../core/evidence/index.ts';
+import type { Joint } from '../joint.ts';
 import { type Crash, crashLabel, prepareCrash } from '../requests/crash.ts';
 
 const how = z.enum(['reset', 'close', 'silence']).optional();
@@ -44,13 +45,14 @@ export interface Moments {
   readonly healed: Promise<void>;
   /** Also resolves when the fault is healed. */
   callerHasLeft(request: RequestView): Promise<void>;
+  readonly joint?: Joint | undefined;
 }
 
 const isHttp = ({ protocol }: RequestView): boolean => protocol === 'http1';
 /** gRPC is HTTP/2. */
 export const isRepeatable = ({ protocol }: RequestView): boolean => protocol === 'http1' || protocol === 'http2';
 
-export function mechanismOf(failure: Failure, { healed, callerHasLeft }: Moments): Mechanism {
+export function mechanismOf(failure: Failure, { healed, callerHasLeft, joint }: Moments): Mechanism {
   switch (failure.name) {
     case 'link-down':
     case 'lost-request': {
@@ -89,7 +91,7 @@ export function mechanismOf(failure: Failure, { healed, callerHasLeft }: Moments
         : { label, before: (request) => ({ label, does: 'hold', until: until(request) }) };
     }
     case 'crash-point': {
-      const crash = prepareCrash(failure);
+      const crash = prepareCrash(failure, joint?.stopped);
       const moment = failure.when === 'before' ? { before: crash.request } : { after: crash.response };
       return { label: crashLabel, crash, ...moment };
     }

@@ -6,7 +6,9 @@ import type { EdgeName, FaultRule, RequestView, SeenResponse } from '../../core/
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import { deferred } from '../../core/util/deferred.ts';
 import { type FaultRecorder, startRecording } from '../fault-recorder.ts';
+import type { Joint } from '../joint.ts';
 import type { NemesisContext, PlannedFault } from '../nemesis.ts';
+import type { OutageContext } from '../outage.ts';
 import { linkNameOf } from '../select-links.ts';
 import { waitFor } from '../wait.ts';
 import { type Failure, type Mechanism, mechanismOf } from './failures.ts';
@@ -29,6 +31,8 @@ export interface Occurrences {
   /** The first occurrence that is hit, from 1, and how many are. */
   readonly nth: number;
   readonly times: number;
+  /** Its kill is also that of other faults. */
+  readonly joint?: Joint | undefined;
 }
 
 export interface AimedOptions {
@@ -59,6 +63,7 @@ export class AimedFault {
   #occurred = 0;
   #hits = 0;
   #isProven = false;
+  #signal: AbortSignal | undefined;
 
   constructor(options: AimedOptions) {
     this.#options = options;
@@ -66,6 +71,10 @@ export class AimedFault {
 
   get hits(): number {
     return this.#hits;
+  }
+
+  get isHealed(): boolean {
+    return this.#signal?.aborted === true;
   }
 
   get isEndless(): boolean {
@@ -87,12 +96,14 @@ export class AimedFault {
   /** The rule is in place before this returns its promise. Heals when `signal` aborts. */
   async inject(fault: PlannedFault, context: NemesisContext, signal: AbortSignal): Promise<FaultRecord> {
     const { failure, occurrences, isConnected, replicasOf } = this.#options;
+    const { joint } = occurrences;
+    this.#signal = signal;
     const healed = deferred();
     if (signal.aborted) healed.resolve();
     signal.addEventListener('abort', () => healed.resolve(), { once: true });
     const callerHasLeft = async ({ connection = 0 }: RequestView): Promise<void> =>
       void (await waitFor(context, () => !isConnected(connection) || undefined, Number.POSITIVE_INFINITY, signal));
-    const mechanism = mechanismOf(failure, { healed: healed.promise, callerHasLeft });
+    const mechanism = mechanismOf(failure, { healed: healed.promise, callerHasLeft, joint });
     const { crash, proof } = mechanism;
     const recorder = startRecording(fault, context);
     this.#isProven = (crash ?? proof) === undefined;
@@ -107,11 +118,9 @@ export class AimedFault {
         const node = crash.nodeOf(request);
         if (request.purpose === 'delivery') await context.sleep(confirmedMs);
         const others = failure.wholeRole ? replicasOf(node).filter((one) => one !== node) : [];
-        await crash.strike([node, ...others], failure.durationMs, {
-          recorder,
-          context,
-          signal,
-        });
+        const strike = (outage: OutageContext): Promise<void> =>
+          crash.strike([node, ...others], failure.durationMs, outage);
+        await (joint?.strike({ recorder, context, signal }, strike) ?? strike({ recorder, context, signal }));
         crash.end();
         this.#isProven = true;
       }
@@ -122,7 +131,8 @@ export class AimedFault {
       removeRule();
       stopListening();
       healed.resolve();
-      crash?.end();
+      // The others may still wait for their kill.
+      if (joint === undefined || this.#hits > 0) crash?.end();
     }
     const isHit = recorder.prove(`${failure.name} hit ${occurrences.description}`, this.#hits > 0, this.#detail());
     if (isHit && proof !== undefined) recorder.prove(proof.claim, this.#isProven);
@@ -131,17 +141,22 @@ export class AimedFault {
 
   #ruleOf(
     id: string,
-    { label, obstacle, before, after }: Mechanism,
+    { label, obstacle, before, after, crash }: Mechanism,
     recorder: FaultRecorder,
     signal: AbortSignal,
   ): FaultRule {
     const { failure, occurrences, isSuspended } = this.#options;
+    const nodeAt = (edge: EdgeName): string => crash?.nodeOf({ edge }) ?? '';
     const isArmed = (edge: EdgeName): boolean =>
-      !signal.aborted && this.#hits < occurrences.times && occurrences.covers(edge);
+      !signal.aborted &&
+      this.#hits < occurrences.times &&
+      occurrences.covers(edge) &&
+      occurrences.joint?.admits(nodeAt(edge)) !== false;
     const takes = (edge: EdgeName, request?: RequestView): boolean => {
       this.#occurred += 1;
       if (!isArmed(edge) || this.#occurred < occurrences.nth) return false;
       this.#hits += 1;
+      occurrences.joint?.hold(nodeAt(edge));
       recorder.hit(linkNameOf({ edge }));
       if (request !== undefined) this.#open.add(request.receivedAt);
       if (request?.connection !== undefined) this.#connections.push(request.connection);

@@ -16,7 +16,7 @@ export const crashLabel = 'crash-point';
 const drainMs = { look: 50, idle: 300, atMost: 5000 };
 
 export interface Crash {
-  nodeOf(request: RequestView): string;
+  nodeOf(request: Pick<RequestView, 'edge'>): string;
   /** For a crash before the request arrives. */
   request(request: RequestView): FaultAction;
   /** For a crash after its effect. */
@@ -27,9 +27,13 @@ export interface Crash {
   end(): void;
 }
 
-export function prepareCrash({ does, node, when }: Readonly<Record<'does' | 'node' | 'when', string>>): Crash {
+/** `stopped` is resolved once the node stands still. Crashes that share one kill share it. */
+export function prepareCrash(
+  { does, node, when }: Readonly<Record<'does' | 'node' | 'when', string>>,
+  stopped = deferred(),
+): Crash {
   const isCaller = node === 'caller';
-  const [stopped, over] = [deferred(), deferred()];
+  const over = deferred();
   // What a paused node has not sent yet waits for it. What a killed one has not sent is lost.
   const isUnsent = isCaller === (when === 'before');
   const until = does === 'pause' && isUnsent ? over.promise : stopped.promise;

@@ -13,6 +13,7 @@ import {
 import { deferred } from '../../core/util/deferred.ts';
 import { msOf } from '../../core/util/nanoseconds.ts';
 import { startRecording } from '../fault-recorder.ts';
+import type { Joint } from '../joint.ts';
 import type { NemesisContext, PlannedFault } from '../nemesis.ts';
 import { pauseNodes } from '../pausing.ts';
 import { waitFor } from '../wait.ts';
@@ -36,6 +37,8 @@ export interface PauseOptions extends Patience {
   isDue?(request: Sent['head']): boolean | undefined;
   /** How much longer it lasts after the takeover. */
   readonly holdMs: number;
+  /** Among others, whose requests the same pause holds: its own customer, who is known once `isDue` has said so. */
+  readonly shared?: { readonly joint: Joint; customer(): string | undefined };
 }
 
 type Caught = Pick<Scene, 'held' | 'point'>;
@@ -58,13 +61,13 @@ export async function pauseAtWork(
   context: NemesisContext,
   signal: AbortSignal,
 ): Promise<FaultRecord> {
-  const { work, lease, catchMs, holdMs } = options;
+  const { work, lease, catchMs, holdMs, shared } = options;
   const recorder = startRecording(fault, context);
   const beganAt = context.now();
   const released = deferred();
   let first: Caught | undefined;
   const watch = watchWork(context.plane, fault.id, work, (request, isServing) => {
-    if (first !== undefined) return undefined;
+    if (first !== undefined || shared?.joint.admits(request.from) === false) return undefined;
     const isEarly = msOf(context.now() - beganAt) < catchMs / 2;
     const wanted = isEarly ? [options.point] : work.points;
     const point = wanted.find(
@@ -76,11 +79,13 @@ export async function pauseAtWork(
     // The lease of a claim from before the watch can't be found.
     if (lease && isEarly && isClaimed(point) && claimOf(request, point, watch.sent).length === 0) return undefined;
     first = { held: request, point };
+    shared?.joint.hold(request.from);
     return { label: 'held', does: 'hold', until: released.promise };
   });
   try {
-    const caught = await waitFor(context, () => first, catchMs, signal);
-    if (caught === undefined) {
+    // Once the node is paused for the others, no further request is held.
+    const caught = await waitFor(context, () => first ?? (shared?.joint.struckAt && null), catchMs, signal);
+    if (!caught) {
       const detail = `none came to ${options.point.place} within ${secondsOf(context.now() - beganAt)} s`;
       recorder.prove('a node was caught at its background work', false, detail);
       return recorder.close();
@@ -89,20 +94,23 @@ export async function pauseAtWork(
     const sceneAt = (until: number): Scene => ({
       held,
       point,
-      sent: watch.sent,
-      isAlone: work.idPrefix === undefined,
+      sent: shared ? watch.sent.filter((one) => one === held || mayBeOf(shared.customer(), one)) : watch.sent,
+      isAlone: shared !== undefined || work.idPrefix === undefined,
       until,
     });
     const pause: Pause = { from: 0, to: 0 };
-    const untilTakeover = async (): Promise<void> => {
+    const untilTakeover = async (together?: () => Promise<void>): Promise<void> => {
       pause.from = context.now();
       await lease?.paused(holdingIn(sceneAt(pause.from)));
       pause.lease = await awaitTakeover(sceneAt, options, lease, context, signal);
       await context.sleep(holdMs, signal).catch(() => undefined);
+      await together?.();
       await lease?.beforeResume(takeoverIn(sceneAt(context.now()), pause.lease)?.how === 'took over');
       pause.to = context.now();
     };
-    await pauseNodes([held.from], untilTakeover, { recorder, context, signal });
+    const outage = { recorder, context, signal };
+    if (shared === undefined) await pauseNodes([held.from], untilTakeover, outage);
+    else await shared.joint.strike(outage, (ofAll, during) => pauseNodes([held.from], during, ofAll), untilTakeover);
     released.resolve();
     await waitFor(context, () => fateOf(held, watch.sent), point.job.durationMs + staleWriteMs, signal);
 
@@ -117,6 +125,10 @@ export async function pauseAtWork(
     watch.stop();
   }
 }
+
+/** A write without a customer may be another's, and must not pass for that of a successor. */
+const mayBeOf = (customer: string | undefined, one: Sent): boolean =>
+  one.customers.length === 0 ? !does(one, 'write') : one.customers.includes(customer ?? '');
 
 const secondsOf = (ns: number): number => Math.round(ns / 1e9);
 

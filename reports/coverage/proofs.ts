@@ -1,5 +1,5 @@
 /** The four proofs of `--nemesis all`. One has held only if its faults have hit, and its checkers support it. */
-import type { CoverageEntry } from '../../core/evidence/coverage.ts';
+import { type CoverageEntry, faultsOfWhole } from '../../core/evidence/coverage.ts';
 import { exceptAccepted, isViolation } from '../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import { fates, hasNoLease, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
@@ -44,7 +44,7 @@ const claims: readonly Claim[] = [
     title: 'Fencing',
     nemeses: ['pause-leader'],
     checkers: ['fencing', ...sharedCheckers],
-    shown: ({ verdict, evidence }) => quote(verdict.checkers['fencing']) ?? staleWrites(evidence.faults),
+    shown: ({ verdict, evidence }) => quote(verdict.checkers['fencing']) ?? staleWrites(faultsOfWhole(evidence)),
   },
   {
     id: 'exactly-once',
@@ -111,7 +111,8 @@ function judge(claim: Claim, entries: readonly CoverageEntry[], input: ReportInp
 function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence }: ReportInput): Outcome | undefined {
   if (result.verdict === 'valid') return undefined;
   if (result.verdict === 'unknown') return unknown(`The ${name} checker could not decide.`);
-  const nemesisOf = ({ data }: Evidence) => evidence.faults.find(({ id }) => id === data?.['fault'])?.nemesis;
+  const faults = faultsOfWhole(evidence);
+  const nemesisOf = ({ data }: Evidence) => faults.find(({ id }) => id === data?.['fault'])?.nemesis;
   // An outage after a pause, or a write that the paused node has only repeated, says nothing about fences.
   const isOfTakeover = ({ data }: Evidence): boolean =>
     evidence.effects?.judged?.endings.find(({ id }) => id === data?.['ending'])?.isOfTakeover === true ||
@@ -128,7 +129,7 @@ function objectionOf(name: string, result: CheckResult, claim: Claim, { evidence
     // The checker names only the first fault of each outage.
     const outages = evidence.effects?.findings.filter((one) => one.isOutage && isViolation(one)) ?? [];
     const causes = [...own.map(({ data }) => data?.['fault']), ...outages.map(({ fault }) => fault)];
-    return evidence.faults.some(({ id, nemesis }) => nemesis === 'retry-storm' && causes.includes(id))
+    return faults.some(({ id, nemesis }) => nemesis === 'retry-storm' && causes.includes(id))
       ? { state: 'violated', summary: 'Violated under retry-storm (recovery).' }
       : unknown(`The system did not recover from ${nemeses}.`);
   }

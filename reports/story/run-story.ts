@@ -3,6 +3,7 @@
  * unknown.
  */
 
+import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import { countedAtUnder, type FaultRecord } from '../../core/evidence/index.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { clientOperations } from '../aggregate/operations.ts';
@@ -70,7 +71,7 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
     case 'valid':
       return {
         ...common,
-        headline: validHeadline(evidence.faults),
+        headline: validHeadline(faultsOfWhole(evidence)),
         ...(main === undefined ? {} : { explanation: `${firstSentence(shortenIds(main.summary))}.` }),
       };
   }
@@ -139,7 +140,7 @@ export function unservedBeforeFaults({ history, windows, faults }: ReportInput['
 
 function figuresOf({ run, evidence }: ReportInput): string {
   const operations = Object.values(run.stats.ops).reduce((sum, { ok, fail, info }) => sum + ok + fail + info, 0);
-  const { faults } = evidence;
+  const faults = faultsOfWhole(evidence);
   const proven =
     faults.length > 0 && faults.every(({ proofs }) => proofs.length > 0 && proofs.every(({ holds }) => holds));
   return `${plural(operations, 'operation')} in ${formatDuration(run.durationMs)}, ${faults.length === 0 ? 'no faults' : plural(faults.length, 'fault')}${proven ? (faults.length === 1 ? ', proven' : ', each proven') : ''}.`;

@@ -8,12 +8,12 @@ import { runReporters } from '../../../reports/index.ts';
 import { defaults, exitCodes, resolveReporters } from '../../config/index.ts';
 import { forReports, isCutOff, judgeCutOff, readRun } from '../../run/index.ts';
 import type { Command } from '../command.ts';
-import { isShard, mergeShards } from '../explore/shards.ts';
+import { isShard, mergeShards } from '../shards.ts';
 
 export const reportCommand: Command = {
   name: 'report',
   positionals: '<run..>',
-  summary: 'Write the reports of a finished run again, or merge the shards of an exploration',
+  summary: 'Write the reports of a finished run again, or merge the runs of shards',
   flags: [
     {
       name: 'reporter',
@@ -38,11 +38,12 @@ export const reportCommand: Command = {
     const reporters = resolveReporters(args, (await loadCatalogue()).reporters);
     const [directory = '', ...others] = [args['run']].flat().map((run) => path.resolve(workingDirectory, String(run)));
     if (others.length > 0) return mergeShards([directory, ...others], { reporters }, context);
-    const { report } = isCutOff(directory)
+    const stored = isCutOff(directory)
       ? await judgeCutOff(directory, registry)
       : forReports(await readRun(directory, registry));
+    const { report } = stored;
     const { runDirectory } = report.run;
-    const isMerged = report.evidence.exploration?.shards !== undefined && (await isShard(runDirectory));
+    const isMerged = await isShard(stored);
     // The files of a shard are written again, but only the verdict of the whole is shown.
     const own = isMerged ? reporters.filter((name) => ['html', 'junit', 'markdown'].includes(name)) : reporters;
     const failures = await runReporters(registry.reporters, own, report, {

@@ -4,11 +4,13 @@
  */
 import path from 'node:path';
 import { isInside } from '../../../drivers/networks/enter.ts';
-import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
+import type { ResolvedConfig } from '../../config/index.ts';
+import type { PreparedRun } from '../../run/index.ts';
+import type { Wishes } from '../../stress/index.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
-import { describeSchedule } from '../describe-schedule.ts';
-import { findingFlags } from '../findings/flags.ts';
+import { findingFlags, ofStoredRun } from '../findings/flags.ts';
+import { endWithFirstLane, lanesWanted, withBeginning } from '../lanes/command.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { runRepeatedly } from '../run-repeatedly.ts';
@@ -27,7 +29,13 @@ export const testCommand: Command = {
     ...commandFlags,
     ...findingFlags,
     ...settingFlags,
-    { name: 'dry-run', group: 'Faults', kind: 'switch', description: 'Print the schedule, and do not run it' },
+    {
+      name: 'dry-run',
+      group: 'Faults',
+      kind: 'switch',
+      description:
+        'Print the schedule, and inject nothing. For a plan of faults, the system is started and learned first',
+    },
     {
       name: 'live',
       group: 'Results',
@@ -80,16 +88,21 @@ export const testCommand: Command = {
     },
   ],
   ownsNodes: true,
-  run: async (args, context) => {
-    if (findingFlags.some(({ name }) => flagsIn(args).includes(name)))
+  run: async (args, given) => {
+    const context = withBeginning(given);
+    if (['recheck', ...ofStoredRun].some((flag) => flagsIn(args).includes(flag)))
       return (await import('../findings/under-load.ts')).workOnFindings(args, context);
-    const config = await testConfigOf(args, context);
-    if (args['dry-run'] === true) return printSchedule(args, config, context);
+    const { config, wishes }: { config: ResolvedConfig; wishes?: Wishes } =
+      args['resume'] === undefined
+        ? { config: await testConfigOf(args, context) }
+        : await (await import('../test/resume.ts')).resumedIn(args, context);
+    if (wishes?.lane !== undefined) return runAsLane(config, wishes, context);
+    if (args['dry-run'] === true) return dryRun(args, config, context);
     const conclude = await announce(config, args, context);
     await printPlan(config, context);
     const run = async (): Promise<number> => {
-      const exitCode = await runWhereItFits(args, config, context);
-      conclude();
+      const exitCode = await runWhereItFits(args, config, { beganAt: context.beganAt, ...wishes }, context);
+      if (wishes === undefined) conclude();
       return exitCode;
     };
     // Where the command runs again to give nodes networks of their own, a browser could not reach it.
@@ -99,14 +112,59 @@ export const testCommand: Command = {
   },
 };
 
-async function runWhereItFits(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
-  const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
+/** Resolves with the exit code if the command has run again in namespaces. */
+const runElsewhere = async (config: ResolvedConfig, context: CommandContext): Promise<number | undefined> =>
+  (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
+
+async function runWhereItFits(
+  args: Arguments,
+  config: ResolvedConfig,
+  wishes: Wishes,
+  context: CommandContext,
+): Promise<number> {
+  const wanted = lanesWanted(args);
+  const elsewhere = await runElsewhere(config, context);
   if (elsewhere !== undefined) return elsewhere;
+  const prepared = await prepareAndNote(args, config, context);
+  const { mayHavePlan } = await import('../../run/prepare/observed.ts');
+  const hasCustomers = (config.command ?? prepared.workload.journeys) !== undefined;
+  const hasTrials =
+    hasCustomers && config.repeat === 1 && (prepared.isReplay || mayHavePlan(config, prepared.registry));
+  if (!hasTrials && wanted !== undefined && wanted > 1)
+    context.io.stderr(
+      'note: --lanes has no effect: only a single run with a plan, of a command or journeys, has lanes\n',
+    );
+  const lanes =
+    hasTrials && wanted !== 1
+      ? (await import('../lanes/lanes.ts')).lanesFor('test', config, wanted, context)
+      : undefined;
+  if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
+  return runRepeatedly(config, context, undefined, { ...wishes, lanes });
+}
+
+async function runAsLane(config: ResolvedConfig, wishes: Wishes, context: CommandContext): Promise<number> {
+  const elsewhere = await runInOwnNetworks([config], context);
+  if (elsewhere !== undefined) return elsewhere;
+  endWithFirstLane(context);
+  return runRepeatedly(config, context, undefined, wishes);
+}
+
+async function dryRun(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
+  const { needsSystem, printSchedule, printTrials } = await import('../test/dry-run.ts');
+  const { partsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
+  // Inside, the command runs for the second time.
+  const prepared = await prepareAndNote(isInside(context.environment) ? {} : args, config, context);
+  if (await needsSystem(prepared)) return (await runElsewhere(config, context)) ?? printTrials(config, context);
+  printNotes(partsWithoutEffect(prepared), context);
+  return printSchedule(prepared, context);
+}
+
+async function prepareAndNote(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<PreparedRun> {
   const { prepare } = await import('../../run/prepare/index.ts');
   const { flagsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
-  printNotes(flagsWithoutEffect(flagsIn(args), await prepare(config, context.registry)), context);
-  if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
-  return runRepeatedly(config, context);
+  const prepared = await prepare(config, context.registry);
+  printNotes(flagsWithoutEffect(flagsIn(args), prepared), context);
+  return prepared;
 }
 
 function flagsIn(args: Arguments): readonly string[] {
@@ -115,22 +173,4 @@ function flagsIn(args: Arguments): readonly string[] {
 
 function printNotes(notes: readonly string[], { io }: CommandContext): void {
   for (const note of notes) io.stderr(`note: ${note}\n`);
-}
-
-async function printSchedule(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
-  const { io, registry } = context;
-  const [{ prepare }, { flagsWithoutEffect, partsWithoutEffect }, { scheduleText }, { mayHavePlan }] =
-    await Promise.all([
-      import('../../run/prepare/index.ts'),
-      import('../../run/prepare/without-effect.ts'),
-      import('../../run/stored/schedule-file.ts'),
-      import('../../run/prepare/observed.ts'),
-    ]);
-  const prepared = await prepare(config, registry);
-  const { plan } = prepared;
-  printNotes([...flagsWithoutEffect(flagsIn(args), prepared), ...partsWithoutEffect(prepared)], context);
-  if (!prepared.isReplay && mayHavePlan(config, prepared.registry))
-    printNotes(['a real run follows a plan of faults instead, which it makes once the system runs'], context);
-  io.stdout(config.json ? scheduleText({ seed: config.seed, plan }) : describeSchedule(plan, config.seed));
-  return exitCodes.valid.code;
 }

@@ -9,8 +9,8 @@ import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { ofStoredRun } from '../findings/flags.ts';
 import { recordAsKnown } from '../findings/review.ts';
+import { publishAgain } from './publish.ts';
 import { review } from './review.ts';
-import { publishAgain } from './shards.ts';
 
 /** The new verdict is a new run. Resolves with the exit code, which is that verdict's only for `--rejudge`. */
 export async function judgeAgain(args: Arguments, context: CommandContext): Promise<number> {

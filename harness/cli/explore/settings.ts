@@ -1,20 +1,19 @@
 /** Turns the arguments of `harness explore` into what an exploration is told. */
 
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { type ExploreOptions, type ExploreSettings, readRulings, usualAcceptFile } from '../../baseline/index.ts';
-import { durationSyntax, parseDurationMs, UsageError } from '../../config/index.ts';
+import { UsageError } from '../../config/index.ts';
 import { readJournal, stillHeldIn } from '../../scheduler/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';
 import { shardOf } from '../shard.ts';
-import { discoverSystem, journeyOptionsIn, listOf, wrong } from '../system/options.ts';
+import { budgetMsIn, discoverSystem, journeyOptionsIn, listOf, sinceIn, wrong } from '../system/options.ts';
 
 export async function exploreSettingsOf(args: Arguments, context: RegistryContext): Promise<ExploreSettings> {
-  const budgetMs = args['budget'] === undefined ? undefined : parseDurationMs(String(args['budget']));
-  if (budgetMs === undefined && args['budget'] !== undefined) throw wrong('budget', args['budget'], durationSyntax);
+  const budgetMs = budgetMsIn(args);
   const settings = { ...args, name: args['name'] ?? 'explore', nemesis: 'none', control: false };
   const journey = journeyOptionsIn(args, 'explore');
   const { target, discovery } = await discoverSystem(args, context);
@@ -51,10 +50,6 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       happened: '--read-back is for a command as the journey',
       advice: "in a journey, write: await t.readBack('/orders')",
     });
-  // `runs/latest` is about to lead elsewhere.
-  const earlier =
-    args['since'] === undefined ? undefined : path.resolve(context.workingDirectory, String(args['since']));
-  const since = earlier !== undefined && existsSync(earlier) ? realpathSync(earlier) : earlier;
   const options: ExploreOptions = {
     ...journey,
     ...defined({
@@ -62,7 +57,7 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
       budgetMs,
       shard: shardOf(args['shard']),
       reset: args['reset']?.toString(),
-      since,
+      since: sinceIn(args, context),
       changed: args['changed']?.toString(),
     }),
     hasNoTargetFile: discovery !== undefined,

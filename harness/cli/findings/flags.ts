@@ -25,7 +25,7 @@ export const findingFlags: readonly Flag[] = [
     group,
     kind: 'list',
     placeholder: 'id|all',
-    description: 'After a fix: repeat the nemeses that showed this finding, or all, and say whether it is fixed',
+    description: 'After a fix: repeat the faults that showed this finding, or all, and say whether it is fixed',
   },
   {
     name: 'review',
@@ -50,6 +50,7 @@ export const findingFlags: readonly Flag[] = [
     group,
     kind: 'value',
     placeholder: 'run',
-    description: 'For these four flags: take this run, and not the last',
+    description:
+      'Continue this run, skipping the faults that it has passed. With one of these four flags: take this run, and not the last',
   },
 ];

@@ -1,4 +1,4 @@
-/** `harness test` with one of `findingFlags`. */
+/** `harness test` with `--recheck`, or a flag that judges a stored run again. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { configOf, settingsIn } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
-import { journeyOptionsIn, listOf } from '../system/options.ts';
+import { budgetMsIn, journeyOptionsIn, listOf } from '../system/options.ts';
 import { rediscover } from '../system/rediscover.ts';
 import { ofStoredRun, refuseFlagsBut } from './flags.ts';
 import { askAbout, recordAsKnown } from './review.ts';
@@ -22,14 +22,7 @@ const choosingFlags = ['name', 'runs-directory', 'config'];
 
 export function workOnFindings(args: Arguments, context: CommandContext): Promise<number> {
   if (args['recheck'] !== undefined) return recheck(args, context);
-  const flag = ofStoredRun.find((one) => args[one] === true);
-  if (flag !== undefined) return judgeAgain(flag, args, context);
-  throw new UsageError({
-    code: 'conflicting-settings',
-    happened:
-      "a load can't be continued; --resume only names the run for --recheck, --review, --rejudge or --record-known",
-    advice: `harness replay ${quoted(String(args['resume']))}`,
-  });
+  return judgeAgain(ofStoredRun.find((one) => args[one] === true) ?? '', args, context);
 }
 
 /** Resolves with the exit code, which is that of the new verdict only for `--rejudge`. */
@@ -79,11 +72,11 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
     rediscover(stored, run, workingDirectory, runsDirectory),
   );
   const { narrowedTo } = await import('../../stress/findings/index.ts');
-  const { budgetMs } =
-    args['budget'] === undefined ? setup.config : await configOf({ budget: args['budget'] }, context);
+  const { shard, changed, since, ...whole } = setup.config;
+  const budgetMs = budgetMsIn(args);
   const config = await configOfRecheck(
     {
-      ...narrowedTo(findings, setup.config, recording),
+      ...narrowedTo(findings, whole, recording),
       ...defined({ budgetMs }),
       runsDirectory,
       thresholds: [],
@@ -98,7 +91,10 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
   const ids = findings.map(({ id }) => id);
   if (!config.quiet) io.stderr(`rechecking ${ids.join(', ')} of ${path.relative(workingDirectory, directory)}\n`);
   const { runTest } = await import('../../stress/run-test.ts');
-  return exitCodeAfter((await runTest(config, registry, io, undefined, { earlier, ids })).exitCode, io.signal);
+  return exitCodeAfter(
+    (await runTest(config, registry, io, undefined, { recheck: { earlier, ids } })).exitCode,
+    io.signal,
+  );
 }
 
 /** From the newest one that has a recording. A shrink or a recheck has made only some faults, so it must be named. */

@@ -5,14 +5,22 @@
  * Lanes are *asked for* with `--lanes`, and start as early as they can. Otherwise they are *spare*, and are added while
  * the machine has room (`room.ts`). An *obstacle* is a reason why copies would disturb each other (`one-lane.ts`).
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { deferred } from '../../../core/util/deferred.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { runLimits } from '../../run/index.ts';
-import { type FirstLane, type OtherLane, type OtherLanes, openJournal, type Work } from '../../scheduler/index.ts';
+import {
+  type FirstLane,
+  type OtherLane,
+  type OtherLanes,
+  openJournal,
+  restFileIn,
+  type Work,
+} from '../../scheduler/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { withEngine } from '../own-loopback.ts';
 import { type LaneCommand, LaneProcess } from './lane-process.ts';
@@ -25,6 +33,9 @@ interface Lane extends OtherLane {
 
 /** How long the load is watched before a decision. Many lanes may all wait at once by chance, so it takes longer. */
 const watchMs = { starting: 1500, fewLanes: 5000, manyLanes: 15_000 };
+
+/** A task that takes longer is waiting for something, and needs no CPU. */
+const restWithinMs = 30_000;
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
@@ -51,6 +62,8 @@ class Lanes implements OtherLanes {
   /** Shells that wait to become lanes. Their namespaces must be made before the first lane changes its mounts. */
   readonly #shells: LaneProcess[] = [];
   readonly #joining = new AbortController();
+  readonly #found = deferred();
+  #isResting = false;
   #first!: FirstLane;
   /** The latest offer. */
   #work!: Work;
@@ -83,6 +96,10 @@ class Lanes implements OtherLanes {
 
   get haveFound(): boolean {
     return this.#lanes.some(({ process }) => process.exitCode === exitCodes.invalid.code);
+  }
+
+  get found(): Promise<void> {
+    return this.#found.promise;
   }
 
   get findings(): number {
@@ -158,7 +175,7 @@ class Lanes implements OtherLanes {
       const ms = this.count < 2 * availableParallelism() ? watchMs.fewLanes : watchMs.manyLanes;
       room.watch();
       await sleep(work.isGuess || isStarting ? watchMs.starting : ms, undefined, { signal }).catch(() => 0);
-      if (signal.aborted || work !== this.#work || (isStarting && !work.isGuess)) continue;
+      if (signal.aborted || this.#isResting || work !== this.#work || (isStarting && !work.isGuess)) continue;
       // 3. Add the lanes that fit. One that has given up shows that the machine is full, or that copies don't agree.
       if (this.#lanes.some(({ process }) => process.isClosed)) continue;
       const leftMs = work === checked ? work.leftMs() : 0;
@@ -200,6 +217,24 @@ class Lanes implements OtherLanes {
       process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`));
       const run = path.join(folder, 'latest');
       this.#lanes.push({ index, process, run, beganAfterMs: nowMs(), lastLine: () => process.lastLine });
+      void process.closed.then(() => this.haveFound && this.#found.resolve());
+    }
+  }
+
+  async whileResting<Result>(work: () => Promise<Result>): Promise<Result> {
+    const file = restFileIn(this.#claims);
+    const told = this.#lanes.map(({ process }) => process.messages.length);
+    const isAtWork = ({ process }: Lane, at: number): boolean =>
+      !process.isClosed && !process.messages.slice(told[at]).some(({ is }) => is === 'resting');
+    this.#isResting = true;
+    writeFileSync(file, '');
+    try {
+      const until = performance.now() + restWithinMs;
+      while (this.#lanes.some(isAtWork) && performance.now() < until) await sleep(100);
+      return await work();
+    } finally {
+      rmSync(file);
+      this.#isResting = false;
     }
   }
 
@@ -211,8 +246,7 @@ class Lanes implements OtherLanes {
     await this.#growing;
     for (const shell of this.#shells) shell.stop();
     stop(atOnce || this.#context.io.signal.aborted ? all : this.#idle());
-    if (settings.config.failFast)
-      for (const lane of all) void lane.process.closed.then(() => this.haveFound && stop(all));
+    if (settings.config.failFast) void this.found.then(() => stop(all));
     await Promise.all([...this.#shells, ...all.map(({ process }) => process)].map(({ closed }) => closed));
     // 2. Say why some have not helped.
     const idle = this.#idle();

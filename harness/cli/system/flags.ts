@@ -75,7 +75,7 @@ const planFlags: readonly Omit<Flag, 'group'>[] = [
     name: 'budget',
     kind: 'value',
     placeholder: 'duration',
-    description: 'How long a plan of faults may go on beyond --time; without --time, how long it may take',
+    description: 'Time limit beyond --time; the command ends within it and one horizon, and --resume continues',
     defaultText: '10m with --time, or else the whole plan',
   },
   {
@@ -89,6 +89,31 @@ const planFlags: readonly Omit<Flag, 'group'>[] = [
     kind: 'list',
     placeholder: 'text',
     description: "Skip the plan's faults with this in their name, such as kill-broker",
+  },
+  {
+    name: 'lanes',
+    kind: 'value',
+    placeholder: 'count',
+    description: 'Number of copies of the system that share the plan',
+    defaultText: 'as many as fill the cores',
+  },
+  {
+    name: 'shard',
+    kind: 'value',
+    placeholder: 'n/count',
+    description: 'One part of the plan; `harness report` merges the runs of all parts',
+  },
+  {
+    name: 'changed',
+    kind: 'value',
+    placeholder: 'git ref',
+    description: 'For a pull request: test what has changed since this commit, and then what time allows',
+  },
+  {
+    name: 'since',
+    kind: 'value',
+    placeholder: 'run',
+    description: 'Test first what is new or has changed since that run',
   },
   {
     name: 'ageing',

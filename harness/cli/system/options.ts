@@ -1,5 +1,6 @@
 /** Reads the flags of `flags.ts`, and the command after `--`. */
-import { existsSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
+import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { usualAcceptFile } from '../../baseline/index.ts';
 import {
@@ -15,6 +16,7 @@ import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { startOptionsIn } from '../find-application.ts';
 import { code } from '../init/target-text.ts';
+import { shardOf } from '../shard.ts';
 import { writeTarget } from './write-target.ts';
 
 export const listOf = (given: unknown): string[] => [given ?? []].flat().map(String);
@@ -25,7 +27,7 @@ export const wrong = (flag: string, given: unknown, expected: string): UsageErro
 export async function testConfigOf(args: Arguments, context: RegistryContext): Promise<ResolvedConfig> {
   const journey = {
     ...journeyOptionsIn(args, 'test'),
-    ...planOptionsIn(args),
+    ...planOptionsIn(args, context),
     ...(args['lines'] === false && { findsLines: false as const }),
     ...(args['ageing'] === false && { ages: false as const }),
   };
@@ -33,17 +35,38 @@ export async function testConfigOf(args: Arguments, context: RegistryContext): P
   return configOf({ ...args, ...defined({ target }) }, context, { ...journey, ...defined({ discovery }) });
 }
 
-function planOptionsIn(args: Arguments): Pick<ResolvedConfig, 'budgetMs' | 'only' | 'skip'> {
-  const { budget } = args;
+export function budgetMsIn({ budget }: Arguments): number | undefined {
   const budgetMs = budget === undefined ? undefined : parseDurationMs(String(budget));
   if (budget !== undefined && budgetMs === undefined) throw wrong('budget', budget, durationSyntax);
+  return budgetMs;
+}
+
+/** The run that `--since` names. `runs/latest` is about to lead elsewhere. */
+export function sinceIn(args: Arguments, { workingDirectory }: RegistryContext): string | undefined {
+  const earlier = args['since'] === undefined ? undefined : path.resolve(workingDirectory, String(args['since']));
+  return earlier !== undefined && existsSync(earlier) ? realpathSync(earlier) : earlier;
+}
+
+function planOptionsIn(
+  args: Arguments,
+  context: RegistryContext,
+): Pick<ResolvedConfig, 'budgetMs' | 'only' | 'skip' | 'shard' | 'changed' | 'since'> {
+  const changed = args['changed']?.toString();
+  if (changed === '') throw wrong('changed', '', 'a revision of git, such as origin/main');
   const [only, skip] = ['only', 'skip'].map((flag) => {
     const texts = listOf(args[flag]);
     if (texts.some((text) => text.trim() === ''))
       throw wrong(flag, '', "a part of a fault's name, such as 'INSERT orders'");
     return texts.length === 0 ? undefined : texts;
   });
-  return defined({ budgetMs, only, skip });
+  return defined({
+    budgetMs: budgetMsIn(args),
+    only,
+    skip,
+    shard: shardOf(args['shard']),
+    changed,
+    since: sinceIn(args, context),
+  });
 }
 
 export function journeyOptionsIn(

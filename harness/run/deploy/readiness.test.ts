@@ -24,7 +24,7 @@ async function after11s(listening: readonly number[]) {
   return [first !== undefined, (await ask()) !== undefined, kinds];
 }
 
-it('waits only 10 s for a service that listens, and longer for one that shows nothing', async () =>
+it('takes a service that listens for ready, and waits for one that shows nothing', async () =>
   expect([await after11s([80]), await after11s([])]).toEqual([
     [true, false, ['node-only-listens']],
     [true, true, []],

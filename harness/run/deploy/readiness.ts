@@ -110,7 +110,7 @@ export function createReadiness(
     // It must end before the wait for all nodes does.
     const longestMs = options.awaitsSilent ? 0.9 * options.healthyMs : Math.min(patienceMs, options.healthyMs / 2);
     const runsForMs = nowMs - progress.runsSinceMs;
-    const mayListen = listening.has(name) || runsForMs >= Math.min(withoutSignMs, longestMs);
+    const mayListen = listening.has(name) || runsForMs >= Math.min(afterConnectionMs, longestMs);
     const port = mayListen ? (openPortOf(options, name) ?? (await site.listeningPortsOf?.(name))?.[0]) : undefined;
     if (port === undefined && runsForMs < longestMs) {
       if (mayListen) await sleep(slowPollMs, options.signal).catch(() => undefined);
@@ -118,7 +118,6 @@ export function createReadiness(
     }
     // A node that listens may be a server that needs no other service. If no node calls it, the explorer asks the user.
     if (port !== undefined) listening.add(name);
-    const limitMs = port === undefined ? longestMs : Math.min(withoutSignMs, longestMs);
     const listIt = target.project?.application?.processes.includes(name)
       ? `begin its command with PORT=${port}`
       : `add \`expose: [${port}]\` to it in the compose file`;
@@ -128,7 +127,7 @@ export function createReadiness(
       ...(options.awaitsSilent ? [`or, if it is only slow, ${adviceOnTime(options.healthyMs)}`] : []),
     ];
     remark(
-      `${name} lists no port and connected to no service, so it counted as ready after ${limitMs / 1000} s; ${advice.join(', ')}`,
+      `${name} lists no port and connected to no service, so it counted as ready ${port === undefined ? `after ${longestMs / 1000} s` : 'once it listened'}; ${advice.join(', ')}`,
       { kind: port === undefined ? 'node-silent' : 'node-only-listens', node: name },
     );
     return undefined;

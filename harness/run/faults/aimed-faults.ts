@@ -21,11 +21,15 @@ export interface AimedFaults {
   readonly armed: ReadonlySet<ArmedFault>;
   /** `nemesis`: the one of `harness test` that it is a fault of. It then counts from its hit, and not without one. */
   arm(failure: Failure, occurrences: Occurrences, nemesis?: string): ArmedFault;
-  /** For a fault that aims by itself. The caller must heal it. `at`: its request, in words. */
+  /**
+   * For a fault that aims by itself. The caller must heal it. `at`: its request, in words. `asSeen`: what the run keeps
+   * of it.
+   */
   inject(
     nemesis: string,
     at: string,
     fault: Pick<Nemesis, 'inject'>,
+    asSeen?: (record: FaultRecord) => FaultRecord | [],
   ): Omit<ArmedFault, 'fault'> & { readonly ended: Promise<FaultRecord> };
   healAll(): Promise<unknown>;
 }

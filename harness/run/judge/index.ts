@@ -24,11 +24,12 @@ export interface Judgement {
 
 export const checkLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 2 * 1024 ** 3 };
 
+export const checkersOf = ({ config, registry }: Pick<Run, 'config' | 'registry'>): Run['registry']['checkers'] =>
+  registry.checkers.filter(({ name }) => config.checkers?.includes(name) !== false);
+
 export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement> {
-  const { config, registry, remarks, seen } = run;
-  const wanted = config.checkers;
-  const checkers =
-    wanted === undefined ? registry.checkers : registry.checkers.filter(({ name }) => wanted.includes(name));
+  const { config, remarks, seen } = run;
+  const [wanted, checkers] = [config.checkers, checkersOf(run)];
   const doubt = doubtOfBaseline(evidence);
   // A busy machine can cause this too. It takes nothing from rules that compare nothing, such as fencing.
   if (doubt !== undefined) remarks.add({ text: doubt, preventsValid: false });

@@ -6,8 +6,11 @@ export const patienceMsOf = (horizonMs: number): number => 2 * horizonMs + 10_00
 /** Between two questions that cost nothing. */
 export const pollMs = 10;
 
-/** Between two looks at the state, or two rounds of checks. Most come right a moment after the first. */
-export const lookPauseMs = { first: 50, max: 200 };
+/**
+ * Between two looks at the state, or two rounds of checks. Most come right a moment after the first. While no request
+ * changes anything, a look seldom shows anything new.
+ */
+export const lookPauseMs = { first: 50, max: 200, whenCalm: 2000 };
 
 /** What is still wrong after this time without a change is shown to the user, while the wait goes on. */
 export const noteAfterMs = 3000;

@@ -101,6 +101,7 @@ export class HorizonWait {
   readonly #stalledNs: Record<'change' | 'progress' | 'look', number>;
   #pauseMs = lookPauseMs.first;
   #lookMs = 0;
+  #calmMs = 0;
 
   constructor(options: WaitOptions) {
     this.#options = options;
@@ -119,6 +120,7 @@ export class HorizonWait {
     this.#changedAt = activity.changedAt;
     stalled.look = stalls.totalNs();
     const calmMs = msOf(beganAt - Math.max(this.#calmFrom, this.#changedAt) - (stalled.look - stalled.change));
+    this.#calmMs = calmMs;
     const workMs = msOf(this.#changedAt - this.#progressAt - (stalled.look - stalled.progress));
     return {
       seen,
@@ -132,12 +134,17 @@ export class HorizonWait {
   /** Something has come right, so the horizon and the patience begin again. */
   markProgress(): void {
     this.#progressAt = this.#calmFrom = this.#options.clock.now();
+    this.#calmMs = 0;
     this.#stalledNs.change = this.#stalledNs.progress = this.#stalledNs.look;
   }
 
   /** At least as long as the last look took, so that looking leaves the system half of the time. */
   async pause(): Promise<void> {
-    await this.#options.clock.sleep(Math.max(this.#pauseMs, this.#lookMs));
+    const { clock, activity, horizonMs } = this.#options;
+    // The look at the end of the horizon must not be late.
+    const until = clock.now() + nsOf(Math.min(lookPauseMs.whenCalm, this.#calmMs / 4, horizonMs - this.#calmMs));
+    await clock.sleep(Math.max(this.#pauseMs, this.#lookMs));
+    while (clock.now() < until && activity.changedAt === this.#changedAt) await clock.sleep(lookPauseMs.max);
     this.#pauseMs = Math.min(lookPauseMs.max, 2 * this.#pauseMs);
   }
 }

@@ -244,6 +244,20 @@ export async function readRunSetup(
   });
 }
 
+/** With its real secrets, to continue a run that may never have finished. Throws like `readRunSetup`. */
+export async function readStoredConfig(directory: string, filesInstead: FilesInstead): Promise<ResolvedConfig> {
+  const file = [runFiles.begun, runFiles.run].map((name) => path.join(directory, name)).find((one) => existsSync(one));
+  if (file === undefined) await finishedRunDirectory(directory);
+  return unlessUnreadable(directory, async () => {
+    const header = runHeader.pick({ config: true, workingDirectory: true }).parse(await readJson(file ?? ''));
+    const stored = realSettings(directory, header);
+    const instead = filesInstead(stored, directory);
+    const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
+    refuseMissingFiles(config, instead);
+    return config;
+  });
+}
+
 /** A mistake in a file that was given instead is reported when it is loaded. */
 function refuseMissingFiles({ target, use = [] }: ResolvedConfig, instead: Partial<ResolvedConfig>): void {
   const files = { target: isTargetFile(target) ? [target] : [], use };

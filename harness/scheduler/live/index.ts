@@ -21,12 +21,14 @@ export {
   sumInWords,
 } from './attempt/index.ts';
 export {
+  allLoads,
   changeSince,
   claim,
   confirmedBy,
   currentCommit,
   type FirstLane,
   folderOfLane,
+  isTaken,
   type Journal,
   type LaneMessage,
   laneMessageIn,
@@ -41,10 +43,12 @@ export {
   readJournal,
   readJournalOfLoad,
   reportsDue,
+  restFileIn,
   resultAfter,
+  roughly,
   seenFrom,
   tellerOf,
   type Work,
 } from './record/index.ts';
 export { type Load, questionsOnVariation, type Rehearsal, unplaced } from './trials/index.ts';
-export { type WiredExploration, wireExploration } from './wiring.ts';
+export { type WiredExploration, type Wiring, wireExploration } from './wiring.ts';

@@ -4,6 +4,7 @@ import type { Trial } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { Halt } from '../../baseline/index.ts';
+import type { Proof } from '../verdict/index.ts';
 import { Instances, type InstancesOptions } from './attempt/index.ts';
 import { Recorder, type RecorderOptions } from './record/index.ts';
 import { type ExplorerOptions, exploreLane, type Load, limitsOf, type Repeat } from './trials/index.ts';
@@ -18,6 +19,7 @@ export interface Wiring
   readonly commit?: string | undefined;
   /** The trials of a stopped exploration that need not be made again. */
   readonly done?: readonly Trial[];
+  readonly proofs?: readonly Proof[] | undefined;
   readonly repeat: Repeat;
 }
 
@@ -53,6 +55,7 @@ export function wireExploration({ options, horizonMs, commit, done = [], ...wiri
       ...(load && { isUnderLoad: true }),
     },
     held,
+    ...defined({ proofs: wiring.proofs?.filter(({ trial }) => held.some(({ name }) => name === trial)) }),
   });
   const timeLeftMs = (): number => (limitsOf(options).budgetMs ?? Number.POSITIVE_INFINITY) - msOf(clock.now());
   const instances = new Instances({ ...wiring, load, ages, timeLeftMs, recorder, comparesLibraries: compareLibraries });

@@ -1,12 +1,12 @@
 /**
  * Which trials a budget still has time for. The checks after the trials must fit in as well, apart from their wait for
- * one horizon. A second horizon is for what takes longer than expected; then the command ends the run.
+ * one horizon. An exploration has a second horizon for what takes longer than expected; then the command ends the run.
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn } from './late-changes.ts';
-import { horizonMsIn, type Log } from './log.ts';
+import { horizonMsIn, isUnderLoad, type Log } from './log.ts';
 import type { TrialState } from './trials.ts';
 
 export interface Times {
@@ -32,13 +32,12 @@ export function timeIn(
   const longestMs = new Map(
     [...groupBy(trials, failureOf)].map(([failure, same]) => [failure, maxOf(same.map(({ trial }) => trial.ms ?? 0))]),
   );
-  const horizonMs = horizonMsIn(lane);
+  const graceMs = isUnderLoad(lane) ? 0 : horizonMsIn(lane);
   return (state) => {
     const neededMs = closingMs + Math.max(state.expectedMs ?? 0, longestMs.get(failureOf(state)) ?? 0);
     const { isRequired, isOfChange } = state.trial;
-    return (
-      nowMs + (isRequired || isOfChange ? Math.max(0, neededMs - horizonMs) : marginOfSpare * neededMs) <= budgetMs
-    );
+    if (nowMs > (state.untilMs ?? nowMs)) return false;
+    return nowMs + (isRequired || isOfChange ? Math.max(0, neededMs - graceMs) : marginOfSpare * neededMs) <= budgetMs;
   };
 }
 

@@ -4,7 +4,7 @@
  */
 import { type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { standingIn } from './endings.ts';
-import { type Check, checksOf, entriesOf, type Harm, type Log } from './log.ts';
+import { type Check, checksOf, type Entry, entriesOf, type Harm, type Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface DueGroup {
@@ -22,22 +22,30 @@ export function likelyOutagesIn(lane: Log, trials = trialsIn(lane)): readonly Tr
   return trials.filter((one) => one.tries.length === 0 && links.includes(linkOf(one)));
 }
 
-/** `undefined`: this trial, which is due, is made alone. A group that has cleared nothing halves the next. */
+const groupsIn = (lane: Log): readonly Entry<'crowded'>[] =>
+  entriesOf(lane, 'crowded').filter(({ purpose }) => purpose === 'group');
+
+/** The trials that a group has left for a try of their own. */
+export const inDoubtIn = (lane: Log): ReadonlySet<string> => new Set(groupsIn(lane).flatMap(({ inDoubt }) => inDoubt));
+
+/** `undefined`: this trial, which is due, is made alone. A group that has saved nothing halves the next of its key. */
 export function groupAround(name: string, lane: Log, trials: readonly TrialState[]): DueGroup | undefined {
-  const groups = entriesOf(lane, 'crowded').filter(({ purpose }) => purpose === 'group');
-  const alone = [
-    ...groups.flatMap(({ inDoubt }) => inDoubt),
-    ...likelyOutagesIn(lane, trials).map((one) => one.trial.name),
-  ];
-  const fit = trials.filter(
-    ({ groupSize, nextTry, tries, trial }) => groupSize && nextTry && tries.length === 0 && !alone.includes(trial.name),
+  const { group, sort, trial } = trials.find((one) => one.trial.name === name) ?? {};
+  if (group === undefined) return undefined;
+  const alike = trials.filter((one) => one.group?.key === group.key);
+  // One kill or pause alone shows what a restart or a takeover changes by itself, and whether any node takes over.
+  const tries = alike.flatMap((one) => one.tries).filter(({ missed }) => missed === undefined);
+  if (sort !== 'loss' && !tries.some(({ isTakenOver }) => isTakenOver || sort === 'kill')) return undefined;
+  const alone = new Set([...inDoubtIn(lane), ...likelyOutagesIn(lane, trials).map((one) => one.trial.name)]);
+  const names = new Set(alike.map((one) => one.trial.name));
+  const fruitless = groupsIn(lane).filter(
+    ({ trials: all, inDoubt, faults }) =>
+      names.has(all[0] ?? '') && (inDoubt.length === all.length || faults.length < 2),
   );
-  const first = fit.find(({ trial }) => trial.name === name);
-  const fruitless = groups.filter(({ trials: all, inDoubt }) => inDoubt.length === all.length).length;
-  const members = fit
-    .filter(({ trial }) => trial.journey === first?.trial.journey)
-    .slice(0, (first?.groupSize ?? 0) >> fruitless)
-    .map(({ trial }) => trial.name);
+  const members = alike
+    .filter((one) => one.nextTry && one.tries.length === 0 && one.trial.journey === trial?.journey)
+    .flatMap((one) => (alone.has(one.trial.name) ? [] : one.trial.name))
+    .slice(0, group.size >> fruitless.length);
   return members.length > 1 && members.includes(name) ? { is: 'group', trials: members } : undefined;
 }
 

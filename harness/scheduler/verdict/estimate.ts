@@ -3,7 +3,8 @@ import { maxOf } from '../../../core/util/extremes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { gapMax } from '../../baseline/index.ts';
 import { failureOf, sum } from './budget.ts';
-import type { Log } from './log.ts';
+import { inDoubtIn } from './crowds.ts';
+import { horizonMsIn, isUnderLoad, type Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface Estimate {
@@ -15,7 +16,16 @@ export interface Estimate {
   readonly more: number;
   /** In one lane. */
   readonly leftMs: number;
+  /** Under load: the part of that which only the first lane can do. */
+  readonly ofFirstLaneMs: number;
+  /** Under load: the last customers, and the wait for late effects. */
+  readonly closingMs: number;
+  /** Under load: no kind of fault that is left has only a guess. */
+  readonly isMeasured: boolean;
 }
+
+/** A group takes longer than one customer, and leaves some trials for a try of their own. */
+const clearedByGroupMax = { loss: 4, other: 2 };
 
 export function estimateIn(lane: Log): Estimate {
   const all = trialsIn(lane);
@@ -23,19 +33,37 @@ export function estimateIn(lane: Log): Estimate {
   const left = planned.filter(({ nextTry }) => nextTry !== undefined);
   const made = planned.filter(({ nextTry, tries }) => nextTry === undefined && tries.length > 0);
   const alike = groupBy(made, failureOf);
+  const inDoubt = inDoubtIn(lane);
+  const shareOf = ({ group, sort, trial }: TrialState): number =>
+    group === undefined || inDoubt.has(trial.name)
+      ? 1
+      : 1 / Math.min(group.size, clearedByGroupMax[sort === 'loss' ? sort : 'other']);
+  // As if it had been made alone. Under load, a control is made only once.
+  const aloneMsOf = (state: TrialState): number =>
+    state.sort === undefined
+      ? (state.trial.ms ?? 0)
+      : sum(state.tries.map(({ ms, spentMs }) => (spentMs ? ms - (spentMs.control ?? 0) : ms / shareOf(state))));
+  const measuredMs = new Map([...alike].map(([failure, same]) => [failure, sum(same.map(aloneMsOf))]));
   // The first trials of a failure correct what was expected of it, without swamping that.
   const msOf = (state: TrialState): number => {
-    const others = alike.get(failureOf(state)) ?? [];
-    return ((state.expectedMs ?? 0) + sum(others.map(({ trial }) => trial.ms ?? 0))) / (1 + others.length);
+    const { length } = alike.get(failureOf(state)) ?? [];
+    return (shareOf(state) * ((state.expectedMs ?? 0) + (measuredMs.get(failureOf(state)) ?? 0))) / (1 + length);
   };
+  const sorts = new Set(made.map(({ sort }) => sort));
   const groups = groupBy(left, (state) => state.sample?.group ?? state);
   return {
     total: planned.length,
     done: planned.length - left.length,
     more: all.filter(({ trial, tries }) => tries.length > 0 && !trial.isPlanned).length,
     leftMs: sum([...groups.values()].map((members) => sum(members.map(msOf)) * shareMadeOf(members))),
+    ofFirstLaneMs: sum(left.filter(({ sort }) => sort === 'storm' || sort === 'soak').map(msOf)),
+    closingMs: isUnderLoad(lane) ? 1.5 * horizonMsIn(lane) : 0,
+    isMeasured: left.every(({ sort }) => sort === 'soak' || sorts.has(sort)),
   };
 }
+
+export const timeLeftOf = ({ leftMs, ofFirstLaneMs, closingMs }: Estimate, lanes: number): number =>
+  Math.max(ofFirstLaneMs, leftMs / lanes) + closingMs;
 
 /** If they hold alike, these are the first, the last, and one for each gap. */
 function shareMadeOf(members: readonly TrialState[]): number {

@@ -2,7 +2,7 @@
 
 export { type DueGroup, likelyOutagesIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
 export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
-export { type Estimate, estimateIn, leftMsIn } from './estimate.ts';
+export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
 export {
   type AttemptOfTrial,
@@ -11,11 +11,15 @@ export {
   entriesOf,
   type Fact,
   type Harm,
+  isUnderLoad,
   type Log,
   lanesIn,
   type Planned,
+  type Proof,
+  type Sort,
 } from './log.ts';
 export { type DueTry, next } from './next.ts';
+export { examplesIn } from './order.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';
 export { canRejudge, rejudge } from './rejudge.ts';
 export { heldIn, stillHeldIn } from './resume.ts';

@@ -12,7 +12,8 @@ import type {
   SpentMs,
   Trial,
 } from '../../../core/evidence/exploration.ts';
-import type { CallSite } from '../../../core/evidence/index.ts';
+import type { CallSite, FaultRecord } from '../../../core/evidence/index.ts';
+import type { CheckResult } from '../../../core/history/index.ts';
 import type { ExploreOptions, Observation, Stored } from '../../baseline/index.ts';
 
 export interface Planned {
@@ -33,10 +34,21 @@ export interface Planned {
   readonly race?: string;
   /** Why its failure may hit another request than the planned one. */
   readonly doubt?: string;
-  /** Under load: so many trials may be screened in one group with it. */
-  readonly groupSize?: number;
-  /** Under load: a restart may hide what earlier faults have done. */
-  readonly isKill?: true;
+  /** Under load: its kind of fault, and whether a change of the code makes it come first. */
+  readonly sort?: Sort;
+  readonly isUrgent?: true;
+  /** Under load: it may be screened with trials that have the same `key`, in groups of this `size`. */
+  readonly group?: { readonly key: string; readonly size: number };
+}
+
+export type Sort = 'loss' | 'pause' | 'kill' | 'storm' | 'soak';
+
+/** What shows that a trial was made, for a run that continues this one. */
+export interface Proof {
+  readonly trial: string;
+  readonly faults: readonly FaultRecord[];
+  /** By checker: what it has said of these faults alone. */
+  readonly results?: Readonly<Record<string, CheckResult>>;
 }
 
 export interface AttemptOfTrial {
@@ -69,6 +81,9 @@ interface Kinds {
     >;
     /** The trials that have passed in the run which this one resumes. */
     readonly held: readonly Trial[];
+    readonly proofs?: readonly Proof[];
+    /** Under load, once it is joined to another log: its name, such as `lane-2`. */
+    readonly part?: string;
   };
   learned: Pick<Exploration, 'journeys' | 'masks' | 'testsLeftOut' | 'change'>;
   /** In the order in which they are made. Pairs come later, as first failures open them. */
@@ -113,7 +128,10 @@ interface Kinds {
     /** A customer who retries would have gone on. */
     readonly mayRetry: boolean;
     readonly isAged: boolean;
+    /** Under load: another node has taken over from the one that it has paused. */
+    readonly isTakenOver?: true;
   };
+  proven: Proof;
   /** The trial is another lane's, or has turned out to be impossible. */
   untried: {
     readonly trial: string;
@@ -189,7 +207,10 @@ interface Kinds {
   /** The system has been stopped. */
   closed: Pick<Exploration, 'notCompared'>;
   /** The command has ended. A lane without this entry was killed. */
-  ended: Pick<Exploration, 'unused' | 'phasesMs'>;
+  ended: Pick<Exploration, 'unused' | 'phasesMs'> & {
+    /** Under load: a checker has objected to something that no trial explains, so none counts as passed. */
+    readonly isSpoilt?: true;
+  };
   /** The lanes or shards before it should have made all trials that these flags choose. */
   joined: { readonly choice: Pick<ExploreOptions, 'only' | 'skip' | 'shard'>; readonly gaps: readonly string[] };
   /** What the answers of a new accept file need besides. */
@@ -226,3 +247,5 @@ export function lanesIn(log: Log): readonly Log[] {
 }
 
 export const horizonMsIn = (lane: Log): number => entriesOf(lane, 'began')[0]?.settings.horizonMs ?? 0;
+
+export const isUnderLoad = (lane: Log): boolean => entriesOf(lane, 'began')[0]?.settings.isUnderLoad === true;

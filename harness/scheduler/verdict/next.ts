@@ -4,7 +4,7 @@
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { type Times, timeIn } from './budget.ts';
-import { crowdRepeat, type DueGroup, groupAround, likelyOutagesIn } from './crowds.ts';
+import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
 import {
@@ -16,14 +16,18 @@ import {
   entriesOf,
   type Fact,
   horizonMsIn,
+  isUnderLoad,
   type Log,
 } from './log.ts';
+import { inTurn, type Place } from './order.ts';
 import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
 export interface Policy extends Times {
   readonly failFast: boolean;
   /** Another lane has confirmed a finding. */
   readonly isInvalidElsewhere: boolean;
+  /** Under load. Absent: it is the only lane. */
+  readonly place?: Place;
   /** Such an ending doesn't fail the run, so it ends nothing early. */
   readonly isKnown?: ((ending: Ending, trial: string) => boolean) | undefined;
 }
@@ -60,7 +64,7 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     const confirmation = toConfirm(lane, trials, endings);
     if (confirmation !== undefined) return confirmation;
     return isUnderLoad(lane)
-      ? underLoad(lane, trials)
+      ? underLoad(lane, trials, policy)
       : amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
   }
   if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
@@ -129,19 +133,16 @@ function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Du
   );
 }
 
-const isUnderLoad = (lane: Log): boolean => entriesOf(lane, 'began')[0]?.settings.isUnderLoad === true;
-
-/** Each outage costs a long wait and a new copy, so trials that are likely to repeat one come last. */
-function underLoad(lane: Log, trials: readonly TrialState[]): Due {
-  const last = likelyOutagesIn(lane, trials);
-  const due = amongTrials(lane, [...trials.filter((one) => !last.includes(one)), ...last], {});
+function underLoad(lane: Log, trials: readonly TrialState[], policy: Policy): Due {
+  const ordered = inTurn(lane, trials, policy.place ?? { lane: 1, hasCompany: false });
+  const due = amongTrials(lane, ordered, policy);
   if (due.is !== 'try') return due;
-  const kills = trials.filter(({ isKill }) => isKill);
-  const isFirstKill =
-    kills.some(({ trial }) => trial.name === due.trial) && kills.every((one) => one.tries.length === 0);
-  if (isFirstKill && hasTried(lane) && checksOf(lane, 'as before').length === 0)
+  // A restart ends timers in memory and runs start-up code. Either could hide what another fault has done.
+  const kills = new Set(trials.flatMap(({ sort, trial }) => (sort === 'kill' ? trial.name : [])));
+  const isOfOtherFault = (entry: Entry): boolean => entry.is === 'tried' && !kills.has(entry.trial);
+  if (kills.has(due.trial) && lane.some(isOfOtherFault) && !comesLast(lane, 'as before', isOfOtherFault))
     return { is: 'as before', isLast: false };
-  return groupAround(due.trial, lane, trials) ?? due;
+  return groupAround(due.trial, lane, ordered) ?? due;
 }
 
 /** A fault may leave one replica or one connection broken, which a single customer can miss. */

@@ -19,7 +19,14 @@ export function stillHeldIn(log: Log, rulings: Rulings, acceptFile: string): rea
 export function heldIn(log: Log): readonly Trial[] {
   const all = lanesIn(log).flatMap((lane) => {
     const untilMs = watchedUntilMs(lane);
-    const causes = entriesOf(lane, 'doubt').flatMap((doubt) => doubt.causes ?? []);
+    const causes = [
+      ...entriesOf(lane, 'doubt').flatMap((doubt) => doubt.causes ?? []),
+      // A harm that needs a crowd is the ending of none of its trials.
+      ...entriesOf(lane, 'crowded').flatMap(({ harms, trials }) =>
+        harms.length === 0 ? [] : trials[0] ? trials : 'any trial',
+      ),
+      ...(entriesOf(lane, 'ended').some(({ isSpoilt }) => isSpoilt) ? ['any trial'] : []),
+    ];
     const suspects = [
       ...cutTimersIn(lane).map(({ trial }) => trial),
       ...entriesOf(lane, 'late').flatMap(({ owner }) => owner?.trial ?? []),

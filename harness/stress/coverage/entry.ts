@@ -14,6 +14,7 @@ export interface Step extends Place, Pick<PlannedFault, 'options'> {
 interface Omitted extends Place {
   readonly state: 'not hit' | 'left out' | 'does not apply';
   readonly why: string;
+  readonly elsewhere?: 'shard';
 }
 
 export type Entry = Step | Omitted;

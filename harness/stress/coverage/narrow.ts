@@ -1,9 +1,9 @@
-/** `--only` and `--skip`, and the words for a plan that is narrowed. */
-import { isNamed, withPartsOfNames } from '../../baseline/index.ts';
+/** `--only`, `--skip` and `--shard`, and the words for a plan that is narrowed. */
+import { digestOf, isNamed, killedBy, withPartsOfNames } from '../../baseline/index.ts';
 import { membersOfAll, quoted, type ResolvedConfig } from '../../config/index.ts';
-import { type Entry, isStep, omitted } from './entry.ts';
+import { type Entry, isStep, omitted, type Step } from './entry.ts';
 
-type Flags = Pick<ResolvedConfig, 'only' | 'skip'>;
+type Flags = Pick<ResolvedConfig, 'only' | 'skip' | 'shard' | 'changed'>;
 
 /** The name of a nemesis means all its faults, such as `closed` of `lost-response`. */
 function matcherOf(entries: readonly Entry[], given: string): (entry: Entry) => boolean {
@@ -12,13 +12,25 @@ function matcherOf(entries: readonly Entry[], given: string): (entry: Entry) => 
   return (entry) => isNamed(entry, pattern);
 }
 
-export function narrowed(entries: readonly Entry[], { only, skip = [] }: Flags): readonly Entry[] {
+export function narrowed(entries: readonly Entry[], { only, skip = [], shard }: Flags): readonly Entry[] {
   const wanted = only?.map((pattern) => matcherOf(entries, pattern));
   const skipped = skip.map((pattern) => matcherOf(entries, pattern));
   return entries.map((entry) => {
     if (wanted?.some((matches) => matches(entry)) === false) return omitted(entry, 'left out', 'left out by --only');
-    return skipped.some((matches) => matches(entry)) ? omitted(entry, 'left out', 'left out by --skip') : entry;
+    if (skipped.some((matches) => matches(entry))) return omitted(entry, 'left out', 'left out by --skip');
+    if (!isStep(entry) || shard === undefined || shardOf(entry, shard.of) === shard.index) return entry;
+    return { ...omitted(entry, 'left out', 'it belongs to another shard'), elsewhere: 'shard' };
   });
+}
+
+/**
+ * The first has all loads, so that one report has their graph. Trials that may share a kill or a pause stay together.
+ */
+function shardOf({ trial, nemesis }: Step, count: number): number {
+  const [first] = trial?.planned ?? [];
+  if (trial === undefined || first === undefined) return 1;
+  const node = nemesis === 'pause-leader' ? first.seam.from : killedBy(first);
+  return 1 + (Number.parseInt(digestOf(node === undefined ? trial.name : `${nemesis} ${node}`), 16) % count);
 }
 
 /** A misspelt `--only` must not leave a smaller plan that passes. */
@@ -50,12 +62,24 @@ const choosing = {
   how: ['in-turn', 'usual'],
 };
 
-export function scopeOf({ nemeses, only = [], skip = [] }: Flags & Pick<ResolvedConfig, 'nemeses'>): readonly string[] {
+export function scopeOf({
+  nemeses,
+  only = [],
+  skip = [],
+  shard,
+  changed,
+}: Flags & Pick<ResolvedConfig, 'nemeses'>): readonly string[] {
   const ofOptions = nemeses.flatMap(({ name, options }) => {
     const set = Object.entries(choosing).filter(([key, all]) => key in options && !all.includes(String(options[key])));
     return set.length > 0 && membersOfAll.includes(name)
       ? [name, ...set.map(([key]) => `${key}=${options[key]}`)].join(':')
       : [];
   });
-  return [...ofOptions, ...only.map((one) => `--only ${quoted(one)}`), ...skip.map((one) => `--skip ${quoted(one)}`)];
+  return [
+    ...ofOptions,
+    ...only.map((one) => `--only ${quoted(one)}`),
+    ...skip.map((one) => `--skip ${quoted(one)}`),
+    ...(changed === undefined ? [] : [`--changed ${quoted(changed)}`]),
+    ...(shard === undefined ? [] : [`--shard ${shard.index}/${shard.of}`]),
+  ];
 }

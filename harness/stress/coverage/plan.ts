@@ -1,6 +1,7 @@
 /** From the nemeses of a run, or from its schedule, to the entries of its plan. */
 import { isDeepStrictEqual } from 'node:util';
 import { isDrawn } from '../../../core/evidence/pairs.ts';
+import { groupBy } from '../../../core/util/group-by.ts';
 import { defaultsOf, type PlannedFault } from '../../../nemesis/index.ts';
 import { membersOfAll } from '../../config/index.ts';
 import { withOneNameForScripts } from '../../load/index.ts';
@@ -24,14 +25,20 @@ type EntriesOf = (fault: PlannedFault) => readonly Entry[];
 const ofRandomAim = ['count', 'times', 'windowMs'];
 
 /**
- * Kills come last, because a restart ends timers in memory and runs start-up code. Either could hide what an earlier
- * fault has done. A declared storm is the exception: its checker takes the rest of the load for the recovery.
+ * The order of the faults that aim by themselves. Kills come last, because a restart ends timers in memory and runs
+ * start-up code. Either could hide what an earlier fault has done. A declared storm is the exception: its checker takes
+ * the rest of the load for the recovery.
  */
 const phaseOf = ({ nemesis, trial }: Step): number =>
   nemesis === 'retry-storm' && trial === undefined ? 4 : ['pause-leader', 'retry-storm', 'kill'].indexOf(nemesis) + 1;
 
-/** `scheduled`: what the run would inject without a plan. */
-export function planOf(run: Run, scheduled: readonly PlannedFault[], entriesOf: EntriesOf = () => []): Plan {
+/** `scheduled`: what the run would inject without a plan. `narrow`: leaves out more than its flags do. */
+export function planOf(
+  run: Run,
+  scheduled: readonly PlannedFault[],
+  entriesOf: EntriesOf = () => [],
+  narrow = (entries: readonly Entry[]): readonly Entry[] => entries,
+): Plan {
   if (run.isReplay) return replayOf(scheduled, entriesOf);
   const { config, registry, inapplicable = [], remarks } = run;
   const all: Entry[] = inapplicable.map(({ nemesis, why }) => omitted(anywhere(nemesis), 'does not apply', why));
@@ -54,16 +61,25 @@ export function planOf(run: Run, scheduled: readonly PlannedFault[], entriesOf: 
     all.push(...own, ...(isByChance ? [{ ...anywhere(nemesis), options }] : []));
   }
   // A nemesis may be given twice, each time for other seams.
-  const isNeeded = (entry: Entry): boolean =>
-    isStep(entry) ||
-    (all.find((one) => one.name === entry.name && isStep(one)) ?? all.find(({ name }) => name === entry.name)) ===
-      entry;
-  const entries = narrowed(all.filter(isNeeded), config);
+  const byName = groupBy(all, ({ name }) => name);
+  const isNeeded = (entry: Entry): boolean => {
+    const same = byName.get(entry.name) ?? [];
+    return isStep(entry) || (same.find(isStep) ?? same[0]) === entry;
+  };
+  const entries = narrow(narrowed(all.filter(isNeeded), config));
   for (const remark of remarksOnPatterns(entries, config)) remarks.add(remark);
-  const steps = entries
-    .filter(isStep)
-    .toSorted((a, b) => phaseOf(a) - phaseOf(b) || (a.trial?.rank ?? 0) - (b.trial?.rank ?? 0));
-  return { entries, steps, timed };
+  return { entries, steps: inOrder(entries.filter(isStep)), timed };
+}
+
+/** One line of code may send several requests, and mostly has the same bug in all. So each line comes once first. */
+function inOrder(steps: readonly Step[]): readonly Step[] {
+  const ranked = steps.toSorted((a, b) => (a.trial?.rank ?? 0) - (b.trial?.rank ?? 0));
+  const lineOf = ({ name, trial }: Step): string => {
+    const [first] = trial?.planned ?? [];
+    return first?.seam.sites?.length ? JSON.stringify([first.kind.name, first.seam.sites]) : name;
+  };
+  const firsts = new Set([...groupBy(ranked, lineOf).values()].map(([first]) => first));
+  return ranked.toSorted((a, b) => phaseOf(a) - phaseOf(b) || Number(firsts.has(b)) - Number(firsts.has(a)));
 }
 
 /** The faults of a stored schedule find their seams again by their names. */

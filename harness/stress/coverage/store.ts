@@ -1,13 +1,14 @@
 /** Writes `run.seen.coverage`, and the schedule that repeats the faults of the plan. */
 import path from 'node:path';
 import type { CoverageEntry } from '../../../core/evidence/coverage.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
 import { type Run, runFiles, writeSchedule } from '../../run/index.ts';
 import { isStep, type Step } from './entry.ts';
 import { scopeOf } from './narrow.ts';
 import type { Plan } from './plan.ts';
 
-export type Made = Pick<CoverageEntry, 'state' | 'why' | 'faults'>;
+export type Made = Pick<CoverageEntry, 'state' | 'why' | 'faults' | 'elsewhere'>;
 
 /** `unaimed`: the faults that were made one after the other, at their times in a window of `faultsMs`. */
 export function storeCoverage(
@@ -20,7 +21,9 @@ export function storeCoverage(
   seen.coverage = {
     entries: entries.map((entry) => ({
       ...{ name: entry.name, nemesis: entry.nemesis, seam: entry.seam },
-      ...(isStep(entry) ? madeOf(entry) : { state: entry.state, why: entry.why, faults: [] }),
+      ...(isStep(entry)
+        ? madeOf(entry)
+        : { state: entry.state, why: entry.why, faults: [], ...defined({ elsewhere: entry.elsewhere }) }),
     })),
     isAll: config.isAll === true,
     scope: scopeOf(config),

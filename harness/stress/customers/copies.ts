@@ -1,16 +1,9 @@
 /** The copies of the system on which one run makes its attempts. The first is the run's own deployment. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import {
-  connect,
-  Instance,
-  type JourneySource,
-  LineFinder,
-  mendPools,
-  type OpenSource,
-  type Rulings,
-} from '../../baseline/index.ts';
+import { connect, Instance, type JourneySource, LineFinder, mendPools, type OpenSource } from '../../baseline/index.ts';
 import { type Deployment, deploy, openRun, type Run, stopCopy } from '../../run/index.ts';
+import type { Share } from '../parts/index.ts';
 
 export interface Copy {
   readonly run: Run;
@@ -24,19 +17,24 @@ export class Copies {
   current!: Copy;
   readonly #first: Pick<Copy, 'run' | 'deployment'>;
   readonly #source: JourneySource;
-  readonly #rulings: Rulings;
+  readonly #share: Share;
   #later: Run | undefined;
 
-  constructor(first: Pick<Copy, 'run' | 'deployment'>, source: JourneySource, rulings: Rulings) {
+  constructor(first: Pick<Copy, 'run' | 'deployment'>, source: JourneySource, share: Share) {
     this.#first = first;
     this.#source = source;
-    this.#rulings = rulings;
+    this.#share = share;
   }
 
   async start(number: number): Promise<Copy> {
     const { run, deployment } = number === 1 ? this.#first : await this.#replace(number);
     const source = await this.#source.open(run, deployment);
-    const access = { rulings: this.#rulings, allowWrites: false };
+    const { rulings, options, others } = this.#share;
+    const access = {
+      rulings,
+      allowWrites: false,
+      hasLanes: options.lane !== undefined || others?.areAskedFor === true,
+    };
     const instance = new Instance({
       ...(await connect(run, deployment, { ...this.#source, open: async () => source }, access)),
       lines: LineFinder.of(run.hooks),

@@ -5,7 +5,7 @@ import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
-import { Halt, type KnownEndings, type Learned, type PlannedTrial, type StoreLeases } from '../../baseline/index.ts';
+import { Halt, type Learned, type PlannedTrial, type StoreLeases } from '../../baseline/index.ts';
 import { defaults } from '../../config/index.ts';
 import type { Run } from '../../run/index.ts';
 import {
@@ -16,15 +16,21 @@ import {
   type Rehearsal,
   unplaced,
 } from '../../scheduler/index.ts';
-import { type Plan, planOf, type Step } from '../coverage/index.ts';
-import { hasNewStorm } from '../findings/index.ts';
+import { type Entry, isStep, omitted, type Plan, planOf, type Step } from '../coverage/index.ts';
+import { isRechecked, judgeStorm } from '../findings/index.ts';
 import { budgetOf, type Injected, injectFaults, prepareToLearn } from '../inject/index.ts';
+import type { Share } from '../parts/index.ts';
 import { entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
+import type { Times } from './times.ts';
 
 /** With less left of `--time`, no random fault would fit into a soak. */
 const soakLeastMs = 1000;
+/** Its last customers end, and the stores are read. */
+const afterSoakMs = 10_000;
+
+type Played = Injected & { readonly ms: number };
 
 export class CustomerLoad implements Load {
   readonly recoverWithinMs: number;
@@ -33,11 +39,17 @@ export class CustomerLoad implements Load {
   readonly intervalMs: number | undefined;
   planned: Plan = { entries: [], steps: [], timed: [] };
   /** By trial: what its storm or soak has injected, and how long its load took. */
-  readonly played = new Map<string, Injected & { readonly ms: number }>();
+  readonly played = new Map<string, Played>();
+  /** By trial: what the checker has said of its storm. */
+  readonly storms = new Map<string, Awaited<ReturnType<typeof judgeStorm>>>();
   soak = '';
   readonly #run: Run;
   readonly #copies: Copies;
-  readonly #known: KnownEndings;
+  readonly #share: Share;
+  readonly #times: Times;
+  /** The ids of all storms, also of those that were made again. */
+  readonly #stormIds: string[] = [];
+  #steps = new Map<string, Step>();
   readonly #pauses = new Pauses();
   #learned: Omit<Parameters<typeof noteBackgroundWork>[1], 'instance'> | undefined;
   #arrivals!: Arrivals;
@@ -45,9 +57,8 @@ export class CustomerLoad implements Load {
   #scheduled: readonly PlannedFault[];
   #spare: readonly Step[] = [];
   #plannedAt = 0;
-  #hasFound = false;
 
-  constructor(run: Run, copies: Copies, known: KnownEndings) {
+  constructor(run: Run, copies: Copies, share: Share, times: Times) {
     const { recoverWithinMs = defaults.recoverWithinMs, budgetMs = 0, concurrency } = run.config;
     this.recoverWithinMs = recoverWithinMs;
     // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
@@ -56,7 +67,8 @@ export class CustomerLoad implements Load {
     this.intervalMs = run.config.nemesisIntervalMs;
     this.#run = run;
     this.#copies = copies;
-    this.#known = known;
+    this.#share = share;
+    this.#times = times;
     this.#scheduled = run.plan.faults;
   }
 
@@ -101,6 +113,7 @@ export class CustomerLoad implements Load {
     await this.#copies.current.deployment.healthy(signal, limits.healthyMs).catch((error: unknown) => {
       if (!signal.aborted) doubt(`after the faults, ${messageOf(error)}`);
     });
+    if (this.#share.options.lane !== undefined) return;
     enter('clean-after');
     await this.#arrivals.during(crowd, () => clock.sleep(plan.cleanAfterMs, signal).finally(windows.end));
   }
@@ -109,7 +122,22 @@ export class CustomerLoad implements Load {
     const { run, deployment } = this.#copies.current;
     if (run.plan.faults.length === 0) return [];
     const setting = { run, deployment, instance, journeys, rehearsal };
-    this.planned = planOf(this.#run, this.#scheduled, (fault) => entriesOf(fault, setting, this.#pauses));
+    this.planned = planOf(
+      this.#run,
+      this.#scheduled,
+      (fault) => entriesOf(fault, setting, this.#pauses),
+      this.#forRecheck,
+    );
+    this.#steps = new Map(
+      this.planned.steps.flatMap((step) =>
+        step.trial
+          ? [
+              [step.name, step],
+              [step.trial.name, step],
+            ]
+          : [],
+      ),
+    );
     this.#plannedAt = run.clock.now();
     this.#run.enter('faults');
     const { steps } = this.planned;
@@ -139,22 +167,42 @@ export class CustomerLoad implements Load {
     return [...trials, { ...soak, load: 'soak', tier: 'reduced' }];
   }
 
+  /** By its own name, or that of its trial. */
+  stepOf(name: string): Step | undefined {
+    return this.#steps.get(name);
+  }
+
+  readonly #forRecheck = (entries: readonly Entry[]): readonly Entry[] => {
+    const { recheck } = this.#share.wishes;
+    if (recheck === undefined) return entries;
+    const isOwn = isRechecked(
+      recheck,
+      entries.flatMap((one) => (isStep(one) && one.trial) || []),
+    );
+    return entries.map((one) =>
+      isStep(one) && !isOwn(one.trial?.name ?? '') ? omitted(one, 'left out', 'left out by --recheck') : one,
+    );
+  };
+
   get #unaimed(): readonly Step[] {
     return this.planned.steps.filter(({ trial }) => trial === undefined);
   }
 
   /** What the storms have left of `--time`. Faults that have times need all of it. */
   get #soakMs(): number {
-    const { plan, config } = this.#run;
+    const { plan, config, clock } = this.#run;
     if (this.planned.timed.length > 0) return plan.faultsMs;
-    return config.isTimeOpen ? 0 : [...this.played.values()].reduce((left, { ms }) => left - ms, plan.faultsMs);
+    const leftMs = [...this.played.values()].reduce((left, { ms }) => left - ms, plan.faultsMs);
+    // The trials have had their part of the time then.
+    const { trialsUntilMs = Number.POSITIVE_INFINITY } = this.#times;
+    return config.isTimeOpen ? 0 : Math.min(leftMs, trialsUntilMs - afterSoakMs - msOf(clock.now()));
   }
 
   whyNot(trial: string): ReturnType<Load['whyNot']> {
     const budget = budgetOf(this.#run);
-    if (this.#hasFound) return { status: 'skipped', why: 'stopped by --fail-fast' };
+    // The scheduler keeps a budget that the user has set. This is the one that --time has by default.
     if (trial !== this.soak && msOf(this.#run.clock.now() - this.#plannedAt) > budget.ms)
-      return { status: 'skipped', why: budget.why };
+      return { status: 'skipped', why: `${budget.why}${this.#share.howToGoOn}` };
     const isIdle =
       trial === this.soak && this.#soakMs < soakLeastMs && this.planned.timed.length + this.#unaimed.length === 0;
     return isIdle ? { status: 'skipped', why: 'the storms have used up --time' } : this.#pauses.whyNot(trial);
@@ -165,34 +213,29 @@ export class CustomerLoad implements Load {
   }
 
   async play(trial: string, crowd: Crowd, again?: readonly string[]): Promise<readonly PlayedFault[]> {
-    const { run, deployment } = this.#copies.current;
-    const { clock, signal, seen, config } = run;
-    const storm = this.planned.steps.find((step) => step.trial?.name === trial);
-    const first = this.played.get(trial);
-    const window =
-      first !== undefined && again !== undefined
-        ? { timed: first.made.filter(({ id }) => again.includes(id)), faultsMs: first.ms, isRepeat: true as const }
-        : storm
-          ? { timed: [this.#faultOf(storm)], faultsMs: 0, isRepeat: true as const }
-          : {
-              timed: this.planned.timed,
-              steps: this.#unaimed,
-              spare: this.#spare,
-              faultsMs: Math.max(0, this.#soakMs),
-            };
+    const { seen } = this.#run;
+    const [storm, first] = [this.stepOf(trial), this.played.get(trial)];
     if (seen.backgroundWork) seen.backgroundWork = { ...seen.backgroundWork, ownersOf: crowd.owners.of };
-    const beganAt = clock.now();
-    const injected = await this.#arrivals.during(crowd, async () => {
-      const made = await injectFaults(run, deployment, window, signal);
-      if (again === undefined) seen.faults = [...seen.faults, ...made.records];
-      if (again === undefined)
-        this.played.set(trial, { ...made, ms: Math.max(window.faultsMs, msOf(clock.now() - beganAt)) });
-      await clock.sleep(window.faultsMs - msOf(clock.now() - beganAt), signal);
-      return made;
-    });
-    if (config.failFast && storm && again === undefined)
-      this.#hasFound ||= await hasNewStorm(run, injected.records, this.#known);
-    return injected.records.map((record) => ({
+    const soak = {
+      timed: this.planned.timed,
+      steps: this.#unaimed,
+      spare: this.#spare,
+      faultsMs: Math.max(0, this.#soakMs),
+    };
+    const made = await (first !== undefined && again !== undefined
+      ? this.#inject(crowd, {
+          timed: first.made.filter(({ id }) => again.includes(id)),
+          faultsMs: first.ms,
+          isRepeat: true,
+        })
+      : storm
+        ? this.#storm(trial, storm, crowd)
+        : this.#inject(crowd, soak));
+    if (again === undefined) {
+      seen.faults = [...seen.faults, ...made.records];
+      this.played.set(trial, made);
+    }
+    return made.records.map((record) => ({
       id: record.id,
       name: storm?.name ?? record.nemesis,
       failure: storm?.trial?.failures[0] ?? unplaced(record.nemesis, inWords(record)),
@@ -200,10 +243,40 @@ export class CustomerLoad implements Load {
     }));
   }
 
+  /** Its verdict must not depend on what other lanes do with the cores. So one that doesn't pass is made again. */
+  async #storm(trial: string, step: Step, crowd: Crowd): Promise<Played> {
+    const { others } = this.#share;
+    const once = async (): Promise<Played> => {
+      const made = await this.#inject(crowd, { timed: [this.#faultOf(step)], faultsMs: 0, isRepeat: true });
+      this.storms.set(trial, await judgeStorm(this.#copies.current.run, made.records));
+      return made;
+    };
+    const hadCompany = (others?.count ?? 1) > 1;
+    const made = await once();
+    const hasPassed = (this.storms.get(trial)?.result.verdict ?? 'valid') === 'valid';
+    if (hasPassed || others === undefined || !hadCompany || this.#run.signal.aborted) return made;
+    this.#run.observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
+    return others.whileResting(once);
+  }
+
+  #inject(crowd: Crowd, window: Parameters<typeof injectFaults>[2]): Promise<Played> {
+    const { run, deployment } = this.#copies.current;
+    const { clock, signal } = run;
+    const beganAt = clock.now();
+    return this.#arrivals.during(crowd, async () => {
+      const made = await injectFaults(run, deployment, window, signal);
+      const ms = msOf(clock.now() - beganAt);
+      // After an interruption, the run must still know what was injected.
+      await clock.sleep(window.faultsMs - ms, signal).catch(() => undefined);
+      return { ...made, ms: Math.max(window.faultsMs, ms) };
+    });
+  }
+
   #faultOf({ nemesis, options }: Step): PlannedFault {
-    const taken = [...this.#run.seen.faults, ...this.planned.timed].map(({ id }) => id);
+    const taken = [...[...this.#run.seen.faults, ...this.planned.timed].map(({ id }) => id), ...this.#stormIds];
     let number = 1;
     while (taken.includes(`${nemesis}-${number}`)) number += 1;
+    this.#stormIds.push(`${nemesis}-${number}`);
     return { id: `${nemesis}-${number}`, nemesis, atMs: 0, options };
   }
 }

@@ -1,33 +1,54 @@
 /** What the journal of a run says of its customers, as the checkers read it. */
-import { type EffectsEvidence, effectFindingOf } from '../../../core/evidence/effects.ts';
-import { type Exploration, questionsOf } from '../../../core/evidence/exploration.ts';
+import { type CustomerRecord, type EffectsEvidence, effectFindingOf } from '../../../core/evidence/effects.ts';
+import { type Ending, type Exploration, questionsOf } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { entriesOf, explorationOf, type Log, standingIn } from '../../scheduler/index.ts';
+import { entriesOf, explorationOf, type Log, lanesIn, standingIn } from '../../scheduler/index.ts';
 
 /** The `recording` of a run that has a journal. One of version 0.5.0 has these, and more. */
 export interface NamedFaults {
   readonly faults: readonly Readonly<Record<'id' | 'nemesis' | 'name' | 'command', string>>[];
 }
 
+/** Lanes and shards number their faults alike. */
+export const inPart = (part: string | undefined, id: string): string => (part === undefined ? id : `${part}/${id}`);
+
+type Example = Partial<EffectsEvidence['findings'][number]>;
+
+const partOf = (lane: Log): string | undefined => entriesOf(lane, 'began')[0]?.part;
+const keyOf = ({ id }: Ending, trial: string): string => `${id} ${trial}`;
+
 export function effectsIn(log: Log): Omit<EffectsEvidence, 'compared' | 'summed'> & { readonly judged: Exploration } {
   // The notices are remarks of the run.
   const judged = { ...explorationOf(log), notices: [] };
-  const [attempts, standing] = [entriesOf(log, 'attempted'), standingIn(log)];
+  // The run's own customers come last, since the last ones tell whether it has recovered.
+  const lanes = lanesIn(log).toReversed();
+  const examples = new Map(lanes.flatMap((lane) => examplesIn(lane).toReversed()));
   const findings = judged.endings
     .filter(({ ruling }) => ruling?.is !== 'accepted')
-    .map((ending) => {
-      const first = standing.find((one) => one.ending.id === ending.id && one.trial === ending.trial);
-      const { customer, faults = [] } = attempts[(first?.attempt ?? 0) - 1] ?? {};
-      const alone = defined({ customer: customer?.key ?? ending.customer, fault: faults[0] });
-      return { ...effectFindingOf(ending), ...alone, ...first?.example };
-    });
+    .map((ending) => ({ ...effectFindingOf(ending), ...examples.get(keyOf(ending, ending.trial)) }));
   return {
     horizonMs: judged.horizonMs,
-    customers: log.flatMap((one) =>
-      one.is === 'crowded' ? one.customers : (one.is === 'attempted' && one.customer) || [],
-    ),
+    customers: lanes.flatMap(customersIn),
     findings,
     doubts: [...judged.doubts, ...(judged.needs ?? []), ...questionsOf(judged).map(({ text }) => text)],
     judged,
   };
+}
+
+function customersIn(lane: Log): readonly CustomerRecord[] {
+  const part = partOf(lane);
+  return lane
+    .flatMap((one) => (one.is === 'crowded' ? one.customers : (one.is === 'attempted' && one.customer) || []))
+    .map((one) => ({ ...one, key: inPart(part, one.key) }));
+}
+
+/** The customer and the fault of each ending. */
+function examplesIn(lane: Log): readonly (readonly [string, Example])[] {
+  const [part, attempts] = [partOf(lane), entriesOf(lane, 'attempted')];
+  return standingIn(lane).map(({ ending, trial, attempt, example }) => {
+    const { customer, faults = [] } = attempts[attempt - 1] ?? {};
+    const [key, fault] = [customer?.key ?? ending.customer, example?.fault ?? faults[0]];
+    const own = defined({ part, customer: key && inPart(part, key), fault: fault && inPart(part, fault) });
+    return [keyOf(ending, trial), { ...example, ...own }];
+  });
 }

@@ -10,12 +10,13 @@ import type { RunEvidence } from '../../../core/evidence/index.ts';
 import { type Recheck, verdictOfRecheck } from '../../baseline/index.ts';
 import { exitCodeOf, type Judgement, type Run } from '../../run/index.ts';
 import { marked, verdictOfNew } from './known.ts';
-import { violationsIn, withViolations } from './of-checkers.ts';
+import { type Violation, violationsIn, withViolations } from './of-checkers.ts';
 import { rechecked } from './recheck.ts';
 
-export { effectsIn } from './effects.ts';
-export { hasNewStorm } from './of-checkers.ts';
-export { narrowedTo } from './recheck.ts';
+export { effectsIn, inPart, type NamedFaults } from './effects.ts';
+export { marked, verdictOfNew } from './known.ts';
+export { judgeStorm, storedViolationsIn, type Violation, withViolations } from './of-checkers.ts';
+export { isRechecked, narrowedTo } from './recheck.ts';
 export { StoredLoad } from './stored.ts';
 
 /** It changes the exit code, and never the verdict. */
@@ -24,6 +25,7 @@ export async function withFindings(
   given: RunEvidence,
   judgement: Judgement,
   recheck?: Recheck,
+  ofParts: readonly Violation[] = [],
 ): Promise<{ readonly evidence: RunEvidence; readonly judgement: Judgement }> {
   const { verdict, thresholds } = judgement;
   if (given.effects?.judged === undefined) {
@@ -34,7 +36,10 @@ export async function withFindings(
       judgement: { ...judgement, exitCode: exitCodeOf('unknown', config, thresholds, seen.leftovers) },
     };
   }
-  const found = marked(withViolations(given.effects.judged, await violationsIn(given, verdict)), secrets);
+  const found = marked(
+    withViolations(given.effects.judged, [...(await violationsIn(given, verdict)), ...ofParts]),
+    secrets,
+  );
   const effects = {
     ...given.effects,
     judged: found,

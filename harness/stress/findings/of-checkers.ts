@@ -10,12 +10,11 @@ import { storm } from '../../../core/evidence/storm.ts';
 import type { CheckResult, RunVerdict } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
-import type { KnownEndings } from '../../baseline/index.ts';
 import { checkLimits, type Run } from '../../run/index.ts';
 import { unplaced } from '../../scheduler/index.ts';
 import type { NamedFaults } from './effects.ts';
 
-interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'summary' | 'command'>> {
+export interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'summary' | 'command'>> {
   /** The name of its fault or trial. */
   readonly cause: string;
 }
@@ -40,19 +39,16 @@ export async function violationsIn(
   ];
 }
 
-/** For `--fail-fast`: have these faults shown a storm that the known file doesn't have? */
-export async function hasNewStorm(
+/** As soon as these faults are over. `undefined`: the run doesn't ask that checker. */
+export async function judgeStorm(
   { seen, config }: Run,
   faults: readonly FaultRecord[],
-  known: KnownEndings,
-): Promise<boolean> {
+): Promise<{ readonly result: CheckResult; readonly violations: readonly Violation[] } | undefined> {
   const { nodes, traffic, cpu } = seen;
   const evidence = { ...noEvidence, workload: '', faults, nodes, ...defined({ linkLoad: traffic?.load(), cpu }) };
-  if (config.checkers?.includes(storms.name) === false) return false;
-  const found = await violationsIn(evidence, {
-    checkers: { [storms.name]: await storms.check(evidence, checkLimits) },
-  });
-  return found.some(({ id, checker }) => !known.has({ id, checker } as Ending, ''));
+  if (config.checkers?.includes(storms.name) === false) return undefined;
+  const result = await storms.check(evidence, checkLimits);
+  return { result, violations: await violationsIn(evidence, { checkers: { [storms.name]: result } }) };
 }
 
 /** Those of a run that is judged again. The accept file has no say in them. */

@@ -1,7 +1,7 @@
 /** `harness test --recheck`: which faults are injected again, and what they have shown. */
 import type { Exploration } from '../../../core/evidence/exploration.ts';
-import type { Finding } from '../../../core/evidence/findings/index.ts';
-import { type Recheck, resultsOfRecheck } from '../../baseline/index.ts';
+import { type Finding, findingsWithIds } from '../../../core/evidence/findings/index.ts';
+import { type PlannedTrial, type Recheck, resultsOfRecheck, seamName } from '../../baseline/index.ts';
 import { membersOfAll, type ResolvedConfig } from '../../config/index.ts';
 import type { NamedFaults } from './effects.ts';
 import { type CheckedLoad, verdictWith } from './known.ts';
@@ -24,7 +24,22 @@ export function narrowedTo(findings: readonly Finding[], config: ResolvedConfig,
   };
 }
 
-/** A finding also goes if nobody was served, or a fault has missed. So all else about the run must be valid. */
+/**
+ * The trials of these findings, and those that are new, since a fix may move the gap to another request. All, if a
+ * finding came from a crowd, or if the fix has taken its trials away.
+ */
+export function isRechecked({ earlier, ids }: Recheck, planned: readonly PlannedTrial[]): (trial: string) => boolean {
+  const findings = findingsWithIds(earlier, ids);
+  const isPlanned = ({ name }: { readonly name: string }): boolean => planned.some((one) => one.name === name);
+  if (!findings.every(({ trials }) => trials.some(isPlanned))) return () => true;
+  const own = new Set(findings.flatMap(({ trials }) => trials.map(({ name }) => name)));
+  const seams = new Set(earlier.journeys.flatMap(({ seams: all }) => all.map(seamName)));
+  const isNew = ({ failures }: PlannedTrial): boolean =>
+    failures.some(({ seam }) => seam.request !== '' && !seams.has(seamName(seam)));
+  return (trial) => own.has(trial) || planned.some((one) => one.name === trial && isNew(one));
+}
+
+/** A finding also goes if no customer was served, or a fault has missed. So all else about the run must be valid. */
 export async function rechecked(load: CheckedLoad, recheck: Recheck): Promise<Exploration> {
   const { judged } = load.evidence.effects;
   const rest = await verdictWith({ ...judged, endings: [], trials: [], questions: [] }, load);

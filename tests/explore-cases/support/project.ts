@@ -109,7 +109,8 @@ export async function projectOf(service: string): Promise<Project> {
   return {
     file: (name) => path.join(folder, name),
     run: (flags = {}) => runIn(folder, wordsOf(flags)),
-    test: (flags = {}) => runIn(folder, wordsOf(flags), ['test']),
+    test: (flags = {}) =>
+      runIn(folder, wordsOf(flags), flags.more?.includes('--lanes') ? ['test'] : ['test', '--lanes', '1']),
     async explore(flags = {}) {
       const run = await runIn(folder, ['--json', ...wordsOf(flags)]);
       const report = run.report() as Report;

@@ -2,6 +2,7 @@
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
 import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
 import { isStatement, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
   type EndedLease,
@@ -67,8 +68,9 @@ export class StoreLeases implements Leases {
     return this.writes.periodMsSince(pausedAt, (record) => record.journeys !== undefined || this.#isLikeAnyJob(record));
   }
 
-  async open(): Promise<LeaseWatch> {
-    return new Watch(this, await look(this.options.instance));
+  /** `idPrefix`: this pause comes among other customers. */
+  async open(idPrefix?: string): Promise<LeaseWatch> {
+    return new Watch(this, { ...this.options, ...defined({ idPrefix }) }, await look(this.options.instance));
   }
 }
 
@@ -95,9 +97,9 @@ class Watch implements LeaseWatch {
   #beforeResume!: Snapshot;
   readonly #aged: Stamp[] = [];
 
-  constructor(leases: StoreLeases, before: Stores) {
+  constructor(leases: StoreLeases, options: LeaseOptions, before: Stores) {
     this.#leases = leases;
-    this.#options = leases.options;
+    this.#options = options;
     this.#before = before;
   }
 

@@ -54,8 +54,15 @@ export const isAmong = (form: Form, others: readonly Form[]): boolean => others.
 export const countOf = (form: Form, others: readonly Form[]): number =>
   others.filter((other) => areEqual(form, other)).length;
 
+/** Each look compares the same forms many times. */
+const keys = new WeakMap<Form, string>();
+
 /** For sets of forms, since one journey may write thousands of rows. */
-const keyOf = ({ table, is, cells }: Form): string => JSON.stringify([table, is, ...cells]);
+function keyOf(form: Form): string {
+  const key = keys.get(form) ?? JSON.stringify([form.table, form.is, ...form.cells]);
+  keys.set(form, key);
+  return key;
+}
 
 export const distinct = <One extends Form>(forms: readonly One[]): readonly One[] => [
   ...new Map(forms.map((form) => [keyOf(form), form])).values(),

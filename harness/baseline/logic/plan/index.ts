@@ -7,7 +7,7 @@ export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } 
 export { pausePointsIn, type RankedPoint } from './jobs.ts';
 export { unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
-export { gating, seamFinder, sharing } from './narrowing.ts';
+export { gating, type SeamFinder, seamFinder, sharing } from './narrowing.ts';
 export { Pairs } from './pairs.ts';
 export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 export { isAlike, type Overlap } from './races/overlaps.ts';

@@ -13,7 +13,9 @@ import {
   verdictOfEnding,
   wouldBeInvalid,
 } from '../../../../core/evidence/exploration.ts';
+import { findingsOf } from '../../../../core/evidence/findings/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
+import { groupBy } from '../../../../core/util/group-by.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
@@ -70,6 +72,10 @@ export class KnownEndings {
 
   /** Does this trial end in a way that is known? */
   readonly has = (ending: Ending, trial: string): boolean => this.#entryOf(ending, trial) !== undefined;
+
+  /** Has this trial had any such ending? */
+  readonly hasAnyAt = (trial: string): boolean =>
+    this.#entries.some(({ trials }) => trials.map(withoutNumbers).includes(withoutNumbers(trial)));
 
   #entryOf(ending: Ending, trial: string, isAnyTrial = false): Entry | undefined {
     if (ending.checker !== undefined) return this.#entries.find(({ id }) => id === ending.id);
@@ -145,28 +151,43 @@ export class KnownEndings {
 
   /** The entries and questions that would make all of this exploration known. */
   lackFor(exploration: Exploration): { readonly entries: readonly Entry[]; readonly questions: readonly string[] } {
-    const entries = this.mark(exploration)
-      .endings.filter((one) => verdictOfEnding(one) !== 'valid' && one.knownBecause === undefined)
-      .map((ending): Entry => {
-        const { summary: what, kind, checker, id } = ending;
-        const columns = columnsIn(ending);
-        return {
-          what,
-          kind,
-          trials: trialsOf(ending, exploration),
-          tables: tablesIn(ending),
-          columns,
-          ...(exploration.isUnderLoad && {
-            'under-load': true,
-            ...defined({ checker }),
-            ...(columns.length === 0 && { id }),
-          }),
-          because: '',
-        };
-      });
+    const open = this.mark(exploration).endings.filter(
+      (one) => verdictOfEnding(one) !== 'valid' && one.knownBecause === undefined,
+    );
+    const entries = byFinding(open, exploration).map((endings): Entry => {
+      const { summary: what, kind, checker, id } = endings[0] as Ending;
+      const allOf = (own: (ending: Ending) => string[]): string[] => [...new Set(endings.flatMap(own))];
+      const columns = allOf(columnsIn);
+      return {
+        what,
+        kind,
+        trials: allOf((ending) => trialsOf(ending, exploration)),
+        tables: allOf(tablesIn),
+        columns,
+        ...(exploration.isUnderLoad && {
+          'under-load': true,
+          ...defined({ checker }),
+          ...(columns.length === 0 && { id }),
+        }),
+        because: '',
+      };
+    });
     const questions = questionsOf(exploration).flatMap(({ name }) => (this.#questions.includes(name) ? [] : name));
     return { entries, questions };
   }
+}
+
+/**
+ * Under load, the endings of one finding share an entry. But its kind and its columns are all that tell a new harm from
+ * a known one, so endings of another kind, or without columns, keep their own.
+ */
+function byFinding(endings: readonly Ending[], exploration: Exploration): readonly (readonly Ending[])[] {
+  const findings = exploration.isUnderLoad ? findingsOf(exploration) : [];
+  const keyOf = (ending: Ending): string => {
+    const finding = findings.find((one) => one.endings.some(({ id }) => id === ending.id));
+    return finding === undefined || columnsIn(ending).length === 0 ? ending.id : `${finding.id} ${ending.kind}`;
+  };
+  return [...groupBy(endings, keyOf).values()];
 }
 
 /** For an entry without `columns`. If its `what` names columns of the table, the ending must differ in one of them. */

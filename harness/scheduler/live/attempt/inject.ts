@@ -115,7 +115,7 @@ async function awaitHit(
   progress: Progress,
   age: (() => Promise<unknown>) | undefined,
 ): Promise<void> {
-  const isWaiting = (): boolean => fault.hits === 0 && !signal.aborted;
+  const isWaiting = (): boolean => fault.hits === 0 && !fault.isHealed && !signal.aborted;
   await settler.waitWhile(() => isWaiting() && !progress.hasEnded, endless, signal);
   const endedAt = clock.now();
   if (age !== undefined) {

@@ -4,7 +4,6 @@ import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import {
   awaitBacklog,
   ChangeLog,
-  type CleanRun,
   Halt,
   type Instance,
   isOpen,
@@ -28,7 +27,7 @@ import {
   withoutReset,
 } from '../../../baseline/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
-import type { LessonStore } from '../record/index.ts';
+import type { LessonStore, Singles } from '../record/index.ts';
 import { groupOf, Observer } from './crowd/effects/index.ts';
 import type { Crowding } from './crowd/types.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
@@ -74,6 +73,9 @@ export class Instances {
   readonly #doubted = new Set<string>();
   #context: AttemptContext | undefined;
   #learning: Learning | undefined;
+  /** Under load: the runs without faults on this lane, and those by which it judges crowds. */
+  readonly #runs: Singles['runs'][number][] = [];
+  #singles: Singles | undefined;
 
   constructor(options: InstancesOptions) {
     this.options = options;
@@ -145,14 +147,14 @@ export class Instances {
         context.recorder.announce(failedExit);
     };
     const progress = context.recorder.learning;
-    const runs: (CleanRun & { readonly name: string })[] = [];
     const onRun: LearningContext['onRun'] = (name, run, mode) => {
       const { laterParts, notice, cleanUp, failedExit } = run.visit;
       if (laterParts ?? notice ?? cleanUp) this.fixtures = `${name} prepares or removes data by itself`;
       if (mode === 'cold') return;
       if (failedExit !== undefined && !context.rulings.isIgnored(failedExit.name))
         throw new Unrepeatable(failedExit.text);
-      runs.push({ ...run, name });
+      const { changes, earlier, path, visit } = run;
+      this.#runs.push({ journey: name, changes, earlier, path, ids: visit.ids, steps: visit.steps });
     };
     const forLoad = context.load && ({ onRun, isForLoad: true } as const);
     this.#learning = await this.#recallOrLearn({ ...context, onVisit, scope, progress, ...forLoad })
@@ -165,19 +167,17 @@ export class Instances {
       })
       .finally(() => doubtCrashes(context, this.#doubted));
     this.#context = { ...context, journeys: this.journeys, oracle: oracleOf(this.journeys, context.rulings) };
-    if (forLoad) this.crowding = this.#crowdingFrom(runs, context.instance);
+    if (this.#singles) this.crowding = this.#crowdingFrom(this.#singles, context.instance);
     return this.#learning;
   }
 
-  #crowdingFrom(runs: readonly (CleanRun & { readonly name: string })[], first: Instance): Crowding {
-    const runsOf = ({ name }: Learned): typeof runs => runs.filter((run) => run.name === name);
+  #crowdingFrom(singles: Singles, first: Instance): Crowding {
+    const runsOf = ({ name }: Learned): Singles['runs'] => singles.runs.filter(({ journey }) => journey === name);
     const system = (): Instance['system'] => (this.#context?.instance ?? first).system;
     const observer = new Observer({
       masks: this.masks,
-      references: this.journeys.map((learned) => ({
-        ...learned,
-        runs: runsOf(learned).map((run) => ({ ...run, ids: run.visit.ids })),
-      })),
+      references: this.journeys.map((learned) => ({ ...learned, runs: runsOf(learned) })),
+      origin: singles,
       calls: () => system().standIns.calls,
       get idPrefix() {
         return system().idPrefix;
@@ -185,7 +185,7 @@ export class Instances {
     });
     return {
       observer,
-      usualSteps: this.journeys.flatMap(runsOf).flatMap(({ visit }) => visit.steps),
+      usualSteps: this.journeys.flatMap(runsOf).flatMap(({ steps }) => steps),
       varying: new Set(),
     };
   }
@@ -199,10 +199,14 @@ export class Instances {
     if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);
     else if (found?.from !== undefined)
       recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);
+    if (typeof recalled === 'string') this.#runs.length = 0;
     const learning =
       typeof recalled === 'object' ? recalled : await learnSource(context, source, (text) => recorder.notice(text));
     context.instance.system.requireProxied?.();
-    store?.keep(learning.lessons);
+    const { idPrefix, standIns } = context.instance.system;
+    const own = { idPrefix, calls: [...standIns.calls], runs: this.#runs };
+    if (context.isForLoad) this.#singles = (typeof recalled === 'object' && found?.singles) || own;
+    store?.keep(learning.lessons, this.#singles);
     return learning;
   }
 

@@ -8,6 +8,7 @@ import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
+import { clients } from '../../../../nemesis/index.ts';
 import type { Instance, Learned, SeenSeam } from '../../../baseline/index.ts';
 import { requestName, withOneNameForScripts } from '../../../load/index.ts';
 
@@ -21,6 +22,8 @@ interface Owned {
 /** The request of the first customer who sends it, and whom nothing else has touched. */
 export interface Aim extends Occurrences {
   customer: string | undefined;
+  /** When that request arrived. */
+  heldAt?: number;
 }
 
 const searchedBytes = 16_384;
@@ -49,6 +52,8 @@ export class Owners {
   readonly #inVain = new Set<string>();
   /** A second fault could hide what the first has done to them. */
   readonly #touched = new Set<string>();
+  /** In the order of their first requests. */
+  readonly #arrivals: string[] = [];
 
   /** Must come before any fault, because the first rule that acts hides a request from the others. */
   constructor(instance: Instance) {
@@ -82,7 +87,8 @@ export class Owners {
     return [...owners].join() === '1' && !wasInVain && mostOften >= twinsOf(seam, journey).length;
   }
 
-  aimAt(seam: SeenSeam, journey: Learned): Aim {
+  /** `position`: only the customer who has come as this one, from 0. */
+  aimAt(seam: SeenSeam, journey: Learned, position?: number): Aim {
     const { roleOf } = this.#instance;
     const nth = twinsOf(seam, journey).filter(({ occurrence }) => occurrence <= seam.occurrence).length;
     const aim: Aim = {
@@ -92,9 +98,12 @@ export class Owners {
       matches: ({ receivedAt }) => {
         const { signature, count, owners: [owner, other] = [] } = this.#owned.get(receivedAt) ?? {};
         if (signature !== signatureOf(seam) || count !== nth || owner === undefined || other) return false;
+        if (position !== undefined && this.#arrivals[position] !== owner) return false;
         if (aim.customer === undefined && !this.#touched.has(owner)) aim.customer = owner;
-        if (aim.customer === owner) this.#touched.add(owner);
-        return aim.customer === owner;
+        if (aim.customer !== owner) return false;
+        this.#touched.add(owner);
+        aim.heldAt ??= receivedAt;
+        return true;
       },
       counts: (_request, seen) => seam.record?.effect === 'none' || seen?.effect !== 'none',
       nth: 1,
@@ -115,6 +124,7 @@ export class Owners {
     const owners = this.#withTransaction(request, keys ?? ids.flatMap((id) => this.#followed.get(id) || []));
     if (owners.length === 0 && this.#instance.system.settler.activity.background.mayInclude(request)) return;
     const [owner = '', other] = owners;
+    if (request.edge.from === clients && owner !== '' && !this.#arrivals.includes(owner)) this.#arrivals.push(owner);
     if (owner !== '' && other === undefined) this.#follow(request, owner, ids);
     const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
     const count = (this.#counts.get(`${owner} ${signature}`) ?? 0) + 1;

@@ -55,6 +55,8 @@ export class Settling {
       const look = this.#lookOf(state);
       if (look.mayFeedPollers) this.#isGlance = false;
       let next = nextStep(look);
+      if ((next === 'age' || next === 'wait') && this.#attempt.endsEarly?.(state))
+        return { ...this.#end(visited, state, false), isEarly: true };
       if (next === 'age') {
         this.#ageings += 1;
         next = (await this.#ageing.of(state.changes)) ? 'look again' : nextStep({ ...look, mayAge: false });

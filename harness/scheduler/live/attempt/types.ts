@@ -45,6 +45,8 @@ export interface Attempt {
   readonly silentMs?: number | undefined;
   /** Of a control: this request is slow. */
   readonly slowAt?: SeenSeam;
+  /** It isn't waited for once this holds, since a control can tell sooner whether its difference means anything. */
+  readonly endsEarly?: ((look: Assessed & Pick<Outcome, 'changes'>) => boolean) | undefined;
   /** It only prepares the attempt that counts. */
   readonly isUnjudged?: boolean;
   /** It was not served as usual, so the rest of its work may come at any time. That is no late effect of a fault. */
@@ -73,6 +75,8 @@ export interface Outcome extends Injected, Assessed {
   readonly hasAged: boolean;
   /** Another customer has passed, or a declined copy has failed, whose changes a later look could not tell apart. */
   readonly hadCompany?: true;
+  /** See `endsEarly`. Its finding counts for nothing. */
+  readonly isEarly?: true;
   /** The ending has stayed for a whole horizon, without ageing. */
   readonly wasWatched: boolean;
   /** `finding` also has what reading back has shown. */

@@ -11,18 +11,21 @@ export {
   readJournalOfLoad,
 } from './journal.ts';
 export {
+  allLoads,
   claim,
   claimOf,
   type FirstLane,
   folderOfLane,
+  isTaken,
   type LaneMessage,
   laneMessageIn,
   type OtherLane,
   type OtherLanes,
+  restFileIn,
   seenFrom,
   tellerOf,
   type Work,
 } from './lanes.ts';
-export { type LessonStore, lessonStoreOf } from './lessons.ts';
+export { type LessonStore, lessonStoreOf, type Singles } from './lessons.ts';
 export { confirmedBy, progressOf, reportsDue, resultAfter, roughly } from './progress.ts';
 export { Recorder, type RecorderOptions } from './recorder.ts';

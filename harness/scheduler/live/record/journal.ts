@@ -1,9 +1,10 @@
 /** `trials.jsonl`: the settings of an exploration, then its log, an entry on each line. */
 
-import { appendFileSync, realpathSync } from 'node:fs';
+import { appendFileSync, existsSync, realpathSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
+import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../../core/history/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
@@ -67,14 +68,16 @@ const earlier = z.looseObject({
   trials: z.array(z.looseObject({ name: z.string(), endings: z.array(z.string()) })),
 });
 
-/** For `--since` and `--recheck`. It needs only this one file, so that a CI cache stays small. */
+/** For `--since` and `--recheck`. It needs only one file of that run, so that a CI cache stays small. */
 export async function readEarlier(directory: string): Promise<Exploration> {
+  const { exploration, effects } = runFiles;
+  const read = async (name: string): Promise<unknown> => JSON.parse(await readFile(path.join(directory, name), 'utf8'));
   try {
-    return earlier.parse(
-      JSON.parse(await readFile(path.join(directory, runFiles.exploration), 'utf8')),
-    ) as unknown as Exploration;
+    const isOfLoad = existsSync(path.join(directory, effects));
+    const stored = isOfLoad ? ((await read(effects)) as EffectsEvidence).judged : await read(exploration);
+    return earlier.parse(stored) as unknown as Exploration;
   } catch (cause) {
-    const expected = `a run of \`harness explore\`, which has ${runFiles.exploration}`;
+    const expected = `a run of \`harness explore\`, which has ${exploration}, or of \`harness test\` with ${effects}`;
     throw new UsageError({ code: 'run-not-found', happened: `${directory} holds no exploration`, expected }, { cause });
   }
 }

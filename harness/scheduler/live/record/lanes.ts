@@ -3,7 +3,7 @@
  * learned, and so plan the same trials. A trial belongs to the lane that claims it first. So none waits while work is
  * left, and the order of the trials is kept.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import type { Secrets } from '../../../../core/secrets/index.ts';
@@ -29,7 +29,11 @@ export interface OtherLanes {
   readonly findings: number;
   /** One of them has ended as invalid. */
   readonly haveFound: boolean;
+  /** Resolves when that is so. */
+  readonly found: Promise<void>;
   readonly leftovers: readonly string[];
+  /** The others begin no task until `work` is done. It waits a while for those that they have begun. */
+  whileResting<Result>(work: () => Promise<Result>): Promise<Result>;
   /** Resolves with those that have claimed a trial, once all have ended. `atOnce`: they are stopped. */
   join(atOnce: boolean): Promise<readonly OtherLane[]>;
 }
@@ -79,7 +83,7 @@ export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): stri
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
 
 const laneMessage = z.discriminatedUnion('is', [
-  z.object({ is: z.literal('planned') }),
+  z.object({ is: z.enum(['planned', 'resting']) }),
   z.object({ is: z.literal('withdrawn'), why: z.string() }),
   z.object({ is: z.enum(['sighted', 'confirmed']), text: z.string() }),
 ]);
@@ -119,9 +123,22 @@ export function seenFrom(first: Log, log: Log, beganAfterMs: number): Log {
   );
 }
 
+/** Storms and the soak belong to the first lane, whose report has the load graph. */
+export const allLoads = 'loads';
+
 /** The schedules of a race go together, because they share what is learned of it. */
-export const claimOf = ({ name, journey, schedule }: PlannedTrial): string =>
-  schedule === undefined ? name : `${journey}: race ${labelOf(schedule.race)}`;
+export function claimOf({ name, journey, schedule, load }: PlannedTrial): string {
+  if (load !== undefined) return allLoads;
+  return schedule === undefined ? name : `${journey}: race ${labelOf(schedule.race)}`;
+}
+
+/** While this file exists, further lanes begin no task. */
+export const restFileIn = (claims: string): string => path.join(claims, '..', 'resting');
+
+export function isTaken(claims: string, lane: number, what: string): boolean {
+  const file = path.join(claims, digestOf(what));
+  return existsSync(file) && readFileSync(file, 'utf8') !== String(lane);
+}
 
 /** Returns whether it is this lane's. */
 export function claim(claims: string, lane: number, what: string): boolean {

@@ -6,12 +6,27 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSyn
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
-import { digestOf, type ExploreOptions, type Lessons, type Recalled } from '../../../baseline/index.ts';
+import type { StandInCall } from '../../../../core/evidence/stand-ins.ts';
+import { type CleanRun, digestOf, type ExploreOptions, type Lessons, type Recalled } from '../../../baseline/index.ts';
 import { runFiles } from '../../../run/index.ts';
 
+/** The single customers by whom a crowd is judged. */
+export interface Singles {
+  /** Of the copy on which they came. */
+  readonly idPrefix: string;
+  readonly calls: readonly StandInCall[];
+  readonly runs: readonly (Pick<CleanRun, 'changes' | 'earlier' | 'path'> &
+    Pick<CleanRun['visit'], 'ids' | 'steps'> & { readonly journey: string })[];
+}
+
+interface Kept {
+  readonly lessons: Lessons;
+  readonly singles?: Singles | undefined;
+}
+
 export interface LessonStore {
-  find(): Promise<Recalled | undefined>;
-  keep(lessons: Lessons): void;
+  find(): Promise<(Recalled & Kept) | undefined>;
+  keep(lessons: Lessons, singles?: Singles): void;
 }
 
 interface Learner {
@@ -28,28 +43,28 @@ const pollMs = 200;
 
 export function lessonStoreOf({ options, directory, shaping, signal, earlier }: Learner): LessonStore {
   const key = keyOf(options.acceptFile, shaping);
-  async function ofFirstLane(claims: string): Promise<Recalled | undefined> {
+  async function ofFirstLane(claims: string): ReturnType<LessonStore['find']> {
     const first = path.dirname(claims);
     // The first lane stops this one if it can't learn.
     while (!existsSync(path.join(first, runFiles.lessons))) await sleep(pollMs, undefined, { signal });
-    const lessons = keptIn(first)?.lessons;
-    return lessons && { lessons, isSpare: options.lane?.isSpare === true };
+    const kept = keptIn(first);
+    return kept && { ...kept, isSpare: options.lane?.isSpare === true };
   }
-  function ofEarlierRun(): Recalled | undefined {
+  function ofEarlierRun(): (Recalled & Kept) | undefined {
     for (const from of earlier()) {
       const kept = keptIn(from);
       // A journey that was dropped may work now.
-      if (kept?.key === key) return kept.lessons.doubts.length === 0 ? { lessons: kept.lessons, from } : undefined;
+      if (kept?.key === key) return kept.lessons.doubts.length === 0 ? { ...kept, from } : undefined;
     }
     return undefined;
   }
   return {
     find: async () => (options.claims === undefined ? ofEarlierRun() : ofFirstLane(options.claims)),
-    keep(lessons) {
+    keep(lessons, singles) {
       const file = path.join(directory, runFiles.lessons);
       mkdirSync(path.dirname(file), { recursive: true });
       // A lane must not read half of it.
-      writeFileSync(`${file}.new`, serialize({ key, lessons }), { mode: 0o600 });
+      writeFileSync(`${file}.new`, serialize({ key, lessons, singles }), { mode: 0o600 });
       renameSync(`${file}.new`, file);
     },
   };
@@ -63,9 +78,9 @@ function keyOf(acceptFile: string, shaping: unknown): string {
   return digestOf(JSON.stringify([ctimeMs, accepted, shaping]));
 }
 
-function keptIn(directory: string): { readonly key: string; readonly lessons: Lessons } | undefined {
+function keptIn(directory: string): (Kept & { readonly key: string }) | undefined {
   try {
-    return deserialize(readFileSync(path.join(directory, runFiles.lessons))) as { key: string; lessons: Lessons };
+    return deserialize(readFileSync(path.join(directory, runFiles.lessons))) as Kept & { key: string };
   } catch {
     // There are none, or another version of Node.js has written them.
     return undefined;

@@ -4,24 +4,43 @@ import { formatDuration } from '../../../../reports/index.ts';
 import type { ExploreOptions } from '../../../baseline/index.ts';
 import {
   type Entry,
+  type Estimate,
   entriesOf,
   estimateIn,
   explorationOf,
+  isUnderLoad,
   type Log,
   standingIn,
+  timeLeftOf,
   waitingIn,
 } from '../../verdict/index.ts';
 import type { Recorder } from './recorder.ts';
 
+/** A terminal is redrawn many times a second, and the log grows far less often. */
+const figures = new WeakMap<Log, { readonly length: number; readonly estimate: Estimate; readonly found: number }>();
+
+function figuresOf(log: Log): NonNullable<ReturnType<typeof figures.get>> {
+  const known = figures.get(log);
+  if (known?.length === log.length) return known;
+  const found = explorationOf(log).endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length;
+  const now = { length: log.length, estimate: estimateIn(log), found };
+  figures.set(log, now);
+  return now;
+}
+
 export function progressOf(recorder: Recorder, { budgetMs }: ExploreOptions, lanes: number): readonly string[] {
   const { log, nowMs, timesheet } = recorder;
   if (entriesOf(log, 'planned').length === 0) return recorder.learning.parts;
-  const { total, done, more, leftMs } = estimateIn(log);
+  const { estimate, found } = figuresOf(log);
+  const { total, done, more } = estimate;
   const isOver = entriesOf(log, 'end of trials').length > 0;
-  const ownMs = budgetMs === undefined ? leftMs / lanes : budgetMs - nowMs;
+  const leftMs = timeLeftOf(estimate, lanes);
+  const budgetLeftMs = (budgetMs ?? Number.POSITIVE_INFINITY) - nowMs;
+  // An exploration fills its budget.
+  const ownMs = budgetMs === undefined || isUnderLoad(log) ? Math.min(leftMs, budgetLeftMs) : budgetLeftMs;
   return [
     `${done} of ${total} trials${more > 0 ? `, and ${more} more` : ''}`,
-    `${explorationOf(log).endings.filter((ending) => verdictOfEnding(ending) !== 'valid').length} found`,
+    `${found} found`,
     ...(timesheet.doing === '' ? [] : [timesheet.doing]),
     ...(isOver || ownMs <= 0 ? [] : [`about ${roughly(ownMs)} left`]),
   ];

@@ -41,6 +41,9 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   if (lane.load === undefined) plan(lane, context, scope);
 }
 
+/** A load has no test that stands for another, and its budget is for the trials. */
+const wholePlan = { isSuite: false, learnsAll: true, budgetMs: undefined, spareMs: undefined };
+
 async function learn(
   { options, instances, recorder, planner, load }: Lane,
   context: AttemptContext,
@@ -49,7 +52,10 @@ async function learn(
   options.status?.('learn');
   const isWanted = (journey: string): boolean =>
     !options.skip.some((pattern) => isNamed({ name: `${journey}: race ` }, pattern));
-  const { journeys, doubts, questions, racing, lessons } = await instances.learn(isWanted, load ? undefined : scope);
+  const { journeys, doubts, questions, racing, lessons } = await instances.learn(
+    isWanted,
+    load ? { ...scope, ...wholePlan } : scope,
+  );
   for (const name of racing.keys()) if (!isWanted(name)) recorder.notice(`the race of ${name} is left out by --skip`);
   if (lessons.reading.length > 0)
     recorder.notice(`these tests write nothing, and are left out: ${lessons.reading.join(', ')}`);

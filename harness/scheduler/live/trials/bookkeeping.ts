@@ -5,6 +5,7 @@ import {
   countsTries,
   type Effect,
   formsOn,
+  isOpen,
   isTableOf,
   judgementIn,
   killedBy,
@@ -24,13 +25,14 @@ import { standingIn } from '../../verdict/index.ts';
 import { type Attempt, type AttemptContext, type Outcome, pausePointsOf } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 
+type Look = Parameters<NonNullable<Attempt['endsEarly']>>[0];
 type Cell = readonly [name: string, value: string];
 
 const isOwnToCustomer = (column: string): boolean =>
   [namesState, namesValue, namesQuantity, countsTries].some((is) => is(column));
 
 /** The cells of a customer's rows that have a higher whole number than without faults, or another node's name. */
-function raisedIn({ instance }: AttemptContext, { states }: Learned, { seen: { effects } }: Outcome): readonly Cell[] {
+function raisedIn({ instance }: AttemptContext, { states }: Learned, { seen: { effects } }: Look): readonly Cell[] {
   const roles = instance.system.nodes.map(({ role }) => role).filter((role) => instance.nodesOf(role) > 1);
   if (roles.every((role) => instance.system.state.stores.includes(role))) return [];
   const [missing, extra] = [minus(states.at(-1) ?? [], effects), minus(effects, states.at(-1) ?? [])];
@@ -56,18 +58,27 @@ function fencesIn({ changeLog }: AttemptContext, { states }: Learned, changes: r
     const raised = [...cells].filter(
       ([column, by]) => is === 'changed' && /^\+\d+$/.test(by) && !isUsual(table, column),
     );
+    // A key that holds one value says what that is by its own name.
+    const isKey = (column: string): boolean => column === 'value' && table.includes('/');
     return raised.flatMap(([column]): readonly Cell[] =>
-      isOwnToCustomer(column) ? [] : [[`${table}.${column}`, String(row?.[column])]],
+      isOwnToCustomer(isKey(column) ? table.replace(/^.*?\//, '') : column)
+        ? []
+        : [[`${table}.${column}`, String(row?.[column])]],
     );
   });
 }
 
 /** As `table.column`. */
-export async function mayHaveTokens(lane: Lane, learned: Learned, outcome: Outcome): Promise<readonly string[]> {
-  const context = await lane.instances.open();
+export function mayHaveTokens(context: AttemptContext, learned: Learned, look: Look): readonly string[] {
   const hasReplicas = context.instance.system.nodes.some(({ role }) => context.instance.nodesOf(role) > 1);
-  const cells = [...raisedIn(context, learned, outcome), ...fencesIn(context, learned, outcome.changes)];
+  const cells = [...raisedIn(context, learned, look), ...fencesIn(context, learned, look.changes)];
   return hasReplicas ? cells.map(([name]) => name) : [];
+}
+
+/** Would its ending be the expected one if these were not compared? */
+export function differsOnlyIn({ oracle }: AttemptContext, { seen }: Look, names: readonly string[]): boolean {
+  const bookkeeping = [...(seen.bookkeeping ?? []), ...names];
+  return names.length > 0 && !isOpen(oracle.assess({ ...seen, bookkeeping }).finding);
 }
 
 /**

@@ -13,8 +13,8 @@ export const customersToMendPools = 4;
 
 /** In this order: routes, connections, lead-in, attempt, and the control for noise, which may repeat those. */
 export const controlled = (lane: Lane, attempt: Attempt): Task<Outcome> =>
-  withoutNoise(lane, attempt, () =>
-    withCompiledRoutes(lane, attempt, withOpenConnections(lane, attempt, withLeadIn(lane, attempt))),
+  withoutNoise(lane, attempt, (own) =>
+    withCompiledRoutes(lane, own, withOpenConnections(lane, own, withLeadIn(lane, own))),
   );
 
 async function* withLeadIn({ instances }: Lane, attempt: Attempt): Task<Outcome> {

@@ -19,6 +19,9 @@ const runsOfRace = 2;
 /** A storm of the usual length, with its recovery. */
 const loadMs = 20_000;
 
+/** A lease is ended after some seconds, and another node then needs a moment. */
+const takeoverMs = 6000;
+
 export function expectedMsOf(
   { planned, load }: PlannedTrial,
   { runMs, repeatable }: Pick<Learned, 'runMs' | 'repeatable'>,
@@ -32,7 +35,8 @@ export function expectedMsOf(
     failure.name === 'crash-point' || failure.name === 'restart' ? restartShare * startMs : 0,
     failure.name === 'hold' || failure.name === 'lag' ? delayMs : 0,
     isRepeated ? 2 * runMs : 0,
-    isLong || failure.name === 'pause-leader' ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
+    failure.name === 'pause-leader' ? Math.min(horizonMs, takeoverMs) : 0,
+    isLong ? horizonMs : lasts === undefined ? 0 : everyAttemptMs.usual,
   ];
   // About every other failure leaves the customer without an answer, and is made again with one who retries.
   return (repeatable.length > 0 ? 1.5 : 1) * waits.reduce((all, ms) => all + ms, runMs);

@@ -18,7 +18,7 @@ import {
 } from '../attempt/index.ts';
 import { learnAndPlan } from './begin.ts';
 import { makeCheck } from './checks.ts';
-import { recordUnrepeated, rehearseAndPlan, screen } from './crowds/index.ts';
+import { recordUnrepeated, rehearseAndPlan } from './crowds/index.ts';
 import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
 import { limitsOf } from './limits.ts';
 import type { Load } from './load.ts';
@@ -57,13 +57,19 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
   const tries = new Tries(lane, races, (await instances.open()).instance.nodesOf);
   const policy = { ...options, budgetMs: limitsOf(options).budgetMs, lastLookMs: lastLookAfterMs };
   for (;;) {
-    const due = next(recorder.log, { ...policy, isInvalidElsewhere: options.others?.haveFound === true });
+    if (lane.load !== undefined) tries.leaveOutTaken();
+    const due = next(recorder.log, {
+      ...policy,
+      failFast: options.failFast || recorder.nowMs > (options.failFastAfterMs ?? Number.POSITIVE_INFINITY),
+      isInvalidElsewhere: options.others?.haveFound === true,
+      place: { lane: options.lane?.index ?? 1, hasCompany: (options.others?.count ?? 1) > 1 },
+    });
     if (due === undefined) return;
     const entries = recorder.log.length;
     // The time between two tasks belongs to neither.
     recorder.timesheet.take();
     if (due.is === 'end of trials') tries.end(due);
-    else if (due.is === 'group') await runTask(lane, screen(lane, due));
+    else if (due.is === 'group') await runTask(lane, tries.screen(due));
     else await runTask(lane, due.is === 'try' ? tries.make(due) : makeCheck(lane, races, due));
     const isRecorded = recorder.log.slice(entries).some(({ is }) => is !== 'attempted');
     assert(isRecorded, `${JSON.stringify(due)} has left no entry, and would be due for ever`);

@@ -14,6 +14,12 @@ import type { Lane } from './lane.ts';
 export const isDisturbed = ({ finding, late, wasHeldTooLong }: Outcome): boolean =>
   finding !== undefined && (late.length > 0 || (wasHeldTooLong === true && finding.kind === 'review'));
 
+/** Under load. A recheck asks whether it is fixed, and so takes nothing for known. */
+export const isKnownOutage = ({ options }: Lane, finding: JudgedEnding | undefined, trial: string): boolean =>
+  finding?.kind === 'stuck' &&
+  options.isKnownAt?.(trial) === true &&
+  options.isKnown?.({ ...judgementIn(finding), trial } as Ending, trial) === true;
+
 /** Returns the outcome that it is given. */
 export async function* keep(lane: Lane, attempt: TrialAttempt, outcome: Outcome): Task<Outcome> {
   const { finding, missed, mistake } = outcome;
@@ -70,6 +76,7 @@ async function endingOf(lane: Lane, finding: JudgedEnding, attempt: TrialAttempt
     retries,
     foundAfterMs,
     ...defined({ besides: outcome.besides }),
+    ...(isKnownOutage(lane, finding, trial.name) && { isConfirmed: true, confirmedBy: 'the known file has it too' }),
   };
   // A story takes time to read, so only the first trial with an ending gets one.
   const same = standingIn(lane.recorder.log).filter((one) => one.ending.id === finding.id);

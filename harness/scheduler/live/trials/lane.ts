@@ -16,6 +16,10 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly secrets?: Secrets;
   /** See `KnownEndings`. */
   readonly isKnown?: (ending: Ending, trial: string) => boolean;
+  /** Under load: has this trial had a finding that is known? */
+  readonly isKnownAt?: (trial: string) => boolean;
+  /** From then on, the run stops at its first finding. */
+  readonly failFastAfterMs?: number | undefined;
   /** What `since` names. */
   readonly earlier?: Earlier | undefined;
   readonly rechecking?: Recheck | undefined;
@@ -28,6 +32,8 @@ export interface ExplorerOptions extends ExploreOptions {
   onDone?(): void;
   /** Returns whether no other lane has this trial, race or confirmation. */
   claim?(what: string): boolean;
+  /** Has another lane claimed it? */
+  isTaken?(what: string): boolean;
   /** Shows what it is doing. */
   status?(phase: string): void;
   /** Is awaited between two tasks, when nothing waits for the proxies. */

@@ -42,12 +42,20 @@ import {
   type Task,
   withReadings,
 } from '../attempt/index.ts';
-import { learnRetryMarks, learnTokens, mayHaveTokens } from './bookkeeping.ts';
+import { differsOnlyIn, learnRetryMarks, learnTokens, mayHaveTokens } from './bookkeeping.ts';
 import type { Lane } from './lane.ts';
 
-export async function* withoutNoise(lane: Lane, attempt: Attempt, begin: () => Task<Outcome>): Task<Outcome> {
+export async function* withoutNoise(
+  lane: Lane,
+  attempt: Attempt,
+  begin: (attempt: Attempt) => Task<Outcome>,
+): Task<Outcome> {
   for (;;) {
-    const outcome = yield* begin();
+    const outcome = yield* begin({ ...attempt, endsEarly: await atUntestedTokens(lane, attempt) });
+    if (outcome.isEarly) {
+      yield* learnTakeover(lane, attempt, outcome);
+      continue;
+    }
     if (await learnRestarts(lane, outcome)) continue;
     if (lane.instances.needsResetAfter(outcome)) return outcome;
     const isComparable = (outcome.missed ?? outcome.mistake ?? outcome.seen.race ?? outcome.seen.busy) === undefined;
@@ -103,13 +111,26 @@ function disturbancesIn({ instance }: AttemptContext, { ends, paused }: Outcome)
   return [...restarts, ...(paused === undefined ? takeovers : [paused])];
 }
 
+/** A lease that has changed hands raises tokens for good, so a wait of a horizon would change nothing. */
+async function atUntestedTokens(lane: Lane, { learned, trial }: Attempt): Promise<Attempt['endsEarly']> {
+  if (lane.load === undefined || trial === undefined) return undefined;
+  const context = await lane.instances.open();
+  return (look) => {
+    const names = mayHaveTokens(context, learned, look);
+    const isUntested = names.some((name) => !lane.experiments.has(`tokens ${name}`));
+    return isUntested && isOpen(look.finding) && differsOnlyIn(context, look, names);
+  };
+}
+
 /** After a takeover, the next customer shows what that has changed for all. */
 async function* learnTakeover(lane: Lane, { learned }: Attempt, outcome: Outcome): Task<boolean> {
   const { finding, paused, ends } = outcome;
   if (!isOpen(finding) || (paused ?? ends[0] ?? lane.load) === undefined) return false;
-  const suspected = await mayHaveTokens(lane, learned, outcome);
-  if (!isUntried(lane, 'tokens', suspected)) return false;
-  return learnTokens(lane, learned, yield* outcomeOf({ purpose: 'control', learned, retries: false }), outcome.changes);
+  const context = await lane.instances.open();
+  if (!isUntried(lane, 'tokens', mayHaveTokens(context, learned, outcome))) return false;
+  const endsEarly: Attempt['endsEarly'] = (look) => differsOnlyIn(context, look, mayHaveTokens(context, learned, look));
+  const later = yield* outcomeOf({ purpose: 'control', learned, retries: false, endsEarly });
+  return learnTokens(lane, learned, later, outcome.changes);
 }
 
 /** The changes in stores that no fault-free run has had, not even in passing. */

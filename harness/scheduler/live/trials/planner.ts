@@ -4,7 +4,6 @@ import { defined } from '../../../../core/util/defined.ts';
 import {
   automaticRaces,
   type ExploreOptions,
-  endsNode,
   fillsBudget,
   isNamed,
   isSuspectedTable,
@@ -75,7 +74,8 @@ export class Planner {
   spareUntilMs: number | undefined;
   expectedMsOf: (trial: PlannedTrial) => number = () => 0;
   /** See `Planned`. */
-  groupSizeOf: (trial: PlannedTrial) => number | undefined = () => undefined;
+  sortOf: (trial: PlannedTrial) => Planned['sort'] = () => undefined;
+  groupOf: (trial: PlannedTrial) => Planned['group'] = () => undefined;
   readonly #groups = new Map<SampleGroup, number>();
   readonly #recorder: Recorder;
   readonly #options: ExploreOptions & { readonly secrets?: Secrets };
@@ -130,7 +130,9 @@ export class Planner {
       if (selection.why !== undefined && select(trial, options, []).why === undefined)
         for (const { covers, notice } of this.precautions)
           for (const failure of trial.planned.filter(covers)) this.#recorder.notice(notice(failure));
-      return trial.failures.length === 1 || selection.why === undefined ? this.#planOf(trial, selection, options) : [];
+      if (trial.failures.length > 1 && selection.why !== undefined) return [];
+      const plan = this.#planOf(trial, selection, options);
+      return plan.sort && isUrgent?.(trial) ? { ...plan, isUrgent: true as const } : plan;
     });
     if (plans.length > 0) this.#recorder.add({ is: 'planned', trials: plans });
     return urgent.flatMap((trial) => (isUrgent?.(trial) ? trial.name : []));
@@ -161,9 +163,9 @@ export class Planner {
       ...defined({
         race: schedule && raceInWords(schedule.race),
         doubt: seam?.doubt,
-        groupSize: this.groupSizeOf(trial),
+        group: this.groupOf(trial),
+        sort: this.sortOf(trial),
       }),
-      ...(trial.planned[0]?.nemesis && endsNode(trial.planned[0].kind) && { isKill: true }),
     };
   }
 

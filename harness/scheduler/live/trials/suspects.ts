@@ -10,7 +10,7 @@ import { likelyOutagesIn, standingIn } from '../../verdict/index.ts';
 import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
 import { learnTokens } from './bookkeeping.ts';
 import { controlled, customersToMendPools } from './controls.ts';
-import { isDisturbed, keep, resetAfter } from './keep.ts';
+import { isDisturbed, isKnownOutage, keep, resetAfter } from './keep.ts';
 import type { Lane } from './lane.ts';
 import { withoutFaults } from './noise-controls.ts';
 
@@ -27,7 +27,10 @@ export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayR
   const outcome = yield* controlled(lane, attempt);
   const isProbed = needsProbe(lane, attempt, outcome) && !instances.needsResetAfter(outcome);
   const isHasty = isProbed && likelyOutagesIn(recorder.log).some(({ trial }) => trial.name === attempt.trial.name);
-  const stuck = isProbed ? yield* probe(lane, attempt.learned, outcome, isHasty) : undefined;
+  const stuck = isProbed ? yield* probe(lane, attempt.learned, outcome, isHasty, attempt.trial.name) : undefined;
+  // The run that has recorded it has shown that this trial causes it alone.
+  if (stuck && isKnownOutage(lane, stuck.finding, attempt.trial.name) && !lane.suspects.some((one) => one.unprobed))
+    return yield* keep(lane, attempt, stuck);
   // After a reset, no probe could tell any more whether a suspect had broken the system.
   const losesSuspects = instances.needsResetAfter(outcome) && lane.suspects.some(({ unprobed }) => unprobed);
   if (canReset && (stuck !== undefined || losesSuspects)) {
@@ -90,13 +93,14 @@ function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, comp
 
 /**
  * Returns `undefined` if the next customer is served as usual, and otherwise `before` with that as its ending.
- * `isHasty`: such an outage has been waited out before.
+ * `isHasty`: such an outage has been waited out before. One that is also known for `trial` isn't waited for at all.
  */
 export async function* probe(
   lane: Lane,
   learned: Learned,
   before: Outcome,
   isHasty = false,
+  trial = '',
 ): Task<Outcome | undefined> {
   const { instance, oracle } = await lane.instances.open();
   const { clock, signal, settler } = instance.system;
@@ -106,7 +110,13 @@ export async function* probe(
   const until = clock.now() + nsOf(patienceMs + compileMs);
   let last = yield* withoutFaults(lane, learned, 'probe');
   if (lane.load && (await learnTokens(lane, learned, last))) last = yield* withoutFaults(lane, learned, 'probe');
-  for (let made = 1; !isServed(last) && (made < customersToMendPools || clock.now() <= until); made += 1) {
+  const outageBy = ({ finding, compared }: Outcome): Outcome['finding'] =>
+    oracle.assess({ ...before.seen, laterCustomers: finding?.summary ?? compared.steps.at(-1) ?? 'no answer' }).finding;
+  const isOld = (outage: Outcome['finding']): boolean =>
+    isKnownOutage(lane, outage, trial) && standingIn(lane.recorder.log).some(({ ending }) => ending.id === outage?.id);
+  const goesOn = (made: number): boolean =>
+    made < customersToMendPools || (clock.now() <= until && !isOld(outageBy(last)));
+  for (let made = 1; !isServed(last) && goesOn(made); made += 1) {
     await clock.sleep(Math.min(100 * made, 2000), signal);
     last = yield* withoutFaults(lane, learned, 'probe');
   }
@@ -115,12 +125,11 @@ export async function* probe(
   // A state may also drift with the number of customers, so what is no harm in a trial is none here.
   if (compared.told === 'success' && finding?.kind === 'review' && !finding.ruling && !finding.seen.busy)
     return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
-  const laterCustomers = finding?.summary ?? compared.steps.at(-1) ?? 'no answer';
   // A race in which neither succeeds has been played all the same.
   const { missed: _, ...played } = before;
   return {
     ...(before.seen.race?.told.includes(null) === false ? played : before),
-    finding: oracle.assess({ ...before.seen, laterCustomers }).finding,
+    finding: outageBy(last),
   };
 }
 

@@ -3,10 +3,10 @@ import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/explora
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { type NodeCount, Pairs, type PlannedTrial } from '../../../baseline/index.ts';
-import { type DueTry, entriesOf, type Fact } from '../../verdict/index.ts';
+import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimOf } from '../record/index.ts';
-import { tryLoad } from './crowds/index.ts';
+import { screen, tryLoad } from './crowds/index.ts';
 import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
@@ -23,6 +23,8 @@ export class Tries {
   readonly #lane: Lane;
   readonly #races: Races;
   readonly #nodesOf: NodeCount;
+  /** The first lane makes these even if another has, so that its report can show each kind of fault. */
+  readonly #examples: ReadonlySet<string>;
   readonly #pairs = new Pairs();
   /** The schedules of races in which an actor got a 5xx, without harm. */
   #harmlessErrors = 0;
@@ -31,16 +33,37 @@ export class Tries {
     this.#lane = lane;
     this.#races = races;
     this.#nodesOf = nodesOf;
+    this.#examples = new Set(lane.options.lane === undefined ? examplesIn(lane.recorder.log) : []);
+  }
+
+  /** So the log says how much of the plan is left, although this lane takes it in another order than the others. */
+  leaveOutTaken(): void {
+    const { options, recorder } = this.#lane;
+    if (options.isTaken !== undefined) this.#leaveOut(waitingIn(recorder.log), (what) => options.isTaken?.(what));
+  }
+
+  #claimsAll(trials: readonly string[]): boolean {
+    return !this.#leaveOut(trials, (what) => this.#lane.options.claim?.(what) === false);
+  }
+
+  /** Returns whether any was another lane's. */
+  #leaveOut(trials: readonly string[], isLost: (claim: string) => boolean | undefined): boolean {
+    const { recorder, planner } = this.#lane;
+    const lost = trials.filter(
+      (one) => isLost(claimOf(planner.planned.get(one) as PlannedTrial)) && !this.#examples.has(one),
+    );
+    for (const trial of lost) recorder.add({ is: 'untried', trial, as: ofAnotherLane });
+    return lost.length > 0;
+  }
+
+  async *screen(due: DueGroup): Task {
+    if (this.#claimsAll(due.trials)) yield* screen(this.#lane, due);
   }
 
   async *make(due: DueTry): Task {
     const { options, recorder, planner, load } = this.#lane;
-    const leaveOut = (as: Fact<'untried'>['as'], trial = due.trial): void => recorder.add({ is: 'untried', trial, as });
-    const lost = due.claims.filter(
-      (one) => options.claim?.(claimOf(planner.planned.get(one) as PlannedTrial)) === false,
-    );
-    for (const trial of lost) leaveOut(ofAnotherLane, trial);
-    if (lost.length > 0) return;
+    const leaveOut = (as: Fact<'untried'>['as']): void => recorder.add({ is: 'untried', trial: due.trial, as });
+    if (!this.#claimsAll(due.claims)) return;
     options.status?.('trials');
     const needless = load?.whyNot(due.trial);
     if (needless !== undefined) return leaveOut(needless);
@@ -87,6 +110,7 @@ export class Tries {
       isDisturbed: isDisturbed(outcome),
       mayRetry: !load && outcome.visit.mayRetry && !attempt.trial.planned[0]?.kind.isRepeated && !isSpoilt,
       isAged: counts && outcome.hasAged && finding === undefined && outcome.course === undefined,
+      ...(load && outcome.takeover && { isTakenOver: true }),
     });
   }
 

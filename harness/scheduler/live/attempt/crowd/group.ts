@@ -1,42 +1,87 @@
 /** Several customers at once, each with the fault of one trial. */
 import type { Failure } from '../../../../../nemesis/aimed/index.ts';
-import type { Learned, PlannedFailure, PlannedTrial } from '../../../../baseline/index.ts';
+import type { Joint } from '../../../../../nemesis/joint.ts';
+import { killedBy, type Learned, type PlannedFailure, type PlannedTrial } from '../../../../baseline/index.ts';
 import { awaitFault } from '../inject.ts';
-import type { Owners } from '../owners.ts';
+import type { Aim, Owners } from '../owners.ts';
+import type { AttemptContext } from '../types.ts';
+import type { Crowd } from './crowd.ts';
+import { holdTogether, type Member, pauseAmongOthers } from './joint.ts';
 import type { CrowdAttempt, PlayedFault } from './types.ts';
 
-/** Their connections carry one request at a time, so a reset ends no request of another customer. */
+/** Their connections carry one request at a time, so to reset or hold one touches no request of another customer. */
 const oneAtATime = ['http1', 'postgres', 'mysql', 'mongodb', 'smtp'];
 
-/** Does its fault touch only the customer at whom it is aimed? `owners`: those of a crowd without faults. */
-export function mayShare({ planned: [first, second] }: PlannedTrial, journey: Learned, owners: Owners): boolean {
-  if (first === undefined || second !== undefined) return false;
+/**
+ * Trials with the same key can share a group: all losses, the kills of one role, and the pauses of one job.
+ * `undefined`: its fault would touch other customers than its own. `owners`: those of a crowd without faults.
+ */
+export function groupKeyOf(
+  { load }: AttemptContext,
+  { name, planned: [first, second] }: PlannedTrial,
+  journey: Learned,
+  owners: Owners,
+): string | undefined {
+  if (first === undefined || second !== undefined) return undefined;
   const { kind, seam, nemesis } = first;
-  const isLoss = ['lost-response', 'lost-request', 'error'].includes(kind.failure.name) && !nemesis?.silenceMs;
-  const isPlain = seam.callees.size === 1 && seam.doubt === undefined && !seam.isPoll && kind.lasts === undefined;
-  return isLoss && isPlain && oneAtATime.includes(seam.view?.protocol ?? '') && owners.standsOut(seam, journey);
+  const isPlain = seam.doubt === undefined && !seam.isPoll && kind.lasts === undefined && seam.callees.size === 1;
+  if (!isPlain || !oneAtATime.includes(seam.view?.protocol ?? '') || !owners.standsOut(seam, journey)) return undefined;
+  const { failure } = kind;
+  if (failure.name === 'crash-point')
+    return failure.does === 'kill' && !failure.wholeRole ? `kill ${killedBy(first)}` : undefined;
+  const point = load?.pauseOf(name)?.point;
+  // One BEGIN looks like another.
+  if (point !== undefined)
+    return point.kind === 'begin' ? undefined : `pause ${point.job.role} ${point.job.requests.map((one) => one.name)}`;
+  return ['lost-response', 'lost-request', 'error'].includes(failure.name) && !nemesis?.silenceMs ? 'loss' : undefined;
 }
 
 /** `customers`: how many come, which is more than `trials` once those are halved. */
 export const groupWith = (trials: readonly PlannedTrial[], learned: Learned, customers: number): CrowdAttempt => ({
   purpose: 'group',
   hasFaults: trials.length > 0,
-  async play(crowd) {
-    const { system } = crowd.instance;
-    const progress = { hasEnded: false, hadNoAnswer: false };
-    const faults = trials.map(async ({ name, planned: [first], failures: [failure] }): Promise<PlayedFault> => {
-      const planned = first as PlannedFailure;
-      const aim = crowd.owners.aimAt(planned.seam, learned);
-      const covers: typeof aim.covers = (edge) => aim.covers(edge) && planned.nemesis?.covers(edge) !== false;
-      const armed = system.arm(planned.kind.failure as Failure, { ...aim, covers }, planned.nemesis?.name);
-      const missed = await awaitFault(system, armed, planned, learned.pauseMs, progress);
-      return { id: armed.id, name, failure: failure as PlayedFault['failure'], customer: aim.customer, missed };
-    });
-    const visiting = crowd.together(customers, [learned]).finally(() => {
-      progress.hasEnded = true;
-    });
-    const [played] = await Promise.all([Promise.all(faults), visiting]);
-    system.settler.activity.markChanged();
+  async play(crowd, context) {
+    const sort = trials[0]?.planned[0]?.kind.failure.name;
+    const scene = { crowd, context, learned, customers };
+    const played = await (sort === 'pause-leader'
+      ? holdTogether(scene, trials, (member) => pauseAmongOthers(scene, member))
+      : sort === 'crash-point'
+        ? holdTogether(scene, trials, async (member) => () => makeAimed(crowd, learned, member))
+        : loseApart(crowd, trials, learned, customers));
+    crowd.instance.system.settler.activity.markChanged();
     return played;
   },
 });
+
+async function loseApart(
+  crowd: Crowd,
+  trials: readonly PlannedTrial[],
+  learned: Learned,
+  customers: number,
+): Promise<readonly PlayedFault[]> {
+  const progress = { hasEnded: false, hadNoAnswer: false };
+  const faults = trials.map((trial) => {
+    const aim = crowd.owners.aimAt((trial.planned[0] as PlannedFailure).seam, learned);
+    return makeAimed(crowd, learned, { trial, aim, progress });
+  });
+  const visiting = crowd.together(customers, [learned]).finally(() => {
+    progress.hasEnded = true;
+  });
+  return (await Promise.all([Promise.all(faults), visiting]))[0];
+}
+
+async function makeAimed(
+  { instance: { system } }: Crowd,
+  { pauseMs }: Learned,
+  { trial, aim, progress, joint }: Omit<Member, 'joint'> & { readonly joint?: Joint },
+): Promise<PlayedFault> {
+  const planned = trial.planned[0] as PlannedFailure;
+  const covers: Aim['covers'] = (edge) => aim.covers(edge) && planned.nemesis?.covers(edge) !== false;
+  const armed = system.arm(planned.kind.failure as Failure, { ...aim, covers, joint }, planned.nemesis?.name);
+  // Once the node is struck, no further request is held.
+  void joint?.stopped.promise.then(() => (armed.fault.hits > 0 ? undefined : armed.heal()));
+  const missed = await awaitFault(system, armed, planned, pauseMs, progress);
+  const failure = trial.failures[0] as PlayedFault['failure'];
+  const isPassedOver = joint !== undefined && armed.fault.hits === 0;
+  return { id: armed.id, name: trial.name, failure, customer: aim.customer, missed, isPassedOver };
+}

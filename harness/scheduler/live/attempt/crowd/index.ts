@@ -1,7 +1,8 @@
 /**
  * An attempt with many customers at once: a group, a storm, a soak, or a control without faults.
  *
- * 1. `crowd.ts` lets them come, and notes what each is told. `group.ts` gives each the fault of one trial.
+ * 1. `crowd.ts` lets them come, and notes what each is told. `group.ts` gives each the fault of one trial, and
+ *    `joint.ts` holds them for one kill or pause.
  * 2. `settling.ts` waits for their work, and `effects/` finds what each has left.
  * 3. `judge.ts` asks the oracle about that. What follows from it, the task decides (`trials/crowds/`).
  */
@@ -16,7 +17,7 @@ import type { CrowdAttempt, CrowdOutcome } from './types.ts';
 
 export { type Crowd, isOfCustomer } from './crowd.ts';
 export * from './effects/index.ts';
-export { groupWith, mayShare } from './group.ts';
+export { groupKeyOf, groupWith } from './group.ts';
 export type { CrowdLook, JudgedCustomer } from './judge.ts';
 export type { CrowdAttempt, CrowdOutcome, PlayedFault } from './types.ts';
 
@@ -33,7 +34,7 @@ export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Pr
   const settling = new CrowdSettling(context, crowding, attempt, crowd);
   const played = await instance
     .asItIs(async () => {
-      const faults = await recorder.timesheet.during('visit', () => attempt.play(crowd), 'customers');
+      const faults = await recorder.timesheet.during('visit', () => attempt.play(crowd, context), 'customers');
       instance.system.signal.throwIfAborted();
       const playedMs = recorder.nowMs;
       return { faults, playedMs, judge: await recorder.timesheet.during('settling', () => settling.after()) };

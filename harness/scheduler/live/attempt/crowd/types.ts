@@ -3,7 +3,7 @@ import type { PlacedFailure } from '../../../../../core/evidence/exploration.ts'
 import type { NodeEnd } from '../../../../baseline/index.ts';
 import type { ToldStep } from '../../../../load/index.ts';
 import type { Entry } from '../../../verdict/index.ts';
-import type { Attempt } from '../types.ts';
+import type { Attempt, AttemptContext } from '../types.ts';
 import type { Crowd } from './crowd.ts';
 import type { Observer } from './effects/index.ts';
 import type { CrowdLook } from './judge.ts';
@@ -12,7 +12,7 @@ export interface CrowdAttempt {
   readonly purpose: Entry<'crowded'>['purpose'];
   readonly hasFaults: boolean;
   /** Lets the customers come. They must have ended, and every fault be healed, when it resolves. */
-  play(crowd: Crowd): Promise<readonly PlayedFault[]>;
+  play(crowd: Crowd, context: AttemptContext): Promise<readonly PlayedFault[]>;
 }
 
 export interface PlayedFault {
@@ -24,6 +24,8 @@ export interface PlayedFault {
   readonly customer?: string | undefined;
   /** Why it had no effect. */
   readonly missed?: string | undefined;
+  /** Its customer came too late for a shared kill or pause, or to another node. Another group may do better. */
+  readonly isPassedOver?: boolean;
 }
 
 export interface CrowdOutcome {

@@ -22,19 +22,27 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
     const { customer: key, missed } = faults.find(({ name }) => name === trial) ?? {};
     return look.customers.find(({ customer }) => missed === undefined && customer.key === key);
   };
-  const odd = trials.filter((trial) => !hasPassed(lane, crowded, customerOf(trial)));
+  // Such a customer was only a bystander. If all were, the next group would be no better.
+  const passedOver = faults.flatMap(({ name, isPassedOver }) => (isPassedOver ? name : []));
+  const hit = passedOver.length === trials.length ? trials : trials.filter((trial) => !passedOver.includes(trial));
+  const odd = hit.filter((trial) => !hasPassed(lane, crowded, customerOf(trial)));
   const { strays, crowd } = look.observed;
   const areRowsClear = [...look.ofAll, ...look.inexact, ...strays, ...(crowd.uncertain ?? [])].length === 0;
   // Without the odd ones, the shared numbers of the others may be exact. So those get another group.
-  const inDoubt = isWell && ends.length === 0 && (areRowsClear || odd.length > 0) ? odd : trials;
+  const isClean = isWell && ends.every(({ how }) => how === 'killed');
+  const inDoubt = isClean && (areRowsClear || odd.length > 0) ? odd : hit;
   recordCrowd(lane, 'group', crowded, { trials, inDoubt, harms });
-  for (const member of areRowsClear ? members.filter(({ trial }) => !inDoubt.includes(trial.name)) : []) {
+  for (const member of areRowsClear
+    ? members.filter(({ trial: { name } }) => hit.includes(name) && !inDoubt.includes(name))
+    : []) {
     const { name } = member.trial;
     const { seen, customer } = customerOf(name) as JudgedCustomer;
     const ids = faults.flatMap((fault) => (fault.name === name ? fault.id : []));
-    const number = recordAttempt(lane, name, seen, { beganMs, suspects: [], hasTimersFromMs: crowded.playedMs }, ids);
+    // To repeat one that ends a node itself would cut the timers of others again.
+    const timers = ends.length === 0 && { hasTimersFromMs: crowded.playedMs };
+    const number = recordAttempt(lane, name, seen, { beganMs, suspects: [], ...timers }, ids);
     Object.assign(crowded.owners.get(customer.key) ?? {}, member, { number });
-    recordTry(lane, name, (recorder.nowMs - beganMs) / trials.length);
+    recordTry(lane, name, (recorder.nowMs - beganMs) / hit.length);
   }
   if (!isWell) yield 'reset';
 }

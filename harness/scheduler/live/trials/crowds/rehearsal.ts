@@ -5,13 +5,13 @@
 import { groupBy } from '../../../../../core/util/group-by.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { deviationsIn, isOpen, type Learned, parseLine, tablesOf } from '../../../../baseline/index.ts';
-import { estimateIn, type Harm } from '../../../verdict/index.ts';
-import { type Crowd, type CrowdAttempt, mayShare, type Task } from '../../attempt/index.ts';
-import { roughly } from '../../record/index.ts';
+import type { Harm } from '../../../verdict/index.ts';
+import type { Crowd, CrowdAttempt, Task } from '../../attempt/index.ts';
 import type { Lane, Rehearsed } from '../lane.ts';
 import type { Load } from '../load.ts';
 import { type Crowded, makeAndLook, recordCrowd, recordWithoutFaults } from './harms.ts';
 import { remarkOn } from './loads.ts';
+import { planLoad } from './plan.ts';
 import { questionsOnVariation } from './variation.ts';
 
 /** More browsers at once would only starve each other. */
@@ -22,25 +22,20 @@ const inStepMs = 700;
 const comfortable = { shareOfResponses: 0.3, shareOfWork: 0.5, ratePerSecondMax: 5 };
 
 export async function* rehearseAndPlan(lane: Lane, load: Load): Task {
-  const { instances, recorder, planner, options } = lane;
+  const { instances, recorder, options } = lane;
   load.onLearned(await instances.open());
   options.status?.('rehearse');
   const rehearsed = yield* rehearse(lane, load);
-  const { obstacle, owners, writes, size } = rehearsed;
+  const { obstacle } = rehearsed;
   lane.rehearsed = rehearsed;
   if (obstacle !== undefined) recorder.notice(`customers come one at a time, because ${obstacle.text}`);
-  if (!obstacle?.hasFixtures) {
+  // The first lane has the load for all.
+  if (!obstacle?.hasFixtures && options.lane === undefined) {
     const clean = yield* withoutFaults(lane, 'control', (crowd) => load.before(crowd, rehearsed));
     remarkOn(lane, clean);
     for (const harm of clean.harms) await recordWithoutFaults(lane, harm);
   }
-  const journeyOf = (name: string): Learned => instances.journeys.find((one) => one.name === name) as Learned;
-  planner.groupSizeOf = (trial) =>
-    owners && writes && !load.intervalMs && mayShare(trial, journeyOf(trial.journey), owners) ? size : undefined;
-  planner.add(load.plan(await instances.open(), rehearsed));
-  const { total, leftMs } = estimateIn(recorder.log);
-  const text = `the plan: ${total} faults, about ${roughly(leftMs)} if all pass, and longer for each finding`;
-  if (total > 1) recorder.announce({ name: text, text });
+  planLoad(lane, load, await instances.open(), rehearsed);
 }
 
 async function* rehearse(lane: Lane, load: Load): Task<Rehearsed> {

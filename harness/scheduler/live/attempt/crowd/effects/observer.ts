@@ -28,6 +28,8 @@ import { type WordedRow, worded } from './words.ts';
 
 export interface ObserverOptions {
   readonly references: readonly Reference[];
+  /** The copy of the system on which their runs were made. Absent: this one. */
+  readonly origin?: { readonly idPrefix: string; readonly calls: readonly StandInCall[] };
   readonly masks: Masks;
   readonly idPrefix: string;
   calls(): readonly StandInCall[];
@@ -71,7 +73,7 @@ export class Observer {
   constructor(options: ObserverOptions) {
     const { references, masks } = options;
     this.#options = options;
-    const journeys = references.map(({ runs }) => runs.map((run) => this.#worded(withRealIds(run))));
+    const journeys = references.map(({ runs }) => runs.map((run) => this.#worded(withRealIds(run), options.origin)));
     this.#links = learnReferences(journeys);
     const sightings = groupBy(journeys.flat(2), ({ change }) => rowOf(change));
     // All runs together, as under load. In one alone, a word that all have, such as `content-type`, leads to an owner.
@@ -157,9 +159,9 @@ export class Observer {
     return [[row, storeSum(journey.name, { ...effect, cells: new Map(cells) }, undefined)]];
   }
 
-  #worded(changes: readonly Change[]): readonly WordedRow[] {
-    const { idPrefix, calls } = this.#options;
-    return worded(changes, idPrefix, new Map(calls().map((call) => [call.id, call])));
+  #worded(changes: readonly Change[], origin?: ObserverOptions['origin']): readonly WordedRow[] {
+    const { idPrefix, calls } = origin ?? { idPrefix: this.#options.idPrefix, calls: this.#options.calls() };
+    return worded(changes, idPrefix, new Map(calls.map((call) => [call.id, call])));
   }
 
   /** Those that are compared, and are in no sum or look like nothing that a customer leaves. */

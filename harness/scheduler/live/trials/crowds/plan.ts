@@ -1,0 +1,63 @@
+/** Writes the trials of a load into the log, with the groups that they may form. */
+import {
+  changedSince,
+  endsNode,
+  gating,
+  type Learned,
+  type PlannedTrial,
+  type SeamFinder,
+  seamFinder,
+} from '../../../../baseline/index.ts';
+import { entriesOf, estimateIn, type Sort } from '../../../verdict/index.ts';
+import { type AttemptContext, groupKeyOf } from '../../attempt/index.ts';
+import type { Lane, Rehearsed } from '../lane.ts';
+import { limitsOf, spareLeastMs } from '../limits.ts';
+import type { Load } from '../load.ts';
+import { obstacleToLanes } from '../scope.ts';
+
+function sortOf({ load, planned: [first] }: PlannedTrial): Sort {
+  if (load !== undefined || first === undefined) return load ?? 'soak';
+  return first.kind.failure.name === 'pause-leader' ? 'pause' : endsNode(first.kind) ? 'kill' : 'loss';
+}
+
+export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehearsed: Rehearsed): void {
+  const { instances, recorder, planner, options } = lane;
+  const { owners, writes, size } = rehearsed;
+  const journeyOf = (name: string): Learned => instances.journeys.find((one) => one.name === name) as Learned;
+  planner.sortOf = sortOf;
+  planner.groupOf = (trial) => {
+    // A trial with a known finding would only spoil its group.
+    if (!owners || !writes || load.intervalMs || options.isKnownAt?.(trial.name)) return undefined;
+    const key = groupKeyOf(context, trial, journeyOf(trial.journey), owners);
+    return key === undefined ? undefined : { key, size };
+  };
+  const trials = load.plan(context, rehearsed);
+  const { earlier, others } = options;
+  if (entriesOf(recorder.log, 'learned')[0]?.change === undefined)
+    planner.add(trials, earlier && changedSince(earlier, (journey) => journeyOf(journey).seams));
+  else {
+    planner.spareUntilMs = Math.max(limitsOf(options).spareMs, options.lane ? 0 : recorder.nowMs + spareLeastMs);
+    planner.add(gated(trials, instances.journeys), ({ isOfChange }) => isOfChange === true);
+  }
+  others?.offer({
+    isGuess: false,
+    leftMs() {
+      const { leftMs, ofFirstLaneMs } = estimateIn(recorder.log);
+      return Math.min(leftMs - ofFirstLaneMs, others.count * context.timeLeftMs());
+    },
+    // A lane rehearses too.
+    runsMs: 4 * instances.journeys.reduce((sum, { runMs }) => sum + runMs, 0),
+    obstacle: obstacleToLanes(context.instance.system),
+  });
+}
+
+/** A storm is touched by a change if a request to its callee is. */
+function gated(trials: readonly PlannedTrial[], journeys: readonly Learned[]): readonly PlannedTrial[] {
+  const ofTrial = seamFinder(journeys.map(({ name, seams, unsteady }) => ({ name, seams: [...seams, ...unsteady] })));
+  const find: SeamFinder = (journey, seam) => {
+    if (seam.request !== '') return ofTrial(journey, seam);
+    const calls = journeys.flatMap(({ seams }) => seams).filter(({ to }) => to === seam.to);
+    return calls.find(({ change }) => change === 'touched') ?? calls[0];
+  };
+  return gating(trials, find);
+}

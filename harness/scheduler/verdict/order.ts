@@ -1,0 +1,51 @@
+/** The order of the trials under load. It decides how early a bug is found, and how often a lane must wait. */
+import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
+import { inDoubtIn, likelyOutagesIn } from './crowds.ts';
+import type { Log, Sort } from './log.ts';
+import { type TrialState, trialsIn } from './trials.ts';
+
+export interface Place {
+  /** Counts from 1. */
+  readonly lane: number;
+  readonly hasCompany: boolean;
+}
+
+/** The first lane begins with the likeliest trial of each, so its report has an example of every kind of fault. */
+const firstRound: readonly Sort[] = ['loss', 'pause', 'kill', 'storm'];
+
+/** The first trial of each of those. */
+export function examplesIn(lane: Log): readonly string[] {
+  const due = trialsIn(lane).filter(({ nextTry }) => nextTry !== undefined);
+  return firstRound.flatMap((sort) => due.find((one) => one.sort === sort)?.trial.name ?? []);
+}
+
+/** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
+function preferenceOf({ lane, hasCompany }: Place): readonly Sort[] {
+  // Only the first lane makes storms. Further ones begin at different kinds.
+  if (lane === 1) return hasCompany ? ['storm', 'kill', 'loss', 'pause'] : ['loss', 'pause', 'storm', 'kill'];
+  const ofFurther: readonly (readonly Sort[])[] = [
+    ['loss', 'pause', 'kill'],
+    ['kill', 'pause', 'loss'],
+    ['pause', 'loss', 'kill'],
+  ];
+  return [...(ofFurther[(lane - 2) % ofFurther.length] ?? []), 'storm'];
+}
+
+export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
+  const outages = new Set(likelyOutagesIn(lane, trials));
+  const inDoubt = inDoubtIn(lane);
+  const begun = new Set(trials.flatMap(({ sort, tries }) => (tries.length > 0 ? [sort] : [])));
+  const preference = preferenceOf(place);
+  return sortedByRanks(trials, (state) => {
+    const { sort = 'loss', isUrgent, trial } = state;
+    return [
+      Number(sort === 'soak'),
+      Number(!isUrgent),
+      // Each outage costs a long wait and a new copy.
+      Number(outages.has(state)),
+      Number(!inDoubt.has(trial.name)),
+      place.lane === 1 && !begun.has(sort) ? firstRound.indexOf(sort) : firstRound.length,
+      preference.indexOf(sort),
+    ];
+  });
+}

@@ -1,0 +1,9 @@
+/**
+ * One plan in several runs. A *part* is a lane, a shard, or a run that another continues. Each is a whole run with a
+ * directory of its own.
+ *
+ * - `share.ts`: what a run knows of the other parts while it is under way. `resumed.ts` reads an earlier one.
+ * - `part.ts` reads a finished part, and `join.ts` makes one verdict of all. `lanes.ts` and `shards.ts` say when.
+ */
+export { mergeShards } from './shards.ts';
+export { Share, type Wishes } from './share.ts';

@@ -1,0 +1,57 @@
+/** `--resume`: the trials that an earlier run has passed. It may have been stopped, or killed. */
+import path from 'node:path';
+import type { Question, Trial } from '../../../core/evidence/exploration.ts';
+import type { Rulings } from '../../baseline/index.ts';
+import { type PreparedRun, readNodeLogs } from '../../run/index.ts';
+import { entriesOf, type Log, lanesIn, type Proof, stillHeldIn } from '../../scheduler/index.ts';
+import { inPart } from '../findings/index.ts';
+import { foldersOf, logOfPart } from './part.ts';
+
+export interface Resumed {
+  readonly done: readonly Trial[];
+  readonly proofs: readonly Proof[];
+  /** Those that its trials have raised, and that the trials which are left may not raise again. */
+  readonly questions: readonly Question[];
+}
+
+export async function readResumed(
+  directory: string,
+  { target }: PreparedRun,
+  rulings: Rulings,
+  acceptFile: string,
+): Promise<Resumed> {
+  const own = await logOfPart(directory);
+  const unjoined = own.some(({ is }) => is === 'joined') ? [] : foldersOf(directory, 'lane');
+  const runs = [{ run: directory, log: own }];
+  for (const lane of unjoined) {
+    const run = path.join(directory, lane, 'latest');
+    runs.push({ run, log: await logOfPart(run, lane) });
+  }
+  const planned = runs.filter((one) => one.log.some(({ is }) => is === 'planned'));
+  const log = planned.flatMap((one) => one.log);
+  let isClean = log.length > 0;
+  // No checker has read the output of a run that was killed.
+  for (const { run } of planned.filter((one) => !one.log.some(({ is }) => is === 'ended')))
+    for (const copy of ['', ...foldersOf(run, 'copy')]) {
+      const { output } = await readNodeLogs(path.join(run, copy), target);
+      isClean &&= output.every(({ counts }) => Object.keys(counts).length === 0);
+    }
+  const proofs = new Map(
+    lanesIn(log)
+      .flatMap(proofsIn)
+      .map((proof) => [proof.trial, proof]),
+  );
+  const done = isClean ? stillHeldIn(log, rulings, acceptFile).filter(({ name }) => proofs.has(name)) : [];
+  const asked = done.length === 0 ? [] : entriesOf(log, 'question').filter(({ name }) => !rulings.isIgnored(name));
+  return { done, proofs: [...proofs.values()], questions: asked.map(({ name, text }) => ({ name, text })) };
+}
+
+function proofsIn(lane: Log): readonly Proof[] {
+  const { part, proofs = [] } = entriesOf(lane, 'began')[0] ?? {};
+  const name = part === undefined ? 'earlier' : inPart('earlier', part);
+  return [...proofs, ...entriesOf(lane, 'proven')].map(({ trial, faults, results }) => ({
+    trial,
+    faults: faults.map((fault) => ({ ...fault, id: inPart(name, fault.id) })),
+    ...(results && { results }),
+  }));
+}
