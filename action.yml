@@ -6,13 +6,13 @@ inputs:
     description: "Flags of `harness explore`, for example: --target ./target.ts"
     default: ""
   changed:
-    description: "With `explore`: try only what has changed since this revision of git, such as origin/main"
+    description: "Try only what has changed since this revision of git, such as origin/main"
     default: ""
   shard:
-    description: "With `explore`: the part of the trials that this job runs, such as 2/4"
+    description: "The part of the trials that this job runs, such as 2/4"
     default: ""
   merge:
-    description: "`true`: judge the shards that earlier jobs have made under this `name` as one exploration"
+    description: "`true`: judge the shards that earlier jobs have made under this `name` as one run"
     default: "false"
   test:
     description: "Flags of `harness test`, for example: --nemesis pause-leader --time 60 -- sh order.sh"
@@ -43,12 +43,11 @@ runs:
           :true) command=merge ;;
           *) refuse 'the action takes exactly one of the inputs "explore", "test" and "merge: true"' ;;
         esac
-        [[ -z $SHARD || ($command == explore && $SHARD =~ ^[0-9]+/[0-9]+$) ]] ||
-          refuse 'the input "shard" goes with "explore", and says which of how many, such as 2/4'
-        [[ -z $CHANGED || $command == explore ]] || refuse 'the input "changed" goes with "explore"'
+        [[ -z $SHARD || ($command != merge && $SHARD =~ ^[0-9]+/[0-9]+$) ]] ||
+          refuse 'the input "shard" goes with "test" or "explore", and says which of how many, such as 2/4'
+        [[ -z $CHANGED || $command != merge ]] || refuse 'the input "changed" goes with "test" or "explore"'
         runs=${DIRECTORY:+${DIRECTORY%/}/}runs
-        if [ "$command" = test ]; then key=trend kept=trend.jsonl; else key=explore kept=.since/$NAME/exploration.json; fi
-        printf '%s\n' "command=$command" "runs=$runs" "key=$key-$NAME" "kept=$runs/$kept" \
+        printf '%s\n' "command=$command" "runs=$runs" "key=explore-$NAME" "kept=$runs/.since/$NAME/exploration.json" \
           "artifact=$NAME${SHARD:+-shard-${SHARD%/*}}" >> "$GITHUB_OUTPUT"
     - uses: actions/cache/restore@v5
       if: ${{ steps.plan.outputs.command != 'merge' }}
@@ -56,6 +55,12 @@ runs:
         path: ${{ steps.plan.outputs.kept }}
         key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ steps.plan.outputs.key }}-
+    - uses: actions/cache/restore@v5
+      if: ${{ steps.plan.outputs.command == 'test' }}
+      with:
+        path: ${{ steps.plan.outputs.runs }}/trend.jsonl
+        key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
+        restore-keys: trend-${{ inputs.name }}-
     - id: run
       if: ${{ steps.plan.outputs.command != 'merge' }}
       shell: bash
@@ -72,15 +77,13 @@ runs:
         flags=()
         while IFS= read -r -d '' word; do flags+=("$word"); done < "$words"
         rm "$words"
-        # The user's flags come last, because they may end with -- and a command.
-        if [ "$COMMAND" != explore ]; then
-          exec npx --no-install harness test --name "$NAME" --add-reporter github,trend "${flags[@]}"
-        fi
+        if [ "$COMMAND" = explore ]; then reporters=github; else reporters=github,trend; fi
         # The merge reports for all shards, so that no finding is shown twice.
-        if [ -n "$SHARD" ]; then ours=(--shard "$SHARD"); else ours=(--add-reporter github); fi
+        if [ -n "$SHARD" ]; then ours=(--shard "$SHARD"); else ours=(--add-reporter "$reporters"); fi
         if [ -n "$CHANGED" ]; then ours+=("--changed=$CHANGED"); fi
         if [ -f "runs/.since/$NAME/exploration.json" ]; then ours+=(--since "runs/.since/$NAME"); fi
-        exec npx --no-install harness explore --name "$NAME" "${ours[@]}" "${flags[@]}"
+        # The user's flags come last, because they may end with -- and a command.
+        exec npx --no-install harness "$COMMAND" --name "$NAME" "${ours[@]}" "${flags[@]}"
     - uses: actions/download-artifact@v7
       if: ${{ steps.plan.outputs.command == 'merge' }}
       with:
@@ -101,9 +104,9 @@ runs:
           exit 64
         fi
         exec npx --no-install harness report "${shards[@]}" --reporter list,junit,html,github
-    # A shard or a gate knows only some of the trials, so the next --since gets the whole exploration.
+    # A shard or a gate knows only some of the trials, so the next --since gets the whole run.
     - id: keep
-      if: ${{ !cancelled() && steps.plan.outcome == 'success' && steps.plan.outputs.command != 'test' && inputs.shard == '' && inputs.changed == '' }}
+      if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' && inputs.changed == '' }}
       shell: bash
       env:
         RUNS: ${{ steps.plan.outputs.runs }}/${{ inputs.name }}
@@ -112,11 +115,19 @@ runs:
         shopt -s nullglob
         # Runs are named by their time, so the newest is copied last.
         for file in "$RUNS"/*/exploration.json; do mkdir -p -- "${KEPT%/*}"; cp -- "$file" "$KEPT"; done
+        # A run of `harness test` has the same among its effects.
+        judged='const { judged } = JSON.parse(fs.readFileSync(0, "utf8")); if (judged) fs.writeFileSync(process.env.KEPT, JSON.stringify(judged))'
+        for file in "$RUNS"/*/effects.json; do mkdir -p -- "${KEPT%/*}"; node -e "$judged" < "$file"; done
     - uses: actions/cache/save@v5
       if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' && inputs.changed == '' }}
       with:
         path: ${{ steps.plan.outputs.kept }}
         key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
+    - uses: actions/cache/save@v5
+      if: ${{ !cancelled() && steps.plan.outputs.command == 'test' && inputs.shard == '' && inputs.changed == '' }}
+      with:
+        path: ${{ steps.plan.outputs.runs }}/trend.jsonl
+        key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
     # The disks and the logs of the nodes have their secrets in clear, and so has the log of a client if the run is killed.
     # With trend.jsonl, even if there is none, the paths in the artifact begin at the runs directory.
     - uses: actions/upload-artifact@v6

@@ -1,37 +1,59 @@
 /**
- * Times `--nemesis all` on the repaired examples/payouts, beside three single commands of another build, with default
- * flags. It needs PostgreSQL and curl.
+ * Times `--nemesis all` with default flags beside another build, and says how busy the cores were. It needs PostgreSQL
+ * and curl.
  *
- * Try it: npm run bench:plan -- <a built checkout of 0.4.0>
+ * - On the repaired examples/payouts, the other build runs `--nemesis all` too.
+ * - On a further project, which has an `order.sh` and its packages installed, it runs only `--nemesis kill`.
+ *
+ * Try it: npm run bench:plan -- <a built checkout of 0.5.0> [<a further project>]
  */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpus, tmpdir } from 'node:os';
 import path from 'node:path';
 import { repairPayouts } from '../tests/test-support/repair-payouts.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
-const peer = path.resolve(process.argv[2] ?? root);
-const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-plan-'));
+const [peer = root, project] = process.argv.slice(2).map((given) => path.resolve(given));
 
-function secondsOf(checkout: string, nemesis: string): number {
+function ticks(): { readonly idle: number; readonly all: number } {
+  const times = cpus().map((cpu) => cpu.times);
+  const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
+  return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap((one) => Object.values(one))) };
+}
+
+function secondsOf(folder: string, checkout: string, nemesis: string): number {
   const words = [path.join(checkout, 'dist/harness/cli/main.js'), 'test', '--nemesis', nemesis, '--', 'sh', 'order.sh'];
-  const beganAt = performance.now();
+  const [beganAt, before] = [performance.now(), ticks()];
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
-  if (status !== 0) throw new Error(`${nemesis} was not valid:\n${stdout || stderr}`);
-  const seconds = (performance.now() - beganAt) / 1000;
-  console.log(`${nemesis}: ${seconds.toFixed(0)} s`);
+  const [seconds, after] = [(performance.now() - beganAt) / 1000, ticks()];
+  // An earlier build may have a question, which takes no time.
+  if (status !== 0 && (checkout === root || status !== 2))
+    throw new Error(`${nemesis} was not valid:\n${stdout || stderr}`);
+  const busy = Math.round(100 * (1 - (after.idle - before.idle) / (after.all - before.all)));
+  console.log(
+    `  ${checkout === root ? 'this' : 'other'} build, ${nemesis}: ${seconds.toFixed(0)} s, cores ${busy} % busy`,
+  );
   return seconds;
 }
 
-try {
-  cpSync(path.join(root, 'examples/payouts'), folder, { recursive: true });
-  symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
-  // Under root, nodes run as the user `nobody`.
-  chmodSync(folder, 0o755);
-  repairPayouts(folder);
-  const singles = ['lost-response', 'pause-leader', 'retry-storm'].reduce((sum, one) => sum + secondsOf(peer, one), 0);
-  console.log(`all takes ${(secondsOf(root, 'all') / singles).toFixed(2)} of the three together`);
-} finally {
-  rmSync(folder, { recursive: true });
+function compare(source: string, nemesisOfPeer: string, prepare?: (folder: string) => void): void {
+  const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-plan-'));
+  try {
+    cpSync(source, folder, { recursive: true, verbatimSymlinks: true });
+    // Under root, nodes run as an unprivileged user.
+    chmodSync(folder, 0o755);
+    prepare?.(folder);
+    console.log(path.basename(source));
+    const own = secondsOf(folder, root, 'all');
+    console.log(`  ratio: ${(own / secondsOf(folder, peer, nemesisOfPeer)).toFixed(2)}`);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
+
+compare(path.join(root, 'examples/payouts'), 'all', (folder) => {
+  symlinkSync(path.join(root, 'node_modules'), path.join(folder, 'node_modules'));
+  repairPayouts(folder);
+});
+if (project !== undefined) compare(project, 'kill');

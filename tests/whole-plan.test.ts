@@ -6,7 +6,7 @@ import { repairPayouts } from './test-support/repair-payouts.ts';
 import { runExpecting } from './test-support/whole-run.ts';
 
 it.runIf(hasOwnNetworksAnd('psql', 'curl'))(
-  '`--nemesis all` is valid, and its four proofs hold',
+  '`--nemesis all` is valid in two lanes, and its four proofs hold',
   { timeout: 900_000 },
   async () => {
     const directory = copyOfPayouts();
@@ -14,11 +14,12 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))(
     const run = await runExpecting(
       'valid',
       directory,
-      'test --nemesis all --horizon 3s --seed 1 --json -- sh order.sh',
+      'test --nemesis all --horizon 3s --seed 1 --lanes 2 --json -- sh order.sh',
     );
     expect(run.code, run.stdout).toBe(0);
     const { proofs, coverage } = JSON.parse(run.stdout);
     expect(proofs).toMatchObject(Array(4).fill({ state: 'held' }));
+    expect(coverage.faultsOfParts).toContainEqual(expect.objectContaining({ id: expect.stringMatching(/^lane-2\//) }));
     const hit = coverage.entries.flatMap(({ state, nemesis }: Record<string, string>) =>
       state === 'hit' ? nemesis : [],
     );

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Hooks } from '../../core/contracts/hooks.ts';
 import type { SchedulePlan } from '../../nemesis/index.ts';
-import type { ResolvedConfig } from '../config/index.ts';
+import { type ResolvedConfig, UsageError } from '../config/index.ts';
 import {
   createRunDirectory,
   exercise,
@@ -48,6 +48,12 @@ export async function runTest(
   const prepared = await prepare(config, registry, given);
   const stopping = new AbortController();
   const hasCustomers = (config.command ?? prepared.workload.journeys) !== undefined;
+  if (config.shard !== undefined && !hasCustomers)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--shard splits the trials of a command or of journeys, but this workload has operations',
+      advice: 'give each job a --nemesis of its own',
+    });
   const share = hasCustomers
     ? await (await import('./parts/index.ts')).Share.open(prepared, wishes, io, stopping)
     : undefined;

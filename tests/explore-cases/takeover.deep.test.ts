@@ -59,9 +59,14 @@ describe.runIf(hasOwnNetworksAnd('psql'))('the job of a killed worker', patient,
     return project.test({ ...flags, more: ['--nemesis', 'kill', '--rate', '2', ...more] });
   }
 
-  it('is not lost if a reaper comes, however short the horizon and the budget are', async () => {
-    const { code, stdout } = await killed('on', '--budget', '1m');
+  it('is not lost if a reaper comes, however short the horizon is', async () => {
+    const { code, stdout } = await killed('on');
     expect(code, stdout).toBe(0);
+  });
+
+  it('is not called lost if the budget ends the wait for its reaper', async () => {
+    const { code, stdout } = await killed('off', '--budget', '1m');
+    expect([code, stdout]).toEqual([2, expect.stringContaining('the budget was used up')]);
   });
 
   it('is lost if none comes, and the run says how long it has waited', async () => {

@@ -73,7 +73,7 @@ it('puts no expression into a script, where its text would be run', () => {
 });
 
 it.each([
-  [{ COMMANDS: 'test' }, 'command=test runs=runs key=trend-a kept=runs/trend.jsonl artifact=a'],
+  [{ COMMANDS: 'test' }, 'command=test runs=runs key=explore-a kept=runs/.since/a/exploration.json artifact=a'],
   [
     { COMMANDS: 'explore', SHARD: '2/4', DIRECTORY: 'x/y/' },
     'command=explore runs=x/y/runs key=explore-a kept=x/y/runs/.since/a/exploration.json artifact=a-shard-2',
@@ -88,14 +88,26 @@ it.each<Variables>([
   {},
   { COMMANDS: 'testexplore' },
   { COMMANDS: 'explore', MERGE: 'true' },
-  { COMMANDS: 'test', SHARD: '1/2' },
+  { MERGE: 'true', SHARD: '1/2' },
   { COMMANDS: 'explore', SHARD: '1' },
-  { COMMANDS: 'test', CHANGED: 'main' },
+  { MERGE: 'true', CHANGED: 'main' },
 ])('refuses the inputs %j', (inputs) => {
   expect(run('plan', { MERGE: 'false', ...inputs })).toMatchObject({
     status: 64,
     stderr: expect.stringContaining('input'),
   });
+});
+
+it('makes a test a gate or a shard, and gives it the newest whole run', () => {
+  const start = '--no-install|harness|test|--name|my seams|';
+  expect(run('run', { COMMAND: 'test', CHANGED: 'main' }).stdout).toBe(around('--changed=main|'));
+  const kept = { RUNS: 'runs/my seams', KEPT: 'runs/.since/my seams/exploration.json' };
+  for (const time of [2, 1]) write(`${kept.RUNS}/${time}/effects.json`, JSON.stringify({ judged: { time } }));
+  run('keep', kept);
+  expect(read(kept.KEPT)).toBe('{"time":2}');
+  expect(run('run', { COMMAND: 'test', SHARD: '2/4' }).stdout).toBe(
+    `${start}--shard|2/4|--since|runs/.since/my seams|`,
+  );
 });
 
 describe('an exploration', () => {

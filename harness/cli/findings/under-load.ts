@@ -72,11 +72,12 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
     rediscover(stored, run, workingDirectory, runsDirectory),
   );
   const { narrowedTo } = await import('../../stress/findings/index.ts');
-  const { shard, changed, since, ...whole } = setup.config;
+  // A budget was for that run alone.
+  const { budgetMs: _, ...unlimited } = setup.config;
   const budgetMs = budgetMsIn(args);
   const config = await configOfRecheck(
     {
-      ...narrowedTo(findings, whole, recording),
+      ...narrowedTo(findings, unlimited, recording),
       ...defined({ budgetMs }),
       runsDirectory,
       thresholds: [],

@@ -230,7 +230,9 @@ export async function readRunSetup(
   return unlessUnreadable(directory, async () => {
     const stored = realSettings(directory, runHeader.parse(await readJson(file(runFiles.run))));
     const instead = filesInstead(stored, directory);
-    const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
+    // They have chosen its faults, which its schedule now lists.
+    const { shard, changed, since, ...whole } = stored.config;
+    const config = locatedConfig({ ...stored, config: { ...whole, ...instead } }, directory);
     refuseMissingFiles(config, instead);
     const registry = await withDefinitions(packaged, config);
     return {

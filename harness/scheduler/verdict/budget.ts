@@ -13,6 +13,8 @@ export interface Times {
   readonly budgetMs?: number | undefined;
   /** So long after the last loss, the stores are read once more. */
   readonly lastLookMs?: number;
+  /** What this trial must wait for before it begins. */
+  waitMsOf?(state: TrialState): number;
 }
 
 /** A trial that the verdict doesn't need must not cost it the checks which it does need. */
@@ -24,7 +26,7 @@ export const failureOf = ({ trial }: TrialState): string | undefined => trial.fa
 export function timeIn(
   lane: Log,
   trials: readonly TrialState[],
-  { budgetMs, lastLookMs = 0 }: Times,
+  { budgetMs, lastLookMs = 0, waitMsOf }: Times,
 ): (state: TrialState) => boolean {
   const nowMs = lane.at(-1)?.atMs ?? 0;
   if (budgetMs === undefined) return ({ untilMs = nowMs }) => nowMs <= untilMs;
@@ -34,7 +36,8 @@ export function timeIn(
   );
   const graceMs = isUnderLoad(lane) ? 0 : horizonMsIn(lane);
   return (state) => {
-    const neededMs = closingMs + Math.max(state.expectedMs ?? 0, longestMs.get(failureOf(state)) ?? 0);
+    const ownMs = Math.max(state.expectedMs ?? 0, longestMs.get(failureOf(state)) ?? 0);
+    const neededMs = (waitMsOf?.(state) ?? 0) + ownMs + closingMs;
     const { isRequired, isOfChange } = state.trial;
     if (nowMs > (state.untilMs ?? nowMs)) return false;
     return nowMs + (isRequired || isOfChange ? Math.max(0, neededMs - graceMs) : marginOfSpare * neededMs) <= budgetMs;

@@ -135,13 +135,16 @@ function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Du
 
 function underLoad(lane: Log, trials: readonly TrialState[], policy: Policy): Due {
   const ordered = inTurn(lane, trials, policy.place ?? { lane: 1, hasCompany: false });
-  const due = amongTrials(lane, ordered, policy);
-  if (due.is !== 'try') return due;
   // A restart ends timers in memory and runs start-up code. Either could hide what another fault has done.
   const kills = new Set(trials.flatMap(({ sort, trial }) => (sort === 'kill' ? trial.name : [])));
   const isOfOtherFault = (entry: Entry): boolean => entry.is === 'tried' && !kills.has(entry.trial);
-  if (kills.has(due.trial) && lane.some(isOfOtherFault) && !comesLast(lane, 'as before', isOfOtherFault))
-    return { is: 'as before', isLast: false };
+  const isCheckDue = lane.some(isOfOtherFault) && !comesLast(lane, 'as before', isOfOtherFault);
+  const timersFromMs = entriesOf(lane, 'observed').findLast((one) => one.hasTimersFromMs)?.hasTimersFromMs;
+  const timersMs = timersFromMs === undefined ? 0 : timersFromMs + horizonMsIn(lane) - (lane.at(-1)?.atMs ?? 0);
+  const waitMsOf = ({ sort }: TrialState): number => (sort === 'loss' || sort === 'pause' ? 0 : Math.max(0, timersMs));
+  const due = amongTrials(lane, ordered, { ...policy, waitMsOf });
+  if (due.is !== 'try') return due;
+  if (kills.has(due.trial) && isCheckDue) return { is: 'as before', isLast: false };
   return groupAround(due.trial, lane, ordered) ?? due;
 }
 

@@ -84,6 +84,10 @@ export async function openCustomers(
         if (error instanceof Withdrawal) share.tell({ is: 'withdrawn', why: error.message });
         // What was confirmed until then must not be lost.
         else if (!run.signal.aborted) throw error;
+        else if (wired.recorder.log.some((one) => one.is === 'end of trials' && !one.isLast)) {
+          wired.recorder.add({ is: 'overdue' });
+          wired.recorder.doubt('the run was stopped before the checks that follow its trials');
+        }
       });
       for (const text of source.notices ?? []) run.remarks.add({ text, preventsValid: false });
       return conclude(run, wired, { load, commandFor, howToGoOn: share.howToGoOn });

@@ -33,7 +33,7 @@ export function followJournal(
     const { total, done } = estimate;
     const time = `about ${roughly(timeLeftOf(estimate, 1))} in one lane if all pass, and longer for each finding`;
     const passed = entriesOf(log, 'began')[0]?.held.length ?? 0;
-    const text = `the plan: ${total + passed} faults, ${passed > 0 ? `of which ${passed} have passed earlier; the rest takes ` : ''}${time}`;
+    const text = `the plan: ${total} faults, ${passed > 0 ? `of which ${passed} have passed earlier; the rest takes ` : ''}${time}`;
     share.tell({ is: 'planned' });
     share.wishes.onPlanned?.(secrets.shown(`${planInWords(load.planned)}\n${text}\n`));
     if (share.wishes.onPlanned) share.stop('it is a dry run');

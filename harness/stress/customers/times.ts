@@ -4,7 +4,7 @@ import type { Wiring } from '../../scheduler/index.ts';
 import { deadlineMsOf } from '../budget/index.ts';
 
 /** The last customers, who show whether the system is as it was. */
-const lastCustomersMs = 5000;
+const lastCustomersMs = 10_000;
 /** A gate has five minutes for what it doesn't need. Once it has a finding, it needs nothing more. */
 const gateWithFindingMs = 4 * 60_000;
 

@@ -83,6 +83,8 @@ export async function* probeSuspects(lane: Lane, journeys: readonly Learned[]): 
 function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
   if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isUnaimed)))
     return true;
+  // Otherwise its outage would be met by a later trial, and each suspect made again.
+  if (lane.options.isKnownAt?.(trial.name)) return true;
   if (!isOpen(finding)) return false;
   const isNew = !standingIn(lane.recorder.log).some(({ ending }) => ending.id === finding.id);
   const { canReset } = lane.instances.options;

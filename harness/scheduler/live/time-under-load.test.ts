@@ -1,0 +1,120 @@
+/** What makes a plan of `harness test` quick, through the real scheduler on a simulated shop. */
+import { describe, expect, it } from 'vitest';
+import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { digestOf } from '../../baseline/logic/model/digest.ts';
+import { entriesOf, estimateIn, heldIn, type Log, timeLeftOf } from '../verdict/index.ts';
+import { type Blueprint, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';
+import { type Explored, exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
+
+const test = (shop: Blueprint, more: Simulation = {}, groupSize = 6): Promise<Explored> =>
+  exploreSimulated(shop, { ...more, load: simulatedLoad({ groupSize, seed: 1, stormAt: 'pay.example' }) });
+
+const brokenBy = (run: Explored) =>
+  run.trials
+    .filter(({ endings }) => run.endings.some((one) => endings.includes(one.id) && wouldBeInvalid(one)))
+    .map(({ name }) => name)
+    .sort();
+
+const sortsIn = (log: Log) =>
+  new Map(entriesOf(log, 'planned').flatMap(({ trials }) => trials.map(({ trial, sort }) => [trial.name, sort])));
+
+const killGroupsIn = ({ log }: Explored) =>
+  entriesOf(log, 'crowded').filter(({ purpose, trials }) => purpose === 'group' && trials[0]?.includes(': kill-'));
+
+describe('one kill', () => {
+  it('clears several trials', async () => {
+    const run = await test({ ...plainShop, handOver: 'outbox' });
+    const cleared = killGroupsIn(run).map(({ faults, inDoubt }) =>
+      faults.filter(({ name }) => !inDoubt.includes(name)),
+    );
+    expect(run.verdict, run.summary).toBe('valid');
+    expect(Math.max(...cleared.map(({ length }) => length))).toBeGreaterThan(1);
+  });
+
+  it.each<[Mistake, Partial<Blueprint>]>([
+    ['ack first', { handOver: 'outbox' }],
+    ['no recovery at start', { handOver: 'timer' }],
+  ])('clears no trial that finds a bug alone (%s)', async (mistake, rest) => {
+    const shop = { ...plainShop, ...rest, mistake };
+    const [alone, run] = [await test(shop, {}, 1), await test(shop)];
+    expect(brokenBy(alone).filter((name) => name.includes(': kill-'))).not.toEqual([]);
+    expect(killGroupsIn(run)).not.toEqual([]);
+    expect(brokenBy(run)).toEqual(brokenBy(alone));
+  });
+});
+
+describe('the order', () => {
+  it('has one trial of each kind of fault before the rest', async () => {
+    const { log } = await test(plainShop, {}, 1);
+    const sorts = entriesOf(log, 'tried').map(({ trial }) => sortsIn(log).get(trial));
+    expect(sorts.slice(0, 4)).toEqual(['loss', 'kill', 'storm', 'loss']);
+  });
+
+  it('lets customers come before each kill that follows another fault', async () => {
+    const { log } = await test(plainShop);
+    const steps = log.flatMap((one) =>
+      one.is === 'tried' ? sortsIn(log).get(one.trial) : one.is === 'checked' ? one.check.is : [],
+    );
+    const before = steps.flatMap((step, at) => (step === 'kill' && steps[at - 1] !== 'kill' ? steps[at - 1] : []));
+    expect(before).toEqual(['as before', 'as before']);
+  });
+});
+
+it('estimates the rest within a factor of two, once each kind of fault has run', async () => {
+  const { log } = await test(plainShop);
+  const at = log.findIndex((one, end) => one.is === 'tried' && estimateIn(log.slice(0, end + 1)).isMeasured);
+  const ratio = timeLeftOf(estimateIn(log.slice(0, at + 1)), 1) / ((log.at(-1)?.atMs ?? 0) - (log[at]?.atMs ?? 0));
+  expect(Math.abs(Math.log2(ratio))).toBeLessThan(1);
+});
+
+it('keeps a budget, and a further run makes only what was left', async () => {
+  const whole = await test(plainShop);
+  const budgetMs = 0.7 * (whole.log.at(-1)?.atMs ?? 0);
+  const first = await test(plainShop, { budgetMs });
+  expect(first.verdict).toBe('unknown');
+  expect(first.log.at(-1)?.atMs).toBeLessThan(budgetMs + 2 * horizonMs);
+  const done = heldIn(first.log);
+  const second = await test(plainShop, { done });
+  const tried = entriesOf(second.log, 'tried').map(({ trial }) => trial);
+  expect([done.length > 0, done.filter(({ name }) => tried.includes(name))]).toEqual([true, []]);
+  expect([second.verdict, madeIn(second)]).toEqual(['valid', madeIn(whole)]);
+});
+
+it('makes a storm again in a further run if only its crowd was harmed', async () => {
+  const { log, verdict } = await test({ ...plainShop, handOver: 'timer', givesUp: true });
+  const untilRepeat = log.findIndex((one) => one.is === 'crowded' && one.purpose === 'repetition');
+  expect(verdict).toBe('invalid');
+  expect(heldIn(log.slice(0, untilRepeat)).map(({ name }) => name)).not.toContain('order: retry-storm');
+});
+
+it.each([undefined, 'fresh key'] as const)('has the same findings in two lanes (%s)', async (mistake) => {
+  const shop = { ...plainShop, ...(mistake && { mistake }) };
+  const isOfFirst = (what: string): boolean => what === 'loads' || digestOf(what) < '8';
+  const first = await test(shop, { claim: (what) => what.startsWith('confirm ') || isOfFirst(what) });
+  const second = await test(shop, {
+    lane: { index: 2, of: 2 },
+    claim: (what) => what.startsWith('confirm ') || !isOfFirst(what),
+  });
+  const joined = await exploredIn([
+    ...first.log,
+    ...second.log,
+    { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] },
+  ]);
+  const whole = await test(shop);
+  expect(madeIn(second).length).toBeGreaterThan(3);
+  expect([joined.verdict, brokenBy(joined), madeIn(joined)]).toEqual([whole.verdict, brokenBy(whole), madeIn(whole)]);
+});
+
+it('confirms no outage again that is known, and waits it out only once', async () => {
+  const shop = { ...plainShop, mistake: 'broken for good' } as const;
+  const load = simulatedLoad({ groupSize: 1, seed: 1 });
+  const plan: typeof load.plan = (...given) => load.plan(...given).filter(({ name }) => name.includes('lost-request'));
+  const fresh = await exploreSimulated(shop, { load: { ...load, plan } });
+  const isKnownAt = (trial: string): boolean => brokenBy(fresh).includes(trial);
+  const known = await exploreSimulated(shop, { load: { ...load, plan }, isKnown: () => true, isKnownAt });
+  const msOf = ({ log }: Explored) => log.at(-1)?.atMs ?? 0;
+  expect([known.verdict, brokenBy(known)]).toEqual(['invalid', brokenBy(fresh)]);
+  expect(entriesOf(known.log, 'checked').filter(({ check }) => check.is === 'confirmation')).toEqual([]);
+  expect(msOf(known)).toBeLessThan(0.7 * msOf(fresh));
+});

@@ -1,0 +1,102 @@
+/** One plan in several runs of the real command: lanes, shards, a budget, a crash, and a gate. */
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, existsSync, readFileSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { copyOfPayouts } from './test-support/payouts.ts';
+import { repairPayouts } from './test-support/repair-payouts.ts';
+import { startHarness } from './test-support/whole-run.ts';
+
+interface Entry {
+  readonly name: string;
+  readonly state: string;
+  readonly faults: readonly string[];
+}
+
+const test = (flags: string): string =>
+  `test --nemesis lost-response,lost-request,kill --horizon 2s --json ${flags} -- sh order.sh`;
+
+async function run(directory: string, line: string) {
+  const { code, stdout, stderr } = await startHarness(directory, line).finished;
+  expect(stdout, stderr).not.toBe('');
+  const report = JSON.parse(stdout);
+  const entries: readonly Entry[] = report.coverage?.entries ?? [];
+  const table = entries.map(({ name, state }) => `${name}: ${state}`).sort();
+  return { code, stdout, entries, table, directory: path.resolve(directory, report.runDirectory) };
+}
+
+function repaired(): string {
+  const directory = copyOfPayouts();
+  repairPayouts(directory);
+  return directory;
+}
+
+const fromEarlier = (entries: readonly Entry[]) => entries.filter(({ faults }) => faults[0]?.startsWith('earlier/'));
+
+describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () => {
+  it('has the coverage of one run in merged shards, and fails without one of them', async () => {
+    const directory = repaired();
+    const whole = await run(directory, test('--lanes 1'));
+    const shards = [
+      await run(directory, test('--shard 1/2 --lanes 1')),
+      await run(directory, test('--shard 2/2 --lanes 2')),
+    ];
+    const merged = await run(directory, `report ${shards.map((one) => one.directory).join(' ')} --reporter json`);
+    expect([whole, ...shards, merged].map(({ code }) => code)).toEqual([0, 0, 0, 0]);
+    expect(merged.table).toEqual(whole.table);
+    const half = await run(directory, `report ${shards[1]?.directory} --reporter json`);
+    expect([half.code, half.stdout]).toEqual([2, expect.stringContaining('there is no run of shard 1/2')]);
+  });
+
+  it('knows a finding of one lane in two, and rechecks only its trials', async () => {
+    const directory = copyOfPayouts();
+    const first = await run(directory, test('--lanes 2'));
+    expect(first.code).toBe(1);
+    const recheck = await run(directory, 'test --recheck all --json');
+    const hitsIn = ({ entries }: typeof first) => entries.filter(({ state }) => state === 'hit').length;
+    expect([recheck.code, hitsIn(recheck) < hitsIn(first) / 2]).toEqual([1, true]);
+    await startHarness(directory, 'test --record-known').finished;
+    for (const lanes of [1, 3]) expect((await run(directory, test(`--lanes ${lanes}`))).code).toBe(0);
+  });
+
+  it('names what a budget has left, and goes on from there', async () => {
+    const directory = repaired();
+    const first = await run(directory, test('--lanes 1 --budget 1s'));
+    expect([first.code, first.stdout]).toEqual([2, expect.stringContaining('the budget was used up')]);
+    expect((await run(directory, 'test --resume runs/latest --json')).code).toBe(0);
+    const again = await run(directory, 'test --resume runs/latest --json');
+    expect([again.code, fromEarlier(again.entries)]).toEqual([0, again.entries.filter(({ state }) => state === 'hit')]);
+  });
+
+  it.each(['SIGINT', 'SIGKILL'] as const)('goes on after %s', async (signal) => {
+    const directory = repaired();
+    const { child, finished } = startHarness(directory, test('--lanes 1'));
+    const journal = path.join(directory, 'runs/latest/attempts.jsonl');
+    const hasKilled = (): boolean =>
+      existsSync(journal) && /"is":"proven"[^\n]*: kill-/.test(readFileSync(journal, 'utf8'));
+    await expect.poll(hasKilled, { timeout: 200_000 }).toBe(true);
+    const earlier = realpathSync(path.dirname(journal));
+    process.kill(-(child.pid as number), signal);
+    await finished;
+    const resumed = await run(directory, `test --resume ${earlier} --json`);
+    expect([resumed.code, fromEarlier(resumed.entries).length > 0]).toEqual([0, true]);
+  });
+
+  it('begins a gate with what has changed, and prints its plan without a fault', async () => {
+    const directory = copyOfPayouts();
+    const git = (line: string) =>
+      execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@b.example', ...line.split(' ')], {
+        cwd: directory,
+      });
+    for (const line of ['init -q', 'add .', 'commit -qm first']) git(line);
+    appendFileSync(path.join(directory, 'api.mjs'), '// changed\n');
+    const dry = await startHarness(directory, test('--dry-run').replace('--json ', '')).finished;
+    expect([dry.code, dry.stdout]).toEqual([
+      0,
+      expect.stringContaining('  order: lost-response api>db INSERT orders\n'),
+    ]);
+    expect(existsSync(path.join(directory, 'runs/latest'))).toBe(false);
+    expect((await run(directory, test('--changed HEAD --fail-fast --lanes 1'))).code).toBe(1);
+  });
+});
