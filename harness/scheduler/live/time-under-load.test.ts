@@ -2,7 +2,8 @@
 import { describe, expect, it } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { digestOf } from '../../baseline/logic/model/digest.ts';
-import { entriesOf, estimateIn, heldIn, type Log, timeLeftOf } from '../verdict/index.ts';
+import { entriesOf, estimateIn, type Log, timeLeftOf } from '../verdict/index.ts';
+import { heldIn } from '../verdict/resume.ts';
 import { type Blueprint, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
@@ -21,6 +22,18 @@ const sortsIn = (log: Log) =>
 
 const killGroupsIn = ({ log }: Explored) =>
   entriesOf(log, 'crowded').filter(({ purpose, trials }) => purpose === 'group' && trials[0]?.includes(': kill-'));
+
+/** A customer who comes beside another takes longer to start than a kill waits for it. */
+const late: NonNullable<Simulation['system']> = (system) => {
+  let running = 0;
+  return {
+    ...system,
+    async arrive(...given) {
+      await system.clock.sleep(running++ === 0 ? 0 : 1500);
+      return (system.arrive as NonNullable<typeof system.arrive>)(...given).finally(() => running--);
+    },
+  };
+};
 
 describe('one kill', () => {
   it('clears several trials', async () => {
@@ -41,6 +54,39 @@ describe('one kill', () => {
     expect(brokenBy(alone).filter((name) => name.includes(': kill-'))).not.toEqual([]);
     expect(killGroupsIn(run)).not.toEqual([]);
     expect(brokenBy(run)).toEqual(brokenBy(alone));
+  });
+
+  it('does not count for a customer whose work went on while the others came', async () => {
+    const shop = { ...plainShop, handOver: 'timer', mistake: 'no recovery at start' } as const;
+    const afterResponse = 'order: kill-callee client>api POST /orders';
+    const killsOf = (groupSize: number): Promise<Explored> => {
+      const load = simulatedLoad({ groupSize, seed: 1 });
+      // The first kill is made alone, so it must be another. The customer of this one comes first.
+      const plan: typeof load.plan = (...given) =>
+        load
+          .plan(...given)
+          .filter(({ name }) => name.includes(': kill-'))
+          .map((trial) => ({
+            ...trial,
+            planned: trial.planned.map((one) => ({
+              ...one,
+              seam: { ...one.seam, atMs: trial.name === afterResponse ? 100 : 0 },
+            })),
+          }))
+          .sort((a, b) => Number(a.name === afterResponse) - Number(b.name === afterResponse));
+      return exploreSimulated(shop, { load: { ...load, plan }, system: late });
+    };
+    const [alone, run] = [await killsOf(1), await killsOf(6)];
+    expect(killGroupsIn(run).flatMap(({ inDoubt }) => inDoubt)).toContain(afterResponse);
+    const endingsIn = ({ trials }: Explored) => trials.find(({ name }) => name === afterResponse)?.endings;
+    expect([endingsIn(run), endingsIn(alone)?.length]).toEqual([endingsIn(alone), 1]);
+  });
+
+  it('clears no trial whose customer has come too late for it', async () => {
+    const run = await test({ ...plainShop, handOver: 'outbox' }, { system: late });
+    const hit = entriesOf(run.log, 'attempted').flatMap(({ trial, faults }) => (faults?.length ? trial : []));
+    expect(killGroupsIn(run).some(({ trials, faults }) => faults.length < trials.length)).toBe(true);
+    expect([run.verdict, madeIn(run).filter((name) => !hit.includes(name))]).toEqual(['valid', []]);
   });
 });
 

@@ -22,5 +22,5 @@ export { type DueTry, next } from './next.ts';
 export { examplesIn } from './order.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';
 export { canRejudge, rejudge } from './rejudge.ts';
-export { heldIn, stillHeldIn } from './resume.ts';
+export { stillHeldIn } from './resume.ts';
 export { assertFollows } from './transitions.ts';
