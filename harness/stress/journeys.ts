@@ -51,6 +51,7 @@ export async function exerciseJourneys(
     if (obstacles?.length && needsBaseline(run)) return run.doubt(`the load did not begin: ${obstacles.join('; ')}`);
     for (const text of obstacles ?? []) run.remarks.add({ text, preventsValid: !outlines.some(isChecked) });
     run.signal.throwIfAborted();
+    if (share.wishes.onPlanned) return run.doubt('its journeys have checks, so its faults come at their times');
 
     if (run.seen.effects === undefined && share.options.lane === undefined) {
       const checked = (): Promise<void> => loadOfChecked(run, deployment, stage, outlines);

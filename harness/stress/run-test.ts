@@ -119,9 +119,9 @@ export async function carryOut(
   }
 }
 
-function remarkOnPlanFlags({ config, remarks, signal, isReplay }: Run): void {
+function remarkOnPlanFlags({ config, remarks, signal }: Run): void {
   for (const flag of ['shard', 'changed', 'since'] as const)
-    if (config[flag] !== undefined && !signal.aborted && !isReplay)
+    if (config[flag] !== undefined && !signal.aborted)
       remarks.add({ text: `--${flag} has had no effect, because this run has made no trials`, preventsValid: false });
 }
 

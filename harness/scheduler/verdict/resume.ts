@@ -25,7 +25,6 @@ export function heldIn(log: Log): readonly Trial[] {
       ...entriesOf(lane, 'crowded').flatMap(({ harms, trials }) =>
         harms.length === 0 ? [] : trials[0] ? trials : 'any trial',
       ),
-      ...(entriesOf(lane, 'ended').some(({ isSpoilt }) => isSpoilt) ? ['any trial'] : []),
     ];
     const suspects = [
       ...cutTimersIn(lane).map(({ trial }) => trial),

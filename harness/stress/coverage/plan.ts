@@ -1,6 +1,7 @@
 /** From the nemeses of a run, or from its schedule, to the entries of its plan. */
 import { isDeepStrictEqual } from 'node:util';
 import { isDrawn } from '../../../core/evidence/pairs.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { defaultsOf, type PlannedFault } from '../../../nemesis/index.ts';
 import { membersOfAll } from '../../config/index.ts';
@@ -39,7 +40,7 @@ export function planOf(
   entriesOf: EntriesOf = () => [],
   narrow = (entries: readonly Entry[]): readonly Entry[] => entries,
 ): Plan {
-  if (run.isReplay) return replayOf(scheduled, entriesOf);
+  if (run.isReplay) return replayOf(scheduled, entriesOf, run.config);
   const { config, registry, inapplicable = [], remarks } = run;
   const all: Entry[] = inapplicable.map(({ nemesis, why }) => omitted(anywhere(nemesis), 'does not apply', why));
   let timed = scheduled;
@@ -83,10 +84,10 @@ function inOrder(steps: readonly Step[]): readonly Step[] {
 }
 
 /** The faults of a stored schedule find their seams again by their names. */
-function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf): Plan {
+function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf, { shard }: Run['config']): Plan {
   const byChoice = new Map<string, readonly Entry[]>();
   const byTrial = new Map(scheduled.flatMap((fault) => (fault.trial ? [[fault.trial, fault] as const] : [])));
-  const entries = [...byTrial].map(([trial, fault]): Entry => {
+  const all = [...byTrial].map(([trial, fault]): Entry => {
     const { nemesis, options } = fault;
     const choice = JSON.stringify([nemesis, options]);
     const own = byChoice.get(choice) ?? entriesOf(fault);
@@ -94,5 +95,6 @@ function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf): Pla
     const step = own.filter(isStep).find(({ name }) => withOneNameForScripts(name) === withOneNameForScripts(trial));
     return step ?? omitted({ name: trial, nemesis, seam: trial }, 'not hit', 'this system has no such seam');
   });
+  const entries = narrowed(all, defined({ shard }));
   return { entries, steps: entries.filter(isStep), timed: scheduled.filter(({ trial }) => trial === undefined) };
 }

@@ -251,8 +251,9 @@ export class CustomerLoad implements Load {
       this.storms.set(trial, await judgeStorm(this.#copies.current.run, made.records));
       return made;
     };
-    const hadCompany = (others?.count ?? 1) > 1;
+    const before = others?.count ?? 1;
     const made = await once();
+    const hadCompany = Math.max(before, others?.count ?? 1) > 1;
     const hasPassed = (this.storms.get(trial)?.result.verdict ?? 'valid') === 'valid';
     if (hasPassed || others === undefined || !hadCompany || this.#run.signal.aborted) return made;
     this.#run.observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);

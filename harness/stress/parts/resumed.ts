@@ -29,7 +29,7 @@ export async function readResumed(
   }
   const planned = runs.filter((one) => one.log.some(({ is }) => is === 'planned'));
   const log = planned.flatMap((one) => one.log);
-  let isClean = log.length > 0;
+  let isClean = log.length > 0 && !entriesOf(log, 'ended').some(({ isSpoilt }) => isSpoilt);
   // No checker has read the output of a run that was killed.
   for (const { run } of planned.filter((one) => !one.log.some(({ is }) => is === 'ended')))
     for (const copy of ['', ...foldersOf(run, 'copy')]) {

@@ -71,9 +71,8 @@ export class Share {
 
   /** Throws a `UsageError` before anything starts. */
   static async open(prepared: PreparedRun, wishes: Wishes, io: RunIo, stopping: AbortController): Promise<Share> {
-    const { config, secrets, isReplay } = prepared;
-    const { acceptFile = usualAcceptFile, runsDirectory } = config;
-    const { changed, since } = isReplay ? { changed: undefined, since: undefined } : config;
+    const { config, secrets } = prepared;
+    const { acceptFile = usualAcceptFile, runsDirectory, changed, since } = config;
     // A mistake in the known file would otherwise show only after the whole load.
     readKnown(knownFileOf(acceptFile));
     const rulings = readRulings(acceptFile, secrets);

@@ -125,7 +125,10 @@ export async function pauseAmongOthers({ crowd, context, learned }: Scene, membe
     );
     const record = await ended;
     const facts = factsOf(record, takeover);
-    const isHarmless = harmlessFates.includes(facts?.staleWrite.fate ?? '') && !facts?.staleWrite.overwritten;
+    // Otherwise only the work for another customer may have told that receiver of the new token.
+    const isFenced = facts?.successor?.request.to === facts?.held.to;
+    const isHarmless =
+      isFenced && harmlessFates.includes(facts?.staleWrite.fate ?? '') && !facts?.staleWrite.overwritten;
     const missed = whyUnproven(record) ?? (isHarmless ? undefined : 'its stale write was not refused');
     const failure = trial.failures[0] as PlayedFault['failure'];
     return { id, name: trial.name, failure, customer: aim.customer, missed, isPassedOver: facts === undefined };
