@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { rulingsOf } from '../../baseline/logic/oracle/test-support/order.ts';
-import { heldIn, rejudge } from '../verdict/index.ts';
+import { rejudge } from '../verdict/index.ts';
+import { heldIn } from '../verdict/resume.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploredIn, exploreSimulated } from './test-support/index.ts';
 

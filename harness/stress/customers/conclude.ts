@@ -15,13 +15,13 @@ import {
 import { budgetIsUsedUp } from '../budget/index.ts';
 import { type Made, type Step, storeCoverage } from '../coverage/index.ts';
 import { effectsIn } from '../findings/index.ts';
+import type { Share } from '../parts/index.ts';
 import type { CustomerLoad } from './load.ts';
 
 interface Context {
   readonly load: CustomerLoad;
   commandFor(trial: string): string;
-  /** See `Share`. */
-  readonly howToGoOn: string;
+  readonly share: Share;
 }
 
 /** Returns why no customer could be judged. */
@@ -72,7 +72,7 @@ export function conclude(
   return [];
 }
 
-function madeIn(log: Log, { signal }: Run, { load, howToGoOn }: Context): (step: Step) => Made {
+function madeIn(log: Log, { signal }: Run, { load, share }: Context): (step: Step) => Made {
   const trials = new Map(explorationOf(log).trials.map((trial) => [trial.name, trial]));
   const waiting = new Set(waitingIn(log));
   const attempts = groupBy(entriesOf(log, 'attempted'), ({ trial }) => trial);
@@ -80,8 +80,10 @@ function madeIn(log: Log, { signal }: Run, { load, howToGoOn }: Context): (step:
   const needless = new Set(
     entriesOf(log, 'untried').flatMap(({ trial, as }) => (as.isRequired === false ? trial : [])),
   );
-  const ended = entriesOf(log, 'end of trials').at(-1)?.why ?? (signal.aborted ? messageOf(signal.reason) : undefined);
-  const whyLeft = `${ended ?? 'the run ended before it'}${ended === budgetIsUsedUp || signal.aborted ? howToGoOn : ''}`;
+  // The first lane stops the others with a signal, which the user has not sent.
+  const whyStopped = share.options.lane ? 'its lane was stopped' : messageOf(signal.reason);
+  const ended = entriesOf(log, 'end of trials').at(-1)?.why ?? (signal.aborted ? whyStopped : undefined);
+  const whyLeft = `${ended ?? 'the run ended before it'}${ended === budgetIsUsedUp || signal.aborted ? share.howToGoOn : ''}`;
   return (step) => {
     if (step.trial === undefined)
       return load.played.get(load.soak)?.madeOf(step) ?? { state: 'not hit', why: whyLeft, faults: [] };

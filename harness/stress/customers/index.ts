@@ -90,7 +90,7 @@ export async function openCustomers(
         }
       });
       for (const text of source.notices ?? []) run.remarks.add({ text, preventsValid: false });
-      return conclude(run, wired, { load, commandFor, howToGoOn: share.howToGoOn });
+      return conclude(run, wired, { load, commandFor, share });
     },
   };
 }

@@ -61,18 +61,12 @@ export async function join(
   const evidence = { ...own, effects, ...(coverage && { coverage }) };
 
   const earlier = entriesOf(log, 'began').flatMap(({ proofs = [] }) => proofs.map(({ results = {} }) => results));
-  const { notices, notCompared = [] } = explorationOf(log);
-  const unread = notCompared.filter(({ name }) => !own.effects.judged?.notCompared?.some((one) => one.name === name));
   const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the timeline, the load graph and the signals are those of the first`;
   return {
     evidence,
     verdict: await joinedVerdict({ ...base, evidence }, [...parts.map(resultsOf), ...earlier]),
     violations: ofParts.flatMap(({ judged }) => (judged ? storedViolationsIn(judged) : [])),
-    remarks: [
-      ...(parts.length > 0 ? [inParts] : []),
-      ...notices,
-      ...unread.map(({ name, why }) => `not compared in another ${whole}: ${name} (${why})`),
-    ],
+    remarks: [...(parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
   };
 }
 

@@ -1,7 +1,7 @@
 /** An attempt in which a node is paused in the middle of its background work, until another has taken that over. */
 import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { whyUnproven } from '../../../../../core/evidence/faults.ts';
-import { factsOf } from '../../../../../core/evidence/index.ts';
+import { type FaultRecord, factsOf } from '../../../../../core/evidence/index.ts';
 import { type TakeoverFacts, takeover, whyNoTakeover } from '../../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
@@ -54,10 +54,20 @@ async function visitWithPause(context: AttemptContext, attempt: Attempt): Promis
   leases.onTakeover = (seen) => {
     after = seen;
   };
-  const { id, ended, heal } = inject(takeover.nemesis, point.place, {
-    inject: (fault, ofFault, signal) =>
-      pauseAtWork(fault, options, ofFault, AbortSignal.any([signal, instance.system.signal])),
-  });
+  // A pause that the end of the run has cut so short says nothing about leases.
+  const asSeen = (record: FaultRecord): FaultRecord | [] => {
+    const isShort = msOf((record.healedAt ?? 0) - record.startedAt) < settler.horizonMs;
+    return instance.system.signal.aborted && isShort && whyUnproven(record) !== undefined ? [] : record;
+  };
+  const { id, ended, heal } = inject(
+    takeover.nemesis,
+    point.place,
+    {
+      inject: (fault, ofFault, signal) =>
+        pauseAtWork(fault, options, ofFault, AbortSignal.any([signal, instance.system.signal])),
+    },
+    asSeen,
+  );
   const [visit, record] = await Promise.all([instance.visit(learned.name, { retries }), ended])
     .finally(heal)
     .finally(load ? undefined : leases.writes.stop);
