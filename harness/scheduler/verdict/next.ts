@@ -24,6 +24,8 @@ import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
 export interface Policy extends Times {
   readonly failFast: boolean;
+  /** From then on, it is as if it had that flag. */
+  readonly failFastAfterMs?: number | undefined;
   /** Another lane has confirmed a finding. */
   readonly isInvalidElsewhere: boolean;
   /** Under load. Absent: it is the only lane. */
@@ -46,6 +48,7 @@ const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60
 
 /** `undefined`: the exploration is over. */
 export function next(lane: Log, policy: Policy): Due | undefined {
+  const failFast = policy.failFast || (lane.at(-1)?.atMs ?? 0) > (policy.failFastAfterMs ?? Number.POSITIVE_INFINITY);
   const trials = trialsIn(lane);
   const begun = trials.find(({ tries, nextTry }) => tries.length > 0 && nextTry !== undefined);
   if (begun !== undefined) return tryOf(begun, trials);
@@ -58,8 +61,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
   const end = entriesOf(lane, 'end of trials').at(-1);
   if (end === undefined) {
-    const stop = { is: 'end of trials', why: 'stopped by --fail-fast', isLast: true } as const;
-    if (policy.failFast && (isInvalid || policy.isInvalidElsewhere)) return stop;
+    const why = policy.failFast ? 'stopped by --fail-fast' : 'the gate has a finding, and its time is over';
+    if (failFast && (isInvalid || policy.isInvalidElsewhere)) return { is: 'end of trials', why, isLast: true };
     // So a user who stops the run early has confirmed findings.
     const confirmation = toConfirm(lane, trials, endings);
     if (confirmation !== undefined) return confirmation;
@@ -67,7 +70,7 @@ export function next(lane: Log, policy: Policy): Due | undefined {
       ? underLoad(lane, trials, policy)
       : amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
   }
-  if (end.isLast || !hasTried(lane) || (policy.failFast && isInvalid)) return undefined;
+  if (end.isLast || !hasTried(lane) || (failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
   const isBroken = news.some((ending) => ending.ruling === undefined && breaksPromise(ending));
   return (
@@ -79,7 +82,7 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     (isBroken ? undefined : crashControl(lane)) ??
     repair(lane) ??
     toConfirm(lane, trials, endings) ??
-    (policy.failFast ? undefined : lastLook(lane)) ??
+    (failFast ? undefined : lastLook(lane)) ??
     (isInvalid ? undefined : lateChange(lane))
   );
 }

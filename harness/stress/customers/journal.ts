@@ -59,7 +59,7 @@ export function followJournal(
   return (entry, log) => {
     journal([entry]);
     if (entry.is === 'planned' && entriesOf(log, 'planned').length === 1) onPlanned(log);
-    if (entry.is === 'end of trials' && entry.why === 'stopped by --fail-fast') share.markOver();
+    if (entry.is === 'end of trials' && entry.isLast) share.markOver();
     if (entry.is === 'tried') onTried(entry, log);
     const text = confirmedBy(entry, log);
     if (text !== undefined) share.tell({ is: 'confirmed', text });

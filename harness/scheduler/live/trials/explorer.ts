@@ -60,7 +60,6 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
     if (lane.load !== undefined) tries.leaveOutTaken();
     const due = next(recorder.log, {
       ...policy,
-      failFast: options.failFast || recorder.nowMs > (options.failFastAfterMs ?? Number.POSITIVE_INFINITY),
       isInvalidElsewhere: options.others?.haveFound === true,
       place: { lane: options.lane?.index ?? 1, hasCompany: (options.others?.count ?? 1) > 1 },
     });
