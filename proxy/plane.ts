@@ -103,6 +103,8 @@ export interface ProxyPlane extends FaultPlane {
   calleesOf(node: string): readonly string[];
   /** This node's process ended. Callers are refused until it accepts connections again. */
   nodeEnded(node: string): void;
+  /** Once this resolves, no link refuses callers whose callee accepts connections. */
+  reopen(): Promise<void>;
   /**
    * Closes all listeners and connections. Requests in progress are recorded as `dropped`. A second call does nothing.
    */
@@ -316,6 +318,10 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
         if (route.edge.to === node) void route.callee.doubt();
         if (route.edge.from === node) route.forgetUse();
       }
+    },
+
+    async reopen() {
+      await Promise.all([...callees.values()].map((callee) => callee.refresh()));
     },
 
     async close() {

@@ -2,7 +2,7 @@
  * Knows whether a callee accepts connections. All links to one port of a node share this, so that a node that is down
  * is asked only once.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import type { Dial } from './dial.ts';
 
 const askAgainMs = 25;
@@ -37,6 +37,14 @@ export class Presence {
     }
     this.#isAsking = false;
     this.#become(false);
+  }
+
+  /** Asks now, instead of at the next turn. */
+  async refresh(): Promise<void> {
+    if (!this.#isDown || (await refuses(this.#dial))) return;
+    this.#become(false);
+    // A server listens only a tick after it is told to.
+    await setImmediate();
   }
 
   close(): void {

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Target } from '../../targets/index.ts';
+import { isReady, type Target } from '../../targets/index.ts';
 import { scriptTarget, serves } from '../test-support/index.ts';
 import { type Options, openDeployment } from './test-support/open-deployment.ts';
 
@@ -16,6 +16,24 @@ describe('a deployment', () => {
     const [first] = deployment.clientUrls;
     expect(first?.url).not.toBe(deployment.addresses.get('a'));
     expect(await (await fetch(first?.url ?? '')).text()).toBe('{"value":1}');
+  });
+
+  it('is healthy after a restart only once its links take callers again', async () => {
+    // It asks without a pause, and so finds the node before the links do.
+    const ready: Target['ready'] = async (node, url, signal) =>
+      isReady(url, 'tcp', signal).catch(() => !signal.aborted && ready(node, url, signal));
+    const { deployment, driver, plane, healthy } = await open({ a: serves }, { overrides: { ready } });
+    const url = deployment.clientUrls[0]?.url ?? '';
+    const takesCallers = (): boolean => plane.connect(url)?.destroy() !== undefined;
+    await healthy();
+    for (let restart = 0; restart < 5; restart += 1) {
+      await driver.kill('a');
+      plane.nodeEnded('a');
+      await expect.poll(takesCallers).toBe(false);
+      await driver.restart('a');
+      await healthy();
+      expect(takesCallers()).toBe(true);
+    }
   });
 
   it('names the node that never becomes ready, with the reason', async () => {

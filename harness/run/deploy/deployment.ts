@@ -154,6 +154,8 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
       const awaitAll = (): Promise<void> =>
         ends.whileRecovering(() => awaitHealth(options, present(), { ...wait, signal, timeoutMs }));
       await awaitAll();
+      // A probe goes past the links, and may have found a node back before they have.
+      await plane.reopen();
       if (!ends.isBeforeLoad) return;
       await site.shareOpenPorts?.();
       if (present().filter(followPort).length > 0) {
