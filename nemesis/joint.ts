@@ -69,7 +69,7 @@ export class Joint {
     };
     this.struckAt = context.now();
     await strike({ ...outage, recorder }, async () => {
-      await Promise.all(members.map((one) => one.during?.(togetherWith(one))));
+      await Promise.all(members.map(async (one) => one.during?.(togetherWith(one))));
     });
   }
 }

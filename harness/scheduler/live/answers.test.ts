@@ -123,7 +123,7 @@ describe('a loss that comes right later', () => {
   });
 
   it('is accounted for, if it was shown meanwhile', async () => {
-    const shop = { ...plainShop, handOver: 'timer', startMs: 50, latencyMs: 1, retryMs: 3700 } as const;
+    const shop = { ...plainShop, handOver: 'timer', startMs: 50, latencyMs: 1, retryMs: 4300 } as const;
     const found = await exploreSimulated(shop, { only: ['order: error api>pay.example POST /charges'] });
     expect([found.verdict, found.withdrawn]).toEqual(['valid', [expect.stringContaining('nothing was sent to')]]);
   });
