@@ -159,3 +159,20 @@ it.each([
     expect(await verdictsOf(later)).toEqual(['invalid', rest]);
   },
 );
+
+it('has one entry for a finding under load, in which no trial is known for the harm of another', () => {
+  const [first, second] = [lost('POST /charges'), trialOf('lost-request', 'POST /charges', { endings: ['b'] })];
+  const both = ['payments kind=capture', 'shipments state=new'];
+  const ofLoad = (ofFirst: string[]): Exploration =>
+    explorationOf([first, second], {
+      isUnderLoad: true,
+      endings: [
+        endingOf(first, { isConfirmed: true, harm: 'money', with: ofFirst }),
+        endingOf(second, { isConfirmed: true, harm: 'money', with: both }),
+      ],
+    });
+  const { file, mark } = recorded(ofLoad(both.slice(0, 1)));
+  const newIn = (later: Exploration) => withoutKnown(mark(later)).endings.map(({ id }) => id);
+  expect(readFileSync(file, 'utf8').match(/- what:/g)).toHaveLength(1);
+  expect([newIn(ofLoad(both.slice(0, 1))), newIn(ofLoad(both))]).toEqual([[], ['a']]);
+});

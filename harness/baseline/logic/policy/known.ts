@@ -27,6 +27,8 @@ export const entrySchema = z.strictObject({
   tables: z.array(z.string()),
   /** Files of version 0.2.0 lack them. */
   columns: z.array(z.string()).optional(),
+  /** The columns that only some of its trials harm, with those trials. */
+  'only-at': z.record(z.string(), z.array(z.string())).optional(),
   /** `harness test` has recorded it. */
   'under-load': z.literal(true).optional(),
   checker: z.string().optional(),
@@ -107,11 +109,13 @@ export class KnownEndings {
     const mayHaveHarm = ({ id, what, trials }: Entry): boolean =>
       (columns.length > 0 || id === ending.id || what === ending.summary) &&
       (!ending.isOfTakeover || trials.some((name) => name.includes(': pause-leader')));
+    const fits = (entry: Entry): boolean => hasPlace(entry) || (isAnyTrial && mayHaveHarm(entry));
     const fitting = this.#entries
       .filter(({ kind, checker }) => checker === undefined && (kind === ending.kind || !isHarm))
-      .filter((entry) => hasPlace(entry) || (isAnyTrial && mayHaveHarm(entry)));
+      .filter(fits);
     const covers = (entry: Entry, column: string): boolean =>
-      entry.columns?.includes(column) ?? coversByTable(entry, column, ending);
+      (entry.columns?.includes(column) ?? coversByTable(entry, column, ending)) &&
+      fits({ ...entry, trials: entry['only-at']?.[column] ?? entry.trials });
     if (!columns.every((column) => fitting.some((entry) => covers(entry, column)))) return undefined;
     const own = fitting.filter((entry) => columns.length === 0 || columns.some((column) => covers(entry, column)));
     return own.find(hasTrial) ?? own[0];
@@ -157,13 +161,20 @@ export class KnownEndings {
     const entries = byFinding(open, exploration).map((endings): Entry => {
       const { summary: what, kind, checker, id } = endings[0] as Ending;
       const allOf = (own: (ending: Ending) => string[]): string[] => [...new Set(endings.flatMap(own))];
-      const columns = allOf(columnsIn);
+      const [columns, trials] = [allOf(columnsIn), allOf((ending) => trialsOf(ending, exploration))];
+      const onlyAt = columns
+        .map(
+          (column) =>
+            [column, allOf((one) => (columnsIn(one).includes(column) ? trialsOf(one, exploration) : []))] as const,
+        )
+        .filter(([, own]) => own.length < trials.length);
       return {
         what,
         kind,
-        trials: allOf((ending) => trialsOf(ending, exploration)),
+        trials,
         tables: allOf(tablesIn),
         columns,
+        ...(onlyAt.length > 0 && { 'only-at': Object.fromEntries(onlyAt) }),
         ...(exploration.isUnderLoad && {
           'under-load': true,
           ...defined({ checker }),
