@@ -58,7 +58,8 @@ async function shardOfTest({ config, report }: FinishedRun): Promise<Shard> {
   const { target, targetOptions, bug, horizonMs, command, workload, nemeses, only, skip, shard, changed, scale } =
     config;
   const ofSystem = [path.basename(target), targetOptions, bug, horizonMs, scale];
-  const plan = [ofSystem, command, workload, nemeses, only, skip, shard?.of, changed];
+  const ofJudging = [config.checkers, config.ages, path.basename(config.acceptFile ?? '')];
+  const plan = [ofSystem, ofJudging, command, workload, nemeses, only, skip, shard?.of, changed];
   return { shard, plan, commit: report.evidence.effects?.judged?.commit };
 }
 

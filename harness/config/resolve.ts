@@ -41,6 +41,7 @@ export interface ResolveOptions extends ConfigSources {
         | 'budgetMs'
         | 'only'
         | 'skip'
+        | 'lanes'
         | 'shard'
         | 'changed'
         | 'since'

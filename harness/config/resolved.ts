@@ -62,6 +62,8 @@ export const resolvedConfigSchema = z
     /** Texts in the names of the plan's faults that choose them, or leave them out. */
     only: z.array(name).min(1).readonly().exactOptional(),
     skip: z.array(name).min(1).readonly().exactOptional(),
+    /** How many copies of the system share the plan. Absent: as many as fit. */
+    lanes: count.exactOptional(),
     /** It makes only this part of the plan. */
     shard: z.strictObject({ index: count, of: count }).exactOptional(),
     /** A revision of git. Only the faults at what has changed since must be made. */

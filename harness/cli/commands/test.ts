@@ -10,7 +10,7 @@ import type { Wishes } from '../../stress/index.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
 import { findingFlags, ofStoredRun } from '../findings/flags.ts';
-import { endWithFirstLane, lanesWanted, withBeginning } from '../lanes/command.ts';
+import { endWithFirstLane, withBeginning } from '../lanes/command.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { runRepeatedly } from '../run-repeatedly.ts';
@@ -122,7 +122,7 @@ async function runWhereItFits(
   wishes: Wishes,
   context: CommandContext,
 ): Promise<number> {
-  const wanted = lanesWanted(args);
+  const wanted = config.lanes;
   const elsewhere = await runElsewhere(config, context);
   if (elsewhere !== undefined) return elsewhere;
   const prepared = await prepareAndNote(args, config, context);

@@ -89,6 +89,7 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
   const elsewhere = (await runInOwnNetworks([config], context)) ?? (await runWithOwnLoopback(config, context));
   if (elsewhere !== undefined) return elsewhere;
   if (Number(args['repeat']) > 1) io.stderr('note: --repeat has no effect: a recheck runs once\n');
+  if (Number(args['lanes']) > 1) io.stderr('note: --lanes has no effect: a recheck has one lane\n');
   const ids = findings.map(({ id }) => id);
   if (!config.quiet) io.stderr(`rechecking ${ids.join(', ')} of ${path.relative(workingDirectory, directory)}\n`);
   const { runTest } = await import('../../stress/run-test.ts');

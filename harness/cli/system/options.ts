@@ -16,6 +16,7 @@ import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { startOptionsIn } from '../find-application.ts';
 import { code } from '../init/target-text.ts';
+import { lanesWanted } from '../lanes/command.ts';
 import { shardOf } from '../shard.ts';
 import { writeTarget } from './write-target.ts';
 
@@ -50,7 +51,7 @@ export function sinceIn(args: Arguments, { workingDirectory }: RegistryContext):
 function planOptionsIn(
   args: Arguments,
   context: RegistryContext,
-): Pick<ResolvedConfig, 'budgetMs' | 'only' | 'skip' | 'shard' | 'changed' | 'since'> {
+): Pick<ResolvedConfig, 'budgetMs' | 'only' | 'skip' | 'lanes' | 'shard' | 'changed' | 'since'> {
   const changed = args['changed']?.toString();
   if (changed === '') throw wrong('changed', '', 'a revision of git, such as origin/main');
   const [only, skip] = ['only', 'skip'].map((flag) => {
@@ -63,6 +64,7 @@ function planOptionsIn(
     budgetMs: budgetMsIn(args),
     only,
     skip,
+    lanes: lanesWanted(args),
     shard: shardOf(args['shard']),
     changed,
     since: sinceIn(args, context),

@@ -9,6 +9,7 @@ import type { Wishes } from '../../stress/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { outputFlags, refuseFlagsBut } from '../findings/flags.ts';
+import { lanesWanted } from '../lanes/command.ts';
 import { budgetMsIn } from '../system/options.ts';
 import { rediscover } from '../system/rediscover.ts';
 
@@ -48,6 +49,7 @@ export async function resumedIn(
   const { quiet, verbose, json, reporters } = await configOf(output, context);
   // A budget was for that run alone. The run of `since` has given only the order, and may be gone.
   const { budgetMs: _, since, ...lasting } = stored;
-  const config = { ...lasting, ...defined({ budgetMs: budgetMsIn(args) }), quiet, verbose, json, reporters, repeat: 1 };
+  const own = defined({ budgetMs: budgetMsIn(args), lanes: lanesWanted(args) });
+  const config = { ...lasting, ...own, quiet, verbose, json, reporters, repeat: 1 };
   return { config, wishes: { resumed: directory } };
 }

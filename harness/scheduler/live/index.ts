@@ -26,6 +26,7 @@ export {
   claim,
   confirmedBy,
   currentCommit,
+  digestOfCode,
   type FirstLane,
   folderOfLane,
   isTaken,

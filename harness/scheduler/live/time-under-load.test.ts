@@ -127,6 +127,23 @@ it('keeps a budget, and a further run makes only what was left', async () => {
   expect([second.verdict, madeIn(second)]).toEqual(['valid', madeIn(whole)]);
 });
 
+it('holds no trial until several customers have been served after it, and asks them now and then', async () => {
+  const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 20_000 };
+  const { log } = await exploreSimulated(plainShop, { load });
+  const at = log.findIndex((one) => one.is === 'checked' && 'isInterim' in one.check);
+  const before = log.slice(0, at).findLastIndex((one) => one.is === 'checked' && one.check.is === 'as before');
+  const unchecked = entriesOf(log.slice(before + 1, at), 'tried').map(({ trial }) => trial);
+  const heldUntil = (end: number) => heldIn(log.slice(0, end)).filter(({ name }) => unchecked.includes(name));
+  expect([at > 0, heldUntil(at), heldUntil(at + 1).length > 0]).toEqual([true, [], true]);
+});
+
+it('is unknown if a node is unhealthy after a fault, although a later kill would cure it', async () => {
+  const answers = ['api is not healthy'];
+  const load = { ...simulatedLoad({ groupSize: 6, seed: 1 }), whyUnhealthy: async () => answers.pop() };
+  const { verdict, doubts } = await exploreSimulated(plainShop, { load });
+  expect([verdict, doubts]).toEqual(['unknown', ['after the faults, api is not healthy']]);
+});
+
 it('makes a storm again in a further run if only its crowd was harmed', async () => {
   const { log, verdict } = await test({ ...plainShop, handOver: 'timer', givesUp: true });
   const untilRepeat = log.findIndex((one) => one.is === 'crowded' && one.purpose === 'repetition');

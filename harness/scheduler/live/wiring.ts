@@ -17,6 +17,7 @@ export interface Wiring
   readonly load?: Load | undefined;
   readonly horizonMs: number;
   readonly commit?: string | undefined;
+  readonly code?: string | undefined;
   /** The trials of a stopped exploration that need not be made again. */
   readonly done?: readonly Trial[];
   readonly proofs?: readonly Proof[] | undefined;
@@ -32,7 +33,7 @@ export interface WiredExploration {
 
 const nothing = (): void => undefined;
 
-export function wireExploration({ options, horizonMs, commit, done = [], ...wiring }: Wiring): WiredExploration {
+export function wireExploration({ options, horizonMs, commit, code, done = [], ...wiring }: Wiring): WiredExploration {
   const { rulings, repeat, load, note = nothing, noteFinding = note, onEntry = nothing } = wiring;
   const { acceptFile, shard, ages, compareLibraries, clock } = options;
   const { ignored, rejected } = rulings;
@@ -55,7 +56,7 @@ export function wireExploration({ options, horizonMs, commit, done = [], ...wiri
       ...(load && { isUnderLoad: true }),
     },
     held,
-    ...defined({ proofs: wiring.proofs?.filter(({ trial }) => held.some(({ name }) => name === trial)) }),
+    ...defined({ code, proofs: wiring.proofs?.filter(({ trial }) => held.some(({ name }) => name === trial)) }),
   });
   const timeLeftMs = (): number => (limitsOf(options).budgetMs ?? Number.POSITIVE_INFINITY) - msOf(clock.now());
   const instances = new Instances({ ...wiring, load, ages, timeLeftMs, recorder, comparesLibraries: compareLibraries });

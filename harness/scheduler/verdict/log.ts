@@ -67,7 +67,8 @@ export interface Harm {
 /** Work after the trials, which `next.ts` explains. */
 export type Check =
   | { readonly is: 'horizon' | 'crash control' | 'last look' }
-  | { readonly is: 'as before'; readonly isLast: boolean }
+  /** Unless it is the last or only an interim one, kills follow. */
+  | { readonly is: 'as before'; readonly isLast: boolean; readonly isInterim?: true }
   | { readonly is: 'crowd repeat'; readonly crowd: number }
   | { readonly is: 'cut timers' | 'late change' | 'race control' | 'confirmation'; readonly of: AttemptOfTrial }
   | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
@@ -82,6 +83,8 @@ interface Kinds {
     /** The trials that have passed in the run which this one resumes. */
     readonly held: readonly Trial[];
     readonly proofs?: readonly Proof[];
+    /** Under load and in a repository: a digest of the code that it tests. */
+    readonly code?: string;
     /** Under load, once it is joined to another log: its name, such as `lane-2`. */
     readonly part?: string;
   };

@@ -46,6 +46,8 @@ export type Due = DueTry | DueGroup | Fact<'end of trials'> | Check;
 /** What took longer is most likely the work of a later trial, and the repetition would take as long. */
 const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
 
+const uncheckedMsMax = 90_000;
+
 /** `undefined`: the exploration is over. */
 export function next(lane: Log, policy: Policy): Due | undefined {
   const failFast = policy.failFast || (lane.at(-1)?.atMs ?? 0) > (policy.failFastAfterMs ?? Number.POSITIVE_INFINITY);
@@ -141,14 +143,23 @@ function underLoad(lane: Log, trials: readonly TrialState[], policy: Policy): Du
   // A restart ends timers in memory and runs start-up code. Either could hide what another fault has done.
   const kills = new Set(trials.flatMap(({ sort, trial }) => (sort === 'kill' ? trial.name : [])));
   const isOfOtherFault = (entry: Entry): boolean => entry.is === 'tried' && !kills.has(entry.trial);
-  const isCheckDue = lane.some(isOfOtherFault) && !comesLast(lane, 'as before', isOfOtherFault);
+  const withoutInterim = lane.filter((one) => !(one.is === 'checked' && 'isInterim' in one.check));
+  const isCheckDue = lane.some(isOfOtherFault) && !comesLast(withoutInterim, 'as before', isOfOtherFault);
   const timersFromMs = entriesOf(lane, 'observed').findLast((one) => one.hasTimersFromMs)?.hasTimersFromMs;
   const timersMs = timersFromMs === undefined ? 0 : timersFromMs + horizonMsIn(lane) - (lane.at(-1)?.atMs ?? 0);
   const waitMsOf = ({ sort }: TrialState): number => (sort === 'loss' || sort === 'pause' ? 0 : Math.max(0, timersMs));
   const due = amongTrials(lane, ordered, { ...policy, waitMsOf });
   if (due.is !== 'try') return due;
   if (kills.has(due.trial) && isCheckDue) return { is: 'as before', isLast: false };
-  return groupAround(due.trial, lane, ordered) ?? due;
+  return interimCheck(lane) ?? groupAround(due.trial, lane, ordered) ?? due;
+}
+
+/** `--resume` skips only the trials that such a check has followed, and a run may be stopped at any time. */
+function interimCheck(lane: Log): Due | undefined {
+  const checkedAtMs = checksOf(lane, 'as before').at(-1)?.atMs ?? -1;
+  const first = entriesOf(lane, 'tried').find(({ atMs }) => atMs > checkedAtMs);
+  const isDue = first !== undefined && (lane.at(-1)?.atMs ?? 0) - first.atMs > uncheckedMsMax;
+  return isDue ? { is: 'as before', isLast: false, isInterim: true } : undefined;
 }
 
 /** A fault may leave one replica or one connection broken, which a single customer can miss. */

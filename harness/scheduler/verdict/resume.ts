@@ -3,7 +3,7 @@ import type { Trial } from '../../../core/evidence/exploration.ts';
 import { type Rulings, whyOutdated } from '../../baseline/index.ts';
 import { explorationOf } from './exploration.ts';
 import { cutTimersIn } from './late-changes.ts';
-import { checksOf, entriesOf, horizonMsIn, type Log, lanesIn } from './log.ts';
+import { checksOf, entriesOf, horizonMsIn, isUnderLoad, type Log, lanesIn } from './log.ts';
 import { canRejudge, rejudge } from './rejudge.ts';
 import { trialsIn } from './trials.ts';
 
@@ -26,7 +26,11 @@ export function heldIn(log: Log): readonly Trial[] {
         harms.length === 0 ? [] : trials[0] ? trials : 'any trial',
       ),
     ];
+    // Under load, a fault may leave one replica broken, which only several customers show.
+    const checked = lane.findLastIndex((one) => one.is === 'checked' && one.check.is === 'as before');
+    const unchecked = isUnderLoad(lane) ? entriesOf(lane.slice(checked + 1), 'tried') : [];
     const suspects = [
+      ...unchecked.map(({ trial }) => trial),
       ...cutTimersIn(lane).map(({ trial }) => trial),
       ...entriesOf(lane, 'late').flatMap(({ owner }) => owner?.trial ?? []),
       ...entriesOf(lane, 'observed').flatMap(({ trial, atMs }) => (atMs < untilMs ? [] : trial)),

@@ -1,6 +1,6 @@
 /** `--budget` is a limit: the command ends within it and one horizon, whatever it is waiting for. */
 import { defaults } from '../../config/index.ts';
-import { type PreparedRun, statedHorizonMs } from '../../run/index.ts';
+import { mayHavePlan, type PreparedRun, statedHorizonMs } from '../../run/index.ts';
 
 export const budgetIsUsedUp = 'the budget was used up';
 
@@ -9,10 +9,10 @@ const endingMs = 10_000;
 /** A timer can't be set for longer. */
 const timerMsMax = 2 ** 31 - 1;
 
-/** When the run is stopped, counted from the start of its command. `undefined`: it has no budget. */
+/** When the run is stopped, counted from the start of its command. `undefined`: it has no budget, or no plan. */
 export function deadlineMsOf(prepared: PreparedRun): number | undefined {
   const { budgetMs, isTimeOpen, timeMs } = prepared.config;
-  if (budgetMs === undefined) return undefined;
+  if (budgetMs === undefined || !mayHavePlan(prepared.config, prepared.registry)) return undefined;
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
   // A short budget must not be all ending.
   return budgetMs + (isTimeOpen ? 0 : timeMs) + horizonMs - Math.min(endingMs, horizonMs + budgetMs / 10);

@@ -26,9 +26,10 @@ export function followJournal(
   known: KnownEndings,
 ): (entry: Entry, log: Log) => void {
   const journal = openJournalOfLoad(directory, secrets);
-  let isMeasured = false;
+  let [isPlanned, isMeasured] = [false, false];
 
   function onPlanned(log: Log): void {
+    isPlanned = true;
     const estimate = estimateIn(log);
     const { total, done } = estimate;
     const time = `about ${roughly(timeLeftOf(estimate, 1))} in one lane if all pass, and longer for each finding`;
@@ -58,7 +59,7 @@ export function followJournal(
 
   return (entry, log) => {
     journal([entry]);
-    if (entry.is === 'planned' && entriesOf(log, 'planned').length === 1) onPlanned(log);
+    if (entry.is === 'planned' && load.hasPlanned && !isPlanned) onPlanned(log);
     if (entry.is === 'end of trials' && entry.isLast) share.markOver();
     if (entry.is === 'tried') onTried(entry, log);
     const text = confirmedBy(entry, log);

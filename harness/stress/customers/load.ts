@@ -17,7 +17,7 @@ import {
   unplaced,
 } from '../../scheduler/index.ts';
 import { type Entry, isStep, omitted, type Plan, planOf, type Step } from '../coverage/index.ts';
-import { isRechecked, judgeStorm } from '../findings/index.ts';
+import { isAmplified, isRechecked, judgeStorm } from '../findings/index.ts';
 import { budgetOf, type Injected, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
 import { entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
@@ -43,6 +43,8 @@ export class CustomerLoad implements Load {
   /** By trial: what the checker has said of its storm. */
   readonly storms = new Map<string, Awaited<ReturnType<typeof judgeStorm>>>();
   soak = '';
+  /** A harm without faults is entered as a trial before then. */
+  hasPlanned = false;
   readonly #run: Run;
   readonly #copies: Copies;
   readonly #share: Share;
@@ -107,12 +109,16 @@ export class CustomerLoad implements Load {
     this.#scheduled = pick();
   }
 
+  async whyUnhealthy(): Promise<string | undefined> {
+    const { signal, limits } = this.#run;
+    const { deployment } = this.#copies.current;
+    const why = await deployment.healthy(signal, limits.healthyMs).then(() => undefined, messageOf);
+    signal.throwIfAborted();
+    return why;
+  }
+
   async after(crowd: Crowd): Promise<void> {
-    const { plan, clock, signal, limits, enter, windows, doubt } = this.#run;
-    // Customers may be well, but an orchestrator would send none to such a node.
-    await this.#copies.current.deployment.healthy(signal, limits.healthyMs).catch((error: unknown) => {
-      if (!signal.aborted) doubt(`after the faults, ${messageOf(error)}`);
-    });
+    const { plan, clock, signal, enter, windows } = this.#run;
     if (this.#share.options.lane !== undefined) return;
     enter('clean-after');
     await this.#arrivals.during(crowd, () => clock.sleep(plan.cleanAfterMs, signal).finally(windows.end));
@@ -120,6 +126,7 @@ export class CustomerLoad implements Load {
 
   plan({ instance, journeys }: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[] {
     const { run, deployment } = this.#copies.current;
+    this.hasPlanned = true;
     if (run.plan.faults.length === 0) return [];
     const setting = { run, deployment, instance, journeys, rehearsal };
     this.planned = planOf(
@@ -254,8 +261,10 @@ export class CustomerLoad implements Load {
     const before = others?.count ?? 1;
     const made = await once();
     const hadCompany = Math.max(before, others?.count ?? 1) > 1;
-    const hasPassed = (this.storms.get(trial)?.result.verdict ?? 'valid') === 'valid';
-    if (hasPassed || others === undefined || !hadCompany || this.#run.signal.aborted) return made;
+    const { result } = this.storms.get(trial) ?? {};
+    // A busy machine never excuses amplification, and a second storm might only meet an open breaker.
+    const isFinal = result === undefined || result.verdict === 'valid' || isAmplified(result);
+    if (isFinal || others === undefined || !hadCompany || this.#run.signal.aborted) return made;
     this.#run.observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
     return others.whileResting(once);
   }

@@ -28,6 +28,9 @@ const idOf = (...parts: readonly unknown[]): string =>
 const dataIn = ({ evidence }: CheckResult): readonly Readonly<Record<string, unknown>>[] =>
   evidence.flatMap(({ kind, data = {} }) => (kind === 'violation' ? [data] : []));
 
+export const isAmplified = (ofStorms: CheckResult): boolean =>
+  dataIn(ofStorms).some(({ clause }) => clause === 'amplified');
+
 export async function violationsIn(
   evidence: RunEvidence,
   { checkers }: Pick<RunVerdict, 'checkers'>,

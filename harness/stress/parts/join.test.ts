@@ -91,6 +91,11 @@ it.each([
   expect(verdict).toMatchObject({ verdict: expected, summary: expect.stringContaining('In lane-2') });
 });
 
+it('keeps the doubt of another part about its recovery, for when the checkers are asked again', async () => {
+  const { evidence } = await joined({ verdict: saying({ recovery: result('unknown') }) });
+  expect(evidence.effects.doubts).toEqual(['In lane-2: So']);
+});
+
 it('has the finding of another part, with a fault and a customer of that', async () => {
   const log = await logOf({ ...plainShop, mistake: 'fresh key' });
   const { verdict, evidence } = await joined({

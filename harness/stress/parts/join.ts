@@ -10,7 +10,7 @@ import type { Secrets } from '../../../core/secrets/index.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { checkLimits, mindingMistakes, runFiles } from '../../run/index.ts';
-import { entriesOf, explorationOf, openJournalOfLoad } from '../../scheduler/index.ts';
+import { entriesOf, explorationOf, type Log, openJournalOfLoad } from '../../scheduler/index.ts';
 import { effectsIn, type NamedFaults, storedViolationsIn, type Violation } from '../findings/index.ts';
 import { logOfPart, type Part } from './part.ts';
 
@@ -42,7 +42,7 @@ export async function join(
 ): Promise<Joined> {
   const { directory, evidence: own, secrets } = base;
   const choice = { only: [], skip: [] };
-  openJournalOfLoad(directory, secrets)([...parts.flatMap(({ log }) => log), { is: 'joined', atMs: 0, choice, gaps }]);
+  openJournalOfLoad(directory, secrets)([...parts.flatMap(entriesOfPart), { is: 'joined', atMs: 0, choice, gaps }]);
   joinSchedules(path.join(directory, runFiles.schedule), parts);
   // From the file, so that names have the same masks in all parts.
   const log = await logOfPart(directory);
@@ -95,6 +95,15 @@ function joinedCoverage(own: Coverage, parts: readonly Part[], whole: CoverageEn
     return isOrphan ? { ...entry, state: 'not hit', why: `the ${elsewhere} that it belongs to did not run it` } : best;
   });
   return { ...own, entries, faultsOfParts: [...(own.faultsOfParts ?? []), ...parts.flatMap(({ faults }) => faults)] };
+}
+
+/**
+ * Once the known file or the accept file changes, `recovery` is asked again, and sees only the first part's history.
+ */
+function entriesOfPart(part: Part): Log {
+  const { verdict = 'valid', summary = '' } = resultsOf(part)['recovery'] ?? {};
+  const doubt = { is: 'doubt', atMs: 0, text: summary.replace(/\.$/, ''), causes: ['any trial'] } as const;
+  return verdict === 'valid' ? part.log : [...part.log, doubt];
 }
 
 type Results = RunVerdict['checkers'];

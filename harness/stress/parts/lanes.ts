@@ -1,7 +1,6 @@
 /** Ends the journal of a run that has been judged, and joins its lanes and the run that it continues. */
 import type { RunEvidence } from '../../../core/evidence/index.ts';
-import type { RunVerdict } from '../../../core/history/index.ts';
-import { checkersOf, type Run } from '../../run/index.ts';
+import { checkersOf, type Judgement, type Run } from '../../run/index.ts';
 import { openJournalOfLoad } from '../../scheduler/index.ts';
 import { type Joined, join } from './join.ts';
 import type { Part } from './part.ts';
@@ -13,13 +12,14 @@ const byTrial = ['effects', 'recovery', 'storms'];
 export async function joinLanes(
   run: Run,
   evidence: RunEvidence,
-  verdict: RunVerdict,
+  { verdict, thresholds }: Judgement,
   lanes: readonly Part[],
 ): Promise<Joined | undefined> {
   const { directory, secrets, remarks, clock } = run;
   const { effects, coverage } = evidence;
   if (effects?.judged === undefined) return undefined;
   const isSpoilt =
+    thresholds.some(({ crossed }) => crossed) ||
     remarks.all.some(({ preventsValid, kind }) => preventsValid && kind !== 'stopped') ||
     Object.entries(verdict.checkers).some(([name, one]) => one.verdict === 'invalid' && !byTrial.includes(name));
   openJournalOfLoad(directory, secrets)([{ is: 'ended', atMs: clock.now() / 1e6, ...(isSpoilt && { isSpoilt }) }]);

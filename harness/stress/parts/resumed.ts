@@ -12,13 +12,19 @@ export interface Resumed {
   readonly proofs: readonly Proof[];
   /** Those that its trials have raised, and that the trials which are left may not raise again. */
   readonly questions: readonly Question[];
+  readonly isOfOtherCode: boolean;
+}
+
+interface Now {
+  readonly rulings: Rulings;
+  readonly acceptFile: string;
+  readonly code: string | undefined;
 }
 
 export async function readResumed(
   directory: string,
-  { target }: PreparedRun,
-  rulings: Rulings,
-  acceptFile: string,
+  { target, config }: PreparedRun,
+  { rulings, acceptFile, code }: Now,
 ): Promise<Resumed> {
   const own = await logOfPart(directory);
   const unjoined = own.some(({ is }) => is === 'joined') ? [] : foldersOf(directory, 'lane');
@@ -29,9 +35,12 @@ export async function readResumed(
   }
   const planned = runs.filter((one) => one.log.some(({ is }) => is === 'planned'));
   const log = planned.flatMap((one) => one.log);
-  let isClean = log.length > 0 && !entriesOf(log, 'ended').some(({ isSpoilt }) => isSpoilt);
-  // No checker has read the output of a run that was killed.
-  for (const { run } of planned.filter((one) => !one.log.some(({ is }) => is === 'ended')))
+  const isOfOtherCode = own.length > 0 && entriesOf(own, 'began')[0]?.code !== code;
+  // No checker has read the output of a run that was killed, and no threshold its measures.
+  const killed = planned.filter((one) => !one.log.some(({ is }) => is === 'ended'));
+  let isClean = log.length > 0 && !isOfOtherCode && !entriesOf(log, 'ended').some(({ isSpoilt }) => isSpoilt);
+  isClean &&= killed.length === 0 || config.thresholds.length === 0;
+  for (const { run } of killed)
     for (const copy of ['', ...foldersOf(run, 'copy')]) {
       const { output } = await readNodeLogs(path.join(run, copy), target);
       isClean &&= output.every(({ counts }) => Object.keys(counts).length === 0);
@@ -43,7 +52,8 @@ export async function readResumed(
   );
   const done = isClean ? stillHeldIn(log, rulings, acceptFile).filter(({ name }) => proofs.has(name)) : [];
   const asked = done.length === 0 ? [] : entriesOf(log, 'question').filter(({ name }) => !rulings.isIgnored(name));
-  return { done, proofs: [...proofs.values()], questions: asked.map(({ name, text }) => ({ name, text })) };
+  const questions = asked.map(({ name, text }) => ({ name, text }));
+  return { done, proofs: [...proofs.values()], questions, isOfOtherCode };
 }
 
 function proofsIn(lane: Log): readonly Proof[] {

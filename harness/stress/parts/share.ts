@@ -22,6 +22,7 @@ import {
   changeSince,
   claim,
   currentCommit,
+  digestOfCode,
   folderOfLane,
   isTaken,
   type LaneMessage,
@@ -50,7 +51,8 @@ export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
   readonly onPlanned?: ((plan: string) => void) | undefined;
 }
 
-type Known = Pick<Wiring['options'], 'change' | 'earlier'> & Pick<Wiring, 'commit'> & { readonly resumed?: Resumed };
+type Known = Pick<Wiring['options'], 'change' | 'earlier'> &
+  Pick<Wiring, 'commit' | 'code'> & { readonly resumed?: Resumed };
 
 /** The first lane needs the verdicts of the others before its own time is up. */
 const headStartMs = 5000;
@@ -76,10 +78,15 @@ export class Share {
     // A mistake in the known file would otherwise show only after the whole load.
     readKnown(knownFileOf(acceptFile));
     const rulings = readRulings(acceptFile, secrets);
+    const code = wishes.lane ? undefined : await digestOfCode([acceptFile, knownFileOf(acceptFile)]);
+    const resumed = wishes.resumed
+      ? await readResumed(wishes.resumed, prepared, { rulings, acceptFile, code })
+      : undefined;
     const known = defined({
       change: changed === undefined ? undefined : await changeSince(changed, runsDirectory),
       earlier: since === undefined ? undefined : await readEarlier(since),
-      resumed: wishes.resumed ? await readResumed(wishes.resumed, prepared, rulings, acceptFile) : undefined,
+      resumed,
+      code,
       commit: await currentCommit(),
     });
     // The data of a system that the run has not started are not its own.
@@ -128,6 +135,8 @@ export class Share {
     const { others, options } = this;
     this.#directory = directory;
     this.tell = tellerOf(options.lane !== undefined, this.#io, secrets, observer.note);
+    if (this.known.resumed?.isOfOtherCode)
+      observer.note('the code has changed since the run that this one continues, so all its trials are made again');
     await others?.begin({
       settings: { config: { ...config, thresholds: [], control: false }, options },
       prepared: run,
@@ -150,10 +159,12 @@ export class Share {
   wiring(
     run: Run,
     shaping: unknown,
-  ): Pick<Wiring, 'lessons' | 'done' | 'proofs' | 'commit'> & { readonly options: Partial<Wiring['options']> } {
+  ): Pick<Wiring, 'lessons' | 'done' | 'proofs' | 'commit' | 'code'> & {
+    readonly options: Partial<Wiring['options']>;
+  } {
     const { directory, signal, config } = run;
     const { options, others, wishes } = this;
-    const { resumed, commit, ...ofChange } = this.known;
+    const { resumed, commit, code, ...ofChange } = this.known;
     // The first runs show how many trials an exploration would have, which is a fair guess only for a whole plan.
     const isWhole = config.isAll && !config.only && !config.skip && !config.shard && !options.changed && !resumed;
     const ofOthers = others && {
@@ -168,7 +179,7 @@ export class Share {
     };
     const earlier = (): readonly string[] => (wishes.resumed ? [wishes.resumed] : []);
     return {
-      ...defined({ commit, done: resumed?.done, proofs: resumed?.proofs }),
+      ...defined({ commit, code, done: resumed?.done, proofs: resumed?.proofs }),
       lessons: lessonStoreOf({ options, directory, shaping, signal, earlier }),
       options: {
         ...ofChange,
@@ -210,7 +221,7 @@ export class Share {
     judgement: Judgement,
     lanes: readonly Part[],
   ): ReturnType<typeof withFindings> {
-    const joined = await joinLanes(run, evidence, judgement.verdict, lanes);
+    const joined = await joinLanes(run, evidence, judgement, lanes);
     const verdict = joined?.verdict ?? judgement.verdict;
     return withFindings(
       run,

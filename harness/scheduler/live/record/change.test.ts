@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { changeSince } from './change.ts';
+import { changeSince, digestOfCode } from './change.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'seamproof-change-'));
 const shop = path.join(root, 'shop');
@@ -45,4 +45,14 @@ it('lists what the branch has changed, committed or not, as seen from the workin
 
 it.each(['develop', '--output=file', ''])('refuses %j', async (ref) => {
   await expect(changeSince(ref, 'runs', shop)).rejects.toThrow('git knows no such commit');
+});
+
+it('has another digest after an edit anywhere in the repository, but not after one of the accept file', async () => {
+  commit('shop/explore.accepted.yaml');
+  const digest = () => digestOfCode(['/elsewhere/explore.accepted.yaml'], shop);
+  const first = await digest();
+  write('shop/explore.accepted.yaml', 'ignore: [audit]');
+  expect([first, await digest()]).toEqual([expect.any(String), first]);
+  write('lib/größe [1].js', 'edited');
+  expect(await digest()).not.toBe(first);
 });

@@ -1,5 +1,6 @@
-/** What `--changed` asks git. */
+/** What `--changed` and `--resume` ask git. */
 import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { existsSync, fstatSync, lstatSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -26,6 +27,23 @@ export const currentCommit = (): Promise<string | undefined> =>
     (text) => text.trim(),
     () => undefined,
   );
+
+/**
+ * Differs once a file differs that git tracks, unless it is named like one of `except`. `undefined`: git can't tell, as
+ * outside a repository.
+ */
+export async function digestOfCode(except: readonly string[], directory = '.'): Promise<string | undefined> {
+  const git = gitIn(directory);
+  // By name, since git refuses a path outside the repository.
+  const files = ['--', ':/', ...except.map((file) => `:(top,exclude,glob)**/${path.basename(file)}`)];
+  try {
+    const staged = await git('ls-files', '--stage', ...files);
+    const edits = await git('diff', '--no-ext-diff', '--no-color', ...files);
+    return createHash('sha256').update(staged).update(edits).digest('hex').slice(0, 16);
+  } catch {
+    return undefined;
+  }
+}
 
 /** What the working tree has changed since it has branched from `ref`, with the files that git doesn't track yet. */
 export async function changeSince(ref: string, runsDirectory: string, directory = '.'): Promise<CodeChange> {

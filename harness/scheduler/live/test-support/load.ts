@@ -35,6 +35,7 @@ export function simulatedLoad({ groupSize, seed, stormAt }: SimulatedLoad): Load
     },
     before: (crowd) => comeFor(crowd, 2000),
     after: (crowd) => comeFor(crowd, 1000),
+    whyUnhealthy: async () => undefined,
     whyNot: () => undefined,
     pauseOf: () => undefined,
     plan({ instance }) {

@@ -35,7 +35,7 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
   options.status?.(phaseOf[check.is]);
   switch (check.is) {
     case 'as before':
-      yield* checkAsBefore(lane, check.isLast);
+      yield* checkAsBefore(lane, check);
       return record();
     case 'crowd repeat':
       yield* repeatCrowd(lane, check.crowd);

@@ -15,6 +15,8 @@ export interface Load extends UnderLoad {
   /** Customers without faults, before the trials and after them. */
   before(crowd: Crowd, rehearsal: Rehearsal): Promise<void>;
   after(crowd: Crowd): Promise<void>;
+  /** Waits for the health checks of the nodes. */
+  whyUnhealthy(): Promise<string | undefined>;
   /** In the order in which they are made. */
   plan(context: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[];
   /** Is asked before each trial. What has happened so far may have made it pointless. */

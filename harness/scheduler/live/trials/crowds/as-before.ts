@@ -1,15 +1,21 @@
 /** After faults, several customers at once must be served as they were before. A single one may miss what is broken. */
 import { isOpen } from '../../../../baseline/index.ts';
+import type { Check } from '../../../verdict/index.ts';
 import type { CrowdAttempt, Task } from '../../attempt/index.ts';
 import type { Lane } from '../lane.ts';
 import { makeAndLook, recordCrowd } from './harms.ts';
 import { outlastTrials, remarkOn } from './loads.ts';
 
-/** Unless it `isLast`, kills follow, which would end the timers of earlier faults. */
-export async function* checkAsBefore(lane: Lane, isLast: boolean): Task {
+export async function* checkAsBefore(lane: Lane, { isLast, isInterim }: Extract<Check, { is: 'as before' }>): Task {
   const { instances, recorder, load, rehearsed } = lane;
-  if (!isLast) await outlastTrials(lane);
+  // The kills that follow would end the timers of earlier faults.
+  if (!isLast && !isInterim) await outlastTrials(lane);
   if (load === undefined || rehearsed === undefined || rehearsed.obstacle?.hasFixtures) return;
+  // Customers may be well, but an orchestrator would send none to such a node.
+  await instances.open();
+  const unhealthy = await load.whyUnhealthy();
+  if (unhealthy !== undefined) recorder.doubt(`after the faults, ${unhealthy}`, 'any trial');
+  if (unhealthy !== undefined && !isLast && instances.options.canReset) return void (yield 'reset');
   const untilMs = recorder.nowMs + load.recoverWithinMs;
   for (let made = 1; ; made += 1) {
     const play: CrowdAttempt['play'] = async (crowd) => {
