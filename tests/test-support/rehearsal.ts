@@ -60,7 +60,7 @@ export async function writeExampleFiles(directory: string): Promise<void> {
   writeFileSync(path.join(directory, 'calls.csv'), table.replaceAll(' ', ''));
   writeFileSync(path.join(directory, 'calls.ts'), map);
   writeFileSync(path.join(directory, 'broker.accepted.yaml'), 'ignore: {}\n');
-  const schedule = await planRun(['--nemesis', 'kill', '--seed', '1', '--json'], directory);
+  const schedule = await planRun(['--nemesis', 'kill', '--seed', '1'], directory);
   writeFileSync(path.join(directory, 'runs/latest/schedule.json'), schedule);
 }
 
@@ -70,7 +70,7 @@ export async function rehearse(words: readonly string[], directory: string): Pro
   // A plan for Kubernetes would ask the developer's own cluster for its pods.
   if (words.some(isPlaceholder) || words.includes('kubernetes')) return;
   // These work on a finished run, so they have no schedule to print.
-  if (words.some((word) => ['--recheck', '--review', '--rejudge', '--record-known'].includes(word))) return;
+  if (words.some((word) => ['--recheck', '--review', '--rejudge', '--record-known', '--resume'].includes(word))) return;
   for (const settings of settingsIn(words)) await planRun(settings, directory);
 }
 
@@ -120,7 +120,9 @@ let everything: ReturnType<typeof loadKnown> | undefined;
  */
 export async function planRun(settings: readonly string[], directory: string): Promise<string> {
   const { io, printed } = silentIo();
-  const { args } = await parseArguments(['test', '--dry-run', ...settings], [testCommand]);
+  // Without it, the dry run of a plan would start the system.
+  const json = settings.includes('--json') ? [] : ['--json'];
+  const { args } = await parseArguments(['test', '--dry-run', ...json, ...settings], [testCommand]);
   everything ??= loadKnown();
   const known = await everything;
   await testCommand.run(args, {
