@@ -97,6 +97,13 @@ describe('the order', () => {
     expect(sorts.slice(0, 4)).toEqual(['loss', 'kill', 'storm', 'loss']);
   });
 
+  it('has the storms before the losses if other lanes will be done sooner, and so waits less', async () => {
+    const others = { count: 4, haveFound: false, started: () => undefined, offer: () => undefined };
+    const { log } = await test(plainShop, { others }, 1);
+    const sorts = entriesOf(log, 'tried').map(({ trial }) => sortsIn(log).get(trial));
+    expect(sorts.slice(0, 2)).toEqual(['kill', 'storm']);
+  });
+
   it('lets customers come before each kill that follows another fault', async () => {
     const { log } = await test(plainShop);
     const steps = log.flatMap((one) =>

@@ -1,5 +1,6 @@
 /** The order of the trials under load. It decides how early a bug is found, and how often a lane must wait. */
 import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
+import { sum } from './budget.ts';
 import { inDoubtIn, likelyOutagesIn } from './crowds.ts';
 import type { Log, Sort } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
@@ -19,6 +20,16 @@ export function examplesIn(lane: Log): readonly string[] {
   return firstRound.flatMap((sort) => due.find((one) => one.sort === sort)?.trial.name ?? []);
 }
 
+/**
+ * A storm must wait a horizon after a loss or a pause. So if the other lanes will be done before the storms are, which
+ * only this one makes, those two examples come last.
+ */
+function firstRoundOf(trials: readonly TrialState[], { hasCompany }: Place): readonly Sort[] {
+  const msOf = (isStorm: boolean): number =>
+    sum(trials.flatMap(({ sort, expectedMs = 0 }) => ((sort === 'storm') === isStorm ? expectedMs : [])));
+  return hasCompany && 2 * msOf(true) > msOf(false) ? ['kill', 'storm'] : firstRound;
+}
+
 /** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
 function preferenceOf({ lane, hasCompany }: Place): readonly Sort[] {
   // Only the first lane makes storms. Further ones begin at different kinds.
@@ -36,6 +47,7 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
   const inDoubt = inDoubtIn(lane);
   const begun = new Set(trials.flatMap(({ sort, tries }) => (tries.length > 0 ? [sort] : [])));
   const preference = preferenceOf(place);
+  const round = place.lane === 1 ? firstRoundOf(trials, place).filter((sort) => !begun.has(sort)) : [];
   return sortedByRanks(trials, (state) => {
     const { sort = 'loss', isUrgent, trial } = state;
     return [
@@ -44,7 +56,7 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
       // Each outage costs a long wait and a new copy.
       Number(outages.has(state)),
       Number(!inDoubt.has(trial.name)),
-      place.lane === 1 && !begun.has(sort) ? firstRound.indexOf(sort) : firstRound.length,
+      round.includes(sort) ? round.indexOf(sort) : round.length,
       preference.indexOf(sort),
     ];
   });
