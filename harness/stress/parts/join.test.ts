@@ -93,7 +93,7 @@ it.each([
 
 it('keeps the doubt of another part about its recovery, for when the checkers are asked again', async () => {
   const { evidence } = await joined({ verdict: saying({ recovery: result('unknown') }) });
-  expect(evidence.effects.doubts).toEqual(['In lane-2: So']);
+  expect(evidence.effects.doubts).toEqual(['another part of the plan has not seen its system recover']);
 });
 
 it('has the finding of another part, with a fault and a customer of that', async () => {

@@ -101,9 +101,8 @@ function joinedCoverage(own: Coverage, parts: readonly Part[], whole: CoverageEn
  * Once the known file or the accept file changes, `recovery` is asked again, and sees only the first part's history.
  */
 function entriesOfPart(part: Part): Log {
-  const { verdict = 'valid', summary = '' } = resultsOf(part)['recovery'] ?? {};
-  const doubt = { is: 'doubt', atMs: 0, text: summary.replace(/\.$/, ''), causes: ['any trial'] } as const;
-  return verdict === 'valid' ? part.log : [...part.log, doubt];
+  if ((resultsOf(part)['recovery']?.verdict ?? 'valid') === 'valid') return part.log;
+  return [...part.log, { is: 'doubt', atMs: 0, text: 'another part of the plan has not seen its system recover' }];
 }
 
 type Results = RunVerdict['checkers'];
