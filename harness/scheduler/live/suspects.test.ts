@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Rulings } from '../../baseline/logic/policy/accept-file.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, teamRulings } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
 
 describe('a trial that breaks the system, and has no probe of its own, is stuck', () => {
   const shop = { ...plainShop, mistake: 'no recovery', losesItsClient: true } as const;
@@ -21,4 +22,12 @@ describe('a trial that breaks the system, and has no probe of its own, is stuck'
       ['stuck'],
     ]);
   });
+});
+
+it('takes it for an outage under load if the work of all later customers fails, and only waits for a retry', async () => {
+  const shop = { ...plainShop, handOver: 'timer', givesUp: true, losesItsClient: true, notesRetries: true } as const;
+  const load = simulatedLoad({ groupSize: 1, seed: 1 });
+  const plan: typeof load.plan = (...given) => load.plan(...given).filter(({ name }) => name === lostCharge);
+  const { endings, doubts } = await exploreSimulated(shop, { load: { ...load, plan } });
+  expect([endings.map(({ kind }) => kind), doubts]).toEqual([['stuck'], []]);
 });

@@ -120,6 +120,8 @@ export interface Blueprint {
   readonly givesUp?: true;
   /** Once an effect has failed, all later ones do, until a restart. Orders are still stored. */
   readonly losesItsClient?: true;
+  /** Each of those orders then gets a row in `retries`. */
+  readonly notesRetries?: true;
   /** So long after a cart is made, a row is added that names no customer. */
   readonly suggestsAfterMs?: number;
   /** At the provider. Default: `/charges`. */

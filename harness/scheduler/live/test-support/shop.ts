@@ -227,6 +227,8 @@ export class Service {
   }
 
   async #causeEffect(order: string): Promise<void> {
+    if (this.#isBroken && this.#shop.notesRetries)
+      await this.#clients.write(order, ['INSERT retries', (rows) => put(rows, order, { order })]);
     if (this.#isBroken && this.#shop.losesItsClient) throw new Error('the client is closed');
     if (this.#shop.noise.includes('attempt log'))
       await this.#clients.write(order, ['INSERT attempts', (rows) => put(rows, String(this.#fresh()), { order })]);

@@ -125,7 +125,10 @@ export async function* probe(
   if (isServed(last)) return undefined;
   const { finding, compared } = last;
   // A state may also drift with the number of customers, so what is no harm in a trial is none here.
-  if (compared.told === 'success' && finding?.kind === 'review' && !finding.ruling && !finding.seen.busy)
+  const mayDrift = finding?.kind === 'review' && !finding.ruling && !finding.seen.busy;
+  // But work that still fails for customers without faults has outlasted `--recover-within`, even if it is tried again.
+  const isFailing = lane.load !== undefined && finding?.excuses?.some(({ id }) => id === 'pending-retry');
+  if (compared.told === 'success' && mayDrift && !isFailing)
     return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
   // A race in which neither succeeds has been played all the same.
   const { missed: _, ...played } = before;
