@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Rulings } from '../../baseline/logic/policy/accept-file.ts';
+import { entriesOf } from '../verdict/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, teamRulings } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
@@ -30,4 +31,13 @@ it('takes it for an outage under load if the work of all later customers fails, 
   const plan: typeof load.plan = (...given) => load.plan(...given).filter(({ name }) => name === lostCharge);
   const { endings, doubts } = await exploreSimulated(shop, { load: { ...load, plan } });
   expect([endings.map(({ kind }) => kind), doubts]).toEqual([['stuck'], []]);
+});
+
+it('probes after a trial with an ending before it confirms that of another', async () => {
+  const shop = { ...plainShop, mistake: 'no recovery', losesItsClient: true } as const;
+  const kill = 'order: kill-caller api>pay.example POST /charges';
+  const { log } = await exploreSimulated(shop, { only: [lostCharge, kill] });
+  const attempts = entriesOf(log, 'attempted');
+  const after = attempts.slice(attempts.findIndex(({ trial }) => trial === kill) + 1);
+  expect(after.slice(0, 2)).toMatchObject([{ purpose: 'probe' }, { purpose: 'repetition', trial: lostCharge }]);
 });

@@ -8,7 +8,7 @@ import { awaitHorizon } from './horizon.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
 import { checkRepair, lookAgain } from './repairs.ts';
-import { makeAmongSuspects, makeAndProbe } from './suspects.ts';
+import { makeAmongSuspects, makeAndProbe, probeUnprobed } from './suspects.ts';
 
 /** As the progress line and `phasesMs` call them. */
 const phaseOf: Readonly<Record<Check['is'], string>> = {
@@ -30,6 +30,8 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
     standingIn(recorder.log).find(({ attempt }) => attempt === number) as Standing;
   const record = (result?: Pick<Fact<'checked'>, 'again' | 'isElsewhere'>): void =>
     recorder.add({ is: 'checked', check, ...result, spentMs: recorder.timesheet.take() });
+  // A repetition would be blamed for what another trial has broken, and its reset would hide that trial's outage.
+  if ('of' in check && (yield* probeUnprobed(lane))) return;
   if (check.is === 'confirmation' && options.claim?.(`confirm ${standing(check.of.attempt).ending.id}`) === false)
     return record({ isElsewhere: true });
   options.status?.(phaseOf[check.is]);

@@ -62,11 +62,19 @@ export async function* makeAndProbe(lane: Lane, attempt: TrialAttempt, isHasty =
 
 /** Probes first if this attempt could hide the damage: it restarts a node, or is of another journey. */
 async function* probeBefore(lane: Lane, { learned, trial }: TrialAttempt): Task {
+  const isOfSameJourney = lane.suspects.findLast((one) => one.unprobed)?.attempt.learned === learned;
+  if (!isOfSameJourney || trial.planned.some(({ kind }) => endsNode(kind) || kind.isUnaimed))
+    yield* probeUnprobed(lane);
+}
+
+/** Returns whether one of them has broken the system. Its ending is another then. */
+export async function* probeUnprobed(lane: Lane): Task<boolean> {
   const { attempt, unprobed } = lane.suspects.findLast((one) => one.unprobed) ?? {};
-  if (attempt === undefined || unprobed === undefined || !lane.instances.options.canReset) return;
-  if (attempt.learned === learned && !trial.planned.some(({ kind }) => endsNode(kind) || kind.isUnaimed)) return;
-  if ((yield* probe(lane, attempt.learned, unprobed)) === undefined) lane.suspects = [];
-  else yield* findCulprit(lane);
+  if (attempt === undefined || unprobed === undefined || !lane.instances.options.canReset) return false;
+  const isBroken = (yield* probe(lane, attempt.learned, unprobed)) !== undefined;
+  if (isBroken) yield* findCulprit(lane);
+  else lane.suspects = [];
+  return isBroken;
 }
 
 /** Each of these journeys runs once more without faults. */
