@@ -56,12 +56,15 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
   const races = new Races(lane);
   const tries = new Tries(lane, races, (await instances.open()).instance.nodesOf);
   const policy = { ...options, budgetMs: limitsOf(options).budgetMs, lastLookMs: lastLookAfterMs };
+  let hasCompany = false;
   for (;;) {
+    // Also once the others have ended, since a change of the order would cost a horizon.
+    hasCompany ||= (options.others?.count ?? 1) > 1;
     if (lane.load !== undefined) tries.leaveOutTaken();
     const due = next(recorder.log, {
       ...policy,
       isInvalidElsewhere: options.others?.haveFound === true,
-      place: { lane: options.lane?.index ?? 1, hasCompany: (options.others?.count ?? 1) > 1 },
+      place: { lane: options.lane?.index ?? 1, hasCompany },
     });
     if (due === undefined) return;
     const entries = recorder.log.length;
