@@ -41,3 +41,21 @@ it('tells once of the stalls of all lanes, by the longest', () => {
   );
   expect(explorationOf([...log, joined]).notices).toEqual([stalled('12.0')]);
 });
+
+it.each([
+  ['is no news if its ending waits for a retry', 'pending-retry', 1, []],
+  ['is asked about if it comes twice', 'pending-retry', 2, ['invoices']],
+  ['is asked about after a compensation', 'compensation', 1, ['invoices']],
+])('missing work that comes late %s', (_, excuse, times, questions) => {
+  const owner = { trial: name, retries: false, attempt: 1 };
+  const ending = { id: 'e', kind: 'review', with: [], without: ['invoices order=$id_q'], excuses: [{ id: excuse }] };
+  const late = { is: 'late', change: 'invoices order=*_q', table: 'invoices', name: 'invoices', owner };
+  const log = [
+    ...laneWith({ isRequired: true }),
+    { is: 'observed', ...owner, suspects: [], ending },
+    ...Array.from({ length: times }, () => late),
+    { is: 'checked', check: { is: 'horizon' } },
+    { is: 'checked', check: { is: 'late change', of: owner }, again: 2 },
+  ];
+  expect(explorationOf(log as Log).questions?.map((one) => one.name)).toEqual(questions);
+});

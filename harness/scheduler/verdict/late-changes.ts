@@ -1,7 +1,7 @@
 /**
  * A trial ends once its state looks right. This says what follows from a change, or the end of a service, after that.
  */
-import { repairedTrialsIn } from './endings.ts';
+import { repairedTrialsIn, standingIn } from './endings.ts';
 import {
   type AttemptOfTrial,
   checkedIn,
@@ -22,6 +22,8 @@ export interface LateChanges {
   /** The tables that change late also without faults. */
   readonly distrusted: readonly string[];
 }
+
+const waits = ['waiting-message', 'pending-retry'];
 
 /** They count once the horizon after the last trial has passed. */
 export function lateChangesIn(lane: Log): LateChanges {
@@ -49,10 +51,26 @@ export function lateChangesIn(lane: Log): LateChanges {
 function distinctIn(lane: Log): readonly Entry<'late'>[] {
   const repaired = repairedTrialsIn(lane);
   const found = new Map<string, Entry<'late'>>();
-  for (const late of entriesOf(lane, 'late'))
+  for (const late of withoutExpected(lane))
     if (late.owner === undefined || !(found.has(late.change) || repaired.includes(late.owner.trial)))
       found.set(late.change, late);
   return [...found.values()];
+}
+
+/**
+ * An ending may say that work is missing, and waits for a retry. That this work comes is no news, and whether it does so
+ * within the horizon is chance. If it comes twice, the second time counts.
+ */
+function withoutExpected(lane: Log): readonly Entry<'late'>[] {
+  const missing = new Map(
+    standingIn(lane)
+      .filter(({ ending }) => ending.ruling === undefined && ending.excuses?.some(({ id }) => waits.includes(id)))
+      .map(({ attempt, ending }) => [attempt, ending.without.map((line) => line.replace(/\$[a-z\d]+/gi, '*'))]),
+  );
+  return entriesOf(lane, 'late').filter(({ owner, change }) => {
+    const lines = missing.get(owner?.attempt ?? -1) ?? [];
+    return !lines.includes(change) || lines.splice(lines.indexOf(change), 1).length === 0;
+  });
 }
 
 function remarkOn({ change, name, isOutside, journey, owner }: Entry<'late'>): LateChanges['remarks'][number] {

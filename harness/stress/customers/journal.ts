@@ -62,7 +62,7 @@ export function followJournal(
     if (entry.is === 'planned' && load.hasPlanned && !isPlanned) onPlanned(log);
     if (entry.is === 'end of trials' && entry.isLast) share.markOver();
     if (entry.is === 'tried') onTried(entry, log);
-    const text = confirmedBy(entry, log);
+    const text = confirmedBy(entry, log, known.has);
     if (text !== undefined) share.tell({ is: 'confirmed', text });
   };
 }

@@ -1,7 +1,7 @@
 /** What the terminal shows of an exploration under way. */
 import { verdictOfEnding } from '../../../../core/evidence/exploration.ts';
 import { formatDuration } from '../../../../reports/index.ts';
-import type { ExploreOptions } from '../../../baseline/index.ts';
+import type { ExploreOptions, KnownEndings } from '../../../baseline/index.ts';
 import {
   type Entry,
   type Estimate,
@@ -58,14 +58,15 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
 }
 
 /** `undefined`: this entry has confirmed no finding. */
-export function confirmedBy(entry: Entry, log: Log): string | undefined {
+export function confirmedBy(entry: Entry, log: Log, isKnown?: KnownEndings['has']): string | undefined {
   if (entry.is !== 'checked' || entry.check.is !== 'confirmation') return undefined;
   const { attempt } = entry.check.of;
   const id = standingIn(log).find((one) => one.attempt === attempt)?.ending.id;
   const { endings, trials } = explorationOf(log);
   const ending = endings.find((one) => one.id === id && verdictOfEnding(one) === 'invalid');
   const failures = trials.find(({ name }) => name === ending?.trial)?.failures.map(({ inWords }) => inWords) ?? [];
-  return ending && `found, confirmed: when ${failures.join(', and ')}, ${ending.summary}`;
+  const how = ending && isKnown?.(ending, ending.trial) ? 'known, and still there' : 'found, confirmed';
+  return ending && `${how}: when ${failures.join(', and ')}, ${ending.summary}`;
 }
 
 /** To write a report takes a moment, so it is done for each confirmation, and otherwise once in this time. */
