@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { digestOf } from '../../baseline/logic/model/digest.ts';
 import { entriesOf, estimateIn, type Log, timeLeftOf } from '../verdict/index.ts';
+import { next } from '../verdict/next.ts';
 import { heldIn } from '../verdict/resume.ts';
 import { type Blueprint, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
@@ -142,6 +143,14 @@ it('holds no trial until several customers have been served after it, and asks t
   const unchecked = entriesOf(log.slice(before + 1, at), 'tried').map(({ trial }) => trial);
   const heldUntil = (end: number) => heldIn(log.slice(0, end)).filter(({ name }) => unchecked.includes(name));
   expect([at > 0, heldUntil(at), heldUntil(at + 1).length > 0]).toEqual([true, [], true]);
+});
+
+it('serves customers again if a check has ended with a fault', async () => {
+  const { log } = await test(plainShop);
+  const policy = { failFast: false, isInvalidElsewhere: false } as never;
+  const fault = entriesOf(log, 'attempted').find(({ trial }) => trial !== undefined);
+  const dueAfter = [log, [...log, fault as never]].map((lane) => next(lane, policy));
+  expect(dueAfter).toEqual([undefined, { is: 'as before', isLast: false, isInterim: true }]);
 });
 
 it('is unknown if a node is unhealthy after a fault, although a later kill would cure it', async () => {

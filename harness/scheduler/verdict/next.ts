@@ -85,7 +85,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     repair(lane) ??
     toConfirm(lane, trials, endings) ??
     (failFast ? undefined : lastLook(lane)) ??
-    (isInvalid ? undefined : lateChange(lane))
+    (isInvalid ? undefined : lateChange(lane)) ??
+    afterLastFault(lane)
   );
 }
 
@@ -167,6 +168,15 @@ const asBefore = (lane: Log): Due | undefined =>
   isUnderLoad(lane) && !checksOf(lane, 'as before').some(({ check }) => 'isLast' in check && check.isLast)
     ? { is: 'as before', isLast: true }
     : undefined;
+
+/** A check may end with a fault. Only later customers show that the system has recovered from that one too. */
+function afterLastFault(lane: Log): Due | undefined {
+  const last = lane.findLast(({ is }) => is === 'attempted' || is === 'crowded');
+  const hadFault = (entry: Entry): boolean => entry === last && entry.is === 'attempted' && entry.trial !== undefined;
+  return isUnderLoad(lane) && lane.some(hadFault) && !comesLast(lane, 'as before', hadFault)
+    ? { is: 'as before', isLast: false, isInterim: true }
+    : undefined;
+}
 
 /** The samples of a group are made together, where its first member stands. */
 function firstTry(trials: readonly TrialState[]): DueTry | undefined {

@@ -29,7 +29,7 @@ export function stepsAtSeams(fault: PlannedFault, setting: Setting): readonly En
     const { nemesis } = fault;
     // A write that the idle system sends too is still told from that by its customer's id.
     const seams = [...journey.seams, ...journey.unsteady].map((seam) =>
-      seam.isPoll && setting.rehearsal.owners?.haveIds(seam) ? { ...seam, isPoll: false } : seam,
+      seam.isPoll && setting.rehearsal.owners?.tellApart(seam, journey) ? { ...seam, isPoll: false } : seam,
     );
     const trials = trialsAt(journey.name, seams, setting.instance.nodesOf).filter((trial) =>
       isPlannedUnderLoad(nemesis, trial, seams),

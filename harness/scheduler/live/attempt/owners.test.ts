@@ -97,3 +97,12 @@ it('keeps a request out of groups if it may be part of a batch', () => {
   send(`${ann} ${bob}`);
   expect([before, owners.standsOut(seamAt(1), journeyOf(seamAt(1)))]).toEqual([true, false]);
 });
+
+it('tells polls apart by their ids only if several customers have had their own', () => {
+  const { owners, send } = tracking({ isBackground: true });
+  const journey = journeyOf(seamAt(1));
+  for (const _ of [1, 2]) send(`poll ${ann}`);
+  expect([owners.haveIds(seamAt(1)), owners.tellApart(seamAt(1), journey)]).toEqual([true, false]);
+  send(`poll ${bob}`);
+  expect(owners.tellApart(seamAt(1), journey)).toBe(true);
+});

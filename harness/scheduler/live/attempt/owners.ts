@@ -80,6 +80,16 @@ export class Owners {
     return this.#sent.get(signatureOf(seam))?.owners.has(0) === false;
   }
 
+  /**
+   * The same for a request that the idle system sends too. A worker's poll may have a word that some response for a
+   * customer had, such as the name of its queue. Then that one customer seems to send them all.
+   */
+  tellApart(seam: SeenSeam, journey: Learned): boolean {
+    const counts = [...this.#counts].filter(([key]) => key.endsWith(` ${signatureOf(seam)}`));
+    const usual = twinsOf(seam, journey).length;
+    return this.haveIds(seam) && counts.filter(([, count]) => count >= usual).length > 1;
+  }
+
   /** Is it the same among others as alone? It may be part of a batch then, or find its lock taken. */
   standsOut(seam: SeenSeam, journey: Learned): boolean {
     const { owners = [], mostOften = 0 } = this.#sent.get(signatureOf(seam)) ?? {};
