@@ -9,6 +9,7 @@ const labels = { whole: 'reset', oneWay: 'half-closed', idle: 'closed-idle' } as
 export interface Breakable {
   readonly edge: EdgeName;
   readonly port: number;
+  readonly number: number;
   readonly directions: Directions;
   /** What faults have done to it. */
   readonly faults: Set<string>;
@@ -53,10 +54,10 @@ export class Breaks {
 
   #apply(
     fault: ConnectionFault,
-    { edge, port, directions, faults, connection }: Breakable,
+    { edge, port, number, directions, faults, connection }: Breakable,
     use: Pick<OpenConnection, 'isNew' | 'isInUse'>,
   ): boolean {
-    const open = { edge, port, ...use };
+    const open = { edge, port, number, ...use };
     if (isBroken(faults) || !fault.chooses(open)) return false;
     const strike = (): void => {
       faults.add(labels[fault.oneWay ? 'oneWay' : 'whole']);

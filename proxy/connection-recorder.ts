@@ -79,6 +79,7 @@ export class ConnectionRecorder {
     const breakable: Breakable = {
       edge: link.edge,
       port: link.target.port,
+      number: seen.connection,
       directions,
       faults,
       // What a caller of this process writes is counted as read at once, even if the connection is reset unread.

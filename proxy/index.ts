@@ -30,6 +30,6 @@ export {
 } from './plane.ts';
 export type { Link, LinkProtocol } from './protocol.ts';
 export { isSignedForS3, s3RequestIn } from './s3/index.ts';
-export { postgresDialect, scriptOf } from './sql/index.ts';
+export { postgresDialect, scriptOf, takesSessionLock } from './sql/index.ts';
 export { issueCertificate, type RunCertificate } from './tls/certificates.ts';
 export type { TlsIdentity } from './tls/sockets.ts';

@@ -18,6 +18,7 @@ import { Presence } from './presence.ts';
 import type { LinkConnection, LinkProtocol, SharedLink } from './protocol.ts';
 import { Route, type ShutDirection } from './route.ts';
 import { Rules } from './rules.ts';
+import { SessionLocks } from './sql/index.ts';
 
 const closeWithinMs = 1000;
 
@@ -95,6 +96,8 @@ export interface ProxyPlane extends FaultPlane {
   isHeld(request: RequestView): boolean;
   /** Is the caller of the connection with this number still connected? */
   isConnected(connection: number): boolean;
+  /** One statement for each connection on which this node has taken a lock that ends with it. */
+  sessionLocksOf(node: string): readonly TrafficRecord[];
   /** Has this node connected to another since it last started? */
   hasCalled(node: string): boolean;
   /** The same for connections to it. */
@@ -133,6 +136,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const memories = new Map<string, Candidates['memory']>();
   const connections = new Set<LinkConnection>();
   const states = new Map<() => unknown, unknown>();
+  const locks = new SessionLocks();
   let connectionCount = 0;
   let nextRecordId = 0;
   let closed = false;
@@ -140,6 +144,7 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
   const record: SharedLink['record'] = (fields, mail, objects) => {
     const numbered: TrafficRecord = Object.assign({ id: nextRecordId }, fields);
     nextRecordId += 1;
+    locks.add(numbered);
     options.onRecord(numbered);
     for (const observer of observers) observer(numbered, mail, objects);
   };
@@ -210,6 +215,9 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
     return { url, host, port: listening };
   };
 
+  const isConnected = (connection: number): boolean =>
+    [...routes.values()].some(({ recorder }) => recorder.isOpen(connection));
+
   return {
     addRule: (rule) => rules.add(rule),
 
@@ -250,7 +258,9 @@ export function createProxyPlane(options: ProxyPlaneOptions): ProxyPlane {
 
     isHeld: (request) => rules.isHeld(request),
 
-    isConnected: (connection) => [...routes.values()].some(({ recorder }) => recorder.isOpen(connection)),
+    isConnected,
+
+    sessionLocksOf: (node) => locks.of(node, isConnected),
 
     hasCalled: (node) => [...routes.values()].some(({ edge, wasUsed }) => edge.from === node && wasUsed),
 

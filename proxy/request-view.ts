@@ -90,6 +90,8 @@ function copyDetails(to: Draft<RequestFacts>, asked: RequestFacts, told: Request
   if (transaction !== undefined) to.transaction = transaction;
   if (ids !== undefined && ids.length > 0) to.ids = ids.slice(0, listedMax);
   if (messages !== undefined && messages.length > 0) to.messages = messages.slice(0, listedMax);
+  if (told?.receipts !== undefined) to.receipts = told.receipts;
+  if (asked.redelivery !== undefined) to.redelivery = asked.redelivery;
 }
 
 /** `mayHaveArrived`: some of the request was sent to the callee. */

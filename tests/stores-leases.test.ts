@@ -53,6 +53,27 @@ it.runIf(hasRedis())('Redis', async () => {
   expect(await reader.expiring?.()).toContainEqual(expect.objectContaining({ table: 'db/lock', value: 'token-1' }));
 });
 
+it.runIf(hasRedis())('a pending entry of a Redis stream', async () => {
+  const port = await freePort();
+  await serveRedis(port);
+  const { reader, pool } = await open(redis, port, []);
+  const client = (await pool()).client as Redis;
+  await client.xgroup('CREATE', 'paid', 'billing', '$', 'MKSTREAM');
+  await client.xadd('paid', '7-0', 'order', '1');
+  await client.xreadgroup('GROUP', 'billing', 'first', 'STREAMS', 'paid', '>');
+  const reclaimed = async () => (await client.xautoclaim('paid', 'billing', 'second', 60_000, 0))[1];
+  await reader.read();
+  const held = (await reader.held?.()) ?? [];
+  expect(held).toMatchObject([{ table: 'db/paid/unacknowledged-by-billing', due: 'by a reaper', deliveries: 1 }]);
+  expect(await reclaimed()).toEqual([]);
+
+  expect(await reader.age(held.map(({ table, key }) => ({ table, key, isJob: true })))).toBe(1);
+  expect(await client.xpending('paid', 'billing', '-', '+', 9)).toEqual([['7-0', 'first', expect.any(Number), 1]]);
+  expect(await reclaimed()).toEqual([['7-0', ['order', '1']]]);
+  await client.xack('paid', 'billing', '7-0');
+  expect(await reader.held?.()).toEqual([]);
+});
+
 it.runIf(deep && hasMariadb())('MariaDB', async () => {
   const [port, directory] = [await freePort(), temporaryDirectory()];
   const stop = await startMysql(port, directory.path);
@@ -73,6 +94,6 @@ it.runIf(deep && hasMongodb())('MongoDB', async () => {
   await client
     .db('shop')
     .collection('jobs')
-    .insertOne({ lock: { at: new Date() }, ms: Date.now() });
-  await expectAgeing(reader, 2);
+    .insertOne({ lock: { at: new Date() }, ms: Date.now(), attempts: [{ at: new Date(), ms: Date.now() }] });
+  await expectAgeing(reader, 4);
 });

@@ -259,8 +259,8 @@ export type Classify = (
 
 /**
  * A proxy calls `decide` once the head of a request is complete, so that requests without a fault can stream. Only what
- * may be GraphQL waits for its body. The first rule that returns an action decides. A held request is read to its end,
- * and delivered on release even if its caller has gone by then.
+ * may be GraphQL or a call of AWS waits for its body. The first rule that returns an action decides. A held request is
+ * read to its end, and delivered on release even if its caller has gone by then.
  */
 export interface FaultRule {
   readonly id: string;
@@ -268,8 +268,8 @@ export interface FaultRule {
   /** Gets each request of a caller with its first bytes, whatever other rules do. It must copy what it keeps. */
   read?(request: RequestView, firstBytes: Buffer): void;
   /**
-   * A long poll may have arrived before the rule. So protocols other than HTTP/1 ask this when the response to a
-   * request without a fault begins. It can only lose that response.
+   * A long poll may have arrived before the rule. So this is asked when the response to a request without a fault
+   * begins; in HTTP/1, only of a poll. It can only lose that response.
    */
   decideAtResponse?(request: RequestView): FaultAction | undefined;
   /** As `decide`, for bytes without a request. Absent: the fault is aimed at requests, and lets them pass. */
@@ -309,6 +309,8 @@ export interface OpenConnection {
   readonly edge: EdgeName;
   /** The port of the callee. */
   readonly port: number;
+  /** As in the records of its requests. */
+  readonly number?: number;
   /** It was opened while the fault lasted. */
   readonly isNew: boolean;
   /** It has carried bytes. A new one has had no chance to, so it is in use if its link has carried some. */

@@ -32,6 +32,19 @@ export interface RequestFacts {
   readonly ids?: readonly string[];
   /** The messages that it delivers or acknowledges, each with the same text in every delivery and acknowledgement. */
   readonly messages?: readonly string[];
+  /** Of a delivery by SQS: the receipt handle of each of its `messages`. */
+  readonly receipts?: readonly string[];
+  readonly redelivery?: Redelivery;
+}
+
+/** When a broker hands over the messages of a request (again), unless a later request settles them. */
+export interface Redelivery {
+  /** From the end of the request. Absent: the proxies have not seen the settings that tell. */
+  readonly inMs?: number;
+  /** How many more deliveries the broker makes. Absent: it has no limit that is known. */
+  readonly left?: number;
+  /** They may as well have gone to a queue of dead letters. */
+  readonly isUncertain?: true;
 }
 
 /**

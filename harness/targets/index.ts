@@ -48,9 +48,11 @@ export { objectReader } from './stores/objects.ts';
 export { type StoreNode, whyForeign, withoutWrites } from './stores/origin.ts';
 export { openReader } from './stores/reader.ts';
 export { sqliteReader } from './stores/sqlite/index.ts';
+export { sqsReader } from './stores/sqs.ts';
 export {
   differingRows,
   type ExpiringKey,
+  type Held,
   type Row,
   type RowToAge,
   type Saved,

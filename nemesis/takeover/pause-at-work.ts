@@ -179,7 +179,8 @@ function factsIn(
   const { fate, by } = fateOf(held, sent, aftermath?.hasChanged) ?? { fate: 'unknown' };
   const overwritten = found?.how === 'took over' ? [...(aftermath?.overwritten ?? [])] : [];
   // A lease that no claim explains is that of a leader.
-  const hadClaim = isClaimed(point) || electionIn(scene) !== undefined || lease?.heldBy === 'store';
+  const hadClaim =
+    isClaimed(point) || electionIn(scene) !== undefined || lease?.heldBy === 'store' || lease?.endedBy !== undefined;
   return {
     node: held.from,
     role: point.job.role,

@@ -77,12 +77,15 @@ function limitFor({ heldBy, endedBy }: EndedLease, patience: Patience, pausedMs:
 function waitInWords(node: string, { heldBy, names, endedBy }: EndedLease, limitMs: number): string {
   const limit = limitMs < 120_000 ? `${Math.round(limitMs / 1000)} s` : `${Math.round(limitMs / 60_000)} min`;
   const where = names.join(', ');
+  const how = { ageing: 'its lease was aged', disconnecting: 'its connection was ended' };
   const awaited = {
     store: endedBy
       ? `the queue to notice that ${node}'s lease is over (aged: ${where})`
       : `the end of the lease in ${where}`,
-    broker: `${where} to give ${node}'s job to another node${endedBy ? ' (its connection was ended)' : ''}`,
-    lock: `a node to come for the job that ${node}'s transaction has locked`,
+    broker: `${where} to give ${node}'s job to another node${endedBy ? ` (${how[endedBy]})` : ''}`,
+    lock: endedBy
+      ? `a node to take the lock that ${node}'s session had (${how[endedBy]})`
+      : `a node to come for the job that ${node} has locked`,
     nothing: `a takeover, although nothing holds a lease for ${node}`,
     unknown: `a node to take over from ${node}`,
   };

@@ -3,4 +3,5 @@ export { Ledger } from './ledger.ts';
 export { type Dialect, maskValues, mysqlDialect, mysqlDialectWithoutEscapes, postgresDialect } from './mask.ts';
 export { type Script, scriptOf, sqlBytesMax, unknownScript } from './script.ts';
 export { Session } from './session.ts';
+export { SessionLocks, takesSessionLock } from './session-locks.ts';
 export { type Statement, unknownStatement, waitsForLocks } from './statement.ts';

@@ -25,6 +25,8 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   transaction: 'value',
   ids: 'value',
   messages: 'value',
+  receipts: 'value',
+  redelivery: 'value',
   kind: 'value',
   key: 'value',
   step: 'value',

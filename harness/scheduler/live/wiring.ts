@@ -59,7 +59,16 @@ export function wireExploration({ options, horizonMs, commit, code, done = [], .
     ...defined({ code, proofs: wiring.proofs?.filter(({ trial }) => held.some(({ name }) => name === trial)) }),
   });
   const timeLeftMs = (): number => (limitsOf(options).budgetMs ?? Number.POSITIVE_INFINITY) - msOf(clock.now());
-  const instances = new Instances({ ...wiring, load, ages, timeLeftMs, recorder, comparesLibraries: compareLibraries });
+  const ownWaits = new Set<string>();
+  const outwaited: InstancesOptions['outwaited'] = {
+    has: (queue) => ownWaits.has(queue) || options.isTaken?.(`outwaited ${queue}`) === true,
+    add(queue) {
+      ownWaits.add(queue);
+      options.claim?.(`outwaited ${queue}`);
+    },
+  };
+  const own = { load, ages, timeLeftMs, outwaited, recorder, comparesLibraries: compareLibraries };
+  const instances = new Instances({ ...wiring, ...own });
   async function explore(): Promise<boolean> {
     try {
       await exploreLane(instances, options, repeat, load);

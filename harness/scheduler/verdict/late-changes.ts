@@ -58,8 +58,8 @@ function distinctIn(lane: Log): readonly Entry<'late'>[] {
 }
 
 /**
- * An ending may say that work is missing, and waits for a retry. That this work comes is no news, and whether it does so
- * within the horizon is chance. If it comes twice, the second time counts.
+ * An ending may say that work is missing, and waits for a retry. That this work comes is no news, and whether it does
+ * so within the horizon is chance. If it comes twice, the second time counts.
  */
 function withoutExpected(lane: Log): readonly Entry<'late'>[] {
   const missing = new Map(

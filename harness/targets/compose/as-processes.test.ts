@@ -189,6 +189,14 @@ describe('services as processes', () => {
     expect([plain?.().includes('mongod'), withUser?.().includes('mongod')]).toEqual([true, false]);
   });
 
+  it.each([
+    ['["-js"]', 'nats-server -sd "$DATA_DIR" -js'],
+    ['"nats-server --jetstream --store_dir /data -m 8222"', 'nats-server -sd "$DATA_DIR" --jetstream -m 8222'],
+  ])('start NATS with the command %s, and keep its data in the run', (command, expected) => {
+    const { argv } = composed(`app: { image: nats:2, command: ${command} }`).start(app, placement, given);
+    expect(argv.join(' ').replaceAll("'", '')).toContain(`exec ${expected}`);
+  });
+
   it('give Redis its mounted configuration, without the folders of the container', () => {
     const { start } = composed(
       `app: { image: redis, command: redis-server /etc/redis/my.conf --dir /data --save 1 1, volumes: ['.:/etc/redis'] }`,

@@ -24,6 +24,7 @@ export async function openReader(kind: StoreKind, place: StorePlace): Promise<St
       ...reader,
       read: () => within(readMs, reader.read()).catch((error) => failed(error).read()),
       age: (rows) => within(ageMs, reader.age(rows)).catch(() => 0),
+      held: async () => (reader.held ? within(readMs, reader.held()).catch(() => []) : []),
       expiring: async () => (reader.expiring ? within(readMs, reader.expiring()) : []),
       save: () => savedBy(reader, place.store),
       hasWaiter: async () => reader.hasWaiter && within(waiterMs, reader.hasWaiter()).catch(() => undefined),

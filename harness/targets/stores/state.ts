@@ -105,14 +105,30 @@ export interface ExpiringKey {
   readonly endsMs: number;
 }
 
+/** Work that a queue still has, and that is neither lost nor done. If a snapshot has a row for it, this names that. */
+export interface Held extends Pick<RowToAge, 'table' | 'key'> {
+  /**
+   * When a consumer gets it. `later`: by the broker's own clock. `now`: with its next poll. `by a reaper`: only if a
+   * timer of some consumer takes it back.
+   */
+  readonly due: 'later' | 'now' | 'by a reaper';
+  readonly deliveries?: number;
+  /** How many more the broker makes. Absent: it has no limit that is known. */
+  readonly deliveriesLeft?: number | undefined;
+  /** The broker doesn't tell which message it is, so it may be any customer's. */
+  readonly isOfAny?: true;
+}
+
 export interface StoreReader {
   /** Past the proxies, and without changing anything. */
   read(): Promise<Snapshot>;
   /**
-   * Takes an hour from the timestamps of these rows, makes a job in Redis due, or lets a lock there expire. Resolves
-   * with how many rows it changed.
+   * Takes an hour from the timestamps of these rows, makes a job or held work due, or lets a lock in Redis expire.
+   * Resolves with how many rows it changed.
    */
   age(rows: readonly RowToAge[]): Promise<number>;
+  /** `age` makes it due, where that is possible. */
+  held?(): Promise<readonly Held[]>;
   expiring?(): Promise<readonly ExpiringKey[]>;
   /** The tables that were not aged, because the application would have noticed. */
   unaged?(): readonly string[];
@@ -176,6 +192,7 @@ export function together(readers: readonly StoreReader[]): Required<StoreReader>
       return { tables, unread, atMs: Date.now() };
     },
     age: async (rows) => (await Promise.all(readers.map(({ age }) => age(rows)))).reduce((sum, one) => sum + one, 0),
+    held: async () => (await Promise.all(readers.flatMap(({ held }) => held?.() ?? []))).flat(),
     expiring: async () => (await Promise.all(readers.flatMap(({ expiring }) => expiring?.() ?? []))).flat(),
     unaged: () => readers.flatMap(({ unaged }) => unaged?.() ?? []),
     notCompared: () => readers.flatMap(({ notCompared }) => notCompared?.() ?? []),

@@ -1,6 +1,7 @@
 /** Follows one channel: its publishes and their confirms, its deliveries and their acks, and its transaction. */
 import type { Part, ResponseSummary } from '../../messages/index.ts';
 import { Confirms, takeTags } from './confirms.ts';
+import type { Delays } from './delays.ts';
 import type { Fields } from './fields.ts';
 import { type Command, type Meaning, noBytes } from './frames.ts';
 import type { Identities } from './identities.ts';
@@ -12,6 +13,7 @@ import { Transaction } from './transaction.ts';
 export interface Surroundings {
   readonly names: Names;
   readonly identities: Identities;
+  readonly delays: Delays;
   nextId(): number;
   nextTransaction(): string;
 }
@@ -107,6 +109,8 @@ export class Channel {
     const id = this.#around.nextId();
     const request = this.#around.names.head('publish', routingKey, exchange);
     request.mayWrite = true;
+    const redelivery = this.#around.delays.afterPublish(routingKey);
+    if (redelivery !== undefined) request.redelivery = redelivery;
     if (content !== undefined) {
       request.ids = request.ids?.concat(content.ids) ?? content.ids;
       request.durability = content.isPersistent ? 'persistent' : 'transient';
@@ -131,6 +135,8 @@ export class Channel {
     request.purpose = requeues ? 'work' : 'ack';
     request.mayWrite = true;
     request.isOneWay = true;
+    const redelivery = method === methods.ack || requeues ? undefined : this.#around.delays.afterReject();
+    if (redelivery !== undefined) request.redelivery = redelivery;
     const isSingle = last !== undefined && settled.length === 1;
     request.ids = isSingle ? last.ids : settled.flatMap(({ ids }) => ids);
     request.messages = isSingle ? last.messages : settled.flatMap(({ messages }) => messages);
@@ -147,6 +153,7 @@ export class Channel {
     const isOneWay = (flags & noWait) !== 0 || this.isClosed;
     const isNoAck = (flags & (method === methods.get ? 1 : 2)) !== 0;
     if (method === methods.queueDeclare) this.#lastDeclared = named ?? '';
+    if (method === methods.queueDeclare) this.#around.delays.declared(this.#lastDeclared, fields.table());
     const queue = named === '' && !command.startsWith('exchange.') ? this.#lastDeclared : (named ?? '');
     const request = this.#around.names.head(command, queue);
     const answer = this.#describe(method, known, request, isNoAck);
@@ -203,7 +210,7 @@ export class Channel {
 
   #delivered({ queue, isNoAck }: Consumer, { fields, content }: Command): Delivery {
     const tag = fields.longLong();
-    const isRedelivered = (fields.octet() & 1) !== 0;
+    const isRedelivered = (fields.octet() & 1) !== 0 || content?.wasDeadLetter === true;
     const routingKey = fields.skip(fields.octet()).shortString();
     const messages = this.#around.identities.of(queue, routingKey, content, isRedelivered);
     const delivery = { queue, ids: content?.ids ?? [], messages };

@@ -19,12 +19,15 @@ const flags = {
 const persistentMode = 2;
 /** Names in a table, each with its length before it. */
 const routingHeaders = [Buffer.from('\x02CC'), Buffer.from('\x03BCC')];
+const deathHeader = Buffer.from('\x07x-death');
 
 export interface Content {
   readonly bodyBytes: number;
   readonly isPersistent: boolean;
   /** Its headers may name further routing keys. */
   readonly hasCopies: boolean;
+  /** It has been in another queue. If it comes back from there, the broker doesn't mark it as redelivered. */
+  readonly wasDeadLetter: boolean;
   readonly ids: readonly string[];
   /** Of the body so far. Headers are left out, because a quorum queue counts deliveries there. */
   checksum: number;
@@ -50,7 +53,8 @@ export function readContent(header: Fields, needsChecksum: boolean): Content {
   const ids = [text(flags.messageId), correlationId].filter((id) => id !== '');
   const hasCopies = headers !== undefined && headers.length > 0 && routingHeaders.some((one) => headers.includes(one));
   const sampleBytesLeft = needsChecksum ? Math.min(bodyBytes, sampleBytesMax) : 0;
-  return { bodyBytes, isPersistent, hasCopies, ids, checksum: 0, sampleBytesLeft };
+  const wasDeadLetter = headers?.includes(deathHeader) === true;
+  return { bodyBytes, isPersistent, hasCopies, wasDeadLetter, ids, checksum: 0, sampleBytesLeft };
 }
 
 export function sample(content: Content, bytes: Buffer, from: number, count: number): void {

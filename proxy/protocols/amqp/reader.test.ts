@@ -222,3 +222,31 @@ it('recognises AMQP 0-9-1, and passes AMQP 1.0 unread', () => {
   ]);
   expect(readAll(createReader(contexts()()), [client(Buffer.from(newer))]).isOpaque).toBe(true);
 });
+
+describe('a queue that delays messages', () => {
+  const [life, deadLetters] = ['\x0dx-message-ttlI\x00\x00\x13\x88', '\x16x-dead-letter-exchangeS\x00\x00\x00\x00'];
+  const delaysAfter = (table: string): readonly unknown[] =>
+    read([
+      opening,
+      client(frames.declare('retry', table), consume('orders')),
+      broker(deliver('orders', 1), deliver('orders', 2)),
+      client(frames.reject(1, false), ack(2), publish('retry'), publish('orders')),
+    ])
+      .slice(-4)
+      .map(({ head }) => head.redelivery?.inMs);
+
+  it('may bring back what is rejected, or published to it', () => {
+    expect(delaysAfter(life + deadLetters)).toEqual([5000, undefined, 5000, undefined]);
+  });
+
+  it('brings nothing back without a dead letter exchange', () => {
+    expect(delaysAfter(life)).toEqual([undefined, undefined, undefined, undefined]);
+  });
+
+  it('gives a message that it has brought back the name that it had', () => {
+    const again = deliver('orders', 2, { table: '\x07x-deathA' });
+    const found = read([opening, client(consume('orders')), broker(deliver('orders', 1), again)]);
+    const [first, second] = only('deliver', found).map(({ head }) => head.messages);
+    expect([first?.length, second]).toEqual([1, first]);
+  });
+});

@@ -2,6 +2,7 @@
 import type { Rewrite } from '../../../core/contracts/links.ts';
 import type { MessageReader, Part, ReaderContext, ResponseSummary, Rewriting } from '../../messages/index.ts';
 import { Channel, type Surroundings } from './channel.ts';
+import { createDelays } from './delays.ts';
 import type { Fields } from './fields.ts';
 import { type Command, Frames, type Meaning } from './frames.ts';
 import { createIdentities } from './identities.ts';
@@ -32,6 +33,7 @@ export class AmqpReader implements MessageReader {
     this.#around = {
       names: new Names(),
       identities: shared(createIdentities),
+      delays: shared(createDelays),
       nextId: () => ++ids,
       nextTransaction: () => `${connection}.${++transactions}`,
     };

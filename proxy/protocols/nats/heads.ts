@@ -1,10 +1,12 @@
 /** Tells from its subject what a message is. Names have no ids in them, and never an inbox. */
 
 import type { Purpose } from '../../../core/evidence/index.ts';
+import { defined } from '../../../core/util/defined.ts';
 import type { Draft } from '../../../core/util/draft.ts';
 import { type Masked, masked } from '../../masked.ts';
 import type { RequestHead } from '../../messages/index.ts';
 import { RecentMap } from '../../messages/recent-map.ts';
+import type { Consumers } from './consumers.ts';
 import { headersIn, statusIn } from './headers.ts';
 import { ackCommandOf, apiCallOf, messageOf } from './jetstream.ts';
 import type { Operation } from './operations.ts';
@@ -29,6 +31,11 @@ export class Heads {
   readonly #masked = new RecentMap<string, Masked>(1000);
   /** The subjects of requests that were delivered to this client, by their reply subjects. */
   readonly #asked = new RecentMap<string, string>(5000);
+  readonly #consumers: Consumers;
+
+  constructor(consumers: Consumers) {
+    this.#consumers = consumers;
+  }
 
   subscription(subject: string): Head {
     return isInbox(subject) ? bareHead('subscribe', 'setup') : this.#head('subscribe', subject, 'setup');
@@ -59,6 +66,7 @@ export class Heads {
     if (stored !== undefined) {
       head.ids = [...(head.ids ?? []), stored.sequence];
       head.messages = [stored.identity];
+      Object.assign(head, defined({ redelivery: this.#consumers.after('deliver', stored, payload) }));
     } else if (replyTo !== '' && !isReply) this.#asked.set(replyTo, subject);
     return head;
   }
@@ -72,7 +80,7 @@ export class Heads {
       head.ids = [stored.sequence];
       head.messages = [stored.identity];
       head.mayWrite = command !== 'progress';
-      return head;
+      return Object.assign(head, defined({ redelivery: this.#consumers.after(command, stored, payload) }));
     }
     const { call, stream = '' } = apiCallOf(subject) ?? {};
     if (call === undefined) return undefined;

@@ -1,13 +1,15 @@
 /**
  * The protocol between NATS and its clients, with JetStream. Publishes, deliveries and acknowledgements are requests.
  */
-import { type MessageReader, messageProtocol } from '../../messages/index.ts';
+import { type MessageReader, messageProtocol, type ReaderContext } from '../../messages/index.ts';
 import type { FirstBytes } from '../../protocol.ts';
+import { createConsumers } from './consumers.ts';
 import { NatsReader } from './reader.ts';
 
 const greeting = 'INFO {';
 
-export const createReader = (): MessageReader => new NatsReader();
+export const createReader = ({ shared }: Pick<ReaderContext, 'shared'>): MessageReader =>
+  new NatsReader(shared(createConsumers));
 
 export function recognise({ fromCaller, fromCallee }: FirstBytes): boolean | undefined {
   const begun = fromCallee.toString('latin1', 0, greeting.length);

@@ -3,6 +3,9 @@ import type { ResponseSummary } from '../../messages/index.ts';
 
 export interface StoredMessage {
   readonly stream: string;
+  readonly consumer: string;
+  /** With this one. */
+  readonly deliveries: number;
   readonly sequence: string;
   /** The same in each delivery to one consumer. With its time, because a stream that lost writes reuses sequences. */
   readonly identity: string;
@@ -17,12 +20,15 @@ export function messageOf(ackSubject: string): StoredMessage | undefined {
   if (!ackSubject.startsWith('$JS.ACK.')) return undefined;
   const tokens = ackSubject.split('.');
   if (tokens.length !== 9 && tokens.length < 11) return undefined;
-  const [stream = '', consumer, , sequence = '', , time] = tokens.slice(tokens.length === 9 ? 2 : 4);
-  return { stream, sequence, identity: `${stream}/${consumer}/${sequence}@${time}` };
+  const [stream = '', consumer = '', deliveries, sequence = '', , time] = tokens.slice(tokens.length === 9 ? 2 : 4);
+  const identity = `${stream}/${consumer}/${sequence}@${time}`;
+  return { stream, consumer, deliveries: Number(deliveries), sequence, identity };
 }
 
+export type AckCommand = 'ack' | 'nak' | 'progress' | 'term';
+
 /** What a message to an ack subject asks for. `+NXT` is an ack that also pulls. */
-export function ackCommandOf(payload: Buffer): 'ack' | 'nak' | 'progress' | 'term' {
+export function ackCommandOf(payload: Buffer): AckCommand {
   const word = payload.toString('latin1', 0, 4);
   if (word === '-NAK') return 'nak';
   if (word === '+WPI') return 'progress';

@@ -9,7 +9,7 @@ import { Remainder } from '../../messages/remainder.ts';
 const lineFeed = 0x0a;
 const lineBytesMax = 64 * 1024;
 const headerBytesMax = 64 * 1024;
-/** Enough for JetStream's acknowledgements and errors. */
+/** Enough for JetStream's acknowledgements and errors, and for the settings of a consumer. */
 const payloadBytesMax = 1024;
 const lineEndBytes = 2;
 const tlsHandshake = 0x16;

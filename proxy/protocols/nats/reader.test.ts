@@ -6,7 +6,7 @@ import {
   readAll,
   readConversation,
 } from '../../messages/test-support/conversation.ts';
-import { createReader, recognise } from './index.ts';
+import { createReader as createWith, recognise } from './index.ts';
 
 const recorded = (name: string): Conversation => readConversation(new URL(`test-support/${name}.txt`, import.meta.url));
 const tours = { 'nats.js': recorded('nats-js'), 'nats-py': recorded('nats-py') };
@@ -22,6 +22,7 @@ const status = (line: string, code: string): string => {
 const stored = (seq: number): string => JSON.stringify({ stream: 'S', seq });
 const inbox = client('SUB _INBOX.a.* 1');
 
+const createReader = () => createWith({ shared: (create) => create() });
 const read = (...conversation: Conversation): readonly Found[] => readAll(createReader(), conversation).requests;
 const only = (command: string, found: readonly Found[]): readonly Found[] =>
   found.filter(({ head }) => head.method === command);
@@ -183,4 +184,29 @@ it('recognises the greeting of the server', () => {
     false,
     false,
   ]);
+});
+
+describe('the settings of a consumer', () => {
+  const type = 'io.nats.jetstream.api.v1.consumer_create_response';
+  const created = (config: object): Conversation => [
+    inbox,
+    client(message('PUB $JS.API.CONSUMER.CREATE.S.C _INBOX.a.1', '{}')),
+    server(message('MSG _INBOX.a.1 1', JSON.stringify({ type, stream_name: 'S', name: 'C', config }))),
+  ];
+  const subject = (deliveries: number): string => `$JS.ACK.S.C.${deliveries}.5.9.100.0`;
+  const delivered = (deliveries: number) => server(message(`MSG orders 2 ${subject(deliveries)}`));
+  const answered = (payload: string) => client(message(`PUB ${subject(1)}`, payload));
+  const backOff = { ack_wait: 1e9, max_deliver: 4, backoff: [1e9, 5e9] };
+
+  it.each([
+    ['its wait', { ack_wait: 30e9, max_deliver: -1 }, delivered(1), { inMs: 30_000 }],
+    ['a step of its back-off', backOff, delivered(2), { inMs: 5000, left: 2 }],
+    ['the last step, after the last delivery', backOff, delivered(4), { inMs: 5000, left: 0 }],
+    ['at once after a nak', backOff, answered('-NAK'), { inMs: 0, left: 3 }],
+    ['the delay of a nak', backOff, answered('-NAK {"delay":7000000000}'), { inMs: 7000, left: 3 }],
+    ['never after a term', backOff, answered('+TERM'), { inMs: 0, left: 0 }],
+    ['never after an ack', backOff, answered('+ACK'), undefined],
+  ])('tell when a message comes again: %s', (_, config, last, expected) => {
+    expect(read(...created(config), last).at(-1)?.head.redelivery).toEqual(expected);
+  });
 });

@@ -2,6 +2,7 @@
 import type { Rewrite } from '../../../core/contracts/links.ts';
 import type { MessageReader, Part, ResponseSummary, Rewriting } from '../../messages/index.ts';
 import { Awaited, type Request } from './awaited.ts';
+import type { Consumers } from './consumers.ts';
 import { statusIn } from './headers.ts';
 import { bareHead, type Head, Heads } from './heads.ts';
 import { answerIn } from './jetstream.ts';
@@ -43,10 +44,16 @@ export class NatsReader implements MessageReader {
   readonly #callee = new Operations(ofServer, (operation) => this.#fromCallee(operation));
   readonly #subscriptions = new Subscriptions();
   readonly #awaited = new Awaited();
-  readonly #heads = new Heads();
+  readonly #consumers: Consumers;
+  readonly #heads: Heads;
   #lastId = 0;
   /** The client has asked for a response when a request reaches no subscriber. */
   #hearsOfNoResponders = false;
+
+  constructor(consumers: Consumers) {
+    this.#consumers = consumers;
+    this.#heads = new Heads(consumers);
+  }
 
   fromCaller(bytes: Buffer): readonly Part[] {
     return this.#caller.read(bytes);
@@ -119,6 +126,7 @@ export class NatsReader implements MessageReader {
     this.#subscriptions.received(sid);
     const request = this.#awaited.take(subject);
     if (request === undefined) return this.#oneWay(this.#heads.delivered(subject, replyTo, operation));
+    if (request.command.startsWith('consumer.')) this.#consumers.learn(operation.payload);
     return { id: request.id, answer: request.isAmbiguous ? done : answerTo(request, operation) };
   }
 

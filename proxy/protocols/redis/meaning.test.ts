@@ -28,10 +28,12 @@ const single = [
   ['ZREMRANGEBYSCORE due 0 5', ':0', 'ZREMRANGEBYSCORE due', 'work', 'none'],
   ['ZPOPMIN due', '*0', 'ZPOPMIN due', 'idle', 'none'],
   ['LMOVE jobs taken LEFT LEFT', '$-1', 'LMOVE jobs', 'idle', 'none'],
-  ['XAUTOCLAIM paid billing c 9 0', '*3\r\n+0-0\r\n*0\r\n*0', 'XAUTOCLAIM paid', 'work', 'unknown'],
+  ['XAUTOCLAIM paid billing c 9 0', '*3\r\n+0-0\r\n*0\r\n*0', 'XAUTOCLAIM paid', 'idle', 'none'],
+  ['XAUTOCLAIM paid billing c 9 0', '*2\r\n+0-0\r\n*1\r\n+7-0', 'XAUTOCLAIM paid', 'work', 'applied'],
+  ['XREADGROUP GROUP billing c STREAMS paid 0', '*1\r\n*2\r\n+paid\r\n*0', 'XREADGROUP paid', 'idle', 'none'],
   ['SENTINEL master shop', '*1\r\n+a', 'SENTINEL MASTER', 'setup', 'none'],
   ['BRPOP jobs 1', '*-1', 'BRPOP jobs', 'idle', 'none'],
-  ['XREADGROUP GROUP streams c COUNT 1 STREAMS paid >', '*1\r\n+a', 'XREADGROUP paid', 'work', 'applied'],
+  ['XREADGROUP GROUP streams c COUNT 1 STREAMS paid >', '*2\r\n+paid\r\n+7-0', 'XREADGROUP paid', 'work', 'applied'],
   ['XREAD BLOCK 5 STREAMS paid $', '_', 'XREAD paid', 'idle', 'none'],
 ];
 const transaction = [

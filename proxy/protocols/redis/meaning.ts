@@ -28,8 +28,10 @@ const counting = setOf(
 /** These may have written before their error or their nil. */
 const opaque = /^(?:EVAL|FCALL|GETSET)|\./;
 /** The first line of their reply doesn't tell whether they wrote. A module's commands have a dot. */
-const untold = /^(?:XAUTOCLAIM|SORT|GEORADIUS(?:BYMEMBER)?|GETEX|BITFIELD)$|\./;
-const polls = /^(?:B?[LRZ]M?(?:POP|MOVE)|SPOP|XREAD)/;
+const untold = /^(?:SORT|GEORADIUS(?:BYMEMBER)?|GETEX|BITFIELD)$|\./;
+const polls = /^(?:B?[LRZ]M?(?:POP|MOVE)|SPOP|XREAD|X(?:AUTO)?CLAIM)/;
+/** Without an entry, their reply still has one text: a cursor, or the name of the stream. */
+const withHeading = /^(?:XAUTOCLAIM|XREADGROUP)$/;
 /** Nil, and an empty array or set. */
 const nothing = setOf('_ $-1 *-1 *0 ~0');
 const namedInExecMax = 8;
@@ -68,19 +70,19 @@ export class Meanings {
   }
 }
 
-/** `first` is the first line of the reply. */
+/** `first` is the first line of the reply, and `texts` counts its strings that are not empty. */
 export function answerTo(
   request: RequestHead,
   first: string,
-  hasText: boolean,
+  texts: number,
   failure: ResponseSummary | undefined,
 ): ResponseSummary {
-  const isNothing = nothing.has(first);
+  const isNothing = nothing.has(first) || (texts === 1 && withHeading.test(request.method));
   const effect = effectOf(request, first, isNothing || failure !== undefined);
   if (failure !== undefined) return { ...failure, effect };
   if (isNothing && polls.test(request.method)) return { status: 200, effect, purpose: 'idle' };
   // A script that finds no job may still reply with numbers, such as when to ask again.
-  const isEmpty = !hasText && !/^:[^0]/.test(first) && (request.mayWrite !== true || opaque.test(request.method));
+  const isEmpty = texts === 0 && !/^:[^0]/.test(first) && (request.mayWrite !== true || opaque.test(request.method));
   return isEmpty ? { status: 200, effect, isEmpty } : { status: 200, effect };
 }
 

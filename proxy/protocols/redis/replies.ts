@@ -35,8 +35,8 @@ export class Replies {
   #isPush = false;
   #hasSubscribed = false;
   #firstLine = '';
-  /** Some element of the response is a text. */
-  #hasText = false;
+  /** How many elements of the response are texts. */
+  #texts = 0;
   /** Absent unless the command failed. */
   #answer: ResponseSummary | undefined;
   /** What has arrived of an error that has a length before it. Absent: this response is none. */
@@ -55,7 +55,7 @@ export class Replies {
       const awaited = this.#isPush ? undefined : this.#commands.awaited[0];
       const ending =
         isLast && awaited !== undefined
-          ? { isLast, answer: answerTo(awaited.request, this.#firstLine, this.#hasText, this.#answer) }
+          ? { isLast, answer: answerTo(awaited.request, this.#firstLine, this.#texts, this.#answer) }
           : {};
       if (at > from)
         parts.push({
@@ -125,12 +125,12 @@ export class Replies {
     if (isFirst) {
       this.#elementsLeft = 1;
       this.#firstLine = line.text;
-      this.#hasText = false;
+      this.#texts = 0;
       this.#isPush = isUnasked(type, word, awaited);
       this.#answer = undefined;
       this.#problem = undefined;
     }
-    this.#hasText ||= /^(?:\+|[$=][1-9])/.test(line.text);
+    if (/^(?:\+|[$=][1-9])/.test(line.text)) this.#texts += 1;
     if (simple.includes(type) && type !== '') {
       this.#elementsLeft -= 1;
       if (isFirst && type === '-') this.#answer = failure(line.text.slice(1));

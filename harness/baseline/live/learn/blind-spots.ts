@@ -15,9 +15,10 @@ export interface BlindSpots {
   readonly questions: Question[];
 }
 
-/** Mails and objects are. */
+/** Mails, objects and messages are. */
 const isReadOnLink = ({ record, view }: SeenSeam): boolean =>
-  record?.protocol === 'smtp' || (view?.protocol === 'http1' && isSignedForS3(view));
+  record?.protocol === 'smtp' ||
+  (view?.protocol === 'http1' && (isSignedForS3(view) || record?.published !== undefined || view.purpose === 'ack'));
 
 export async function describeBlindSpots(
   journeys: readonly Learned[],
@@ -29,10 +30,14 @@ export async function describeBlindSpots(
   const writes = seams.filter((seam) => seam.record?.effect !== 'none' && !isReadOnLink(seam));
   const keepsOnlyFiles = (role: string): boolean =>
     instance.system.state.volumesWithAllOf?.(role).some((table) => masks.isWritten(table)) === true;
+  // An emulator of AWS may have tables beside its queues.
+  const isStore = (role: string): boolean =>
+    instance.system.state.stores.includes(role) &&
+    !writes.some(({ to, view }) => to === role && view?.protocol === 'http1');
   const keepers = [...new Set(writes.map(({ to }) => to))].filter(
     (role) =>
       instance.nodesOf(role) > 0 &&
-      !instance.system.state.stores.includes(role) &&
+      !isStore(role) &&
       !keepsOnlyFiles(role) &&
       !(
         rulings.isOutside(role) && writes.every(({ to, record }) => to !== role || record?.protocol?.startsWith('http'))

@@ -33,7 +33,7 @@ function workOf({ from, record, atMs }: SeenSeam, all: readonly SeenSeam[]): str
   const open = served.filter((one) => (one.record?.respondedAt ?? 0) > record.receivedAt);
   if (open.length > 0) return open.length === 1 ? `while ${from} serves ${open[0]?.request}` : undefined;
   const isJob = (one: SeenSeam): boolean =>
-    one.record?.from === record.from && (one.isPoll || one.record.purpose === 'delivery');
+    one.record?.from === record.from && ((one.isPoll && !one.isLock) || one.record.purpose === 'delivery');
   const last = earlier.findLast((one) => isJob(one) || served.includes(one));
   return last && `after ${from} has ${isJob(last) ? 'got work by' : 'answered'} ${last.request}`;
 }

@@ -1,17 +1,7 @@
 /** What keeps a job with its paused node. That decides how long the pause waits, and what it advises. */
-import { isStatement, recordedSqlLength, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
+import { recordedSqlLength, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
 import { type EndedLease, type Holding, isClaimed } from '../../../../nemesis/takeover/index.ts';
 import { nameOfStamp, type Stamp } from './stamps.ts';
-
-/** `isBound`: it hands the job over as soon as the connection ends, as it would after missed heartbeats. */
-export function brokerOf({ claim: [taken], point }: Holding): { node: string; isBound: boolean } | undefined {
-  if (taken === undefined) return undefined;
-  const { requests } = point.job;
-  const awaitsAck = requests.slice(requests.indexOf(point.request)).some(({ isAck }) => isAck);
-  // Clients of Kafka commit their offsets on a timer, and a service such as Temporal is opaque.
-  const isHeld = awaitsAck || !(isStatement(taken) || taken.protocol === 'nats');
-  return isHeld ? { node: taken.to, isBound: taken.protocol === 'amqp' } : undefined;
-}
 
 export interface InStores {
   /** Some were there when the pause began. */

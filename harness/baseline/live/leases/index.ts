@@ -3,7 +3,8 @@
  *
  * 1. `node-writes.ts` remembers what each worker has written last.
  * 2. `find.ts` looks for the `stamps.ts` that the paused node's claim, locks and heartbeats have set.
- * 3. `watch.ts` ages them, or ends the node's connection to a broker. `holder.ts` says what has held the job.
+ * 3. `watch.ts` ages them, and `holder.ts` says what has held the job. `outside.ts` ends the leases of brokers and
+ *    of sessions.
  * 4. `aftermath.ts` compares the stores before and after the stale write.
  */
 export { leasesIn } from './claimed.ts';

@@ -12,14 +12,15 @@ import {
   type LeaseWatch,
   type PausePoint,
 } from '../../../../nemesis/takeover/index.ts';
-import type { Row, Snapshot } from '../../../targets/index.ts';
+import type { Held, Row, Snapshot } from '../../../targets/index.ts';
 import { type Baseline, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
 import { type Instance, rowOf } from '../system/index.ts';
 import { aftermathOf } from './aftermath.ts';
 import { isSetByClaim } from './claimed.ts';
 import { findLease, isUnrenewed, type Stores } from './find.ts';
-import { brokerOf, leaseInStores } from './holder.ts';
+import { leaseInStores } from './holder.ts';
 import { NodeWrites, type Write } from './node-writes.ts';
+import { endOutsideStores } from './outside.ts';
 import type { Stamp } from './stamps.ts';
 
 export interface LeaseOptions {
@@ -86,6 +87,7 @@ interface Paused {
   readonly at: number;
   readonly holding: Holding;
   readonly stores: Stores;
+  readonly held: readonly Held[];
   readonly stamps: ReturnType<typeof findLease>;
 }
 
@@ -106,12 +108,13 @@ class Watch implements LeaseWatch {
   async paused(holding: Holding): Promise<void> {
     const at = this.#options.instance.system.clock.now();
     const stores = await look(this.#options.instance);
-    this.#paused = { at, holding, stores, stamps: this.#find(holding, stores) };
+    const held = (await this.#options.instance.system.state.held?.()) ?? [];
+    this.#paused = { at, holding, stores, held, stamps: this.#find(holding, stores) };
   }
 
   async end(): Promise<EndedLease> {
     const { instance, masks, ages } = this.#options;
-    const { holding, stamps: atPause } = this.#paused;
+    const { holding, held, stamps: atPause } = this.#paused;
     const stores = await look(instance);
     // Other nodes have finished their jobs since the pause began, and have renewed their own leases.
     const found = this.#find(holding, stores);
@@ -119,13 +122,9 @@ class Watch implements LeaseWatch {
     for (const stamp of ages ? [...ofJob, ...found.ofNode] : [])
       if ((await instance.system.state.age([stamp])) > 0) this.#aged.push(stamp);
 
-    const broker = brokerOf(holding);
-    if (broker !== undefined) {
-      const role = instance.roleOf(broker.node);
-      const ends = broker.isBound && ages;
-      if (ends) instance.disconnect(holding.node, role);
-      return { heldBy: 'broker', names: [role], isOfJob: true, ...(ends && { endedBy: 'disconnecting' }) };
-    }
+    const outside = await endOutsideStores(instance, holding, held, ages);
+    // A job may have a lease of its own beside the leader's lock, and a reaper must notice its end.
+    if (outside?.heldBy === 'broker' || (outside && this.#aged.length === 0)) return outside;
     const isRead = ({ name = '', to }: TrafficRecord): boolean =>
       stores.snapshot.unread.length === 0 &&
       instance.system.state.stores.includes(instance.roleOf(to)) &&

@@ -116,13 +116,14 @@ export class Instance {
     });
   }
 
-  /** Resets the open connections of this node to that role. */
-  disconnect(node: string, role: string): void {
+  /** Resets the open connections of this node to that role, or only the one with this number. */
+  disconnect(node: string, role: string, connection?: number): void {
     const stop = this.system.plane.breakConnections({
       direction: 'request',
       afterBytes: 0,
       oneWay: false,
-      chooses: ({ edge, isNew }) => !isNew && edge.from === node && this.roleOf(edge.to) === role,
+      chooses: ({ edge, isNew, number }) =>
+        !isNew && edge.from === node && this.roleOf(edge.to) === role && number === (connection ?? number),
       broke: () => undefined,
     });
     stop();

@@ -28,7 +28,7 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit' | 
   readonly settler: Settler;
   readonly plane: Pick<
     ProxyPlane,
-    'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle' | 'cut' | 'isConnected'
+    'addRule' | 'onTraffic' | 'inFlight' | 'breakConnections' | 'closeIdle' | 'cut' | 'isConnected' | 'sessionLocksOf'
   >;
   readonly nodes: readonly { readonly name: string; readonly role: string }[];
   readonly standIns: Pick<

@@ -19,6 +19,7 @@ import {
   type StorePlace,
   type Survival,
   sqliteReader,
+  sqsReader,
   type Target,
   together,
   whyForeign,
@@ -51,7 +52,7 @@ function storesOf({ ports = {} }: Pick<Target, 'ports'>, isIgnored: IsLeftOut): 
 
 export async function openState(
   run: Run,
-  { nodes }: Deployment,
+  { nodes, addresses }: Deployment,
   { stores, activity, horizonMs }: Stage,
   { rulings, allowWrites, hasLanes = false }: StoreAccess,
 ): Promise<StateReader> {
@@ -81,7 +82,8 @@ export async function openState(
     }),
   );
   const roleOf = (node: string): string => nodes.find(({ name }) => name === node)?.role ?? node;
-  const queues = brokerReader(links, roleOf, (record) => activity.background.includes(record));
+  const queues = brokerReader(links, roleOf, (record) => activity.background.includes(record), run.clock.now);
+  const sqs = sqsReader(links, roleOf, addresses);
   driver.onExit(queues.nodeEnded);
   const stored = together(readers);
   const read: StateReader['read'] = async () => {
@@ -119,11 +121,12 @@ export async function openState(
         : [],
     ),
   ];
-  const all = together([{ ...stored, read }, { ...queues, notCompared }, objects, onDisk, providers]);
+  const all = together([{ ...stored, read }, { ...queues, notCompared }, sqs, objects, onDisk, providers]);
   const survivalOf = async (one: FoundStore): Promise<readonly [string, Survival]> => {
     const asked = async (): Promise<Survival | undefined> => one.kind.survivalOf?.(placeOf(one));
     return [one.store, (await within(askMs, asked()).catch(() => undefined)) ?? 'a kill'];
   };
+  const survivals = await Promise.all(found.map(survivalOf));
   return {
     ...rememberingAgeing(all),
     foreign,
@@ -135,7 +138,10 @@ export async function openState(
       return kindOf(store) === undefined ? [] : callees.filter((node) => kindOf(roleOf(node)) === kindOf(store));
     },
     volumesWithAllOf: files.volumesWithAllOf,
-    survives: new Map(await Promise.all(found.map(survivalOf))),
+    get survives() {
+      // An emulator keeps its queues in memory, and the real SQS is never killed.
+      return new Map([...survivals, ...[...sqs.servers].map((role) => [role, 'nothing'] as const)]);
+    },
     get stores() {
       return [...found.map(({ store }) => store), ...queues.brokers];
     },

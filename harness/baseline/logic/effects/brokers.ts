@@ -8,6 +8,7 @@ import { groupBy } from '../../../../core/util/group-by.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { watchPublished } from '../../../load/index.ts';
 import type { StoreReader, Table } from '../../../targets/index.ts';
+import { Redeliveries } from './redeliveries.ts';
 
 export interface BrokerReader extends StoreReader {
   /** The roles that were seen to be brokers. */
@@ -24,12 +25,17 @@ export function brokerReader(
   plane: Pick<FaultPlane, 'onTraffic'>,
   roleOf: (node: string) => string,
   isBackground: (record: TrafficRecord) => boolean,
+  now: () => number,
 ): BrokerReader {
   const work: typeof plane = {
     onTraffic: (listener) => plane.onTraffic((record) => void (isBackground(record) || listener(record))),
   };
   const ofBackground = new Set<string>();
+  const redeliveries = new Redeliveries(now);
+  const queueOf = ({ from, to }: TrafficRecord): string => `${roleOf(to)}/unacknowledged-by-${roleOf(from)}`;
   plane.onTraffic((record) => {
+    if (['nats', 'amqp', 'kafka'].includes(record.protocol ?? ''))
+      redeliveries.add(record, roleOf(record.to), queueOf(record));
     if (record.published !== undefined && isBackground(record))
       for (const { topic } of record.published) ofBackground.add(nameOf(record.to, topic));
   });
@@ -42,9 +48,10 @@ export function brokerReader(
   work.onTraffic((record) => {
     const { purpose, messages = [], from, to, forwardedAt, status = 0, method, protocol } = record;
     if (protocol !== 'redis' && (record.published !== undefined || purpose === 'delivery')) brokers.add(roleOf(to));
-    // Messages that are equal share their texts, so only the last stands for this delivery.
+    // Messages that are equal share their texts, so only the last stands for this delivery. Those of SQS have ids.
     if (purpose === 'delivery')
-      for (const message of messages.slice(-1)) if (!committed.has(message)) waiting.set(message, record);
+      for (const message of record.receipts ? messages : messages.slice(-1))
+        if (!committed.has(message)) waiting.set(message, record);
     if (purpose !== 'ack' || forwardedAt === undefined || status >= 400 || /nack|reject|term/.test(method)) return;
     acknowledging.add(roleOf(from));
     for (const message of messages) waiting.delete(message);
@@ -61,17 +68,18 @@ export function brokerReader(
   return {
     brokers,
     ofBackground,
+    held: () => Promise.resolve(redeliveries.held),
     nodeEnded(node) {
+      redeliveries.nodeEnded(node);
       for (const [message, { to }] of waiting) if (to === node) waiting.delete(message);
     },
     read() {
       const topics = published.flatMap(({ to, topic }, at) =>
         replyAddress.test(topic) ? [] : [[String(at), nameOf(to, topic)] as const],
       );
-      const open = [...waiting].filter(([, { from }]) => acknowledging.has(roleOf(from)));
-      const queues = open.map(
-        ([message, { from, to }]) => [message, `${roleOf(to)}/unacknowledged-by-${roleOf(from)}`] as const,
-      );
+      const queues = [...waiting]
+        .filter(([message, { from }]) => acknowledging.has(roleOf(from)) && !redeliveries.isDropped(message))
+        .map(([message, record]) => [message, queueOf(record)] as const);
       return Promise.resolve({ tables: [...tablesOf('topic', topics), ...tablesOf('queue', queues)], unread: [] });
     },
     age: () => Promise.resolve(0),

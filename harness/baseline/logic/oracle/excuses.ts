@@ -65,7 +65,7 @@ export const excuses: readonly Excuse[] = [
     rules: [...ofRaces, ...ofCustomers, 'lost-write', 'doubled-step', 'torn-transaction'],
     because: "a message or a job still waits, and a clock that the harness can't set may deliver it",
     example: 'The email is missing, and the broker has got no acknowledgement for its message.',
-    applies: (_, { extra, isJobStuck }) => !isJobStuck && extra.some(isWaiting),
+    applies: (_, { extra, isJobStuck, isHeld }) => isHeld === true || (!isJobStuck && extra.some(isWaiting)),
   },
   {
     id: 'pending-retry',

@@ -26,8 +26,10 @@ export interface Circumstances {
   readonly mayRepeatMail?: boolean;
   /** The tables of the calls that the trial has made fail. */
   readonly failedCalls?: readonly string[];
-  /** A job waits although it is due, and that of a later customer has been done. */
+  /** A job waits although it is due. Its broker says so, or that of a later customer has been done. */
   readonly isJobStuck?: true;
+  /** A broker still holds work that it will hand over after the wait has ended. */
+  readonly isHeld?: true;
   /** The harness's declined copy has failed, and the purchase itself lacks nothing. */
   readonly hasOnlyCopyFailed?: true;
   /** The customer has left, and nothing has failed. */

@@ -52,7 +52,7 @@ export function pausePointsIn(
 /** A poll that only reads is no seam, but the write behind it knows of it. */
 function stepsOf(seam: SeenSeam): readonly Step[] {
   const { record, poll, view } = seam;
-  if (record === undefined) return [];
+  if (record === undefined || seam.isLock) return [];
   const stepOf = (of: TrafficRecord, to: string, does: Step['does'], name = of.name ?? ''): Step => ({
     ...{ seam, record: of, to, does, name, ...defined({ shape: of.shape }) },
     namesCustomer: of.journeys !== undefined,

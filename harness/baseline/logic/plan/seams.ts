@@ -6,6 +6,7 @@ import type { EdgeName, FaultPlane, RequestView } from '../../../../core/contrac
 import type { Seam } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
+import { takesSessionLock } from '../../../../proxy/index.ts';
 import { type Background, requestName, withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions } from '../model/index.ts';
 
@@ -17,6 +18,8 @@ export interface SeenSeam extends Seam {
   readonly atMs: number;
   /** The idle system sends it too, so only its response shows that it is work. */
   readonly isPoll: boolean;
+  /** Such a request that takes a lock, which its node has done before its work for this journey. */
+  isLock?: true;
   /** The nodes of the role that it was sent to. */
   readonly callees: Set<string>;
   /** Absent: it is a turn on a link that can't be read. */
@@ -52,8 +55,13 @@ export const isDurable = ({ effect, transaction, name = '' }: TrafficRecord): bo
 export const isDurableWork = ({ record, isPoll }: SeenSeam): boolean =>
   !isPoll && record?.purpose === 'work' && isDurable(record);
 
-export const bringsWork = ({ isPoll, poll, record }: SeenSeam): boolean =>
-  isPoll || poll !== undefined || record?.purpose === 'delivery';
+export const bringsWork = ({ isPoll, isLock, poll, record }: SeenSeam): boolean =>
+  (isPoll && !isLock) || poll !== undefined || record?.purpose === 'delivery';
+
+const takesLock = (record: TrafficRecord): boolean =>
+  record.protocol === 'redis'
+    ? record.effect === 'applied' && /^SETNX |^SET \S*(?:lock|mutex|lease|leader)/i.test(record.name ?? '')
+    : takesSessionLock(record) && record.status === 200 && !record.isEmpty;
 
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
 
@@ -107,6 +115,8 @@ export class SeamWatch {
   readonly #byName = new Map<string, SeenSeam[]>();
   /** By node: the polls that no write has followed yet. */
   readonly #polls = new Map<string, FruitfulPoll[]>();
+  /** By node: the last lock that it has taken as it does when idle. */
+  readonly #locks = new Map<string, { readonly view: RequestView; readonly record: TrafficRecord }>();
   #beganAt = 0;
   #isChecking = false;
 
@@ -142,7 +152,11 @@ export class SeamWatch {
           ...(this.#polls.get(record.from) ?? []),
           { record, periodNs, to: options.roleOf(record.to) },
         ]);
-      if (request === undefined || background.includes(record)) return;
+      if (request === undefined) return;
+      if (background.includes(record)) {
+        if (takesLock(record) && background.isUsual(record)) this.#locks.set(record.from, { view: request, record });
+        return;
+      }
       const isFruitful = record.effect !== 'none' || record.purpose === 'delivery';
       const seam =
         this.#ofRequest.get(request) ??
@@ -151,6 +165,7 @@ export class SeamWatch {
       seam.record ??= record;
       const poll = isDurable(record) ? this.#polls.get(record.from)?.shift() : undefined;
       if (poll !== undefined) seam.poll = poll;
+      if (isDurable(record)) this.#countLockOf(record.from);
     });
     this.stop = () => {
       removeRule();
@@ -185,6 +200,15 @@ export class SeamWatch {
   /** `undefined`: it may be background. */
   seamOf(request: RequestView): SeenSeam | undefined {
     return this.#ofRequest.get(request);
+  }
+
+  /** A node that dies with its lock, or never hears that it has it, may keep all others from their work. */
+  #countLockOf(node: string): void {
+    const { view, record } = this.#locks.get(node) ?? {};
+    if (view === undefined) return;
+    const name = requestName(view);
+    if ([...this.#byName.values()].some(([first]) => first?.isPoll && first.name === name)) return;
+    Object.assign(this.#count(view.edge, name, view, true), { record, isLock: true });
   }
 
   #count(edge: EdgeName, name: string, view?: RequestView, isPoll = false): SeenSeam {

@@ -12,5 +12,5 @@ export { type FrameworkTable, frameworkTableNamed, frameworkTableWith } from './
 export type { KnownEndings } from './known.ts';
 export { withoutKnown } from './known.ts';
 export { knownFileOf, readKnown, recordKnown } from './known-file.ts';
-export { libraryOf, libraryOfRow, listsDoneJobs, sweepOf, withoutLibraryData } from './libraries.ts';
+export { isDeadJob, libraryOf, libraryOfRow, listsDoneJobs, sweepOf, withoutLibraryData } from './libraries.ts';
 export * from './names.ts';

@@ -104,6 +104,15 @@ export const libraryOf = (table: string): string | undefined => known.find(({ ta
 /** A queue prunes these after minutes, or after so many jobs. */
 export const listsDoneJobs = (table: string): boolean => libraryOf(table) !== undefined && done.test(table);
 
+const givenUp = /(?:^|[:_ ])(?:failed|dead|archived|discarded|cancell?ed|aborted)(?:[:_ ]|$)/i;
+
+/** Its library has given this job up, and keeps it only for a person to look at. */
+export const isDeadJob = ({ table, key, cells }: Change): boolean =>
+  [table, key.split(' ', 2).join(' '), ...statesIn(cells)].some((text) => givenUp.test(text));
+
+const statesIn = (cells: Change['cells']): readonly string[] =>
+  ['state', 'status', 'statename'].map((column) => cells.get(column) ?? '');
+
 export const libraryOfRow = (change: Change): string | undefined => known.find((one) => owns(one, change))?.name;
 
 export const sweepOf = (job: Change): Sweep | undefined => known.find((one) => owns(one, job))?.sweep;
@@ -121,6 +130,6 @@ export function withoutLibraryData(change: Change, isNamed: (name: string) => bo
   if ([...change.cells.keys()].some((column) => !ofJob.test(column) && isNamed(`${table}.${column}`))) return change;
   if (is === 'removed') return undefined;
   const cells = new Map([...change.cells].filter(([column]) => ofJob.test(column)));
-  const states = [table, ...['state', 'status', 'statename'].map((column) => cells.get(column) ?? '')];
+  const states = [table, ...statesIn(cells)];
   return { ...change, cells, kind: states.some((state) => done.test(state)) ? 'topic' : 'queue' };
 }

@@ -9,6 +9,7 @@ import { isOpen, storeObservation } from '../../../baseline/index.ts';
 import { entriesOf } from '../../verdict/index.ts';
 import { ageingOf } from './ageing.ts';
 import { recordEnds, recordLateEnds } from './ends.ts';
+import { HeldWork } from './held/index.ts';
 import type { Instances } from './instances.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AttemptKind } from './kinds/kind.ts';
@@ -34,7 +35,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   let reopen = (): void => undefined;
   const ofStores = await sparingLaterTrials(context, attempt, kind, async () => {
     const ageing = ageingOf(context, attempt);
-    const settling = new Settling(context, attempt, ageing);
+    const settling = new Settling(context, attempt, ageing, await HeldWork.begin(context));
 
     // 2. Visit: the customer makes the journey, while the failure is armed or the race is scheduled.
     const visited = await timesheet.during('visit', () => kind.visit(context, attempt, ageing)).finally(requests?.stop);

@@ -3,6 +3,7 @@
 export { makeAttempt } from './attempt.ts';
 export * from './crowd/index.ts';
 export { recordEnds, recordLateEnds } from './ends.ts';
+export { pausePointsOf } from './held/index.ts';
 export { Instances, type InstancesOptions } from './instances.ts';
 export { DataLost } from './kinds/between.ts';
 export { kindOf } from './kinds/index.ts';
@@ -12,6 +13,5 @@ export type { Owners } from './owners.ts';
 export { CheckBrokenForGood, learnOrders, NoRace } from './races/learn.ts';
 export { apartForNoReason } from './races/visit.ts';
 export { readBack, withReadings } from './read-back.ts';
-export { pausePointsOf } from './reapers.ts';
 export * from './task.ts';
 export * from './types.ts';

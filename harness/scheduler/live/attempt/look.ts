@@ -145,7 +145,9 @@ function mayRepeatMail({ instance }: AttemptContext, { learned, trial }: Attempt
   const { planned = [], overlap } = trial ?? {};
   const crashed = instance.crashes.map(({ node }) => instance.roleOf(node));
   // In a race nothing fails, so only a sender that has given up waiting doesn't know what it has done.
-  if (overlap !== undefined && overlap.counts !== 'work again')
+  // The same holds for a request that is only late: if its response arrives, its sender knows.
+  const isOnlySlow = planned.length > 0 && planned.every(({ kind }) => kind.failure.name === 'hold');
+  if (isOnlySlow || (overlap !== undefined && overlap.counts !== 'work again'))
     return crashed.length > 0 || instance.seams.seen.some(({ record }) => record?.outcome !== 'completed');
   const ended = [...crashed, ...planned.flatMap((failure) => endedBy(failure))];
   return leaveSenderInDoubt(planned, learned.seams, instance.system.standIns.calls, ended);

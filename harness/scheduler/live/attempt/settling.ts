@@ -1,17 +1,16 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
-import { breaksPromise } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { isOpen, mayTryAgain, sweepOf } from '../../../baseline/index.ts';
+import { isOpen, mayTryAgain, sweepOf, tablesOf } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
 import type { Ageing } from './ageing.ts';
 import { allowingForCopy } from './failed-copy.ts';
+import { claimsIn, type HeldWork, type InStores, jobsIn } from './held/index.ts';
 import type { Injected } from './inject.ts';
 import { type Reading, read, seenIn } from './look.ts';
 import { type Look, nextStep } from './next-step.ts';
-import { awaitReaper, claimsIn } from './reapers.ts';
 import { type Assessed, type AttemptContext, type NumberedAttempt, type Outcome, watchKey } from './types.ts';
-import { afterAnotherCustomer, makeDue, waitingJobsIn } from './waiting-jobs.ts';
+import { afterAnotherCustomer, waitingJobsIn } from './waiting-jobs.ts';
 
 /** Recovery may go through several states, each with a timer of its own. */
 const ageingsMax = 3;
@@ -25,21 +24,25 @@ export class Settling {
   readonly #context: AttemptContext;
   readonly #attempt: NumberedAttempt;
   readonly #ageing: Ageing;
+  readonly #held: HeldWork;
   /** The time, and how many ends of nodes and mistakes of stand-ins there were, before the visit. */
   readonly #before: { readonly at: number; readonly ends: number; readonly mistakes: number };
   #settledEnds: number;
   #wasMadeDue = false;
+  /** Held work has come or become due, and needs a horizon even if its ending is known to last. */
+  #hasMoved = false;
   #ageings = 0;
   #restarts = 0;
   /** A glance waits only for the pollers whose tables a request has touched. See `mayFeedPollers`. */
   #isGlance = false;
 
   /** Create it before the visit. */
-  constructor(context: AttemptContext, attempt: NumberedAttempt, ageing: Ageing) {
+  constructor(context: AttemptContext, attempt: NumberedAttempt, ageing: Ageing, held: HeldWork) {
     const { clock, ends, standIns } = context.instance.system;
     this.#context = context;
     this.#attempt = attempt;
     this.#ageing = ageing;
+    this.#held = held;
     this.#before = { at: clock.now(), ends: ends.length, mistakes: standIns.mistakes.length };
     this.#settledEnds = ends.length;
   }
@@ -61,46 +64,60 @@ export class Settling {
         this.#ageings += 1;
         next = (await this.#ageing.of(state.changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
       }
-      if (next === 'wait') await this.#pause(wait, state);
       if (next === 'done') return this.#end(visited, state, false);
-      if (next === 'lasted' && (await this.#isReaped(visited, state, wait))) continue;
-      if (next === 'lasted' && state.finding !== undefined) this.#context.lasting.add(state.finding.id);
-      const final = next === 'lasted' && (await this.#withJobsTested(visited, state, wait));
+      // What has outlasted one horizon needs no other after each of its deliveries.
+      const mayHurry = next === 'wait' && this.#wasMadeDue && state.calmMs >= noteAfterMs;
+      if (mayHurry && (await this.#makeDue(this.#inStores(state)))) wait.markProgress();
+      if (next === 'wait') await this.#pause(wait, state);
+      if (next !== 'lasted') continue;
+      if (state.finding !== undefined) this.#context.lasting.add(state.finding.id);
+      const final = await this.#withHeldWork(visited, state, wait);
       if (final) return this.#end(visited, final, look.isHorizonOver);
+      wait.markProgress();
     }
   }
 
-  /** See `reapers.ts`. The wait begins again if this resolves with `true`. */
-  async #isReaped(visited: Injected, first: State, wait: HorizonWait): Promise<boolean> {
-    const { learned, trial, mode } = this.#attempt;
-    const claimsOf = ({ finding, seen, changes }: State): readonly string[] =>
-      trial && !mode && finding && breaksPromise(finding) ? claimsIn(this.#context, learned, seen, changes) : [];
-    const look = async (): Promise<readonly string[]> => claimsOf(await this.#read(visited, wait, undefined));
-    const isFreed = await awaitReaper(this.#context, claimsOf(first), look);
-    if (isFreed) wait.markProgress();
-    return isFreed;
+  #inStores(state: State): InStores {
+    const [context, { learned }] = [this.#context, this.#attempt];
+    const { changes, finding } = state;
+    const waiting = isOpen(finding) ? waitingJobsIn(context, this.#attempt, changes) : [];
+    const claims = isOpen(finding) && context.load ? claimsIn(context, learned, state) : [];
+    return { changes, waiting, held: [...claims, ...jobsIn(waiting)] };
   }
 
-  /** See `waiting-jobs.ts`. `undefined`: a job was made due, so the wait begins again. */
-  async #withJobsTested({ visit }: Injected, state: State, wait: HorizonWait): Promise<State | undefined> {
+  /** See `held/` and `waiting-jobs.ts`. `undefined`: held work has moved, so the wait begins again. */
+  async #withHeldWork(visited: Injected, state: State, wait: HorizonWait): Promise<State | undefined> {
     const [context, attempt] = [this.#context, this.#attempt];
     const { instance, oracle, lasting, ages } = context;
-    const { finding, seen, changes } = state;
-    if (!ages || !isOpen(finding) || seen.race || !attempt.trial || attempt.mode === 'left alone') return state;
-    const jobs = waitingJobsIn(context, attempt, changes);
-    const inVain = `due ${finding.id}`;
-    if (jobs.length === 0 || (attempt.mode === undefined && lasting.has(inVain))) return state;
-    if (!this.#wasMadeDue && (await makeDue(context, jobs, changes))) {
-      this.#wasMadeDue = true;
-      instance.system.settler.activity.markChanged();
-      wait.markProgress();
-      return undefined;
-    }
+    const { finding, changes } = state;
+    if (!isOpen(finding) || state.seen.race || attempt.mode === 'left alone') return state;
+    const inStores = this.#inStores(state);
+    const jobs = inStores.waiting;
+    // The id of an ending doesn't tell a job that waits for its retry from one that is claimed.
+    const inVain = `due ${finding.id} ${tablesOf(jobs)}`;
+    if (attempt.mode === undefined && lasting.has(inVain)) return state;
+    if (await this.#makeDue(inStores)) return undefined;
+    const look = async (): Promise<InStores> => this.#inStores(await this.#read(visited, wait, undefined));
+    const after = await this.#held.outwait(attempt.trial ? inStores : { ...inStores, held: [] }, look);
+    this.#hasMoved ||= after === 'moved';
+    if (after === 'moved') return undefined;
+    const seen = { ...state.seen, ...after };
+    if (!ages || !attempt.trial || jobs.length === 0 || Object.keys(after).length > 0)
+      return { ...state, ...oracle.assess(seen), seen };
+
     const hasNodeEnded = instance.system.ends.length > this.#before.ends;
-    const waited = { visit, seen, changes, hasNodeEnded, wasMadeDue: this.#wasMadeDue };
+    const waited = { visit: visited.visit, seen, changes, hasNodeEnded, wasMadeDue: this.#wasMadeDue };
     const now = await afterAnotherCustomer(context, attempt, waited);
     if (now === seen && !hasNodeEnded && jobs.every((job) => sweepOf(job) === 'on a timer')) lasting.add(inVain);
     return { ...state, ...oracle.assess(now), seen: now, ...(now !== seen && { hadCompany: true }) };
+  }
+
+  /** Without a fault, work that needs this would be a finding. */
+  async #makeDue(inStores: InStores): Promise<boolean> {
+    const isDue = this.#attempt.trial !== undefined && (await this.#held.makeDue(inStores));
+    this.#wasMadeDue ||= isDue;
+    this.#hasMoved ||= isDue;
+    return isDue;
   }
 
   /** Also starts the nodes that are down. Resolves with what keeps the system busy, if it doesn't become quiet. */
@@ -155,8 +172,7 @@ export class Settling {
       isWatched: mode === 'watched' && !watched.has(watchKey(this.#attempt, finding)),
       mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && !isPauseOver,
       mayAge: this.#ageings < ageingsMax && isPauseOver,
-      isKnownToLast:
-        !isLeftAlone && !this.#wasMadeDue && finding !== undefined && lasting.has(finding.id) && isPauseOver,
+      isKnownToLast: !isLeftAlone && !this.#hasMoved && finding !== undefined && lasting.has(finding.id) && isPauseOver,
       isHorizonOver: isLeftAlone ? msOf(instance.system.clock.now() - this.#before.at) > watchMs : isHorizonOver,
     };
   }
@@ -166,8 +182,9 @@ export class Settling {
     const { finding, calmMs, seen } = state;
     const { instance, recorder } = this.#context;
     const { learned, trial, isUnjudged } = this.#attempt;
-    // A second try may still settle it.
-    if (finding && trial && !isUnjudged && !mayTryAgain(seen, state) && calmMs > Math.max(noteAfterMs, learned.pauseMs))
+    // A second try may still settle it, and so may a job that waits.
+    const maySettle = mayTryAgain(seen, state) || waitingJobsIn(this.#context, this.#attempt, state.changes).length > 0;
+    if (finding && trial && !isUnjudged && !maySettle && calmMs > Math.max(noteAfterMs, learned.pauseMs))
       recorder.sight(finding, trial);
     await recorder.timesheet.during('horizon', () => wait.pause());
     instance.system.signal.throwIfAborted();

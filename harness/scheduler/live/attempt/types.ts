@@ -125,6 +125,8 @@ export interface AttemptContext extends LearningContext {
   readonly journeys: readonly Learned[];
   /** Ids of endings that have stayed for a horizon. They are not waited for again. */
   readonly lasting: Set<string>;
+  /** The queues whose held work has not come in the longest wait. All lanes share them. */
+  readonly outwaited: { has(queue: string): boolean; add(queue: string): void };
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
   readonly watched: ReadonlySet<string>;
   /** The journey's checks that have held on this instance. */

@@ -20,7 +20,7 @@ import type { Attempt, AttemptContext, Outcome } from './types.ts';
 /** Those that no fault-free run leaves. */
 export function waitingJobsIn(
   { masks }: AttemptContext,
-  { learned }: Attempt,
+  { learned }: Pick<Attempt, 'learned'>,
   changes: readonly Change[],
 ): readonly Change[] {
   const surplus = minus(masks.keyedEffectsOf(changes).filter(isWaiting), learned.states.at(-1) ?? []);

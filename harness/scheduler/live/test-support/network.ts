@@ -24,7 +24,7 @@ export interface Request<Value = unknown>
 export interface Network {
   readonly plane: Pick<
     ProxyPlane,
-    'addRule' | 'onTraffic' | 'inFlight' | 'isConnected' | 'breakConnections' | 'closeIdle'
+    'addRule' | 'onTraffic' | 'inFlight' | 'isConnected' | 'breakConnections' | 'closeIdle' | 'sessionLocksOf'
   >;
   /** The numbers of the open connections. */
   readonly connections: Set<number>;
@@ -122,6 +122,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       isConnected: (connection) => connections.has(connection),
       // The simulated broker has no connections, and delivers again only after a failure.
       breakConnections: () => () => undefined,
+      sessionLocksOf: () => [],
       closeIdle: () => 0,
     },
     async send(request) {

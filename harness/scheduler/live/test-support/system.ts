@@ -57,7 +57,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   });
   const serviceOf = (process: Process): Program => services.get(process) as Program;
   const backends = createBackends(time, network, nodes, shop.tamper);
-  const queues = brokerReader(plane, roleOf, () => false);
+  const queues = brokerReader(plane, roleOf, () => false, clock.now);
   backends.consume('worker-1', (process, order, ack) => serviceOf(process).consume(order, ack));
   await nodes.untilReady();
 

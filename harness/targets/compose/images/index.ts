@@ -1,7 +1,9 @@
 /**
  * Images for which a program of this machine can stand in, by their name. A new one is a file here and a line below.
  */
+
 import type { Service } from '../services.ts';
+import { quoted } from '../shell.ts';
 import type { Image } from './image.ts';
 import { mariadb } from './mariadb.ts';
 import { postgres } from './postgres.ts';
@@ -18,9 +20,28 @@ const usualPorts: ReadonlyMap<string, number> = new Map(
   Object.entries({ mongo: 27_017, mysql: 3306, nats: 4222, postgresql: 5432, valkey: 6379 }),
 );
 
+interface PlainServer {
+  readonly program: string;
+  /** They keep its data in the run's folder, and let it be reached. */
+  readonly options: string;
+  /** The service's own flags that those replace. A flag in the first group takes a value. */
+  readonly replaced: RegExp;
+}
+
 /** Servers that need no more than a folder for their data. */
-const usualCommands: ReadonlyMap<string, string> = new Map(
-  Object.entries({ mongo: 'mongod --dbpath "$DATA_DIR" --bind_ip_all --nounixsocket', nats: 'nats-server' }),
+const plainServers: ReadonlyMap<string, PlainServer> = new Map(
+  Object.entries({
+    mongo: {
+      program: 'mongod',
+      options: '--dbpath "$DATA_DIR" --bind_ip_all --nounixsocket',
+      replaced: /^--(?:(dbpath|bind_ip)|(?:dbpath|bind_ip)=.*|bind_ip_all|nounixsocket)$/,
+    },
+    nats: {
+      program: 'nats-server',
+      options: '-sd "$DATA_DIR"',
+      replaced: /^--?(?:(sd|store_dir)|(?:sd|store_dir)=.*)$/,
+    },
+  }),
 );
 
 const pathOf = ({ given }: Service): readonly string[] => given.image?.split('@')[0]?.split('/') ?? [];
@@ -46,8 +67,14 @@ export function usualCommandOf(service: Service): string | undefined {
   const isSetUp =
     Object.keys(service.environment).some((name) => name.includes('INITDB_ROOT')) ||
     [...service.mounts.keys()].some((target) => !target.startsWith('/data'));
-  const isPlain = service.command.length === 0 && !service.given.build && isOfficial(service) && !isSetUp;
-  return isPlain ? usualCommands.get(nameOf(service)) : undefined;
+  const server = plainServers.get(nameOf(service));
+  if (server === undefined || service.given.build || !isOfficial(service) || isSetUp) return undefined;
+  const { program, options, replaced } = server;
+  // The entry point of an official image puts its server before a command that begins with a flag.
+  const flags = service.command.slice(service.command[0] === program ? 1 : 0);
+  if (flags[0]?.startsWith('-') === false) return undefined;
+  const kept = flags.filter((flag, at) => !replaced.test(flag) && !replaced.exec(flags[at - 1] ?? '')?.[1]);
+  return [program, options, ...kept.map(quoted)].join(' ');
 }
 
 /** By the last part of its name, so also for an image of another publisher. */

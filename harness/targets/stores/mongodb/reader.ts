@@ -34,8 +34,7 @@ export async function collectionsOf(client: MongoClient, prefix: string): Promis
 async function replaceCell(collection: Collection, id: unknown, { column, from, to }: Cell): Promise<number> {
   const stored = (value: Cell['to']): unknown => (isTypedTime(value) ? new Date(withoutType(value)) : value);
   // A sum keeps the type of a 64-bit integer, which a typed client may insist on.
-  const update =
-    typeof to === 'number' ? [{ $set: { [column]: { $add: [`$${column}`, to - Number(from)] } } }] : undefined;
+  const update = typeof to === 'number' ? { $inc: { [column]: to - Number(from) } } : undefined;
   const filter = { _id: id as never, [column]: stored(from) };
   return (await collection.updateOne(filter, update ?? { $set: { [column]: stored(to) } })).modifiedCount;
 }

@@ -4,7 +4,7 @@ import { dayMs, hourMs } from '../times.ts';
 import type { Keyspace } from './save.ts';
 
 /** Teams with long jobs raise the time-out after which one is delivered again to hours or days. */
-const overdueMs = 30 * dayMs;
+export const overdueMs = 30 * dayMs;
 
 /** One script, so that a score which a worker renews meanwhile stays. Scores are seconds or milliseconds. */
 const setBack = `

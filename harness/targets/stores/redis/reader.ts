@@ -6,6 +6,8 @@ import type { StorePlace } from '../kind.ts';
 import { type ExpiringKey, type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
 import { ageJobs } from './age.ts';
 import { askEach, type Command } from './ask-each.ts';
+import { pairsOf } from './pairs.ts';
+import { type Pending, pendingIn, type Stream } from './pending.ts';
 import { type Keyspace, saveRedis } from './save.ts';
 import { textOf } from './text.ts';
 
@@ -35,14 +37,6 @@ const types: Readonly<Record<string, KeyType>> = {
     kind: 'topic',
   },
 };
-
-/** The library gives them one after the other or as pairs, by its version. */
-function pairsOf(reply: unknown): readonly (readonly [unknown, unknown])[] {
-  if (!Array.isArray(reply)) throw new Error('expected a list of pairs from Redis');
-  return Array.isArray(reply[0])
-    ? reply
-    : reply.flatMap((first, at) => (at % 2 === 0 ? [[first, reply[at + 1]] as const] : []));
-}
 
 /** A hash is a record, or, if its fields are ids, a collection. */
 function rowsOfHash(reply: unknown): readonly Row[] | Row {
@@ -78,6 +72,16 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
   const shortLived = new Set<string>();
   // A key that is renewed now and then must not look new each time.
   const longLived = new Set<string>();
+
+  /** By database, as of the last read. */
+  const streams = new Map<string, readonly Stream[]>();
+
+  async function pending(): Promise<readonly Pending[]> {
+    const found = [...streams].flatMap(([database, all]) =>
+      all.map(async (one) => pendingIn(await clientOf(database), one)),
+    );
+    return (await Promise.all(found)).flat().filter(({ table }) => !isIgnored(table));
+  }
 
   const keyspace: Keyspace = {
     clientOf,
@@ -142,12 +146,16 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
       }
       for (const database of await keyspace.databases()) {
         const client = await clientOf(database);
-        for (const [type, keys] of groupBy((await keysOf(client, database)).filter(isCompared), (key) => key.type)) {
+        const byType = groupBy((await keysOf(client, database)).filter(isCompared), (key) => key.type);
+        streams.set(database, byType.get('stream') ?? []);
+        for (const [type, keys] of byType) {
           const known = types[type];
           if (known !== undefined) await readKeys(client, known, keys);
           else for (const { name } of keys) unread.set(name, `its type is ${type}`);
         }
       }
+      for (const [name, entries] of groupBy(await pending(), ({ table }) => table))
+        tables.set(`queue ${name}`, { name, kind: 'queue', rows: new Map(entries.map(({ key }) => [key, {}])) });
       return { tables: [...tables.values()], unread: [...unread].map(([name, reason]) => ({ name, reason })) };
     },
     async expiring() {
@@ -169,7 +177,13 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
       return found;
     },
     save: () => saveRedis(keyspace),
-    age: (rows) => ageJobs(store, keyspace, rows),
+    held: pending,
+    async age(rows) {
+      const jobs = new Set(rows.flatMap(({ key, isJob }) => (isJob ? key : [])));
+      const entries = jobs.size === 0 ? [] : (await pending()).filter(({ key }) => jobs.has(key));
+      const counts = await Promise.all([ageJobs(store, keyspace, rows), ...entries.map(({ makeDue }) => makeDue())]);
+      return counts.reduce((sum, count) => sum + count, 0);
+    },
     notCompared: () =>
       [...shortLived].map((name) => ({ name, why: 'keys that expire within the horizon', isCache: true })),
   };

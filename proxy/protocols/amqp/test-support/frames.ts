@@ -46,6 +46,10 @@ export const returned = (key: string): Buffer[] => [
 export const consume = (queue: string, channel = 1): Buffer =>
   method(channel, 60, 20, number(0, 2), text(queue), text(queue), number(8, 1), number(0, 4));
 
+/** Without waiting for `declare-ok`. `table`: the encoded arguments. */
+export const declare = (queue: string, table: string): Buffer =>
+  method(1, 50, 10, number(0, 2), text(queue), number(16, 1), number(table.length, 4), Buffer.from(table, 'latin1'));
+
 export const deliver = (
   queue: string,
   tag: number,

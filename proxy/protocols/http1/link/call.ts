@@ -5,8 +5,9 @@
 
 import type { FaultAction, InjectedResponse, RequestView } from '../../../../core/contracts/links.ts';
 import type { ObjectEvent } from '../../../../core/contracts/objects.ts';
-import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { RequestFacts, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { journeyHeader } from '../../../../core/evidence/journeys.ts';
+import type { QueueCall } from '../../../aws/index.ts';
 import { isTrpcBatch, Mentions } from '../../../bodies/index.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
 import type { JourneySearch } from '../../../journey-search.ts';
@@ -34,6 +35,7 @@ export interface ProxiedCall {
   /** Only if its record gets a `gist`. */
   readonly mentions: Mentions | undefined;
   readonly s3: S3Reader | undefined;
+  readonly queue: QueueCall | undefined;
   readonly response: ResponseReader;
   readonly requestArrival: Arrival;
   /** Request bytes that wait until the fault releases them, or until the callee's connection is open. */
@@ -64,6 +66,7 @@ export function startCall(
   action: FaultAction | undefined,
   journeys: JourneySearch | undefined,
   asked?: Asked,
+  queue?: QueueCall,
 ): ProxiedCall {
   const s3 = S3Reader.of(request);
   // `t.fetch` reads its responses itself.
@@ -74,13 +77,14 @@ export function startCall(
     journeys,
     mentions: hasGist ? new Mentions() : undefined,
     s3,
+    queue,
     action,
     requestBody: createBodyReader(framing),
     requestDigest: new BodyDigest(),
     response: new ResponseReader(
       request.method,
       asked ?? askedBy(request, hasGist),
-      s3 && ((part) => s3.addToResponse(part)),
+      (s3 ?? queue) && ((part) => (s3 ?? queue)?.addToResponse(part)),
     ),
     requestArrival: awaitArrival(),
     outbound: new Backlog(),
@@ -132,6 +136,10 @@ export function objectEventsOf(call: ProxiedCall): readonly ObjectEvent[] | unde
   return s3.events(response.status, response.state === 'complete');
 }
 
+/** What the whole response to a poll of a queue has brought. */
+export const toldOf = ({ queue, response }: ProxiedCall): RequestFacts | undefined =>
+  response.state === 'complete' ? queue?.told(response.status) : undefined;
+
 export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], endedAt: number): UnnumberedRecord {
   const { request, response, forwardedAt, respondedAt } = call;
   const requestDigest = call.requestBody.state === 'complete' ? call.requestDigest.hex() : undefined;
@@ -140,7 +148,11 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
   const problem = response.problem();
   const answer = response.answer();
   const fields = call.mentions && request.mayWrite === true ? response.fields() : undefined;
-  return trafficRecord(request, {
+  const told = toldOf(call);
+  for (const part of call.queue?.response ?? []) call.journeys?.addChunk(part);
+  const published = call.journeys && call.queue?.published(call.journeys.keys);
+  const record = trafficRecord(request, {
+    told,
     requestDigest,
     responseDigest,
     status,
@@ -160,4 +172,5 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
     faults: call.action === undefined ? [] : [call.action.label],
     journeys: call.journeys?.keys,
   });
+  return published === undefined ? record : Object.assign(record, { published });
 }

@@ -13,12 +13,12 @@ import type { Socket } from 'node:net';
 import type { ByteAction, Delivered, Direction, FaultAction, RequestView } from '../../../../core/contracts/links.ts';
 import type { ObjectEvent } from '../../../../core/contracts/objects.ts';
 import type { Darkness, TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { QueueCall } from '../../../aws/index.ts';
 import { settled } from '../../../bytes/healing.ts';
 import { joinBytes } from '../../../bytes/join.ts';
 import { type CalleeEvents, CalleeLink, type Departure } from '../../../callee-link.ts';
 import { lossOf } from '../../../choice.ts';
 import type { Dial } from '../../../dial.ts';
-import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { JourneySearch } from '../../../journey-search.ts';
 import type { CallerConnection, Directions, UnnumberedRecord } from '../../../protocol.ts';
 import { Timers } from '../../../timers.ts';
@@ -42,6 +42,7 @@ import { regulate } from './flow.ts';
 import { forwardRequest } from './forward.ts';
 import type { RequestHead } from './framing/head.ts';
 import { Intake } from './intake.ts';
+import type { Operation } from './operation.ts';
 import { RequestCopy } from './request-copy.ts';
 import { ReturnPath } from './return-path.ts';
 
@@ -51,8 +52,8 @@ export interface ConnectionContext {
   readonly idPrefix: string | undefined;
   /** Nanoseconds since the run began. */
   now(): number;
-  view(head: RequestHead, receivedAt: number, graphql: GraphqlRequest | undefined): RequestView;
-  decide(request: RequestView, isAnswered?: false, firstBytes?: Buffer): FaultAction | undefined;
+  view(head: RequestHead, receivedAt: number, operation: Operation): { request: RequestView; queue?: QueueCall };
+  decide(request: RequestView, isAnswered?: boolean, firstBytes?: Buffer): FaultAction | undefined;
   decideBytes(direction: Direction, bytes: number): ByteAction | undefined;
   record(record: UnnumberedRecord, objects: readonly ObjectEvent[] | undefined): void;
   /** The callee refused the connection. */
@@ -77,7 +78,9 @@ const trustIdleNs = 1_000_000_000;
  * is recorded.
  */
 const refusalGraceMs = 25;
-/** A body that may be GraphQL and takes longer than this is a stream, whose caller may be waiting for the callee. */
+/**
+ * A body that may name its request and takes longer than this is a stream, whose caller may be waiting for the callee.
+ */
 const bodyWaitMs = 500;
 
 export class Connection implements CallerConnection {
@@ -172,9 +175,9 @@ export class Connection implements CallerConnection {
     if (next.state !== 'complete') return;
     clearTimeout(this.#bodyWait);
     this.#bodyWait = undefined;
-    const { head, graphql, bytes, end, receivedAt } = next;
-    const request = this.#context.view(head, Math.max(receivedAt, this.#resumedAt), graphql);
-    const action = this.#context.decide(request, false, bytes.subarray(0, end));
+    const { head, operation, bytes, end, receivedAt } = next;
+    const { request, queue } = this.#context.view(head, Math.max(receivedAt, this.#resumedAt), operation);
+    const action = this.#context.decide(request, false, queue ? bytes : bytes.subarray(0, end));
     if (action?.does === 'hold' && action.isDeferred) {
       this.#unread.giveBack(bytes);
       void this.#defer(action.until);
@@ -182,7 +185,7 @@ export class Connection implements CallerConnection {
     }
     const { idPrefix } = this.#context;
     const journeys = idPrefix === undefined ? undefined : new JourneySearch(idPrefix).addHead(request);
-    const call = startCall(request, head.body, action, journeys, graphql);
+    const call = startCall(request, head.body, action, journeys, operation.graphql, queue);
     this.#call = call;
     if (isRepeated(action) || request.copies) call.copy = new RequestCopy(bytes.subarray(0, end));
     const barrier = requestBarrier(
@@ -362,6 +365,7 @@ export class Connection implements CallerConnection {
   }
 
   #readResponse(call: ProxiedCall, bytes: Buffer, at: number): void {
+    if (call.responseBytes === 0 && call.request.isPoll) call.action ??= this.#context.decide(call.request, true);
     if (call.responseBytes === 0) this.#returnPath.begin(call);
     const end = call.response.read(bytes);
     const { state } = call.response;

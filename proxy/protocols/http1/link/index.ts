@@ -1,6 +1,8 @@
 /** Follows the HTTP/1.x requests on a link. Bytes that are not clearly HTTP pass unread. */
 import type { Socket } from 'node:net';
 import { retryLabel } from '../../../../core/evidence/traffic.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { createReceipts, meaningOfAws, QueueCall } from '../../../aws/index.ts';
 import { meaningOfHttp } from '../../../http-meaning.ts';
 import type { CallerConnection, Link } from '../../../protocol.ts';
 import { viewpointOf, viewRequest } from '../../../request-view.ts';
@@ -18,8 +20,14 @@ export function accept(caller: Socket, link: Link): CallerConnection {
     directions,
     idPrefix: link.idPrefix,
     now,
-    view: (head, receivedAt, graphql) =>
-      viewRequest(viewpoint, head, meaningOfHttp(head, graphql, link.actionNameOf), receivedAt),
+    view(head, receivedAt, { graphql, aws }) {
+      const plain = meaningOfHttp(head, graphql, link.actionNameOf);
+      const queue = aws && QueueCall.of(aws, head.path, plain, link.shared(createReceipts));
+      if (queue === undefined)
+        return { request: viewRequest(viewpoint, head, aws ? meaningOfAws(aws, plain) : plain, receivedAt) };
+      const keyed = { ...head, ...defined({ key: queue.key }) };
+      return { request: viewRequest(viewpoint, keyed, queue.meaning, receivedAt), queue };
+    },
     decide,
     decideBytes,
     record: (fields, objects) => record(fields, undefined, objects),

@@ -2,18 +2,17 @@
  * Keeps the bytes from the caller that belong to no request in progress: part of a head, or requests that the caller
  * sent ahead.
  */
-import type { GraphqlRequest } from '../../../graphql/index.ts';
 import { Backlog } from './backlog.ts';
 import { type RequestHead, readRequestHead } from './framing/head.ts';
-import { graphqlAt } from './graphql.ts';
+import { type Operation, operationAt } from './operation.ts';
 
 export type NextRequest =
-  /** `undecided`: the head is complete, but the request may be GraphQL, which only its whole body can name. */
+  /** `undecided`: the head is complete, but only the whole body can name the request. */
   | { readonly state: 'incomplete' | 'malformed' | 'undecided' }
   | {
       readonly state: 'complete';
       readonly head: RequestHead;
-      readonly graphql: GraphqlRequest | undefined;
+      readonly operation: Operation;
       /** The head and all bytes received after it. `end` is the index of the first byte after the head. */
       readonly bytes: Buffer;
       readonly end: number;
@@ -59,10 +58,10 @@ export class Intake {
     const bytes = this.#unread.takeJoined();
     const read = readRequestHead(bytes);
     if (read.state === 'complete') {
-      const graphql = graphqlAt(read.head, bytes, read.end);
-      if (graphql === 'undecided' && mayWait) {
+      const operation = operationAt(read.head, bytes, read.end);
+      if (operation.isUndecided && mayWait) {
         this.#unread.push(bytes);
-        return { state: graphql };
+        return { state: 'undecided' };
       }
       const first = this.#arrivals.findLastIndex(({ position }) => position <= this.#position);
       this.#arrivals = this.#arrivals.slice(first);
@@ -70,7 +69,7 @@ export class Intake {
       return {
         state: 'complete',
         head: read.head,
-        graphql: graphql === 'undecided' ? undefined : graphql,
+        operation,
         bytes,
         end: read.end,
         receivedAt: this.#arrivals[0]?.at ?? this.#now(),

@@ -5,7 +5,7 @@ import { choose, isUndecided } from '../../../choice.ts';
 import { endIfEndless } from '../../../endless.ts';
 import { effectOfHttp } from '../../../http-meaning.ts';
 import { responseDelay, type Wait, withholdsResponse } from './actions/index.ts';
-import type { ProxiedCall } from './call.ts';
+import { type ProxiedCall, toldOf } from './call.ts';
 import type { CallerLink } from './caller-link.ts';
 
 export interface ReturnEvents {
@@ -73,7 +73,9 @@ export class ReturnPath {
       // An interim response may be what the caller waits for before it sends its body.
       if (call.requestBody.state !== 'complete' && status === undefined) this.#caller.write(bytes);
       else call.inbound.push(bytes);
-      if (status !== undefined) this.#choose(call, { status, effect: effectOfHttp(call.request, status) });
+      // Only its body tells whether a poll has found work.
+      if (status === undefined || (call.request.isPoll && call.response.state === 'body')) return;
+      this.#choose(call, { ...toldOf(call), status, effect: effectOfHttp(call.request, status) });
       return;
     }
     if (withholdsResponse(call.action)) return;

@@ -9,6 +9,7 @@
 import assert from 'node:assert';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { recordLateEnds } from '../ends.ts';
+import { HeldWork } from '../held/index.ts';
 import type { Instances } from '../instances.ts';
 import { readLateChanges, recordLate } from '../late.ts';
 import { Crowd } from './crowd.ts';
@@ -30,8 +31,9 @@ export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Pr
   await readLateChanges(context);
   await recordLateEnds(context);
   const [beganMs, earlierEnds] = [recorder.nowMs, ends.length];
+  const held = await HeldWork.begin(context);
   const crowd = new Crowd(instance, crowding.usualSteps);
-  const settling = new CrowdSettling(context, crowding, attempt, crowd);
+  const settling = new CrowdSettling(context, crowding, attempt, crowd, held);
   const played = await instance
     .asItIs(async () => {
       const faults = await recorder.timesheet.during('visit', () => attempt.play(crowd, context), 'customers');

@@ -39,7 +39,7 @@ export interface CrowdLook {
 }
 
 /** What the look knows besides the changes: of all customers, and of each. */
-export interface Besides extends Pick<Observation, 'forgetful' | 'mayRepeatMail' | 'died' | 'crashed'> {
+export interface Besides extends Pick<Observation, 'forgetful' | 'isHeld' | 'mayRepeatMail' | 'died' | 'crashed'> {
   readonly crowd: InCrowd;
   readonly leftOut: readonly string[];
   of(customer: string): Pick<Observation, 'crowd' | 'failedCheck'>;

@@ -1,12 +1,20 @@
 /** Looks at what a crowd has left, until all is right or what is wrong has stayed so for a horizon. */
-import { breaksPromise } from '../../../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import { areSameState, type Change, ChangesSince, type Crash, isOpen, rowOf } from '../../../../baseline/index.ts';
+import {
+  areSameState,
+  type Change,
+  ChangesSince,
+  type Crash,
+  isOpen,
+  isWaiting,
+  rowOf,
+} from '../../../../baseline/index.ts';
 import { patienceMsOf } from '../../../../run/index.ts';
 import type { Snapshot } from '../../../../targets/index.ts';
-import { awaitReaper, claimsIn } from '../reapers.ts';
+import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
+import { waitingJobsIn } from '../waiting-jobs.ts';
 import { Advance } from './advance.ts';
 import type { Crowd } from './crowd.ts';
 import { groupOf } from './effects/index.ts';
@@ -29,6 +37,9 @@ export class CrowdSettling {
   readonly #crowding: Crowding;
   readonly #attempt: CrowdAttempt;
   readonly #crowd: Crowd;
+  readonly #held: HeldWork;
+  #hasMoved = false;
+  #isHeld = false;
   readonly #judge: CrowdJudge;
   readonly #changes: ChangesSince;
   readonly #earlierEnds: number;
@@ -43,13 +54,14 @@ export class CrowdSettling {
   readonly #checks = new Map<string, string | undefined>();
 
   /** Create it before the first customer, and after a read of the stores. */
-  constructor(context: AttemptContext, crowding: Crowding, attempt: CrowdAttempt, crowd: Crowd) {
+  constructor(context: AttemptContext, crowding: Crowding, attempt: CrowdAttempt, crowd: Crowd, held: HeldWork) {
     const { clock, ends } = context.instance.system;
     const { latest } = context.changeLog;
     this.#context = context;
     this.#crowding = crowding;
     this.#attempt = attempt;
     this.#crowd = crowd;
+    this.#held = held;
     this.#judge = new CrowdJudge(context, crowding.observer);
     this.#changes = new ChangesSince(latest);
     this.#earlierEnds = ends.length;
@@ -59,18 +71,38 @@ export class CrowdSettling {
   /** Resolves with a function that judges the last look, with what controls have learned by then. */
   async after(): Promise<() => CrowdLook> {
     const { instance, changeLog, journeys } = this.#context;
-    const { hasFaults, purpose } = this.#attempt;
-    const harmedIn = ({ customers }: CrowdLook): CrowdLook['customers'] =>
-      customers.filter(({ finding }) => finding && breaksPromise(finding));
-    const claimsOf = (look: CrowdLook): ReturnType<typeof claimsIn> =>
-      harmedIn(look).flatMap(({ customer, seen, changes }) => claimsIn(this.#context, customer.learned, seen, changes));
-    const look = await this.#settle(hasFaults ? ageingsMax : 0, maxOf(journeys.map(({ pauseMs }) => pauseMs)));
-    // The trial of such a customer of a group is made alone next, and waits then.
-    const mayWait = hasFaults && purpose !== 'group';
-    if (mayWait && (await awaitReaper(this.#context, claimsOf(look), async () => claimsOf(await this.#look()))))
-      await this.#settle(0, 0);
+    const { hasFaults } = this.#attempt;
+    let look = await this.#settle(hasFaults ? ageingsMax : 0, maxOf(journeys.map(({ pauseMs }) => pauseMs)));
+    while (hasFaults && (await this.#hasHeldWorkMoved(look))) look = await this.#settle(0, 0);
     const [{ latest }, { crashes }] = [changeLog, instance];
     return () => this.#judgeAt(latest, crashes);
+  }
+
+  /** See `held/`. What comes again and again is left to the trial that shows it alone. */
+  async #hasHeldWorkMoved(look: CrowdLook): Promise<boolean> {
+    const inStores = this.#inStores(look);
+    if (inStores.waiting.length === 0 && ![...look.customers, ...look.ofAll].some(isUnfinished)) return false;
+    const after = (await this.#held.makeDue(inStores))
+      ? 'moved'
+      : await this.#held.outwait(inStores, async () => this.#inStores(await this.#look()));
+    this.#isHeld = after !== 'moved' && (after.isHeld ?? after.busy) !== undefined;
+    this.#hasMoved ||= after === 'moved';
+    return after === 'moved';
+  }
+
+  #inStores({ customers, observed: { strays } }: CrowdLook): InStores {
+    const unfinished = customers.filter(isUnfinished);
+    const waiting = [
+      ...strays.filter((row) => row.is === 'added' && isWaiting(row)),
+      ...unfinished.flatMap(({ customer, changes }) => waitingJobsIn(this.#context, customer, changes)),
+    ];
+    // The trial of such a customer of a group is made alone next, since its rows were aged. It waits then.
+    const claimed = this.#attempt.purpose === 'group' ? [] : unfinished;
+    return {
+      changes: [...strays, ...unfinished.flatMap(({ changes }) => changes)],
+      waiting,
+      held: [...claimed.flatMap((one) => claimsIn(this.#context, one.customer.learned, one)), ...jobsIn(waiting)],
+    };
   }
 
   /** The changes of rows that earlier attempts have made. */
@@ -109,7 +141,7 @@ export class CrowdSettling {
         wait.markProgress();
         continue;
       }
-      const isKnown = open.length > 0 && open.every(({ finding }) => lasting.has(finding?.id ?? ''));
+      const isKnown = !this.#hasMoved && open.length > 0 && open.every(({ finding }) => lasting.has(finding?.id ?? ''));
       const isOver = mayComeRight ? isHorizonOver || (isKnown && this.#attempt.purpose === 'group') : true;
       if ((mayComeRight ? isCalm : !isTorn && busy === undefined) && isOver) return seen;
       if (!hasAdvanced && (isOverdue || calmMs > patienceMsOf(settler.horizonMs))) return this.#withWorkLeft();
@@ -176,6 +208,7 @@ export class CrowdSettling {
     const isTooLarge = snapshot.unread.some((one) => one.isTooLarge && !rulings.isIgnored(one.name));
     return this.#judge.judge(observed, customers, {
       leftOut: [...this.#crowding.varying],
+      ...(this.#isHeld && { isHeld: true }),
       died: rolesThat('died'),
       crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
       forgetful: ends
