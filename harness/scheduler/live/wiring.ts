@@ -5,7 +5,7 @@ import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { Halt } from '../../baseline/index.ts';
 import type { Proof } from '../verdict/index.ts';
-import { Instances, type InstancesOptions } from './attempt/index.ts';
+import { Instances, type InstancesOptions, UsualDelays } from './attempt/index.ts';
 import { Recorder, type RecorderOptions } from './record/index.ts';
 import { type ExplorerOptions, exploreLane, type Load, limitsOf, type Repeat } from './trials/index.ts';
 
@@ -68,7 +68,7 @@ export function wireExploration({ options, horizonMs, commit, code, done = [], .
     },
   };
   const own = { load, ages, timeLeftMs, outwaited, recorder, comparesLibraries: compareLibraries };
-  const instances = new Instances({ ...wiring, ...own });
+  const instances = new Instances({ ...wiring, ...own, usualDelays: new UsualDelays() });
   async function explore(): Promise<boolean> {
     try {
       await exploreLane(instances, options, repeat, load);

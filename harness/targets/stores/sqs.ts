@@ -73,7 +73,7 @@ export function sqsReader(
     return [
       ...held,
       ...(invisible > known.length ? [{ table, key: 'invisible', due: 'later', isOfAny: true } as const] : []),
-      ...(countOf('Delayed') > 0 ? [{ table, key: 'delayed', due: 'later' } as const] : []),
+      ...(countOf('Delayed') > 0 ? [{ table, key: 'delayed', due: 'later', isDelay: true } as const] : []),
     ];
   }
 

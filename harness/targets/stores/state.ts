@@ -117,6 +117,8 @@ export interface Held extends Pick<RowToAge, 'table' | 'key'> {
   readonly deliveriesLeft?: number | undefined;
   /** The broker doesn't tell which message it is, so it may be any customer's. */
   readonly isOfAny?: true;
+  /** It stands for all messages of a queue that were published with a delay. */
+  readonly isDelay?: true;
 }
 
 export interface StoreReader {

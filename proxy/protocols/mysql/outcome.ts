@@ -31,6 +31,8 @@ export interface Result {
   readonly warnings: number;
   readonly rows: number;
   readonly isResultSet: boolean;
+  /** Its only row has one value, which is null or 0, as that of a `GET_LOCK` that has failed. */
+  readonly isBlank: boolean;
 }
 
 export class Outcome {
@@ -48,7 +50,7 @@ export class Outcome {
     this.#ledger.start(id);
   }
 
-  completed(request: Awaited, { flags, warnings, rows, isResultSet }: Result): void {
+  completed(request: Awaited, { flags, warnings, rows, isResultSet, isBlank }: Result): void {
     if (request.statements.length === 0 || request.responsesLeft !== undefined) return;
     const ledger = this.#ledger;
     const statement = request.statements[this.#completed] ?? unknownStatement;
@@ -69,7 +71,7 @@ export class Outcome {
     }
     // The result set of a bulk has a row for each statement, whatever that changed.
     if (isResultSet && request.code === codes.bulkExecute) ledger.did({ ...statement, isUncertain: true }, 0);
-    else ledger.did(statement, rows);
+    else ledger.did(statement, rows, isBlank);
     if (isInTransaction) ledger.open();
     else ledger.commit();
   }

@@ -116,3 +116,19 @@ it('rolls back for an injected deadlock, and still shows the server the types of
   expect(seen?.bytes.readUInt16LE(5)).toBe(1213);
   expect(ask(reader, 'commit', ok())?.effect).toBe('none');
 });
+
+it.each([
+  ['0130', true],
+  ['fb', true],
+  ['0131', undefined],
+])('takes a lock whose row is %s for refused: %s', (row, isEmpty) => {
+  const result = [
+    packet(1, Buffer.of(1)),
+    packet(2, Buffer.from('\x03def')),
+    eof,
+    packet(4, Buffer.from(row, 'hex')),
+    eof,
+  ];
+  expect(ask(loggedIn(), "SELECT GET_LOCK('leader', 0)", ...result)).toMatchObject({ status: 200 });
+  expect(ask(loggedIn(), "SELECT GET_LOCK('leader', 0)", ...result)?.isEmpty).toBe(isEmpty);
+});

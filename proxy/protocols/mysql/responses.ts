@@ -14,6 +14,8 @@ const error = 0xff;
 const progress = 0xff_ff;
 /** Enough for the status in an OK packet, and for the capabilities in a greeting. */
 const readBytes = { response: 24, greeting: 512 };
+/** Null and 0, as text and in the binary protocol. */
+const blankRow = /^(?:fb|0130|0004|0000(?:00){4}|0000(?:00){8})$/;
 
 export class Responses implements Visitor {
   readonly packets = new Packets();
@@ -30,6 +32,7 @@ export class Responses implements Visitor {
   #place: 'start' | 'definitions' | 'columns' | 'rows' = 'start';
   #packetsLeft = 0;
   #rows = 0;
+  #isBlank = false;
   /** What the end of the current packet means. */
   #ending: ResponseSummary | 'upkeep' | undefined;
 
@@ -65,6 +68,7 @@ export class Responses implements Visitor {
     const isEof = first === eof && length < payloadBytesMax;
     if (this.#place === 'rows' && !isEof && first !== error) {
       this.#rows += 1;
+      this.#isBlank = this.#rows === 1 && length <= 10 && blankRow.test(bytes.toString('hex', from, from + length));
       return true;
     }
     const { phase } = this.#handshake;
@@ -116,6 +120,7 @@ export class Responses implements Visitor {
   #start(request: Awaited, first: number | undefined, isEof: boolean, fields: Fields): void {
     const eofs = this.#handshake.hasEof ? 1 : 0;
     this.#rows = 0;
+    this.#isBlank = false;
     switch (request.layout) {
       case 'packet':
         this.#end(request);
@@ -179,11 +184,12 @@ export class Responses implements Visitor {
       warnings,
       rows: changedRows ?? this.#rows,
       isResultSet: changedRows === undefined,
+      isBlank: this.#isBlank,
     });
     if ((flags & status.hasMoreResults) === 0 || request.layout === 'rows') this.#end(request);
   }
 
-  #readOk(fields: Fields): Omit<Result, 'isResultSet'> {
+  #readOk(fields: Fields): Omit<Result, 'isResultSet' | 'isBlank'> {
     const rows = fields.skip(1).count();
     // The last inserted id.
     fields.count();

@@ -11,6 +11,8 @@ interface Settings {
   /** For the first delivery, the second, and so on. The last one holds for all later deliveries. */
   readonly waitsMs: readonly number[];
   readonly deliveriesMax: number | undefined;
+  /** A watch of keys and an ordered consumer get each message once, although they have a wait of 22 hours. */
+  readonly neverAcks: boolean;
 }
 
 const ofConsumer = /^\{"type":"io\.nats\.jetstream\.api\.v1\.consumer_(?:create|info)_response"/;
@@ -26,9 +28,9 @@ export class Consumers {
     const [, stream, name] = /"stream_name":"([^"]+)","name":"([^"]+)"/.exec(text) ?? [];
     const [, waitsNs] = /"backoff":\[([\d,]+)\]/.exec(text) ?? /"ack_wait":(\d+)[,}]/.exec(text) ?? [];
     const [, most] = /"max_deliver":(\d+)[,}]/.exec(text) ?? [];
-    if (waitsNs === undefined) return;
     this.#settings.set(`${stream}/${name}`, {
-      waitsMs: waitsNs.split(',').map((ns) => Number(ns) / 1e6),
+      waitsMs: waitsNs?.split(',').map((ns) => Number(ns) / 1e6) ?? [],
+      neverAcks: text.includes('"ack_policy":"none"'),
       deliveriesMax: most === undefined ? undefined : Number(most),
     });
   }
@@ -37,7 +39,12 @@ export class Consumers {
   after(command: AckCommand | 'deliver', message: StoredMessage, payload: Buffer): Redelivery | undefined {
     if (command === 'ack') return undefined;
     if (command === 'term') return { inMs: 0, left: 0 };
-    const { waitsMs = [], deliveriesMax } = this.#settings.get(`${message.stream}/${message.consumer}`) ?? {};
+    const {
+      waitsMs = [],
+      deliveriesMax,
+      neverAcks,
+    } = this.#settings.get(`${message.stream}/${message.consumer}`) ?? {};
+    if (neverAcks) return undefined;
     const waitMs = waitsMs[message.deliveries - 1] ?? waitsMs.at(-1);
     const left = deliveriesMax === undefined ? undefined : Math.max(0, deliveriesMax - message.deliveries);
     if (command !== 'nak') return defined({ inMs: waitMs, left });

@@ -205,6 +205,7 @@ describe('the settings of a consumer', () => {
     ['at once after a nak', backOff, answered('-NAK'), { inMs: 0, left: 3 }],
     ['the delay of a nak', backOff, answered('-NAK {"delay":7000000000}'), { inMs: 7000, left: 3 }],
     ['never after a term', backOff, answered('+TERM'), { inMs: 0, left: 0 }],
+    ['never without acks', { ack_policy: 'none', ack_wait: 79_200e9 }, delivered(1), undefined],
     ['never after an ack', backOff, answered('+ACK'), undefined],
   ])('tell when a message comes again: %s', (_, config, last, expected) => {
     expect(read(...created(config), last).at(-1)?.head.redelivery).toEqual(expected);

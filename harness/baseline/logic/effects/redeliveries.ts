@@ -35,14 +35,15 @@ export class Redeliveries {
   add(record: TrafficRecord, broker: string, table: string): void {
     const { id, from, to, purpose, protocol, redelivery, messages, endedAt, outcome, forwardedAt } = record;
     if (outcome !== 'completed') this.#brokenAt.set(broker, endedAt);
+    const key = messages?.at(-1) ?? `${id}`;
+    const earlier = this.#awaited.get(key);
     if (purpose === 'delivery') {
       const leaseMs = protocol === 'kafka' ? sessionMs : redelivery?.inMs;
       // The later steps of a back-off are for messages that are known.
-      if (leaseMs !== undefined && !this.#leasesMs.has(broker)) this.#leasesMs.set(broker, leaseMs);
+      if (leaseMs !== undefined && earlier === undefined)
+        this.#leasesMs.set(broker, Math.max(leaseMs, this.#leasesMs.get(broker) ?? 0));
       this.#nodes.set(broker, (this.#nodes.get(broker) ?? new Set()).add(from).add(to));
     } else if (forwardedAt === undefined) return;
-    const key = messages?.at(-1) ?? `${id}`;
-    const earlier = this.#awaited.get(key);
     const deliveries = (earlier?.deliveries ?? 0) + Number(purpose === 'delivery');
     if (redelivery !== undefined) {
       const { inMs, ...rest } = redelivery;
@@ -68,8 +69,8 @@ export class Redeliveries {
     const known = [...this.#awaited].flatMap(([key, { table, deliveries, left, isUncertain, dueAt }]): Held | [] => {
       const due = dueAt !== undefined && dueAt <= now ? 'now' : 'later';
       if (due === 'now' && (isUncertain || left === 0)) return [];
-      // A queue that always has a delayed message is one hold, which was there before any fault.
-      return deliveries === 0 ? { table, key: 'delayed', due } : { table, key, due, deliveries, deliveriesLeft: left };
+      if (deliveries === 0) return { table, key: 'delayed', due, isDelay: true };
+      return { table, key, due, deliveries, deliveriesLeft: left };
     });
     // What a broker has sent into a broken connection never passes a proxy, and comes again only after its lease.
     const unseen = [...this.#brokenAt].flatMap(([broker, at]): Held | [] => {

@@ -36,7 +36,10 @@ import { SameStart } from './races/same-start.ts';
 import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
 
 export interface InstancesOptions
-  extends Pick<AttemptContext, 'rulings' | 'ages' | 'timeLeftMs' | 'outwaited' | 'recorder' | 'source' | 'load'> {
+  extends Pick<
+    AttemptContext,
+    'rulings' | 'ages' | 'timeLeftMs' | 'outwaited' | 'usualDelays' | 'recorder' | 'source' | 'load'
+  > {
   /** `number` counts from 1. */
   start(number: number): Promise<Instance>;
   /** `false`: there can't be a second instance. */

@@ -64,9 +64,12 @@ export class Settling {
         this.#ageings += 1;
         next = (await this.#ageing.of(state.changes)) ? 'look again' : nextStep({ ...look, mayAge: false });
       }
-      if (next === 'done') return this.#end(visited, state, false);
-      // What has outlasted one horizon needs no other after each of its deliveries.
-      const mayHurry = next === 'wait' && this.#wasMadeDue && state.calmMs >= noteAfterMs;
+      if (next === 'done' && !(await this.#hasRetryCome(state))) return this.#end(visited, state, false);
+      if (next === 'done') wait.markProgress();
+      // What has outlasted one horizon needs no other after each of its deliveries. But its worker needs its usual
+      // time.
+      const mayHurry =
+        next === 'wait' && this.#wasMadeDue && state.calmMs >= noteAfterMs + this.#attempt.learned.pauseMs;
       if (mayHurry && (await this.#makeDue(this.#inStores(state)))) wait.markProgress();
       if (next === 'wait') await this.#pause(wait, state);
       if (next !== 'lasted') continue;
@@ -75,6 +78,15 @@ export class Settling {
       if (final) return this.#end(visited, final, look.isHorizonOver);
       wait.markProgress();
     }
+  }
+
+  async #hasRetryCome({ finding, mistake }: State): Promise<boolean> {
+    const looksRight = this.#attempt.trial !== undefined && !isOpen(finding) && mistake === undefined;
+    if (!looksRight || !(await this.#held.outwaitRetries())) return false;
+    this.#context.instance.system.settler.activity.markChanged();
+    this.#hasMoved = true;
+    this.#isGlance = false;
+    return true;
   }
 
   #inStores(state: State): InStores {
@@ -182,9 +194,10 @@ export class Settling {
     const { finding, calmMs, seen } = state;
     const { instance, recorder } = this.#context;
     const { learned, trial, isUnjudged } = this.#attempt;
-    // A second try may still settle it, and so may a job that waits.
+    // A second try may still settle it, and so may a job that waits, or a message that a broker holds.
     const maySettle = mayTryAgain(seen, state) || waitingJobsIn(this.#context, this.#attempt, state.changes).length > 0;
-    if (finding && trial && !isUnjudged && !maySettle && calmMs > Math.max(noteAfterMs, learned.pauseMs))
+    const isCalm = calmMs > Math.max(noteAfterMs, learned.pauseMs);
+    if (finding && trial && !isUnjudged && !maySettle && isCalm && !(await this.#held.isAnyInBrokers()))
       recorder.sight(finding, trial);
     await recorder.timesheet.during('horizon', () => wait.pause());
     instance.system.signal.throwIfAborted();

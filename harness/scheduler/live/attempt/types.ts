@@ -23,6 +23,7 @@ import type {
 } from '../../../baseline/index.ts';
 import type { Entry } from '../../verdict/index.ts';
 import type { Recorder } from '../record/index.ts';
+import type { UsualDelays } from './held/usual-delays.ts';
 import type { Injected } from './inject.ts';
 import type { UnderLoad } from './load.ts';
 import type { SameStart } from './races/same-start.ts';
@@ -127,6 +128,7 @@ export interface AttemptContext extends LearningContext {
   readonly lasting: Set<string>;
   /** The queues whose held work has not come in the longest wait. All lanes share them. */
   readonly outwaited: { has(queue: string): boolean; add(queue: string): void };
+  readonly usualDelays: UsualDelays;
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */
   readonly watched: ReadonlySet<string>;
   /** The journey's checks that have held on this instance. */

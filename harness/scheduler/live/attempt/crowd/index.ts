@@ -31,7 +31,7 @@ export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Pr
   await readLateChanges(context);
   await recordLateEnds(context);
   const [beganMs, earlierEnds] = [recorder.nowMs, ends.length];
-  const held = await HeldWork.begin(context);
+  const held = await HeldWork.begin(context, attempt.hasFaults);
   const crowd = new Crowd(instance, crowding.usualSteps);
   const settling = new CrowdSettling(context, crowding, attempt, crowd, held);
   const played = await instance

@@ -72,8 +72,12 @@ export class CrowdSettling {
   async after(): Promise<() => CrowdLook> {
     const { instance, changeLog, journeys } = this.#context;
     const { hasFaults } = this.#attempt;
-    let look = await this.#settle(hasFaults ? ageingsMax : 0, maxOf(journeys.map(({ pauseMs }) => pauseMs)));
-    while (hasFaults && (await this.#hasHeldWorkMoved(look))) look = await this.#settle(0, 0);
+    const pauseMs = maxOf(journeys.map((journey) => journey.pauseMs));
+    let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
+    while (hasFaults && (await this.#hasHeldWorkMoved(look))) {
+      instance.system.settler.activity.markChanged();
+      look = await this.#settle(0, pauseMs);
+    }
     const [{ latest }, { crashes }] = [changeLog, instance];
     return () => this.#judgeAt(latest, crashes);
   }
@@ -81,7 +85,8 @@ export class CrowdSettling {
   /** See `held/`. What comes again and again is left to the trial that shows it alone. */
   async #hasHeldWorkMoved(look: CrowdLook): Promise<boolean> {
     const inStores = this.#inStores(look);
-    if (inStores.waiting.length === 0 && ![...look.customers, ...look.ofAll].some(isUnfinished)) return false;
+    if (inStores.waiting.length === 0 && ![...look.customers, ...look.ofAll].some(isUnfinished))
+      return this.#held.outwaitRetries();
     const after = (await this.#held.makeDue(inStores))
       ? 'moved'
       : await this.#held.outwait(inStores, async () => this.#inStores(await this.#look()));

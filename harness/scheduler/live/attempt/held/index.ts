@@ -5,6 +5,8 @@
  * 1. What can be made due is, since real leases last minutes or hours.
  * 2. What a broker will deliver by its own clock is waited for. Under load, so is a reaper.
  * 3. What is due and not taken is lost. What comes again and again is stuck.
+ *
+ * An ending that looks right waits too, if a delayed retry may still spoil it.
  */
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { type Change, type Observation, rowOf } from '../../../../baseline/index.ts';
@@ -14,6 +16,7 @@ import type { AttemptContext } from '../types.ts';
 import { makeDue } from '../waiting-jobs.ts';
 
 export { claimsIn, jobsIn, pausePointsOf } from './in-rows.ts';
+export { UsualDelays } from './usual-delays.ts';
 
 /** What the last look at the stores shows of the work that is unfinished. */
 export interface InStores {
@@ -30,6 +33,9 @@ const betweenLooksMs = 1000;
 /** Consumers that count their tries mostly give up by the tenth. A broker's own limit is waited for if it is near. */
 const deliveries = { most: 10, leftMost: 15 };
 
+/** A queue may make a new row for each retry, for ever. */
+const roundsMax = 30;
+
 const isCircling = ({ deliveries: count = 0, deliveriesLeft = Number.POSITIVE_INFINITY }: Held): boolean =>
   count > deliveries.most && deliveriesLeft > deliveries.leftMost;
 
@@ -37,33 +43,41 @@ const stateOf = (one: Held): string => `${rowOf(one)} ${one.deliveries} ${one.du
 
 export class HeldWork {
   readonly #context: AttemptContext;
-  /** What earlier customers have left. */
+  /** What earlier customers have left, in brokers and as keys that expire. */
   readonly #earlier: ReadonlySet<string>;
   readonly #madeDue = new Set<string>();
+  #rounds = 0;
   #waitedForReapersMs = 0;
+  #firstWaitAt: number | undefined;
 
   /** Call it before the first customer of an attempt. */
-  static async begin(context: AttemptContext): Promise<HeldWork> {
-    return new HeldWork(context, (await context.instance.system.state.held?.()) ?? []);
+  static async begin(context: AttemptContext, hasFaults: boolean): Promise<HeldWork> {
+    const { state } = context.instance.system;
+    const held = (await state.held?.()) ?? [];
+    context.usualDelays.learn(held, hasFaults);
+    const keys = (hasFaults && (await state.expiring?.())) || [];
+    return new HeldWork(context, [...held.filter(({ isOfAny, isDelay }) => !isOfAny && !isDelay), ...keys].map(rowOf));
   }
 
-  private constructor(context: AttemptContext, earlier: readonly Held[]) {
+  private constructor(context: AttemptContext, earlier: readonly string[]) {
     this.#context = context;
-    this.#earlier = new Set(earlier.filter(({ isOfAny }) => !isOfAny).map(rowOf));
+    this.#earlier = new Set(earlier);
   }
 
   /** Resolves with whether any has become due. Each is made so once for each of its deliveries. */
   async makeDue({ changes, waiting }: InStores): Promise<boolean> {
     const { ages, instance } = this.#context;
-    if (!ages) return false;
+    if (!ages || this.#rounds >= roundsMax) return false;
     const ofBrokers = await this.#ofBrokers();
-    if (ofBrokers.some(isCircling)) return false;
+    if (ofBrokers.some(isCircling) || (this.#rounds > 0 && ofBrokers.length > 0 && (await this.#mayBeLocked())))
+      return false;
     const isNew = (state: string): boolean => !this.#madeDue.has(state) && this.#madeDue.add(state).size > 0;
     const messages = ofBrokers.filter((one) => one.due !== 'now' && isNew(stateOf(one)));
     const jobs = waiting.filter((job) => !ofBrokers.some((one) => rowOf(one) === rowOf(job)) && isNew(rowOf(job)));
     const count = await instance.system.state.age(messages.map(({ table, key }) => ({ table, key, isJob: true })));
     const isDue = (jobs.length > 0 && (await makeDue(this.#context, jobs, changes))) || count > 0;
     if (isDue) instance.system.settler.activity.markChanged();
+    this.#rounds += Number(isDue);
     return isDue;
   }
 
@@ -71,7 +85,7 @@ export class HeldWork {
   async outwait(first: InStores, look: () => Promise<InStores>): Promise<'moved' | AfterHolds> {
     const ofBrokers = await this.#ofBrokers();
     const circling = ofBrokers.find(isCircling);
-    if (circling !== undefined)
+    if (circling !== undefined && !(await this.#mayBeLocked()))
       return { busy: { kind: 'work', text: `a message keeps coming back to ${circling.table}, and changes nothing` } };
     const awaited = [...ofBrokers, ...first.held].filter((one) => this.#isAwaited(one));
     const heldNow = async (): Promise<readonly Held[]> => [
@@ -81,20 +95,51 @@ export class HeldWork {
     if (awaited.length > 0 && (await this.#moves(awaited, heldNow))) return 'moved';
 
     const isOverdue = ({ due }: Held): boolean =>
-      due === 'now' || (due === 'by a reaper' && this.#context.load !== undefined);
+      due === 'now' || (due === 'by a reaper' && this.#context.load !== undefined && this.#context.ages);
     if (!ofBrokers.every(isOverdue)) return { isHeld: true };
     const rows = new Set(ofBrokers.map(rowOf));
     return first.waiting.length > 0 && first.waiting.every((row) => rows.has(rowOf(row))) ? { isJobStuck: true } : {};
   }
 
+  /** For an ending that looks right. Resolves with whether a message has come, so that the stores need another look. */
+  async outwaitRetries(): Promise<boolean> {
+    const retries = (await this.#ofBrokers()).filter(({ due, isOfAny }) => due === 'later' && !isOfAny);
+    const awaited = retries.filter((one) => this.#isAwaited(one));
+    if (awaited.length > 0 && (await this.#moves(awaited, () => this.#ofBrokers()))) return true;
+    const names = new Set(retries.map(({ table }) => `${table}/delayed`));
+    const questions = [...names].map((name) => ({
+      name,
+      text: `a fault has left a message in ${name}, and what it will do was not seen; shorten its delay`,
+    }));
+    this.#context.recorder.ask(questions.filter(({ name }) => !this.#context.rulings.isIgnored(name)));
+    return false;
+  }
+
+  async isAnyInBrokers(): Promise<boolean> {
+    return (await this.#ofBrokers()).length > 0;
+  }
+
   async #ofBrokers(): Promise<readonly Held[]> {
     const all = (await this.#context.instance.system.state.held?.()) ?? [];
-    return all.filter((one) => !this.#earlier.has(rowOf(one)));
+    return all.filter((one) => !this.#earlier.has(rowOf(one)) && !this.#context.usualDelays.has(one));
+  }
+
+  /** A worker may leave a message for later until a lock has expired. Hurrying would only use up its deliveries. */
+  async #mayBeLocked(): Promise<boolean> {
+    const keys = (await this.#context.instance.system.state.expiring?.()) ?? [];
+    return keys.some((key) => !this.#earlier.has(rowOf(key)) && key.endsMs - Date.now() < this.#limitMs);
+  }
+
+  get #limitMs(): number {
+    return this.#context.load?.reaperMs ?? Math.min(defaults.budgetMs / 2, this.#context.timeLeftMs());
   }
 
   /** An exploration has no time to wait for a reaper that may not exist. */
   #isAwaited(one: Held): boolean {
-    const { load, outwaited } = this.#context;
+    const { load, outwaited, instance } = this.#context;
+    // A message that keeps coming after long waits would otherwise hold up its lane for an hour.
+    const now = instance.system.clock.now();
+    if (msOf(now - (this.#firstWaitAt ?? now)) > 2 * this.#limitMs) return false;
     const mayCome =
       one.due === 'later' || (one.due === 'by a reaper' && this.#waitedForReapersMs < (load?.reaperMs ?? 0));
     return mayCome && !outwaited.has(`${one.due} ${one.table}`);
@@ -102,9 +147,9 @@ export class HeldWork {
 
   /** A queue that has outlasted one wait, in any lane, gets no other. */
   async #moves(awaited: readonly Held[], heldNow: () => Promise<readonly Held[]>): Promise<boolean> {
-    const { instance, recorder, load, outwaited, timeLeftMs } = this.#context;
+    const { instance, recorder, outwaited } = this.#context;
     const { clock, signal } = instance.system;
-    const limitMs = load?.reaperMs ?? Math.min(defaults.budgetMs / 2, timeLeftMs());
+    const limitMs = this.#limitMs;
     const [queues, limit] = [[...new Set(awaited.map(({ table }) => table))].join(', '), formatDuration(limitMs)];
     const needsReaper = awaited.some(({ due }) => due === 'by a reaper');
     const text = needsReaper
@@ -113,6 +158,7 @@ export class HeldWork {
     recorder.announce({ name: queues, text });
     const doing = needsReaper ? 'waiting for a reaper' : 'waiting for a redelivery';
     const beganAt = clock.now();
+    this.#firstWaitAt ??= beganAt;
     let hasMoved = false;
     while (!hasMoved && msOf(clock.now() - beganAt) < limitMs) {
       if (!awaited.some((one) => this.#isAwaited(one))) return false;
@@ -126,7 +172,7 @@ export class HeldWork {
     recorder.notice(
       needsReaper
         ? `no reaper has freed the claim in ${queues} within ${limit}; if yours is slower, set --budget above twice its period`
-        : `${queues} has not delivered a message again within ${limit}; shorten that time, or raise --budget`,
+        : `${queues} has not delivered a message again within ${limit}; shorten that time${this.#context.load ? ', or raise --budget' : ''}`,
     );
     return false;
   }
