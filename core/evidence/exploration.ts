@@ -271,6 +271,8 @@ export interface Question {
   readonly name: string;
   /** A sentence without a full stop. */
   readonly text: string;
+  /** Of a late change in a column: its table. Chance decides whether the row or only that column comes late. */
+  readonly lateIn?: string;
 }
 
 /**

@@ -86,7 +86,9 @@ export function explorationOf(log: Log): Exploration {
     doubts: [...new Set(doubts)],
     notices: withLongestOfEach(textsOf('notice')),
     questions: firstOfEachName(
-      remarks.flatMap((one) => (one.is === 'question' ? { name: one.name, text: one.text } : [])),
+      remarks.flatMap((one) =>
+        one.is === 'question' ? { name: one.name, text: one.text, ...(one.lateIn && { lateIn: one.lateIn }) } : [],
+      ),
     ),
     crashes: firstOfEach(
       entriesOf(log, 'crashed').map(({ crash }) => crash),

@@ -73,12 +73,14 @@ function withoutExpected(lane: Log): readonly Entry<'late'>[] {
   });
 }
 
-function remarkOn({ change, name, isOutside, journey, owner }: Entry<'late'>): LateChanges['remarks'][number] {
+function remarkOn({ change, name, table, isOutside, journey, owner }: Entry<'late'>): LateChanges['remarks'][number] {
   const whose = journey === undefined ? '' : `; it belongs to ${owner?.trial ?? `${journey} without faults`}`;
   const text = `a late change that no trial explains: ${change}${whose}; if it is due anyway, raise \`horizon\``;
   if (isOutside) return { is: 'doubt', text };
   // A double click ends in the middle of its journey, and the watched repeat has shown no harm.
-  return owner?.isDoubleClick ? { is: 'notice', text } : { is: 'question', name, text };
+  return owner?.isDoubleClick
+    ? { is: 'notice', text }
+    : { is: 'question', name, text, ...(table !== name && { lateIn: table }) };
 }
 
 /**

@@ -176,3 +176,13 @@ it('has one entry for a finding under load, in which no trial is known for the h
   expect(readFileSync(file, 'utf8').match(/- what:/g)).toHaveLength(1);
   expect([newIn(ofLoad(both.slice(0, 1))), newIn(ofLoad(both))]).toEqual([[], ['a']]);
 });
+
+it.each([
+  [{ name: 'orders' }, ['orders']],
+  [{ name: 'orders.total', lateIn: 'orders' }, ['orders.total']],
+  [{ name: 'orders.total' }, []],
+])('after a late change of orders.status, knows of the question %j: %j', (question, known) => {
+  const asking = (one: { name: string }) => explorationOf([], { questions: [{ ...one, text: 'why' }] });
+  const late = { name: 'orders.status', lateIn: 'orders' };
+  expect(recorded(asking(late)).mark(asking(question)).known?.questions).toEqual(known);
+});

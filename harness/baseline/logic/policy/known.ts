@@ -9,6 +9,7 @@ import {
   type Exploration,
   endingKinds,
   kindsWith,
+  type Question,
   questionsOf,
   verdictOfEnding,
   wouldBeInvalid,
@@ -134,7 +135,6 @@ export class KnownEndings {
         return { ...ending, knownBecause: entryAt(withoutNumbers(ending.trial))?.because ?? '' };
       return newTrials.length < trials.length ? { ...ending, newTrials } : ending;
     });
-    const asked = questionsOf(exploration).map(({ name }) => name);
     const gone = this.#entries.filter((entry) => isGone(entry, exploration));
     const isShort =
       exploration.isCutShort && !endings.some((one) => one.knownBecause === undefined && wouldBeInvalid(one));
@@ -147,7 +147,7 @@ export class KnownEndings {
       ],
       known: {
         file: this.#file,
-        questions: asked.filter((name) => this.#questions.includes(name)),
+        questions: questionsOf(exploration).flatMap((question) => (this.#knows(question) ? question.name : [])),
         gone: gone.map(({ what, kind, trials: [trial] }) => `${what ?? kind} (${trial})`),
       },
     };
@@ -183,8 +183,12 @@ export class KnownEndings {
         because: '',
       };
     });
-    const questions = questionsOf(exploration).flatMap(({ name }) => (this.#questions.includes(name) ? [] : name));
-    return { entries, questions };
+    const lacking = questionsOf(exploration).filter((question) => !this.#knows(question));
+    return { entries, questions: [...new Set(lacking.map(({ name, lateIn = name }) => lateIn))] };
+  }
+
+  #knows({ name, lateIn = name }: Question): boolean {
+    return this.#questions.includes(name) || this.#questions.includes(lateIn);
   }
 }
 
