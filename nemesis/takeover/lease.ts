@@ -28,6 +28,8 @@ export interface EndedLease extends LeaseFacts {
 export interface LeaseWatch {
   /** The node stands still now. */
   paused(holding: Holding): Promise<void>;
+  /** The node has the lock of a session, and no lease that time would end. */
+  hasOnlySession?(): boolean;
   /** Only if no successor has come by itself: finds the lease, and ends it if that is possible. */
   end(): Promise<EndedLease>;
   beforeResume(isTakenOver: boolean): Promise<void>;

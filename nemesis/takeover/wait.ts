@@ -18,6 +18,8 @@ const lookMs = 100;
 const finishMs = 300;
 /** A lease that is shorter than this ends by itself. */
 const shortLeaseMs = 5000;
+/** No wait ends a session's lock. But a server may end the node's other connections, and its stale write with them. */
+const sessionLockMs = 1000;
 
 /** A new leader is a successor even if it finds the job half done, and skips it. But not for a job's own lease. */
 export function takeoverIn(scene: Scene, lease: EndedLease | undefined): Succession | undefined {
@@ -42,11 +44,12 @@ export async function awaitTakeover(
   const pausedAt = now();
   let lease: EndedLease | undefined;
   let limitMs = patience.giveUpMs;
+  const graceMs = Math.min(watch?.hasOnlySession?.() ? sessionLockMs : shortLeaseMs, horizonMs);
   while (!signal.aborted) {
     const scene = sceneAt(now());
     const found = takeoverIn(scene, lease);
     const pausedMs = msOf(scene.until - pausedAt);
-    if (watch && lease === undefined && !found?.isCertain && pausedMs >= Math.min(shortLeaseMs, horizonMs)) {
+    if (watch && lease === undefined && !found?.isCertain && pausedMs >= graceMs) {
       lease = await watch.end();
       limitMs = limitFor(lease, patience, msOf(now() - pausedAt));
       if (found === undefined && limitMs > pausedMs) note(waitInWords(scene.held.from, lease, limitMs));

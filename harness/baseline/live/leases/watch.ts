@@ -112,6 +112,12 @@ class Watch implements LeaseWatch {
     this.#paused = { at, holding, stores, held, stamps: this.#find(holding, stores) };
   }
 
+  hasOnlySession(): boolean {
+    const { holding, stamps, held } = this.#paused;
+    const others = [...stamps.ofJob, ...stamps.ofNode, ...held];
+    return others.length === 0 && this.#options.instance.system.plane.sessionLocksOf(holding.node).length > 0;
+  }
+
   async end(): Promise<EndedLease> {
     const { instance, masks, ages } = this.#options;
     const { holding, held, stamps: atPause } = this.#paused;

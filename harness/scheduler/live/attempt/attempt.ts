@@ -35,7 +35,9 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   let reopen = (): void => undefined;
   const ofStores = await sparingLaterTrials(context, attempt, kind, async () => {
     const ageing = ageingOf(context, attempt);
-    const settling = new Settling(context, attempt, ageing, await HeldWork.begin(context, attempt.trial !== undefined));
+    const isScreened = attempt.purpose === 'trial' && attempt.mode === undefined;
+    const held = await HeldWork.begin(context, attempt.trial ? (isScreened ? 'screened' : 'repeated') : 'none');
+    const settling = new Settling(context, attempt, ageing, held);
 
     // 2. Visit: the customer makes the journey, while the failure is armed or the race is scheduled.
     const visited = await timesheet.during('visit', () => kind.visit(context, attempt, ageing)).finally(requests?.stop);

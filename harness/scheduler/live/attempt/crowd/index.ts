@@ -31,7 +31,8 @@ export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Pr
   await readLateChanges(context);
   await recordLateEnds(context);
   const [beganMs, earlierEnds] = [recorder.nowMs, ends.length];
-  const held = await HeldWork.begin(context, attempt.hasFaults);
+  const stage = attempt.purpose === 'repetition' ? 'repeated' : 'screened';
+  const held = await HeldWork.begin(context, attempt.hasFaults ? stage : 'none');
   const crowd = new Crowd(instance, crowding.usualSteps);
   const settling = new CrowdSettling(context, crowding, attempt, crowd, held);
   const played = await instance

@@ -10,7 +10,7 @@ import {
   isWaiting,
   rowOf,
 } from '../../../../baseline/index.ts';
-import { patienceMsOf } from '../../../../run/index.ts';
+import { noteAfterMs, patienceMsOf } from '../../../../run/index.ts';
 import type { Snapshot } from '../../../../targets/index.ts';
 import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
@@ -84,6 +84,7 @@ export class CrowdSettling {
 
   /** See `held/`. What comes again and again is left to the trial that shows it alone. */
   async #hasHeldWorkMoved(look: CrowdLook): Promise<boolean> {
+    if (this.#attempt.purpose === 'group' && this.#atWork.size > 0) return false;
     const inStores = this.#inStores(look);
     if (inStores.waiting.length === 0 && ![...look.customers, ...look.ofAll].some(isUnfinished))
       return this.#held.outwaitRetries();
@@ -143,6 +144,12 @@ export class CrowdSettling {
       const isCalm = !isTorn && !hasAdvanced && busy === undefined && calmMs >= pauseMs;
       if (isCalm && open.length > 0 && ageingsLeft > 0) {
         ageingsLeft = (await this.#age(seen)) ? ageingsLeft - 1 : 0;
+        wait.markProgress();
+        continue;
+      }
+      // What has outlasted one horizon needs no other after each of its deliveries.
+      const mayHurry = isCalm && this.#hasMoved && open.length > 0 && calmMs >= noteAfterMs + pauseMs;
+      if (mayHurry && (await this.#held.makeDue(this.#inStores(seen)))) {
         wait.markProgress();
         continue;
       }

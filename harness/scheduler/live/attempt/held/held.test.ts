@@ -21,6 +21,7 @@ async function attempt(
   const clock = { now: () => seconds * 1e9, sleep: async (ms: number) => (seconds += ms / 1000) };
   const timesheet = { during: (_: string, wait: () => Promise<void>) => wait() };
   const context = {
+    faults: 'screened',
     ages: true,
     instance: { system: { state, clock, settler: { activity: { markChanged: () => undefined } } } },
     recorder: { timesheet, announce: () => undefined, notice: () => undefined, ask: (all: []) => asked.push(...all) },
@@ -30,7 +31,7 @@ async function attempt(
     usualDelays: new UsualDelays(),
     ...more,
   };
-  const work = await HeldWork.begin(context as never, true);
+  const work = await HeldWork.begin(context as never, context.faults as never);
   seconds = 0;
   const outwait = async () => [await work.outwait(nothing, async () => nothing), seconds];
   const outwaitRetries = async () => [await work.outwaitRetries(), seconds, asked.map(({ name }) => name)];
@@ -63,6 +64,19 @@ it('calls a message stuck that keeps coming back, unless its broker will soon gi
   const circling = { ...message, deliveries: 11 };
   expect(await (await attempt(between(0, 5, circling))).outwait()).toMatchObject([{ busy: { kind: 'work' } }, 0]);
   expect(await (await attempt(between(0, 5, { ...circling, deliveriesLeft: 9 }))).outwait()).toEqual(['moved', 5]);
+});
+
+it('needs fewer deliveries in a queue where a message has circled, but not for a confirmation', async () => {
+  const outwaited = new Set<string>();
+  const after = async (deliveries: number, faults: string) =>
+    (await (await attempt(between(0, 5, { ...message, deliveries }), { outwaited, faults })).outwait())[0] === 'moved';
+  const waits = [
+    await after(4, 'screened'),
+    await after(11, 'screened'),
+    await after(4, 'screened'),
+    await after(4, 'repeated'),
+  ];
+  expect(waits).toEqual([true, false, false, true]);
 });
 
 it('makes a message due once for each of its deliveries', async () => {

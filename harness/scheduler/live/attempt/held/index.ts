@@ -29,20 +29,24 @@ export interface InStores {
 /** What the oracle must know once the wait is over. */
 export type AfterHolds = Pick<Observation, 'busy' | 'isHeld' | 'isJobStuck'>;
 
+/** Those of an attempt. A finding stands only once its faults are repeated. */
+type Faults = 'none' | 'screened' | 'repeated';
+
 const betweenLooksMs = 1000;
-/** Consumers that count their tries mostly give up by the tenth. A broker's own limit is waited for if it is near. */
-const deliveries = { most: 10, leftMost: 15 };
+/**
+ * Consumers that count their tries mostly give up by the tenth. A broker's own limit is waited for if it is near. Once
+ * a queue has had such a message, a few deliveries are enough for a trial, but not to confirm its finding.
+ */
+const deliveries = { most: 10, mostAgain: 3, leftMost: 15 };
 
 /** A queue may make a new row for each retry, for ever. */
 const roundsMax = 30;
-
-const isCircling = ({ deliveries: count = 0, deliveriesLeft = Number.POSITIVE_INFINITY }: Held): boolean =>
-  count > deliveries.most && deliveriesLeft > deliveries.leftMost;
 
 const stateOf = (one: Held): string => `${rowOf(one)} ${one.deliveries} ${one.due}`;
 
 export class HeldWork {
   readonly #context: AttemptContext;
+  readonly #faults: Faults;
   /** What earlier customers have left, in brokers and as keys that expire. */
   readonly #earlier: ReadonlySet<string>;
   readonly #madeDue = new Set<string>();
@@ -51,15 +55,21 @@ export class HeldWork {
   #firstWaitAt: number | undefined;
 
   /** Call it before the first customer of an attempt. */
-  static async begin(context: AttemptContext, hasFaults: boolean): Promise<HeldWork> {
+  static async begin(context: AttemptContext, faults: Faults): Promise<HeldWork> {
+    const hasFaults = faults !== 'none';
     const { state } = context.instance.system;
     const held = (await state.held?.()) ?? [];
     context.usualDelays.learn(held, hasFaults);
     const keys = (hasFaults && (await state.expiring?.())) || [];
-    return new HeldWork(context, [...held.filter(({ isOfAny, isDelay }) => !isOfAny && !isDelay), ...keys].map(rowOf));
+    return new HeldWork(
+      context,
+      faults,
+      [...held.filter(({ isOfAny, isDelay }) => !isOfAny && !isDelay), ...keys].map(rowOf),
+    );
   }
 
-  private constructor(context: AttemptContext, earlier: readonly string[]) {
+  private constructor(context: AttemptContext, faults: Faults, earlier: readonly string[]) {
+    this.#faults = faults;
     this.#context = context;
     this.#earlier = new Set(earlier);
   }
@@ -69,7 +79,7 @@ export class HeldWork {
     const { ages, instance } = this.#context;
     if (!ages || this.#rounds >= roundsMax) return false;
     const ofBrokers = await this.#ofBrokers();
-    if (ofBrokers.some(isCircling) || (this.#rounds > 0 && ofBrokers.length > 0 && (await this.#mayBeLocked())))
+    if (ofBrokers.some(this.#isCircling) || (this.#rounds > 0 && ofBrokers.length > 0 && (await this.#mayBeLocked())))
       return false;
     const isNew = (state: string): boolean => !this.#madeDue.has(state) && this.#madeDue.add(state).size > 0;
     const messages = ofBrokers.filter((one) => one.due !== 'now' && isNew(stateOf(one)));
@@ -84,9 +94,11 @@ export class HeldWork {
   /** `moved`: some of it was delivered or freed, or is due now. So the stores need another horizon. */
   async outwait(first: InStores, look: () => Promise<InStores>): Promise<'moved' | AfterHolds> {
     const ofBrokers = await this.#ofBrokers();
-    const circling = ofBrokers.find(isCircling);
-    if (circling !== undefined && !(await this.#mayBeLocked()))
+    const circling = ofBrokers.find(this.#isCircling);
+    if (circling !== undefined && !(await this.#mayBeLocked())) {
+      this.#context.outwaited.add(`circling ${circling.table}`);
       return { busy: { kind: 'work', text: `a message keeps coming back to ${circling.table}, and changes nothing` } };
+    }
     const awaited = [...ofBrokers, ...first.held].filter((one) => this.#isAwaited(one));
     const heldNow = async (): Promise<readonly Held[]> => [
       ...(await this.#ofBrokers()),
@@ -118,6 +130,15 @@ export class HeldWork {
   async isAnyInBrokers(): Promise<boolean> {
     return (await this.#ofBrokers()).length > 0;
   }
+
+  readonly #isCircling = ({
+    table,
+    deliveries: count = 0,
+    deliveriesLeft = Number.POSITIVE_INFINITY,
+  }: Held): boolean => {
+    const isKnown = this.#faults === 'screened' && this.#context.outwaited.has(`circling ${table}`);
+    return count > (isKnown ? deliveries.mostAgain : deliveries.most) && deliveriesLeft > deliveries.leftMost;
+  };
 
   async #ofBrokers(): Promise<readonly Held[]> {
     const all = (await this.#context.instance.system.state.held?.()) ?? [];
