@@ -181,12 +181,12 @@ export const reportsFailure = (field: string): boolean =>
 
 /**
  * As `table` or `table.column`. Keys that expire are suspected whatever their names are. An outside effect is never
- * one, though a field of it may be.
+ * one, though a field of it may be. Nor is a job that waits, also if its queue is called `retry`.
  */
 export function suspectsIn(effects: readonly Effect[]): readonly string[] {
   const names = effects.flatMap((effect) => {
     const { table, cells, kind } = effect;
-    if (kind === 'cache' || (!isOutside(effect) && isSuspectedTable(table))) return table;
+    if (kind === 'cache' || (!isOutside(effect) && kind !== 'queue' && isSuspectedTable(table))) return table;
     return [...cells.keys()].filter(isSuspectedColumn).map((column) => `${table}.${column}`);
   });
   const amounts = names.length === 0 ? [] : amountsIn(effects);
