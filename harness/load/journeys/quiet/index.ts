@@ -98,8 +98,10 @@ export class Activity {
   get ongoing(): Busy {
     const last = this.#lastChange;
     if (last === undefined) return { kind: 'work', text: 'requests kept coming' };
-    const { journeys, purpose, outcome, status = 0 } = last;
-    const mayBeBackground = journeys === undefined && purpose === 'work' && outcome === 'completed' && status < 400;
+    const { journeys, messages, purpose, outcome, status = 0 } = last;
+    // To hand a message back names no customer, but it is no housekeeping either.
+    const mayBeBackground =
+      (journeys ?? messages) === undefined && purpose === 'work' && outcome === 'completed' && status < 400;
     return {
       kind: mayBeBackground ? 'maybe-background' : 'work',
       text: `${describe(last)} kept coming; if that is no work of a customer, add background: ['${requestName(last)}'] to the target`,

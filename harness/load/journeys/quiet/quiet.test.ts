@@ -51,10 +51,11 @@ async function watching(script: Record<number, Sent>, idle: Record<number, Sent>
   });
   await activity.watchIdle();
   await sleep(10_010 - ms);
-  return async (waiting: Waiting = {}, fromMs = 0) => {
+  const wait = async (waiting: Waiting = {}, fromMs = 0) => {
     await sleep(10_000 + fromMs - ms);
     return (await activity.untilQuiet(8000, new AbortController().signal, waiting))?.text ?? ms - 10_000;
   };
+  return Object.assign(wait, { activity });
 }
 
 const write: Sent = { name: 'INSERT orders', effect: 'applied' };
@@ -158,4 +159,13 @@ describe('a system is quiet', () => {
   });
 
   it('although it has begun to poll', async () => expect(await quietAfter({ 10: write, ...endless(poll) })).toBe(2150));
+});
+
+it.each([
+  [{}, 'maybe-background'],
+  [{ messages: ['m1'] }, 'work'],
+])('takes endless requests that name no customer, with %j, for %s', async (more, kind) => {
+  const wait = await watching(endless({ name: 'nak paid', effect: 'unknown', ...more }), {});
+  await wait();
+  expect(wait.activity.ongoing.kind).toBe(kind);
 });
