@@ -2,8 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
-import { copyOfPayouts } from './test-support/payouts.ts';
 import { type JsonReport, runHarness } from './test-support/whole-run.ts';
 
 async function reportOf(flags: string, directory = copyOfPayouts()): Promise<JsonReport> {

@@ -3,8 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
-import { copyOfPayouts } from './test-support/payouts.ts';
 import { repairPayouts } from './test-support/repair-payouts.ts';
 import { startHarness } from './test-support/whole-run.ts';
 

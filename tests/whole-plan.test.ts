@@ -1,7 +1,7 @@
 /** The main job on a sound pipeline that declares nothing. Only such a run can show a false alarm. */
 import { expect, it } from 'vitest';
+import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
-import { copyOfPayouts } from './test-support/payouts.ts';
 import { repairPayouts } from './test-support/repair-payouts.ts';
 import { runExpecting } from './test-support/whole-run.ts';
 

@@ -1,15 +1,8 @@
-create table orders (
+create table invoices (
   id serial primary key,
   email text not null,
   cents integer not null,
-  created_at timestamptz not null default now()
-);
-
-create table invoices (
-  id serial primary key,
-  order_id integer not null references orders,
-  cents integer not null,
-  -- Only the fixed worker fills this in.
+  -- The version that checks first leaves this empty.
   idempotency_key text unique,
   created_at timestamptz not null default now()
 );

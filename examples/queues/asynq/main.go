@@ -1,11 +1,11 @@
-// An API that stores an order and queues a task, and a worker that writes the order's invoice.
+// An API that queues a task for each order, and a worker that writes the order's invoice.
 package main
 
 import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"os"
@@ -15,8 +15,7 @@ import (
 )
 
 type order struct {
-	ID    int    `json:"id"`
-	Email string `json:"email,omitempty"`
+	Email string `json:"email"`
 	Cents int    `json:"cents"`
 }
 
@@ -25,29 +24,17 @@ type shop struct {
 	queue *asynq.Client
 }
 
-func (s shop) placeOrder(request *http.Request) (placed order, err error) {
-	if err = json.NewDecoder(request.Body).Decode(&placed); err != nil {
-		return
-	}
-	const insert = "insert into orders (email, cents) values ($1, $2) returning id"
-	if err = s.db.QueryRow(insert, placed.Email, placed.Cents).Scan(&placed.ID); err != nil {
-		return
-	}
-	payload, _ := json.Marshal(order{ID: placed.ID, Cents: placed.Cents})
-	_, err = s.queue.Enqueue(asynq.NewTask("invoice", payload))
-	return
-}
-
 func (s shop) ServeHTTP(response http.ResponseWriter, request *http.Request) {
-	placed, err := s.placeOrder(request)
+	payload, err := io.ReadAll(request.Body)
+	if err == nil {
+		_, err = s.queue.Enqueue(asynq.NewTask("invoice", payload))
+	}
 	if err != nil {
 		log.Print(err)
 		response.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
-	response.Header().Set("content-type", "application/json")
-	response.WriteHeader(http.StatusCreated)
-	fmt.Fprintf(response, `{"id":%d}`, placed.ID)
+	response.WriteHeader(http.StatusAccepted)
 }
 
 func (s shop) ProcessTask(ctx context.Context, task *asynq.Task) error {
@@ -55,16 +42,19 @@ func (s shop) ProcessTask(ctx context.Context, task *asynq.Task) error {
 	if err := json.Unmarshal(task.Payload(), &job); err != nil {
 		return err
 	}
-	var exists bool
-	const check = "select exists (select 1 from invoices where order_id = $1)"
-	if err := s.db.QueryRowContext(ctx, check, job.ID).Scan(&exists); err != nil || exists {
+	const insert = "insert into invoices (email, cents, idempotency_key) values ($1, $2, $3) on conflict do nothing"
+	if os.Getenv("VERSION") != "checks-first" {
+		_, err := s.db.ExecContext(ctx, insert, job.Email, job.Cents, job.Email)
 		return err
 	}
 
-	// The bug: if the worker stalls here until its lease ends, another one passes the same check.
-	key := sql.NullString{String: fmt.Sprint("order-", job.ID), Valid: os.Getenv("FIX") == "on"}
-	const insert = "insert into invoices (order_id, cents, idempotency_key) values ($1, $2, $3) on conflict do nothing"
-	_, err := s.db.ExecContext(ctx, insert, job.ID, job.Cents, key)
+	// The bug: if the worker stalls after this check until its lease ends, another one passes it too.
+	var exists bool
+	const check = "select exists (select 1 from invoices where email = $1)"
+	if err := s.db.QueryRowContext(ctx, check, job.Email).Scan(&exists); err != nil || exists {
+		return err
+	}
+	_, err := s.db.ExecContext(ctx, insert, job.Email, job.Cents, nil)
 	return err
 }
 

@@ -4,7 +4,7 @@ x-service: &service
   depends_on: [db, broker]
   environment:
     DATABASE_URL: postgres://shop:secret@db/shop
-    FIX: ${FIX:-off}
+    VERSION: ${VERSION:-sound}
     NODE_PATH: ../installed/node_modules
 
 services:

@@ -6,7 +6,7 @@ x-service: &service
     topic: { condition: service_completed_successfully }
   environment:
     DATABASE_URL: postgres://shop:secret@db/shop
-    FIX: ${FIX:-off}
+    VERSION: ${VERSION:-sound}
     PYTHONPATH: ../common
 
 services:

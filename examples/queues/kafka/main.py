@@ -1,12 +1,14 @@
 import json
 import sys
+import time
 from queue import SimpleQueue
 
-from confluent_kafka import Consumer, KafkaException, Producer
+from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
-from shop import serve, write_invoice
+from shop import for_ever, handle, serve
 
-broker = {"bootstrap.servers": "broker:9092"}
+# By default the client bootstraps again after each failure, and so reconnects many times a second without a back-off.
+broker = {"bootstrap.servers": "broker:9092", "metadata.recovery.strategy": "none"}
 
 
 def topic():
@@ -19,7 +21,7 @@ def api():
 
     def enqueue(job):
         outcome = SimpleQueue()
-        key, value = str(job["order_id"]), json.dumps(job)
+        key, value = job["email"], json.dumps(job)
         producer.produce("invoices", value, key, on_delivery=lambda error, _: outcome.put(error))
         producer.flush()
         if error := outcome.get():
@@ -34,17 +36,20 @@ def worker():
         {**broker, "group.id": "invoices", "auto.offset.reset": "earliest", "enable.auto.offset.store": False}
     )
     consumer.subscribe(["invoices"])
-    while True:
+
+    def read_again(message):
+        time.sleep(2)
+        consumer.seek(TopicPartition(message.topic(), message.partition(), message.offset()))
+
+    def poll():
         message = consumer.poll(1)
         if message is None:
-            continue
-        try:
-            if message.error():
-                raise KafkaException(message.error())
-            write_invoice(**json.loads(message.value()))
-            consumer.store_offsets(message)
-        except KafkaException as error:
-            print(error, file=sys.stderr)
+            return
+        if message.error():
+            raise KafkaException(message.error())
+        handle(message.value(), lambda: consumer.store_offsets(message), lambda: read_again(message))
+
+    for_ever(poll)
 
 
 {"topic": topic, "api": api, "worker": worker}[sys.argv[1]]()

@@ -1,5 +1,6 @@
+const { setTimeout: sleep } = require('node:timers/promises');
 const { connect } = require('amqplib');
-const { serve, writeInvoice } = require('../common/shop.cjs');
+const { handle, serve } = require('../common/shop.cjs');
 
 /** Without its connection the service exits, and its restart policy starts it again. */
 async function openChannel() {
@@ -21,15 +22,13 @@ async function api() {
 async function worker() {
   const channel = await openChannel();
   await channel.prefetch(1);
-  await channel.consume('invoices', async (message) => {
-    try {
-      await writeInvoice(JSON.parse(message.content));
-      channel.ack(message);
-    } catch (error) {
-      console.error(error);
-      channel.nack(message);
-    }
-  });
+  await channel.consume('invoices', (message) =>
+    handle(
+      message.content,
+      () => channel.ack(message),
+      () => sleep(2000).then(() => channel.nack(message)),
+    ),
+  );
 }
 
 void { api, worker }[process.argv[2]]();

@@ -5,6 +5,7 @@ from datetime import timedelta
 
 from temporalio import activity, workflow
 from temporalio.client import Client
+from temporalio.service import RetryConfig
 from temporalio.worker import Worker
 
 with workflow.unsafe.imports_passed_through():
@@ -25,11 +26,12 @@ class Order:
 
 
 async def main(role):
-    client = await Client.connect("broker:7233")
+    # By default the client tries each call ten times, which is more than a storm may multiply the load.
+    client = await Client.connect("broker:7233", retry_config=RetryConfig(max_retries=3))
     loop = asyncio.get_running_loop()
 
     def enqueue(job):
-        start = client.start_workflow(Order.run, job, id=f"order-{job['order_id']}", task_queue="invoices")
+        start = client.start_workflow(Order.run, job, id=f"order-{job['email']}", task_queue="invoices")
         asyncio.run_coroutine_threadsafe(start, loop).result()
 
     if role == "api":

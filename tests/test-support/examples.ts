@@ -5,11 +5,14 @@ import { temporaryDirectory } from './whole-run.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-/** A folder with `examples/payouts` and the checkout's packages, until the test ends. */
-export function copyOfPayouts(): string {
+export const copyOfPayouts = (): string => copyOfExample('payouts');
+
+/** A folder with that example and the checkout's packages, until the test ends. */
+export function copyOfExample(name: string): string {
   const directory = temporaryDirectory();
   onTestFinished(directory.remove);
-  cpSync(path.join(root, 'examples/payouts'), directory.path, { recursive: true });
+  const filter = (file: string): boolean => !['installed', 'runs'].includes(path.basename(file));
+  cpSync(path.join(root, 'examples', name), directory.path, { recursive: true, filter });
   symlinkSync(path.join(root, 'node_modules'), path.join(directory.path, 'node_modules'));
   // Under root, nodes run as nobody.
   chmodSync(directory.path, 0o755);
