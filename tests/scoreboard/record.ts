@@ -13,7 +13,8 @@ import { checkersOfLoad } from './replay.ts';
 /** They have the application's source, or say nothing to a judge. */
 const droppedEntries = ['logged', 'sighted', 'notice'];
 const droppedFields = ['sites', 'statement', 'spentMs', 'phasesMs', 'expectedMs', 'commit'];
-const ofMachine = /(?<![\w.:/-])\/(?:var\/tmp|tmp|opt|home|root|Users)\/[^\s"']*/g;
+/** A usual folder of a machine, or any that has runs. */
+const ofMachine = /(?<![\w.:/-])\/(?:var\/tmp|tmp|opt|home|root|Users|[^\s"']+\/runs)\/[^\s"']*/g;
 
 const read = (run: string, file: string): string => readFileSync(path.join(run, file), 'utf8');
 const textIfAny = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');

@@ -40,6 +40,6 @@ export async function endOutsideStores(
 
 function awaitsAck({ claim: [taken], point: { job, request } }: Holding): boolean {
   if (job.requests.slice(job.requests.indexOf(request)).some(({ isAck }) => isAck)) return true;
-  // Clients of Kafka commit their offsets on a timer, and a service such as Temporal is opaque.
-  return taken !== undefined && !isStatement(taken) && taken.protocol !== 'nats';
+  // Clients of Kafka commit their offsets on a timer, and a service such as Temporal is opaque. SQS has been asked.
+  return taken !== undefined && !isStatement(taken) && taken.protocol !== 'nats' && taken.receipts === undefined;
 }
