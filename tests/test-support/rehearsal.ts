@@ -39,7 +39,7 @@ const composeFile = `services:
   db: { image: postgres }
   api: { build: ., command: node api.js, expose: [8080] }
   worker: { build: ., command: node worker.js, deploy: { replicas: 2 } }
-  rates: { build: ., command: node rates.js, environment: { FIX: "\${FIX:-off}" } }
+  rates: { build: ., command: node rates.js, environment: { FIX: "\${FIX:-off}", VERSION: "\${VERSION:-}" } }
 `;
 
 /** Writes the files that commands in the docs refer to. */
