@@ -29,7 +29,10 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a paused worker', patient, () => {
     });
 
     it('passes the trial with a fence', async () => {
-      expectVerdict(await explored(mode, 'on'), 'valid');
+      const report = await explored(mode, 'on');
+      expectVerdict(report, 'valid');
+      // Only a lease that has come back to its first owner shows this, whichever node has led at the start.
+      if (mode === 'elected') expect(report.exploration.notCompared?.map(({ name }) => name)).toContain('leader.token');
     });
 
     it('pays twice under load', async () => {

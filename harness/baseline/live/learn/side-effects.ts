@@ -48,10 +48,12 @@ export async function learnSideEffects(
   const cause = `${does === 'kill' ? 'a start of' : 'a takeover in'} ${role}`;
   // By now another node may lead.
   const nodes = does === 'kill' ? [node] : instance.system.nodes.flatMap((one) => (one.role === role ? one.name : []));
-  let hasLearned = false;
+  let hasLearned: boolean = false;
   await changeLog.read();
   const earlier: Snapshot[] = [];
-  for (const name of nodes) {
+  const turns = [...nodes];
+  for (const [turn, name] of turns.entries()) {
+    const hadLearned = hasLearned;
     earlier.push(changeLog.latest);
     await (does === 'kill' ? instance.system.kill(name) : pause(instance, name, forMs));
     await instance.settle();
@@ -67,6 +69,8 @@ export async function learnSideEffects(
       );
       hasLearned = true;
     }
+    // A node that didn't lead at its turn may lead now. Only its next pause gives the lease back to the first owner.
+    if (hasLearned && !hadLearned) turns.push(...nodes.slice(0, turn));
   }
   return hasLearned;
 }
