@@ -211,7 +211,7 @@ module.exports = {
           // They excuse.
           '/(compensation|excuses|judge)\\.ts$',
           // They read what was promised: by the body of a response, or by a payment.
-          '/(bodies|payments)\\.ts$',
+          '/(bodies|money-rows|payments)\\.ts$',
         ],
       },
       to: { path: '^harness/baseline/logic/policy/', dependencyTypesNot: ['type-only'] },

@@ -32,8 +32,8 @@ export interface Signal {
 const scrapeSucceeded = 'up';
 /** Gauges that only rise. They are read like counters, by their increase. */
 const risingGauges: ReadonlySet<string> = new Set(['leader_token']);
-/** Metrics that are neither good nor bad, such as who leads. They raise no alarms. */
-const facts: ReadonlySet<string> = new Set(['leading_token', proxySignals.work]);
+/** Metrics that are neither good nor bad, such as who leads, or that only sum up others. They raise no alarms. */
+const facts: ReadonlySet<string> = new Set(['leading_token', proxySignals.work, proxySignals.storeLatency]);
 /** Gauges for which a low value is bad. */
 const scarceGauges: ReadonlySet<string> = new Set(['retry_budget_available']);
 /** These readings come from a few requests each, so a steady signal would raise alarms over a millisecond. */
@@ -41,6 +41,7 @@ const leastRises: ReadonlyMap<string, number> = new Map([
   [proxySignals.amplification, 0.25],
   [proxySignals.latency, 0.1],
   [proxySignals.lag, 0.5],
+  [proxySignals.queueLag, 0.5],
 ]);
 const bucketSuffix = '_bucket';
 
@@ -89,8 +90,8 @@ function scrapesOf(samples: readonly SignalSample[]): Scrapes {
 
 /** As a threshold names it: `link_error_ratio{link:api->db}`. */
 function lineOf(sample: SignalSample): string {
-  const link = sample.labels?.['link'];
-  return link !== undefined && isFromProxies(sample) ? `${sample.name}{link:${link}}` : sample.name;
+  const label = ['link', 'queue'].find((name) => sample.labels?.[name] !== undefined);
+  return label && isFromProxies(sample) ? `${sample.name}{${label}:${sample.labels?.[label]}}` : sample.name;
 }
 
 interface Placed {

@@ -5,7 +5,7 @@
  */
 
 import { type FaultOf, isFault, type RunEvidence } from '../../core/evidence/index.ts';
-import { type LinkLoad, sumIn } from '../../core/evidence/link-load.ts';
+import { amplificationOf, isInner, type LinkLoad, type Seconds, sumIn } from '../../core/evidence/link-load.ts';
 import { isDrawn } from '../../core/evidence/pairs.ts';
 import {
   areServedIn,
@@ -40,6 +40,10 @@ const usualFix = 'The usual fix is to retry in one layer only, with exponential 
 const stillAmplified = { seconds: 5, factor: 2 };
 /** The end of the load may cut off the customers of this many last seconds. */
 const cutOffSeconds = 8;
+/** A storm that is repeated with more customers leaves a backlog that a sound system may need longer for. */
+const raisedLeast = 2.5;
+/** A driver may repeat a request at once on each of a few connections. */
+const inRowLeast = 5;
 
 export const storms: Checker = {
   name: 'storms',
@@ -55,6 +59,8 @@ interface JudgedStorm {
   readonly worst: Amplified | undefined;
   /** Seconds after the failure. */
   readonly recovery?: number;
+  /** Its factor is too high, but comes from so few requests that it may not grow with the load. */
+  readonly needsMoreLoad?: true;
   readonly violations: readonly { readonly clause: (typeof clauses)[number]; readonly summary: string }[];
   readonly doubts: readonly string[];
 }
@@ -117,13 +123,16 @@ function judge(fault: JudgedStorm['fault'], load: LinkLoad, evidence: RunEvidenc
     };
   // Customers count by their arrival, so only the fault itself knows whether they were served in time.
   const at = facts.hasRecovered ? recoveredAt(facts, facts.watchedUntil, load) : undefined;
+  const bound = judgeBound(facts, worst, load, evidence);
+  const loop = typeof bound === 'object' ? undefined : loopWithoutBackOff(facts, load);
   const found = [
-    judgeBound(facts, worst, load, evidence),
+    loop?.violation ?? bound,
     at === undefined ? judgeOutage(fault, load, evidence) : judgeRelapse(facts, load, evidence),
   ];
   return {
     fault,
-    worst,
+    worst: loop?.worst ?? worst,
+    ...(typeof bound === 'string' && !loop && { needsMoreLoad: true }),
     ...(at !== undefined && { recovery: at - facts.failing.to }),
     violations: found.filter((one) => typeof one === 'object'),
     doubts: found.filter((one) => typeof one === 'string'),
@@ -143,6 +152,25 @@ function judgeBound(facts: StormFacts, worst: Amplified, load: LinkLoad, evidenc
     clause: 'amplified',
     summary: `${words}. That was on ${link.from} → ${link.to}, ${worst.isBurst ? `for ${span.to - span.from} s ` : ''}under ${stormInWords(facts)}; at most ${facts.max} times are allowed (retry-storm:max).`,
   };
+}
+
+/**
+ * A client that tries `max` times at once is within the limit, until a layer above it tries again. A budget or a small
+ * pool may keep that product out of the link's total, and a slow machine does too.
+ */
+function loopWithoutBackOff(
+  facts: StormFacts,
+  load: LinkLoad,
+): { readonly worst: Amplified; readonly violation: Found } | undefined {
+  const { loops, max, failing, usual } = facts;
+  for (const link of load.links.filter(isInner)) {
+    const { request, inRow = 0, tries = 0 } = loops?.[`${link.from}->${link.to}`]?.withoutPause ?? {};
+    if (inRow < Math.max(max, inRowLeast) || tries <= max) continue;
+    const summary = `${link.from} sent one ${request} ${tries} times, ${inRow} of them in a row without a pause. That was on ${link.from} → ${link.to}, under ${stormInWords(facts)}; at most ${max} tries are allowed without a back-off (retry-storm:max).`;
+    const factor = amplificationOf(link, load, usual, failing);
+    return { worst: { link, span: failing, factor }, violation: { clause: 'amplified', summary } };
+  }
+  return undefined;
 }
 
 /** Retries with a long delay can bring a system down again after the last storm. */
@@ -176,6 +204,9 @@ function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faul
       one.id !== id && one.startedAt / 1e9 < last.to && (one.healedAt ?? Number.POSITIVE_INFINITY) / 1e9 > failing.to,
   );
   if (other !== undefined) return `${outage}, but ${other.id} came in between`;
+  const rateIn = (span: Seconds): number => sumIn(load.customers.arrived, span) / (span.to - span.from);
+  if (rateIn(failing) > raisedLeast * rateIn(usual))
+    return `${outage}, but far more than usual had come during the storm`;
   const worst = worstLinkOf({ ...facts, failing: last, watchedUntil: last.to }, load);
   if (worst !== undefined && worst.factor >= stillAmplified.factor)
     return {
@@ -194,7 +225,12 @@ function inWords({ fault, worst, recovery }: JudgedStorm): string {
   return `under ${stormInWords(fault.facts)}, ${most ?? 'nothing was measured'}; ${recovery === undefined ? 'no recovery was seen' : `recovered after ${recovery} s`}`;
 }
 
-function dataOf({ fault, worst, recovery }: JudgedStorm): NonNullable<Evidence['data']> {
+function dataOf({ fault, worst, recovery, needsMoreLoad }: JudgedStorm): NonNullable<Evidence['data']> {
   const link = worst && { from: worst.link.from, to: worst.link.to, factor: Number(worst.factor.toFixed(2)) };
-  return { fault: fault.id, atMs: fault.startedAt / 1e6 + 1, ...link, ...defined({ recoverySeconds: recovery }) };
+  return {
+    fault: fault.id,
+    atMs: fault.startedAt / 1e6 + 1,
+    ...link,
+    ...defined({ recoverySeconds: recovery, needsMoreLoad }),
+  };
 }

@@ -80,3 +80,20 @@ it.each([
   const loops = { 'api->rates': { cutConnections: 0, cutReads: 0, headOfLine: [], ...reason } };
   expect([(await check([link], { loops })).verdict, (await check([link])).verdict]).toEqual(['valid', 'invalid']);
 });
+
+it.each([
+  ['five tries at once, which a layer above repeats', { inRow: 5, tries: 15 }, 'invalid'],
+  ['five tries at once, and no more', { inRow: 5, tries: 5 }, 'valid'],
+  ['many tries with a back-off', { inRow: 2, tries: 15 }, 'valid'],
+])('judges %s, although the link had few requests', async (_, counts, expected) => {
+  const withoutPause = { request: 'POST /rates', ...counts };
+  const loops = { 'api->rates': { cutConnections: 0, cutReads: 0, headOfLine: [], withoutPause } };
+  expect((await check([linkOf('api', 'rates', 2)], { loops })).verdict).toBe(expected);
+});
+
+it('sees no outage in the backlog of a storm with many more customers', async () => {
+  const down = { served: phases(4, 0, 0), hasRecovered: false };
+  const links = [linkOf('api', 'rates', 1)];
+  const verdicts = [await check(links, down), await check(links, { ...down, arrived: phases(4, 12, 4) })];
+  expect(verdicts.map(({ verdict }) => verdict)).toEqual(['invalid', 'unknown']);
+});

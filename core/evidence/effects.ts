@@ -7,6 +7,7 @@ import { breaksPromise, type Ending, type EndingKind, type Exploration, wouldBeI
 import { type FaultRecord, factsOf } from './faults.ts';
 import type { FixName } from './fixes.ts';
 import type { Subject } from './journeys.ts';
+import type { ProofExample } from './proof-examples.ts';
 import { takeover } from './takeover.ts';
 
 /** One run of a command or of a journey. Times are nanoseconds since the run began. */
@@ -89,6 +90,8 @@ export interface EffectsEvidence {
    */
   readonly recording?: object;
   readonly judged?: Exploration;
+  /** Runs up to 0.5.0 have none. */
+  readonly examples?: readonly ProofExample[];
   /** The test had a mistake, so no violation counts, also when the run is judged again. */
   readonly isAfterMistake?: true;
 }

@@ -118,6 +118,7 @@ const kinds = {
   lost: { breaksPromise: true },
   'refused but done': { breaksPromise: true },
   'paid for nothing': { breaksPromise: true },
+  orphaned: { breaksPromise: true },
   'locked out': { breaksPromise: true },
   torn: { breaksPromise: true },
   'two winners': { breaksPromise: true },
@@ -125,6 +126,7 @@ const kinds = {
   unreadable: { breaksPromise: true, label: 'read fails', needsName: true },
   stale: { breaksPromise: true, label: 'stale read', needsName: true },
   stuck: { breaksPromise: true, needsName: true },
+  deposed: { breaksPromise: true, label: 'two leaders', needsName: true, differsBySummary: true },
   check: { breaksPromise: true, label: 'check failed', differsBySummary: true },
   crashed: { breaksPromise: true, needsName: true, differsBySummary: true },
   overwritten: { needsName: true, differsBySummary: true },
@@ -157,6 +159,8 @@ export interface Harmed {
   readonly of: 'row' | 'call' | 'mail' | 'other';
   /** It only tells of other work, as a mail does. */
   readonly isNotification?: true;
+  /** It is as without faults, but the rest of its work was undone or declared failed. */
+  readonly stays?: true;
   /** The table of what the failed step has done without it. */
   readonly left?: string;
 }
@@ -366,6 +370,10 @@ export interface Exploration {
 export const endedEarly = 'the exploration ended early';
 
 export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean => endingKinds[kind].breaksPromise === true;
+
+/** Money has moved, and its work was given up. No report offers to accept that. */
+export const keepsMoney = ({ kind, declinedCharge }: Ending): boolean =>
+  declinedCharge !== undefined || kind === 'orphaned' || kind === 'paid for nothing';
 
 /** Nothing is invalid on first sight. */
 export function verdictOfEnding(ending: Ending): Verdict {

@@ -9,6 +9,9 @@ export const fixes = {
   lease: 'a lease, so that a worker takes over the work that another has dropped',
   fencing: 'fencing, so that the store refuses a write under an old token or claim; or a unique key',
   reconciliation: 'reconciliation: store the intent first, and let a job ask the provider what came of it',
+  compensation: 'a compensation for each step that may have happened, also for one whose response never came',
+  'step-down': 'renew a lease only if its owner is still this node, and stop leading at the first refusal',
+  'enforced-key': 'the key was the same in each try, so let the receiver store it in the transaction of its work',
   expiry: 'an expiry for what is cached, so that reads come back to what is stored',
   'error-handling': 'handle the error: replace the broken connection, and fail or retry the work that was under way',
 } as const;

@@ -16,6 +16,14 @@ export const proxySignals = {
   amplification: 'link_amplification',
   latency: 'link_p99_seconds',
   errors: 'link_error_ratio',
+  /** The same: the share of its requests that repeat one which has failed. */
+  retries: 'link_retry_ratio',
+  /** A gauge with the label `store`, over all its links. */
+  storeLatency: 'store_p99_seconds',
+  /** A gauge with the label `queue`: the longest that a message or a job has waited for its consumer. */
+  queueLag: 'queue_lag_seconds',
+  /** A counter: idempotency keys and messages that a receiver has got before. */
+  repeatedKeys: 'repeated_keys_total',
   /** A gauge: the time from a customer's last response to a later write for them. */
   lag: 'effect_lag_seconds',
   /** A counter with the label `role`: how often its background work has moved to another node. */

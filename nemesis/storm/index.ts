@@ -20,6 +20,7 @@ import type { NemesisContext, ObservedVariant, PlannedFault, TargetProbe } from 
 import { readOptions } from '../options.ts';
 import { NoLeader } from '../targets.ts';
 import { cutConnections, failCallee, failureOf } from './fail-callee.ts';
+import { isStillGrowing, watchFirstCustomers } from './length.ts';
 import { type Failed, loopsOf } from './loops.ts';
 
 export { failCallee, unavailable } from './fail-callee.ts';
@@ -120,7 +121,8 @@ async function inject(
     context.sleep(1000 * at - context.now() / 1e6, signal).catch(() => undefined);
 
   const apartSeconds = lengthOf(usual) / Math.max(1, sumIn(traffic.load().customers.arrived, usual));
-  const leastSeconds = durationMs === stormOptions.durationMs.default ? arrivalsLeast * apartSeconds : 0;
+  const isUsualLength = durationMs === stormOptions.durationMs.default;
+  const leastSeconds = isUsualLength ? arrivalsLeast * apartSeconds : 0;
   // Links are counted by whole seconds.
   const failing = { from: second() + 1, to: second() + 1 + Math.ceil(Math.max(durationMs / 1000, leastSeconds)) };
   await untilSecond(failing.from);
@@ -128,7 +130,14 @@ async function inject(
   context.note(stormInWords({ callee, how }));
   const covers = ({ from, to }: EdgeName): boolean =>
     traffic.roleOf(to) === callee && traffic.roleOf(from) !== callee && context.target.nodes.includes(from);
-  const until = untilSecond(failing.to);
+  const first = watchFirstCustomers(context.plane, 1e9 * (failing.from + Math.max(2, arrivalsLeast * apartSeconds)));
+  // In a stall, every customer waits.
+  const mayGoOn = (): boolean => how === 'fail' && isUsualLength && !signal.aborted && first.areUnanswered;
+  const until = (async () => {
+    await untilSecond(failing.to);
+    while (mayGoOn() && isStillGrowing({ callee, usual, failing, max }, traffic.load()))
+      await untilSecond(++failing.to);
+  })().finally(first.stop);
   const failed: Failed[] = [];
   const stopListening = context.plane.onTraffic((record) => {
     if (record.purpose !== 'setup' && hasFailed(record)) failed.push(record);

@@ -2,6 +2,7 @@ import { assert, expect, it } from 'vitest';
 import type { NemesisContext } from '../nemesis.ts';
 import { createWorld } from '../test-support/index.ts';
 import { stormOfCallees } from './index.ts';
+import { isStillGrowing } from './length.ts';
 import { type Failed, loopsOf } from './loops.ts';
 
 const edge = { from: 'order-1', to: 'payment-1' };
@@ -41,4 +42,45 @@ it.each([
     Array.from({ length }, (_, at): Failed => ({ ...edge, idempotencyKey: `${job}`, receivedAt: at * pauseMs * 1e6 })),
   );
   expect(loopsOf(failed, [], 0, roleOf)['order->payment']?.headOfLine).toHaveLength(expected);
+});
+
+it.each([
+  ['at once', 5, 1, 6],
+  ['with a back-off', 200, 1, undefined],
+  ['side by side', 5, 100, undefined],
+  ['for each retry of its customer', 5, 1, undefined],
+])('counts the tries in a row of a job that sends %s', (how, apartMs, tookMs, expected) => {
+  const failed = Array.from({ length: 6 }, (_one, at) => at * apartMs * 1e6).map(
+    (receivedAt): Failed => ({
+      ...edge,
+      idempotencyKey: 'k',
+      requestDigest: 'd',
+      receivedAt,
+      endedAt: receivedAt + tookMs * 1e6,
+    }),
+  );
+  const ofCustomer = failed.map((one) => ({ ...one, from: 'client', receivedAt: one.receivedAt - 1e6 }));
+  expect(
+    loopsOf([...failed, ...(how.endsWith('customer') ? ofCustomer : [])], [], 0, roleOf)['order->payment']?.withoutPause
+      ?.inRow,
+  ).toBe(expected);
+});
+
+it.each([
+  ['goes on while the tries add up', [1, 1, 2, 2, 3, 3, 4, 4], true],
+  ['ends when they have stopped growing', [1, 3, 3, 3, 3, 3, 3, 3], false],
+  ['ends when they are clearly too many', [2, 4, 6, 8, 10, 12, 14, 16], false],
+])('%s', (_, tries, expected) => {
+  const counts = (before: number, factors: readonly number[]) => [
+    ...Array(10).fill(before),
+    ...factors.map((one) => 4 * one),
+  ];
+  const link = { from: 'order', to: 'payment', failedConnects: [], broken: [] };
+  const arrived = Array(18).fill(4);
+  const load = {
+    customers: { arrived, served: counts(4, []) },
+    links: [{ ...link, requests: counts(4, tries), failed: counts(0, tries) }],
+  };
+  const facts = { callee: 'payment', usual: { from: 0, to: 10 }, failing: { from: 10, to: 18 }, max: 5 };
+  expect(isStillGrowing(facts, load)).toBe(expected);
 });

@@ -31,7 +31,17 @@ const pause = {
   successor: { node: 'worker-2', at: 2e9, how: 'took over', request },
 };
 const signalsOf = (...firsts: readonly string[][]): CheckResult =>
-  smallResult({ evidence: firsts.map((first) => ({ kind: 'context', summary: '', data: { first } })) });
+  smallResult({
+    evidence: firsts.map((first, at) => {
+      const data = {
+        nemesis: plan[at]?.nemesis ?? '',
+        injectedAt: at * 9e9,
+        first,
+        firstMs: first.length > 0 ? 1500 : null,
+      };
+      return { kind: 'context', summary: '', data };
+    }),
+  });
 
 function runOf(entries = plan, checkers: Record<string, CheckResult> = {}, facts = {}): ReportInput {
   const faults = plan.map(({ nemesis }) => ({
@@ -39,7 +49,7 @@ function runOf(entries = plan, checkers: Record<string, CheckResult> = {}, facts
     facts: nemesis === 'pause-leader' ? { ...pause, ...facts } : {},
   }));
   return smallInput(
-    { effects: smallResult(), storms: smallResult(), signals: signalsOf(['up', 'lag'], ['lag'], []), ...checkers },
+    { effects: smallResult(), storms: smallResult(), signals: signalsOf(['up', 'lag'], ['lag'], ['lag']), ...checkers },
     { evidence: { faults, coverage: { entries, isAll: true, scope: ['--skip kill'] } } },
   );
 }
@@ -103,7 +113,7 @@ describe('the coverage table', () => {
     ]) {
       expect(text).toContain('3 of 3 faults of the plan hit');
       expect(text).toMatch(/valid with --skip kill/i);
-      expect(text).toContain('lag would have caught 2 of 3 faults first; 1 raised no reliable alarm.');
+      expect(text).toContain('First: up for ');
     }
     expect(jsonReport(input)).toMatchObject({ coverage: { hit: 3, planned: 3, entries: plan }, proofs: { length: 4 } });
     expect(JSON.stringify(jsonReport(smallInput({})))).not.toMatch(/coverage|proofs/);
@@ -131,6 +141,8 @@ describe('the four proofs', () => {
     ['a pause before the claim', runOf(plan, {}, { point: 'claim' }), 'unknown, held, held, held'],
     ['a described leader', runOf(plan, { fencing: smallResult() }, { node: undefined }), 'held, held, held, held'],
     ['no recovery', runOf(plan, { recovery: brokenBy(['']) }), 'held, held, violated, held'],
+    ['a fault without an alarm', runOf(plan, { signals: signalsOf(['up'], [], ['lag']) }), 'held, held, held, in part'],
+    ['a kind without samples', runOf(plan, { signals: signalsOf(['up'], ['up']) }), 'held, held, held, in part'],
     ['no alarm', runOf(plan, { signals: signalsOf([]) }), 'held, held, held, unknown'],
   ])('claim only what was seen after %s', (_, input, states) => {
     expect(proofsIn(input)?.map(({ state }) => state)).toEqual(states.split(', '));

@@ -7,10 +7,11 @@ import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts
 import { groupBy } from '../../core/util/group-by.ts';
 import { firstSentence, listOf, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
+import { firstSignalsIn } from './first-signals.ts';
 import { countsByNemesis, inState, reasonsOf } from './table.ts';
 
 interface Outcome {
-  readonly state: 'held' | 'violated' | 'unknown' | 'does not apply';
+  readonly state: 'held' | 'in part' | 'violated' | 'unknown' | 'does not apply';
   readonly summary: string;
 }
 
@@ -21,6 +22,7 @@ export interface ProofResult extends Outcome {
 
 export const proofMarks: Readonly<Record<Outcome['state'], { readonly sign: string; readonly verdict?: Verdict }>> = {
   held: { sign: '✓', verdict: 'valid' },
+  'in part': { sign: '~' },
   violated: { sign: '✗', verdict: 'invalid' },
   unknown: { sign: '?', verdict: 'unknown' },
   'does not apply': { sign: '–' },
@@ -160,16 +162,20 @@ function staleWrites(faults: readonly FaultRecord[]): Outcome {
     : unknown(`No pause harmed a customer, but no rejection was seen: the ${seen}.`);
 }
 
-function firstSignal({ verdict }: ReportInput): Outcome {
-  const ofFaults = (verdict.checkers['signals']?.evidence ?? [])
-    .map(({ data }) => data?.['first'])
-    .filter((names) => Array.isArray(names));
-  const [best] = [...groupBy(ofFaults.flat(), String)].sort(([, a], [, b]) => b.length - a.length);
-  if (best === undefined) return unknown('No signal without false alarms would have caught a fault.');
-  const [name, wins] = best;
-  const missed = ofFaults.filter((names) => names.length === 0).length;
+function firstSignal(input: ReportInput): Outcome {
+  const kinds = firstSignalsIn(input);
+  const winners = kinds.flatMap(({ kind, signal }) => (signal === undefined ? [] : `${signal} for ${kind}`));
+  if (winners.length === 0) return unknown('No signal without false alarms would have caught a fault.');
+  const missed = kinds.flatMap(({ kind, times, caught }) => {
+    if (caught === times) return [];
+    return caught === 0 ? kind : `${times - caught} of ${times} × ${kind}`;
+  });
+  const unsampled = kinds.flatMap(({ kind, times }) => (times === 0 ? kind : []));
+  const parts = { First: winners, 'No alarm': missed, 'Not sampled': unsampled };
   return {
-    state: 'held',
-    summary: `${name} would have caught ${wins.length} of ${plural(ofFaults.length, 'fault')} first${missed === 0 ? '' : `; ${missed} raised no reliable alarm`}.`,
+    state: missed.length + unsampled.length === 0 ? 'held' : 'in part',
+    summary: Object.entries(parts)
+      .flatMap(([label, items]) => (items.length === 0 ? [] : `${label}: ${items.join('; ')}.`))
+      .join(' '),
   };
 }

@@ -5,6 +5,7 @@ import {
   type Exploration,
   endingKinds,
   ignoreKeyOf,
+  keepsMoney,
   type Trial,
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
@@ -219,8 +220,9 @@ export interface Snippet {
 }
 
 /** What a person could add to the accept file. Nothing, if the file has ruled already. */
-export function rulingsFor({ acceptance, ignorable, ruling }: Ending, acceptFile: string): readonly Snippet[] {
-  if (ruling !== undefined || acceptance === undefined) return [];
+export function rulingsFor(ending: Ending, acceptFile: string): readonly Snippet[] {
+  const { acceptance, ignorable, ruling } = ending;
+  if (ruling !== undefined || acceptance === undefined || keepsMoney(ending)) return [];
   const accept = { title: `If this ending is right, add to ${acceptFile}`, code: acceptance };
   if (ignorable.length === 0) return [accept];
   return [accept, { title: 'Or, for what is only bookkeeping, such as a log of attempts', code: ignoring(ignorable) }];

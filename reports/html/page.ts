@@ -4,6 +4,7 @@
  */
 import { proofsIn, scopeOf } from '../coverage/index.ts';
 import { proofList } from '../coverage/page.ts';
+import { exhibitsIn } from '../exhibits/index.ts';
 import { besideFindings, explorationIn, type LoadView, loadViewIn, totalsOf } from '../exploration/index.ts';
 import { explorationContent, findingList, findingsSection, notesSection } from '../exploration/page.ts';
 import { isolationFigure, isolationStoryIn } from '../isolation/index.ts';
@@ -72,9 +73,12 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
   const model = { ...whole, story: besideFindings(whole.story, load) };
   const figure = await timeFigure(whole);
   const featured = await featuredIn(input, rules);
-  const stormFigure = isAboutStorm(whole, load) ? await stormPicture(whole) : undefined;
-  const timeFirst =
-    stormFigure === undefined && whole.story.groups.length === 0 && featured === undefined && !load?.worst;
+  const exhibits = await exhibitsIn(whole);
+  const isCalm = whole.story.groups.length === 0 && !load?.worst;
+  // A violation comes first, and has a picture of its own.
+  const onTop = isCalm ? exhibits : undefined;
+  const stormFigure = !onTop && isAboutStorm(whole, load) ? await stormPicture(whole) : undefined;
+  const timeFirst = isCalm && (onTop ?? stormFigure ?? featured) === undefined;
   const sections: PageContent['sections'] = await Promise.all(
     sectionsWith(proofs, timeFirst ? undefined : figure).map(async (section) => {
       const { id, link } = section;
@@ -84,11 +88,17 @@ async function loadContent(input: ReportInput, proofs: readonly Proof[], rules: 
     }),
   );
   const ofWorst = load?.explainsVerdict ? pictureOfFinding(load, whole, proofs) : pictureOf(model, proofs, featured);
-  const picture = stormFigure ?? (timeFirst ? figure : ofWorst);
+  const picture = onTop ?? stormFigure ?? (timeFirst ? figure : ofWorst);
   // The figure over time has a lane for the worst link.
-  const worstLink = timeFirst || stormFigure !== undefined || load?.worst ? undefined : await worstLinkStrip(model);
+  const worstLink = timeFirst || (onTop ?? stormFigure ?? load?.worst) ? undefined : await worstLinkStrip(model);
   const top = firstScreen(model, load, html`${worstLink}${picture}${featured && featuredFigure(featured)}`);
-  const all = load ? [findingsSection(load), ...sections.toSpliced(-1, 0, notesSection(load))] : sections;
+  const examples = {
+    id: 'examples',
+    link: 'Examples',
+    title: 'Examples from this run',
+    body: onTop ? undefined : exhibits,
+  };
+  const all = load ? [findingsSection(load), examples, ...sections.toSpliced(-1, 0, notesSection(load))] : sections;
   return { headline: model.story.headline, top, sections: all, data: timeData(whole) ?? {} };
 }
 

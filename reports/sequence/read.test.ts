@@ -184,3 +184,14 @@ it('does not take two different webhooks for one that was sent twice', async () 
   expect(await repeatsIn(hook(1), request(2, 'api->db', 'COMMIT', { ...own, ...lost }), hook(3))).toEqual([]);
   expect(await repeatsIn(hook(1, lost), hook(3))).toEqual(['followed by a similar one, with another body']);
 });
+
+it.each([
+  ['UPDATE sagas SET step = $2, run_at = now() + $3 WHERE id = $1', []],
+  ['UPDATE accounts SET "balance" = "accounts"."balance" - $2 WHERE id = $1', ['sent twice']],
+  ['INSERT INTO refunds VALUES ($1)', ['sent twice']],
+])('takes %s on both sides of a failed call for a repeat only if that would add up', async (path, expected) => {
+  const write = (at: number) =>
+    request(at, 'api->db', 'write', { ...own, protocol: 'postgres', effect: 'applied', path });
+  const { rows } = await storyOf([write(1), request(2, 'api->pay', 'POST /charges', { ...own, ...lost }), write(4)]);
+  expect(rows.flatMap(({ repeat }) => repeat ?? [])).toEqual(expected);
+});

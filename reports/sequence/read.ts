@@ -10,7 +10,7 @@ import { hasFailed, isHit } from './fate.ts';
 import { fold } from './fold.ts';
 import { writesHarmed } from './jobs.ts';
 import { findLogLines, withoutTimestamp } from './logs.ts';
-import { findRepeats, gistOf, isToReplica, type RoleOf } from './repeats.ts';
+import { findRepeats, gistOf, haveStableKeys, isToReplica, type RoleOf } from './repeats.ts';
 import { findRequests, isRecordOf } from './requests.ts';
 import { callRow, faultRows, requestRows, stepRows } from './rows.ts';
 import { type LogLine, type StoryRow, type StorySources, type SubjectStory, weights } from './story.ts';
@@ -76,6 +76,7 @@ export async function readStory(sources: StorySources, subject: Subject): Promis
   const story = {
     title: subject.title,
     ...defined({ gist: pause ? `${takeoverInWords(pause)}.` : gistOf(records, repeated, matters, roleOf, blamed[0]) }),
+    ...(haveStableKeys(repeated) && { hasStableKeys: true as const }),
     rows: fold(rows.sort((a, b) => a.at - b.at)),
     logLines,
     omitted: omitted + logs.omitted,

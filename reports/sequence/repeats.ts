@@ -20,6 +20,10 @@ const isCopy = ({ faults }: TrafficRecord): boolean => faults.includes(copyLabel
 const isHttp = ({ protocol = 'http1' }: TrafficRecord): boolean => protocol.startsWith('http');
 const writes = ({ effect }: TrafficRecord): boolean => effect === 'applied' || effect === 'unknown';
 
+/** A saga stores each step with the same statement, and a failure between two doesn't make the second a repeat. */
+const onlySets = (statement: string): boolean =>
+  /^\s*update\s/i.test(statement) && !/(\w+)\W{0,4}=[\s\w."`(]{0,80}?\b\1\W{0,4}[-+|]/i.test(statement);
+
 export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): readonly Attempts[] {
   const failures = records.filter((record) => hasFailed(record) && !isToReplica(record));
   const pending = groupBy(
@@ -33,6 +37,7 @@ export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): 
       .join(';');
   const isRedone: IsRedone = (record, earlier) =>
     statementsOf(record) === statementsOf(earlier) &&
+    !(statementsOf(record) ?? record.path).split(';').every(onlySets) &&
     failures.some(
       ({ from, to, endedAt }) =>
         [from, to].includes(earlier.from) && endedAt >= earlier.receivedAt && endedAt <= record.receivedAt,
@@ -98,6 +103,14 @@ function repeats(
   return (same('requestDigest') && same('to')) || isRedone(record, earlier);
 }
 
+/** Reads aside, were calls repeated, and each under the idempotency key of its first try? */
+export function haveStableKeys(repeated: readonly Attempts[]): boolean {
+  const calls = repeated.filter(([first]) => isHttp(first) && !/^(?:GET|HEAD)$/.test(first.method));
+  const keepsKey = ([{ idempotencyKey: key }, ...later]: Attempts): boolean =>
+    key !== undefined && later.every(({ idempotencyKey }) => idempotencyKey === key);
+  return calls.length > 0 && calls.every(keepsKey);
+}
+
 const times = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
 
 /** `sent twice, with another idempotency key`, for the last of these attempts. */
@@ -144,6 +157,7 @@ export function gistOf(
   const afterHit = repeated.filter((attempts) => attempts.some(({ receivedAt }) => receivedAt > firstHitAt));
   const main =
     repeated.find((attempts) => attempts.filter(matters).length > 1) ??
+    afterHit.find((attempts) => attempts.some(isHit) && attempts[0].idempotencyKey !== attempts[1]?.idempotencyKey) ??
     afterHit.find((attempts) => attempts.some(isHit)) ??
     afterHit.find(([first]) => first.purpose === 'delivery') ??
     // Customers also repeat requests without any fault.

@@ -23,6 +23,8 @@ export interface SubjectStory {
   readonly title: string;
   /** What a fault did and what followed, in a sentence or two. Absent if no request was hit or repeated. */
   readonly gist?: string;
+  /** Calls were repeated, and each kept its idempotency key. */
+  readonly hasStableKeys?: true;
   /** In the order of time. */
   readonly rows: readonly StoryRow[];
   /** Log lines that can't be placed in time. */

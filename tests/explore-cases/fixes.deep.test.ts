@@ -8,8 +8,11 @@ import { codeOf, deploy } from './support/fixes.ts';
 import { patient, projectOf } from './support/project.ts';
 import { expectVerdict } from './support/verdicts.ts';
 
-/** Those that show the bug. The project has no broker. */
-const trials: Record<Exclude<FixName, 'late-acknowledgement'>, string> = {
+/** Those that show the bug. The project has no broker, and the last three fixes of the page have no code. */
+const trials: Record<
+  Exclude<FixName, 'late-acknowledgement' | 'enforced-key' | 'compensation' | 'step-down'>,
+  string
+> = {
   'idempotency-key': 'lost-response api>pay.example',
   outbox: 'error api>post.example',
   'one-transaction': 'lost-request api>db INSERT invoices',

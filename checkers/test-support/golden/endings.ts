@@ -32,6 +32,8 @@ export const endingsGolden: Golden = {
       'paid for nothing',
       'pay.example/charges took effect, but its order is stored as failed',
     ),
+    orphaned: clause('orphaned', 'charges stays, although its purchase is stored as orders status=failed'),
+    deposed: clause('deposed', "the old leader of worker doesn't step down"),
     'locked out': clause('locked out', 'members stays missing, and a second try of POST /teams gets 409'),
     torn: clause('torn', 'lines is there without orders, which one transaction writes with it'),
     'two winners': clause('two winners', 'both were told 201; one after the other, the second is told 409'),

@@ -7,9 +7,25 @@ import { isPayment } from './severity.ts';
 import { writes } from './writes.ts';
 
 export function fixOf(lead: Placed, exploration: Exploration): FixName | undefined {
+  const fix = fixByHarmOf(lead, exploration);
+  const { story = {}, journey } = lead.ending;
+  if (fix === 'idempotency-key' && 'hasStableKeys' in story) return 'enforced-key';
+  return fix === 'outbox' && hasOutbox(journey, lead.trials[0]?.failures[0]?.seam.from, exploration) ? undefined : fix;
+}
+
+/** Then the outbox is there but doesn't work, as when it marks a message as sent before it has been confirmed. */
+const hasOutbox = (journey: string, service: string | undefined, { journeys }: Exploration): boolean =>
+  journeys.some(
+    ({ name, seams }) =>
+      name === journey && seams.some(({ from, request }) => from === service && /outbox/i.test(request)),
+  );
+
+function fixByHarmOf(lead: Placed, exploration: Exploration): FixName | undefined {
   const { kind, harmed, wentOn, declinedCharge } = lead.ending;
   if (wentOn) return undefined;
   if (declinedCharge !== undefined) return 'reconciliation';
+  // The system may have done just what it should.
+  if (!harmed?.stays && lead.ending.excuses?.some(({ id }) => id === 'compensation')) return undefined;
   const fix = likeliestFixOf(lead);
   const message = droppedMessageOf(lead, exploration);
   if (message === 'acknowledged') return 'late-acknowledgement';

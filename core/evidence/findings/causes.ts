@@ -104,6 +104,7 @@ export function causeOf(one: Placed): string {
   if (ending.isOfRace) return `race ${actorsOf(one) ?? ending.journey}`;
   const harmed = harmedBy(ending);
   if (harmed === undefined || endingKinds[kind].needsName) return `${kind} ${step}`;
+  if (harmed.stays) return `orphaned ${harmed.table}`;
   // Which of many wrong values comes first says nothing about their cause.
   if (harmed.is === 'different') return `different ${harmed.table}`;
   // Several steps may add rows to one table, each with code of its own. But one policy covers all mails.
@@ -123,4 +124,18 @@ export function isTailOf({ ending, step }: Placed, whole: Placed): boolean {
   const isPart = (): boolean =>
     ending.without.every((line) => without.includes(line)) && ending.with.every((line) => more.includes(line));
   return lacksRecord && isOfSameStep && isExcused && ending.harmed?.column !== undefined && isPart();
+}
+
+/**
+ * A caller can't tell whether all its requests were lost, or all responses. So if it has stored the same after both,
+ * that is one decision of its code, and one to review.
+ */
+export function isTwinOf(one: Placed, unheard: Placed): boolean {
+  const seamOf = ({ ending, trials: [trial] }: Placed, failure: string): Seam | undefined =>
+    ending.kind === 'review' && trial?.failures.length === 1 && trial.failures[0]?.failure === failure
+      ? trial.failures[0].seam
+      : undefined;
+  const [seam, other] = [seamOf(one, 'lost-requests'), seamOf(unheard, 'lost-responses')];
+  const settled = ({ ending }: Placed): string => JSON.stringify([ending.journey, ending.steps, ending.with]);
+  return seam !== undefined && other !== undefined && isSameSeam(seam, other) && settled(one) === settled(unheard);
 }

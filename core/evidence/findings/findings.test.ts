@@ -1,6 +1,14 @@
 import { expect, it } from 'vitest';
-import type { Ending } from '../exploration.ts';
-import { lostMail, lostMailAndStamp, lostStamp, type Met, member, teamExplored } from '../test-support/findings.ts';
+import type { Ending, Harmed } from '../exploration.ts';
+import {
+  lostMail,
+  lostMailAndStamp,
+  lostStamp,
+  type Met,
+  member,
+  teamExplored,
+  teamSeams,
+} from '../test-support/findings.ts';
 import { dueQuestionsOf, findingsOf, findingsWithIds } from './index.ts';
 
 const lockedOut = { kind: 'locked out', harmed: member } as const;
@@ -160,4 +168,41 @@ it.each<[string, Met[1][], string[]]>([
     (ending, at): Met => ['api>smtp DATA', ending, { name: `trial ${at}`, suspects: ['mail_log'] }],
   );
   expect(dueQuestionsOf(teamExplored(met)).map(({ name }) => name)).toEqual(due);
+});
+
+it('advises no key where the key was stable, and no outbox to a service that has one', () => {
+  const fixOf = (ending: Partial<Ending>, ...seams: string[]) =>
+    findingsOf(teamExplored([['api>smtp DATA', ending]], [...teamSeams, ...seams]))[0]?.fix;
+  const doubled = { kind: 'doubled', fix: 'idempotency-key' } as const;
+  expect([fixOf(doubled), fixOf({ ...doubled, story: { hasStableKeys: true } })]).toEqual([
+    'idempotency-key',
+    'enforced-key',
+  ]);
+  expect([fixOf(mail, 'other>db INSERT outbox'), fixOf(mail, 'api>db INSERT outbox')]).toEqual(['outbox', undefined]);
+});
+
+it('makes one finding of a call that is settled alike whether its requests or its responses were all lost', () => {
+  const met = (failure: string, state: string, harmed: Harmed): Met => [
+    'api>smtp DATA',
+    { kind: 'review', harmed, with: [`teams state=${state}`] },
+    { name: failure, failures: [{ failure, seam: { from: 'api', to: 'smtp', request: 'DATA' }, inWords: '' }] },
+  ];
+  const unheard = met('lost-responses', 'failed', { table: 'teams', is: 'different', of: 'row' });
+  expect(['failed', 'new'].map((state) => findings(unheard, met('lost-requests', state, lostMail)).length)).toEqual([
+    1, 2,
+  ]);
+});
+
+it('names the line at which the receiver of a failed call writes, although it writes that table elsewhere too', () => {
+  const site = (line: number) => [{ file: 'app.js', line }];
+  const seams = [
+    { from: 'client', to: 'api', request: 'POST /teams' },
+    { from: 'store', to: 'db', request: 'UPDATE members', during: 'while store serves PUT /a', sites: site(1) },
+    { from: 'api', to: 'store', request: 'PUT /b', sites: site(2) },
+    { from: 'store', to: 'db', request: 'UPDATE members #2', during: 'while store serves PUT /b', sites: site(3) },
+  ];
+  const explored = teamExplored([['api>store PUT /b', lockedOut]], [], {
+    journeys: [{ name: 'team', seams, effects: [] }],
+  });
+  expect(findingsOf(explored)[0]?.sites.map(({ line }) => line)).toEqual([2, 3]);
 });

@@ -19,7 +19,7 @@ export function headlineOf(all: readonly Placed[], crash: Crash | undefined): st
   const { kind, summary, declinedCharge, acceptance } = lead.ending;
   if (declinedCharge !== undefined) return `Charged, but declined: ${declinedCharge}`;
   const alike = all.filter(({ ending }) => ending.kind === kind);
-  const label = labels[kind] ?? endingKinds[kind].label ?? kind;
+  const label = (lead.ending.harmed?.stays && 'orphaned') || (labels[kind] ?? endingKinds[kind].label ?? kind);
   const harm = harmOf(lead, stepsOf(alike), emailOf(alike));
   const headline = `${label.charAt(0).toUpperCase()}${label.slice(1)}: ${harm ?? summary}`;
   const quotesCheck = kind === 'check' || (harm === undefined && acceptance === undefined);

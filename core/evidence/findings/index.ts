@@ -18,7 +18,7 @@ import {
 } from '../exploration.ts';
 import type { FixName } from '../fixes.ts';
 import { fixOf } from './advice.ts';
-import { causeOf, causeOfCrash, harmedBy, isTailOf, type Placed, placed } from './causes.ts';
+import { causeOf, causeOfCrash, harmedBy, isTailOf, isTwinOf, type Placed, placed } from './causes.ts';
 import { headlineOf } from './headline.ts';
 import { type FittingPolicy, policyFor } from './policy.ts';
 import { harmOrder, severityOf } from './severity.ts';
@@ -72,7 +72,9 @@ export function findingsOf(exploration: Exploration, tails: 'joined' | 'apart' =
   );
   // Once the worse ending is settled, what is left is a finding of its own.
   const open = all.filter(({ ending }) => tails === 'joined' && !isSettled(ending));
-  const byCause = groupBy(all, (one) => causeOf(open.find((whole) => isTailOf(one, whole)) ?? one));
+  const byCause = groupBy(all, (one) =>
+    causeOf(open.find((whole) => isTailOf(one, whole) || isTwinOf(one, whole)) ?? one),
+  );
   const crashes = new Map((exploration.crashes ?? []).map((crash) => [causeOfCrash(crash.id), crash]));
   const findings = [...new Set([...byCause.keys(), ...crashes.keys()])].map((cause) => {
     const own = byCause.get(cause) ?? [];

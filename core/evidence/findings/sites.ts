@@ -29,8 +29,13 @@ export function sitesOf(trial: Trial, harmed: Harmed | undefined, { journeys }: 
   // Some drivers send a COMMIT from a thread of their own.
   const alike = seams.filter(({ transaction }) => transaction !== undefined && transaction === failed.transaction);
   const own = [failed, ...alike.toReversed()].find((seam) => seam.sites?.[0] !== undefined);
-  const sites = [own, writerOf(harmed?.table), writerOf(harmed?.left)].flatMap((seam) =>
+  const writer = writerOf(harmed?.table) ?? receiverOf(failed, harmed, seams);
+  const sites = [own, writer, writerOf(harmed?.left)].flatMap((seam) =>
     seam?.sites?.[0] === undefined ? [] : { ...seam.sites[0], request: seam.request, callers: seam.sites.slice(1) },
   );
   return sites.filter((site) => sites.find(({ file, line }) => file === site.file && line === site.line) === site);
 }
+
+/** The write with which the callee serves this call. A check of its key or its token belongs there. */
+const receiverOf = ({ to, request }: Seam, harmed: Harmed | undefined, seams: readonly Seam[]): Seam | undefined =>
+  seams.find((seam) => seam.during === `while ${to} serves ${request}` && harmed && writes(seam, harmed.table));

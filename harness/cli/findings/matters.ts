@@ -1,5 +1,5 @@
 /** What `--review` asks about: first the questions, whose answers may dissolve findings, then these, worst first. */
-import type { Ending, Exploration, Question } from '../../../core/evidence/exploration.ts';
+import { type Ending, type Exploration, keepsMoney, type Question } from '../../../core/evidence/exploration.ts';
 import { dueQuestionsOf, type Finding, findingsOf } from '../../../core/evidence/findings/index.ts';
 import type { addRuling } from '../../baseline/index.ts';
 
@@ -30,12 +30,16 @@ function ofFinding(finding: Finding): readonly Matter[] {
   if (open.length === 0) return [];
   const all = open.length === 1 ? '' : ` these ${open.length}`;
   const byPolicy = policy === undefined ? [] : [policy];
+  const accept: Choice = [
+    'a',
+    { label: `[a]ccept${all}`, rulings: open.map((ending) => ({ list: 'accept', ending })) },
+  ];
   const choices: readonly Choice[] = [
     ...byPolicy.map(({ is, names }): Choice => {
       const [key, words] = is === 'best-effort' ? ['b', '[b]est effort'] : ['o', 'at least [o]nce'];
       return [key, { label: `${words} for ${names.join(', ')}`, rulings: names.map((name) => ({ part: is, name })) }];
     }),
-    ['a', { label: `[a]ccept${all}`, rulings: open.map((ending) => ({ list: 'accept', ending })) }],
+    ...(open.some(keepsMoney) ? [] : [accept]),
     ['r', { label: `[r]eject${all}`, rulings: open.map((ending) => ({ list: 'reject', ending })) }],
     ...[...new Set(open.flatMap(({ ignorable }) => ignorable))].map(
       (name, at): Choice => [

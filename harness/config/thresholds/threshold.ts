@@ -9,10 +9,19 @@ import { proxySignals } from '../../../core/evidence/signals.ts';
 /** Metrics that the harness computes from the history: the duration of operations, and the share that failed. */
 const operationMetrics = ['operation_seconds', 'operation_failed_ratio'] as const;
 
-const linkMetrics: readonly string[] = [proxySignals.amplification, proxySignals.latency, proxySignals.errors];
+const linkMetrics: readonly string[] = [
+  proxySignals.amplification,
+  proxySignals.latency,
+  proxySignals.errors,
+  proxySignals.retries,
+];
 const signals: readonly SeamSignal[] = [
-  ...[...linkMetrics, proxySignals.lag].map((name) => ({ name, kind: 'gauge' as const })),
+  ...[...linkMetrics, proxySignals.lag, proxySignals.queueLag, proxySignals.storeLatency].map((name) => ({
+    name,
+    kind: 'gauge' as const,
+  })),
   { name: proxySignals.takeovers, kind: 'counter' },
+  { name: proxySignals.repeatedKeys, kind: 'counter' },
   ...seamSignals,
 ];
 

@@ -51,5 +51,5 @@ export {
   tellerOf,
   type Work,
 } from './record/index.ts';
-export { type Load, questionsOnVariation, type Rehearsal, unplaced } from './trials/index.ts';
+export { type FailurePath, type Load, questionsOnVariation, type Rehearsal, unplaced } from './trials/index.ts';
 export { type WiredExploration, type Wiring, wireExploration } from './wiring.ts';

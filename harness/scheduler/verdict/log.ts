@@ -13,6 +13,7 @@ import type {
   Trial,
 } from '../../../core/evidence/exploration.ts';
 import type { CallSite, FaultRecord } from '../../../core/evidence/index.ts';
+import type { ProofExample } from '../../../core/evidence/proof-examples.ts';
 import type { CheckResult } from '../../../core/history/index.ts';
 import type { ExploreOptions, Observation, Stored } from '../../baseline/index.ts';
 
@@ -135,6 +136,8 @@ interface Kinds {
     readonly isTakenOver?: true;
   };
   proven: Proof;
+  /** Under load: it shows more than any earlier one of its kind. */
+  example: { readonly example: ProofExample };
   /** The trial is another lane's, or has turned out to be impossible. */
   untried: {
     readonly trial: string;

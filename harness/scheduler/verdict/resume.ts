@@ -35,6 +35,8 @@ export function heldIn(log: Log): readonly Trial[] {
       ...entriesOf(lane, 'late').flatMap(({ owner }) => owner?.trial ?? []),
       ...entriesOf(lane, 'observed').flatMap(({ trial, atMs }) => (atMs < untilMs ? [] : trial)),
       ...causes,
+      // Only a new run of its first fault plans a fault at a compensation again.
+      ...(isUnderLoad(lane) ? trialsIn(lane).flatMap(({ trial }) => trial.name.split(' + ').slice(0, -1)) : []),
     ];
     const own = trialsIn(lane).flatMap(({ trial, tries }) => {
       const hasHeld = tries.length > 0 && trial.status === 'made' && trial.endings.length === 0 && !trial.crashes;

@@ -12,8 +12,16 @@ function matcherOf(entries: readonly Entry[], given: string): (entry: Entry) => 
   return (entry) => isNamed(entry, pattern);
 }
 
+/** A fault at a compensation is planned only once its first fault has run. */
+const leadsTo = ({ name }: Entry, pattern: string): boolean => pattern.startsWith(`${name} + `);
+
+const chooserOf = (entries: readonly Entry[], pattern: string): ((entry: Entry) => boolean) => {
+  const matches = matcherOf(entries, pattern);
+  return (entry) => matches(entry) || leadsTo(entry, pattern);
+};
+
 export function narrowed(entries: readonly Entry[], { only, skip = [], shard }: Flags): readonly Entry[] {
-  const wanted = only?.map((pattern) => matcherOf(entries, pattern));
+  const wanted = only?.map((pattern) => chooserOf(entries, pattern));
   const skipped = skip.map((pattern) => matcherOf(entries, pattern));
   return entries.map((entry) => {
     if (wanted?.some((matches) => matches(entry)) === false) return omitted(entry, 'left out', 'left out by --only');
@@ -42,7 +50,7 @@ export function remarksOnPatterns(
   const advice = example ? `names are like ${quoted(example.name)}, and coverage.json has all` : 'this run has no plan';
   return (['only', 'skip'] as const).flatMap((flag) =>
     (flags[flag] ?? [])
-      .filter((pattern) => !entries.some(matcherOf(entries, pattern)))
+      .filter((pattern) => !entries.some(chooserOf(entries, pattern)))
       .map((pattern) => ({
         text: `--${flag} ${quoted(pattern)} matches no fault; ${advice}`,
         preventsValid: flag === 'only',

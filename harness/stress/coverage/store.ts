@@ -30,9 +30,10 @@ export function storeCoverage(
   };
   if (isReplay) return;
   // With those that were not hit, or the replay of an unfinished plan could be valid.
-  const listed = steps.filter(
-    (step) => madeOf(step).state === 'not hit' || (step.trial && madeOf(step).state === 'hit'),
-  );
+  // A fault at a compensation follows from its first one.
+  const listed = steps
+    .filter(({ trial }) => trial?.compensations === undefined)
+    .filter((step) => madeOf(step).state === 'not hit' || (step.trial && madeOf(step).state === 'hit'));
   const ofSteps = listed.map(({ nemesis, options, name, trial }, at): PlannedFault => {
     const [id = `${nemesis}-open-${at + 1}`] = madeOf(listed[at] as Step).faults;
     return { id, nemesis, options, ...(trial ? { atMs: 0, trial: name } : { atMs: unaimed.faultsMs }) };

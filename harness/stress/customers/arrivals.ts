@@ -51,12 +51,12 @@ export class Arrivals {
     return hasStorms ? 1000 * (2 + (sampleLeast.customers + 1) / rate) : 0;
   }
 
-  /** They come until `work` is done, and have ended when this resolves. */
-  async during<Result>(crowd: Crowd, work: () => Promise<Result>): Promise<Result> {
+  /** They come until `work` is done, and have ended when this resolves. `share`: of the usual rate. */
+  async during<Result>(crowd: Crowd, work: () => Promise<Result>, share = 1): Promise<Result> {
     const { config, workload, target, clock, seen, signal } = this.#run;
     const arrivals = config.arrivals ?? (needsSteadyLoad(this.#run) ? 'paced' : undefined);
     const { generator, concurrency } = mixOf(workload.name, workload.description, this.#journeys).load({
-      ...{ ...this.#pace, arrivals, target, seed: config.seed },
+      ...{ ...this.#pace, rate: share * this.#pace.rate, arrivals, target, seed: config.seed },
       ...{ opDeadlineMs: config.opDeadlineMs, keySuffix: '', timeMs: longestDurationMs },
     });
     const [ending, running] = [new AbortController(), new Set<Promise<unknown>>()];

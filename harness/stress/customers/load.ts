@@ -11,16 +11,17 @@ import type { Run } from '../../run/index.ts';
 import {
   type AttemptContext,
   type Crowd,
+  type FailurePath,
   type Load,
   type PlayedFault,
   type Rehearsal,
   unplaced,
 } from '../../scheduler/index.ts';
-import { type Entry, isStep, omitted, type Plan, planOf, type Step } from '../coverage/index.ts';
-import { isAmplified, isRechecked, judgeStorm } from '../findings/index.ts';
+import { type Entry, isStep, narrowed, omitted, type Plan, planOf, type Step } from '../coverage/index.ts';
+import { isAmplified, isRechecked, judgeStorm, needsMoreLoad } from '../findings/index.ts';
 import { budgetOf, type Injected, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
-import { entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
+import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
 import type { Times } from './times.ts';
@@ -29,6 +30,9 @@ import type { Times } from './times.ts';
 const soakLeastMs = 1000;
 /** Its last customers end, and the stores are read. */
 const afterSoakMs = 10_000;
+
+/** For a storm with too few requests. */
+const stormRaise = { factor: 3, timesMax: 9 };
 
 type Played = Injected & { readonly ms: number };
 
@@ -53,6 +57,8 @@ export class CustomerLoad implements Load {
   readonly #stormIds: string[] = [];
   #steps = new Map<string, Step>();
   readonly #pauses = new Pauses();
+  readonly #compensations: Compensations;
+  #rehearsal: Rehearsal | undefined;
   #learned: Omit<Parameters<typeof noteBackgroundWork>[1], 'instance'> | undefined;
   #arrivals!: Arrivals;
   #leases: StoreLeases | undefined;
@@ -71,6 +77,7 @@ export class CustomerLoad implements Load {
     this.#copies = copies;
     this.#share = share;
     this.#times = times;
+    this.#compensations = new Compensations(run);
     this.#scheduled = run.plan.faults;
   }
 
@@ -127,6 +134,7 @@ export class CustomerLoad implements Load {
   plan({ instance, journeys }: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[] {
     const { run, deployment } = this.#copies.current;
     this.hasPlanned = true;
+    this.#rehearsal = rehearsal;
     if (run.plan.faults.length === 0) return [];
     const setting = { run, deployment, instance, journeys, rehearsal };
     this.planned = planOf(
@@ -172,6 +180,20 @@ export class CustomerLoad implements Load {
       ...(!isNeeded && { isOptional: true as const }),
     };
     return [...trials, { ...soak, load: 'soak', tier: 'reduced' }];
+  }
+
+  planAfter(path: FailurePath, { instance, journeys }: AttemptContext): readonly PlannedTrial[] {
+    if (this.#rehearsal === undefined) return [];
+    const { run, deployment } = this.#copies.current;
+    const setting = { run, deployment, instance, journeys, rehearsal: this.#rehearsal };
+    // They stay in the shard of their first fault.
+    const { shard: _, ...flags } = this.#run.config;
+    const entries = narrowed(this.#compensations.entriesAfter(path, setting), flags);
+    const steps = entries.filter(isStep);
+    for (const step of steps) this.#steps.set(step.name, step);
+    const { planned } = this;
+    this.planned = { ...planned, entries: [...planned.entries, ...entries], steps: [...planned.steps, ...steps] };
+    return steps.flatMap(({ trial }) => trial ?? []);
   }
 
   /** By its own name, or that of its trial. */
@@ -253,10 +275,24 @@ export class CustomerLoad implements Load {
   /** Its verdict must not depend on what other lanes do with the cores. So one that doesn't pass is made again. */
   async #storm(trial: string, step: Step, crowd: Crowd): Promise<Played> {
     const { others } = this.#share;
-    const once = async (): Promise<Played> => {
-      const made = await this.#inject(crowd, { timed: [this.#faultOf(step)], faultsMs: 0, isRepeat: true });
-      this.storms.set(trial, await judgeStorm(this.#copies.current.run, made.records));
-      return made;
+    const { config, clock, signal, observer } = this.#run;
+    const once = async (times = 1): Promise<Played> => {
+      // Only while the callee fails, since a recovery must not be judged under a load that the machine can't serve.
+      const failing = (): Promise<void> =>
+        clock.sleep(Number(step.options['durationMs']), signal).catch(() => undefined);
+      const [made] = await Promise.all([
+        this.#inject(crowd, { timed: [this.#faultOf(step)], faultsMs: 0, isRepeat: true }),
+        times > 1 && this.#arrivals.during(crowd, failing, times - 1),
+      ]);
+      const judged = await judgeStorm(this.#copies.current.run, made.records);
+      this.storms.set(trial, judged);
+      const mayRaise = config.rate === undefined && times < stormRaise.timesMax && !signal.aborted;
+      if (!mayRaise || judged === undefined || !needsMoreLoad(judged.result)) return made;
+      const more = times * stormRaise.factor;
+      observer.note(
+        `${step.name} had too few requests to be judged, so it runs again with ${more} times the customers`,
+      );
+      return once(more);
     };
     const before = others?.count ?? 1;
     const made = await once();
@@ -264,9 +300,9 @@ export class CustomerLoad implements Load {
     const { result } = this.storms.get(trial) ?? {};
     // A busy machine never excuses amplification, and a second storm might only meet an open breaker.
     const isFinal = result === undefined || result.verdict === 'valid' || isAmplified(result);
-    if (isFinal || others === undefined || !hadCompany || this.#run.signal.aborted) return made;
-    this.#run.observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
-    return others.whileResting(once);
+    if (isFinal || others === undefined || !hadCompany || signal.aborted) return made;
+    observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
+    return others.whileResting(() => once());
   }
 
   #inject(crowd: Crowd, window: Parameters<typeof injectFaults>[2]): Promise<Played> {

@@ -1,6 +1,7 @@
 /** What the journal of a run says of its customers, as the checkers read it. */
 import { type CustomerRecord, type EffectsEvidence, effectFindingOf } from '../../../core/evidence/effects.ts';
 import { type Ending, type Exploration, questionsOf } from '../../../core/evidence/exploration.ts';
+import { bestExamples } from '../../../core/evidence/proof-examples.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { entriesOf, explorationOf, type Log, lanesIn, standingIn } from '../../scheduler/index.ts';
 
@@ -26,12 +27,14 @@ export function effectsIn(log: Log): Omit<EffectsEvidence, 'compared' | 'summed'
   const findings = judged.endings
     .filter(({ ruling }) => ruling?.is !== 'accepted')
     .map((ending) => ({ ...effectFindingOf(ending), ...examples.get(keyOf(ending, ending.trial)) }));
+  const ofProofs = bestExamples(entriesOf(log, 'example').map(({ example }) => example));
   return {
     horizonMs: judged.horizonMs,
     customers: lanes.flatMap(customersIn),
     findings,
     doubts: [...judged.doubts, ...(judged.needs ?? []), ...questionsOf(judged).map(({ text }) => text)],
     judged,
+    ...(ofProofs.length > 0 && { examples: ofProofs }),
   };
 }
 

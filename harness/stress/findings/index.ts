@@ -15,7 +15,14 @@ import { rechecked } from './recheck.ts';
 
 export { effectsIn, inPart, type NamedFaults } from './effects.ts';
 export { marked, verdictOfNew } from './known.ts';
-export { isAmplified, judgeStorm, storedViolationsIn, type Violation, withViolations } from './of-checkers.ts';
+export {
+  isAmplified,
+  judgeStorm,
+  needsMoreLoad,
+  storedViolationsIn,
+  type Violation,
+  withViolations,
+} from './of-checkers.ts';
 export { isRechecked, narrowedTo } from './recheck.ts';
 export { StoredLoad } from './stored.ts';
 

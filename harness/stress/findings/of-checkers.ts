@@ -31,6 +31,9 @@ const dataIn = ({ evidence }: CheckResult): readonly Readonly<Record<string, unk
 export const isAmplified = (ofStorms: CheckResult): boolean =>
   dataIn(ofStorms).some(({ clause }) => clause === 'amplified');
 
+export const needsMoreLoad = ({ evidence }: CheckResult): boolean =>
+  evidence.some(({ data }) => data?.['needsMoreLoad'] === true);
+
 export async function violationsIn(
   evidence: RunEvidence,
   { checkers }: Pick<RunVerdict, 'checkers'>,

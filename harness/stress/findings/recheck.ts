@@ -1,5 +1,5 @@
 /** `harness test --recheck`: which faults are injected again, and what they have shown. */
-import type { Exploration } from '../../../core/evidence/exploration.ts';
+import type { Exploration, Trial } from '../../../core/evidence/exploration.ts';
 import { type Finding, findingsWithIds } from '../../../core/evidence/findings/index.ts';
 import { type PlannedTrial, type Recheck, resultsOfRecheck, seamName } from '../../baseline/index.ts';
 import { membersOfAll, type ResolvedConfig } from '../../config/index.ts';
@@ -30,9 +30,12 @@ export function narrowedTo(findings: readonly Finding[], config: ResolvedConfig,
  */
 export function isRechecked({ earlier, ids }: Recheck, planned: readonly PlannedTrial[]): (trial: string) => boolean {
   const findings = findingsWithIds(earlier, ids);
-  const isPlanned = ({ name }: { readonly name: string }): boolean => planned.some((one) => one.name === name);
+  // A fault at a compensation follows from its first one.
+  const firstOf = ({ name }: { readonly name: string }): string => name.split(' + ', 1).join();
+  const isPlanned = (trial: Trial): boolean =>
+    planned.some(({ name }) => name === (trial.isRequired ? firstOf(trial) : trial.name));
   if (!findings.every(({ trials }) => trials.some(isPlanned))) return () => true;
-  const own = new Set(findings.flatMap(({ trials }) => trials.map(({ name }) => name)));
+  const own = new Set(findings.flatMap(({ trials }) => trials.map(firstOf)));
   const seams = new Set(earlier.journeys.flatMap(({ seams: all }) => all.map(seamName)));
   const isNew = ({ failures }: PlannedTrial): boolean =>
     failures.some(({ seam }) => seam.request !== '' && !seams.has(seamName(seam)));

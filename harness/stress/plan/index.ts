@@ -8,6 +8,7 @@ import type { Setting } from './setting.ts';
 import { stormSteps } from './storms.ts';
 
 export { needsBaseline, noteBackgroundWork } from './background-work.ts';
+export { Compensations } from './compensations.ts';
 export { Pauses } from './pauses.ts';
 export type { Setting } from './setting.ts';
 

@@ -7,6 +7,7 @@ import type { PlannedFault } from '../../../nemesis/index.ts';
 import { silenceMsOf } from '../../../nemesis/requests/losses.ts';
 import { selectLinks } from '../../../nemesis/select-links.ts';
 import {
+  everyTryTrialsAt,
   isPlannedUnderLoad,
   killedBy,
   type Learned,
@@ -20,7 +21,7 @@ import {
 } from '../../baseline/index.ts';
 import { contextFor } from '../../run/index.ts';
 import { type Entry, omitted } from '../coverage/index.ts';
-import type { Setting } from './setting.ts';
+import { isWholePlan, type Setting } from './setting.ts';
 
 export const rowOf = ({ request, from, to }: SeenSeam): string => `${request} (${from} → ${to})`;
 
@@ -31,9 +32,11 @@ export function stepsAtSeams(fault: PlannedFault, setting: Setting): readonly En
     const seams = [...journey.seams, ...journey.unsteady].map((seam) =>
       seam.isPoll && setting.rehearsal.owners?.tellApart(seam, journey) ? { ...seam, isPoll: false } : seam,
     );
-    const trials = trialsAt(journey.name, seams, setting.instance.nodesOf).filter((trial) =>
-      isPlannedUnderLoad(nemesis, trial, seams),
-    );
+    const { nodesOf } = setting.instance;
+    const trials = [
+      ...trialsAt(journey.name, seams, nodesOf).filter((trial) => isPlannedUnderLoad(nemesis, trial, seams)),
+      ...(isWholePlan(setting.run) ? everyTryTrialsAt(nemesis, journey.name, seams, nodesOf) : []),
+    ];
     return seams.flatMap((seam) => {
       const own = trials.filter(({ planned }) => planned[0]?.seam === seam);
       if (own.length > 0) return own.map((trial) => entryOf(trial, journey, fault, setting));
@@ -44,8 +47,9 @@ export function stepsAtSeams(fault: PlannedFault, setting: Setting): readonly En
   });
 }
 
-function entryOf(trial: PlannedTrial, journey: Learned, fault: PlannedFault, setting: Setting): Entry {
-  const [{ kind, seam: plannedAt }] = trial.planned as [PlannedFailure];
+/** `fault` is the nemesis of the trial's last failure, with its options. */
+export function entryOf(trial: PlannedTrial, journey: Learned, fault: PlannedFault, setting: Setting): Entry {
+  const { kind, seam: plannedAt } = trial.planned.at(-1) as PlannedFailure;
   const isSame = (other: SeenSeam): boolean => seamName(other) === seamName(plannedAt);
   const seam = journey.seams.find(isSame) ?? plannedAt;
   const { nemesis, options } = fault;
@@ -59,7 +63,10 @@ function entryOf(trial: PlannedTrial, journey: Learned, fault: PlannedFault, set
 
   const isById = seam.isPoll !== plannedAt.isPoll || journey.unsteady.some(isSame);
   const ofNemesis = { name: nemesis, covers: chosen.covers, silenceMs: silenceMsOf(options), isById };
-  const planned = [{ kind: { ...kind, failure: chosen.failure }, seam, nemesis: ofNemesis }];
+  const planned = [
+    ...trial.planned.slice(0, -1),
+    { kind: { ...kind, failure: chosen.failure }, seam, nemesis: ofNemesis },
+  ];
   const { group: _, ...unsampled } = trial;
   return { ...place, options, trial: { ...unsampled, planned, tier: 'reduced' } };
 }

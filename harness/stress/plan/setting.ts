@@ -7,3 +7,6 @@ export interface Setting extends Pick<AttemptContext, 'instance' | 'journeys'> {
   readonly deployment: Deployment;
   readonly rehearsal: Rehearsal;
 }
+
+/** A replay finds the trials of its schedule among all that are possible. */
+export const isWholePlan = ({ config, isReplay }: Run): boolean => config.isAll === true || isReplay === true;

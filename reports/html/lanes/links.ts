@@ -1,5 +1,5 @@
 /** The lanes of the requests on a link, and of the customers who caused them. */
-import { type LinkLoad, type PerSecond, sumIn } from '../../../core/evidence/link-load.ts';
+import { type LinkLoad, type PerSecond, type Seconds, sumIn } from '../../../core/evidence/link-load.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { axisBetween, binStarts, second, type TimeAxis } from '../../aggregate/axis.ts';
 import type { LinkFigures } from '../../aggregate/links.ts';
@@ -36,9 +36,13 @@ export function linkLane(figures: LinkFigures, axis: TimeAxis, heightPx: number)
   };
 }
 
-export function customersLane({ arrived, served }: LinkLoad['customers'], axis: TimeAxis): Lane {
+/** `whole`: the seconds whose customers it counts. */
+export function customersLane(
+  { arrived, served }: LinkLoad['customers'],
+  axis: TimeAxis,
+  whole: Seconds = { from: 0, to: arrived.length },
+): Lane {
   const all = ratesOf(axis, (sum) => sum(arrived));
-  const whole = { from: 0, to: arrived.length };
   const note = `${formatCount(sumIn(served, whole))} of ${formatCount(sumIn(arrived, whole))} served`;
   const top = peakOf(all) || 1;
   return {

@@ -5,11 +5,11 @@
 
 import { z } from 'zod';
 import { readSignals, type Signal } from '../../../checkers/signals/readings.ts';
-import { proxySignals } from '../../../core/evidence/signals.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { second } from '../../aggregate/axis.ts';
 import { formatLatency } from '../../text/format.ts';
+import { signalWords } from '../../text/signals.ts';
 import type { ReportInput } from '../../types.ts';
 import { html } from '../markup.ts';
 import type { Frame } from './frame.ts';
@@ -121,7 +121,7 @@ function apart(times: readonly number[], seconds: number): readonly number[] {
 }
 
 /** Of neighbouring readings, the highest is kept: an alarm must stay visible. */
-function thinned(readings: Signal['readings'], most: number): Signal['readings'] {
+export function thinned(readings: Signal['readings'], most: number): Signal['readings'] {
   const size = Math.ceil(readings.length / most);
   if (size <= 1) return readings;
   return Array.from({ length: Math.ceil(readings.length / size) }, (_, group) =>
@@ -129,26 +129,6 @@ function thinned(readings: Signal['readings'], most: number): Signal['readings']
       .slice(group * size, (group + 1) * size)
       .reduce((highest, one) => (one.value > highest.value ? one : highest)),
   );
-}
-
-const linkWords: Readonly<Record<string, string>> = {
-  [proxySignals.amplification]: 'Amplification',
-  [proxySignals.latency]: 'p99',
-  [proxySignals.errors]: 'Errors',
-};
-
-/** `consumer_lag_seconds` is `Consumer lag, in seconds`. */
-export function signalWords(name: string): { readonly title: string; readonly note: string } {
-  if (name === 'up') return { title: 'A node did not answer', note: 'up' };
-  const [, ofLink = '', link] = /^(\w+)\{link:(.*)\}$/s.exec(name) ?? [];
-  if (link !== undefined) return { title: `${linkWords[ofLink]} on ${link.replace('->', ' → ')}`, note: ofLink };
-  const [metric = '', quantile] = name.split(' ');
-  const words = metric
-    .replace(/_total$/, '')
-    .replace(/_(seconds|bytes)$/, ', in $1')
-    .replaceAll('_', ' ');
-  const title = `${words.slice(0, 1).toUpperCase()}${words.slice(1)}`;
-  return { title: quantile === undefined ? title : `${title}, ${quantile}`, note: name };
 }
 
 export function detectionText(ms: number | null | undefined): string {

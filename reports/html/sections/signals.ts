@@ -5,16 +5,10 @@
 
 import { stormName, unservedBeforeFaults } from '../../story/index.ts';
 import { formatDuration, formatLatency } from '../../text/format.ts';
+import { signalWords } from '../../text/signals.ts';
 import { shades } from '../lanes/frame.ts';
 import { graph } from '../lanes/lane.ts';
-import {
-  type Detection,
-  detectionText,
-  type JudgedSignal,
-  judgedSignals,
-  signalLane,
-  signalWords,
-} from '../lanes/signals.ts';
+import { type Detection, detectionText, type JudgedSignal, judgedSignals, signalLane } from '../lanes/signals.ts';
 import { breakable, html, type Markup } from '../markup.ts';
 import type { ReportModel } from '../model.ts';
 import type { Section } from '../section.ts';

@@ -14,6 +14,6 @@ export { forgetLastRun } from './recovery.ts';
 export type { Scope } from './scope.ts';
 export { type Disturbance, learnSideEffects, mayBeSideEffect } from './side-effects.ts';
 export { learnSource } from './suite.ts';
-export { aboutTables, failedCallsOf } from './tables.ts';
+export { aboutTables, failedCallsOf, rowsInsertedBy } from './tables.ts';
 export type { Readings, UsualReads } from './usual-reads.ts';
 export { awaitCalm, awaitCheck } from './waits.ts';

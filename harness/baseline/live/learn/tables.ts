@@ -3,9 +3,13 @@
 import type { StandInCall } from '../../../../core/evidence/stand-ins.ts';
 import {
   type Change,
+  isTableOf,
   namesForeignKey,
   type Observation,
+  objectsOf,
   type PlannedFailure,
+  type SeenSeam,
+  seamsWhileServing,
   tableOfCall,
   tableOfEffect,
   tablesOf,
@@ -66,3 +70,21 @@ export const failedCallsOf = (planned: readonly PlannedFailure[], calls: readonl
     const named = calls.findLast((one) => one.countsAs && tableOfCall(one.standIn, one.path) === table);
     return named === undefined ? table : tableOfEffect(named);
   });
+
+/**
+ * The tables into which the callee of this call inserts without faults, and how many rows the journey has there by
+ * then.
+ */
+export function rowsInsertedBy(
+  call: SeenSeam,
+  { seams, states }: Pick<Learned, 'seams' | 'states'>,
+): NonNullable<Observation['unheard']> {
+  const inserts = ({ name, record }: SeenSeam, table: string): boolean =>
+    /^insert /i.test(name) && record?.effect !== 'none' && objectsOf({ name }).some((one) => isTableOf(one, table));
+  const served = seamsWhileServing(call, seams);
+  return tablesOf(states.at(-1) ?? []).flatMap((table) => {
+    const last = served.findLast((seam) => inserts(seam, table));
+    const rows = last && seams.slice(0, seams.indexOf(last) + 1).filter((seam) => inserts(seam, table)).length;
+    return rows === undefined ? [] : { table, rows };
+  });
+}

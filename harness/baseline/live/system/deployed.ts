@@ -156,6 +156,7 @@ export async function connect(
       ),
     requireProxied: () => deployment.unfenced?.requireProxied(),
     calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
+    followLog: (node) => followLog(driver, run.directory, node),
     async storyOf(subject) {
       await flush(run);
       const retell = reteller(

@@ -69,6 +69,8 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit' | 
   requireProxied?(): void;
   /** Hosts that nodes have called past the proxies. */
   calledOutside(): Promise<readonly { readonly from: string; readonly to: string }[]>;
+  /** Resolves with a function that reads what this node has printed from now on. */
+  followLog?(node: string): Promise<() => Promise<string>>;
   /** A `SubjectStory` of the reports. */
   storyOf(subject: Subject): Promise<object>;
   close(): Promise<Closed>;

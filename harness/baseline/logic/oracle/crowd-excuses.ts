@@ -8,6 +8,7 @@ const ofLosses = [
   'lost-write',
   'refused-but-done',
   'paid-for-nothing',
+  'orphaned-money',
   'torn-transaction',
   'dangling-reference',
 ];

@@ -25,7 +25,7 @@ import { isMoney } from './summary.ts';
 import { movesOnly } from './unawaited.ts';
 
 const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update', 'stale-key'];
-const ofCustomers = ['paid-for-nothing', 'locked-out'];
+const ofCustomers = ['paid-for-nothing', 'orphaned-money', 'locked-out'];
 const ofStoppedWork = [...ofCustomers, 'lost-row', 'lost-write', 'lost-update', 'torn-transaction'];
 
 /** A customer can also do without a call that moves no money, though a second one may do harm. */

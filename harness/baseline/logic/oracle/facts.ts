@@ -26,6 +26,15 @@ export interface Circumstances {
   readonly mayRepeatMail?: boolean;
   /** The tables of the calls that the trial has made fail. */
   readonly failedCalls?: readonly string[];
+  /**
+   * What a service has inserted for a call whose response was lost. With so many `rows`, the table has the one of that
+   * call.
+   */
+  readonly unheard?: readonly { readonly table: string; readonly rows: number }[];
+  /** With a second fault at a compensation: the lines of what the first fault alone has added, each once. */
+  readonly compensations?: readonly string[];
+  /** What a leader still does long after another has taken over, as a clause. */
+  readonly formerLeader?: string;
   /** A job waits although it is due. Its broker says so, or that of a later customer has been done. */
   readonly isJobStuck?: true;
   /** A broker still holds work that it will hand over after the wait has ended. */
@@ -139,6 +148,8 @@ export interface Violation {
   readonly columns?: readonly string[];
   /** Further rows and calls, which may make up for it. */
   readonly mayCompensate?: readonly Effect[];
+  /** It is the harm, although a fault-free run has it too. */
+  readonly stays?: Effect;
   /** In place of its rule's. */
   readonly fix?: Ending['fix'];
   /** No timer can put it right, so a trial doesn't wait for one. */

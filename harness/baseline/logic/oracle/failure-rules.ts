@@ -21,6 +21,7 @@ import {
 import { briefLineOf, briefly } from './brief.ts';
 import { compensationIn, mayBeCode } from './compensation.ts';
 import { type FailureFacts, type Found, type Violation, withCheck } from './facts.ts';
+import { isMovement } from './money-rows.ts';
 import { overshootsOf } from './overshoot.ts';
 import { tornIn } from './path.ts';
 import { hostOf } from './payments.ts';
@@ -37,6 +38,16 @@ export const doubledRows = (facts: FailureFacts): readonly Violation[] =>
         : `there are ${count} like ${briefLineOf(row)} instead of ${usual}`;
     return { summary: withCheck(facts, summary), effects: [row], isFinal: true };
   });
+
+/** No fault-free run has a compensation, so the run with only the first fault says how often it should be there. */
+export const doubledCompensations = ({ unfamiliar, effects, compensations = [] }: FailureFacts): Found =>
+  worstFirst(unfamiliar.filter(isMovement))
+    .filter((row) => compensations.includes(lineOf(row)) && countOf(row, effects) > 1)
+    .map((row) => ({
+      summary: `the compensation ${briefLineOf(row)} is there ${times(countOf(row, effects))} instead of once`,
+      effects: [row],
+      isFinal: true,
+    }));
 
 /** It is not final, because a reservation that was made twice may be released. */
 export function doubledSteps(facts: FailureFacts): readonly Violation[] {
@@ -84,7 +95,7 @@ export function lostRows(facts: FailureFacts): Found {
 }
 
 /** These statuses ask the customer to come again. GraphQL has no statuses, so there the name of the result tells. */
-const isRefusal = ({ outcome, status = 0, result = '' }: ToldStep): boolean =>
+export const isRefusal = ({ outcome, status = 0, result = '' }: ToldStep): boolean =>
   (outcome === 'refused' && ![408, 409, 429].includes(status)) || namesRefusal(result);
 
 export function refusedButDone({ oddStep, steps, sinceOddStep, unfamiliar, failedCalls = [] }: FailureFacts): Found {

@@ -113,6 +113,7 @@ export function findingOf(
     ...judged,
     ...defined({ harmed }),
     ...(declinedCharge !== undefined && { declinedCharge, harm: 'money' as const }),
+    ...(judged.kind === 'orphaned' && { harm: 'money' as const }),
     id,
     journey,
     hasFailedCheck,

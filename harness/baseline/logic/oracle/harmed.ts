@@ -27,6 +27,8 @@ const isNotification = ({ kind, table }: Effect): boolean => kind === 'mail' || 
 
 export function harmedIn({ kind, violation }: Judgement, differences: Differences): Harmed | undefined {
   if (violation.wentOn) return undefined;
+  const { stays } = violation;
+  if (stays !== undefined) return { table: stays.table, is: 'different', of: 'row', stays: true };
   const all = candidatesIn(differences);
   // A second try that leaves a job missing has the same cause as a success that leaves its mail missing.
   const blamed = breaksPromise({ kind }) && kind !== 'locked out' ? (violation.effects ?? []) : [];

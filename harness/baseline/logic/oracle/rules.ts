@@ -12,6 +12,7 @@ import { linesOf, tablesOf } from '../model/index.ts';
 import { danglingReferences } from './dangling.ts';
 import type { Facts, FailureFacts, Found, RaceFacts, SecondTryFacts } from './facts.ts';
 import {
+  doubledCompensations,
   doubledRows,
   doubledSteps,
   halfDone,
@@ -23,6 +24,7 @@ import {
   unfinished,
 } from './failure-rules.ts';
 import { lostWrites } from './lost-writes.ts';
+import { orphanedEffects, orphanedMoney } from './orphans.ts';
 import { paidForNothing } from './paid-for-nothing.ts';
 import {
   credentialUsedTwice,
@@ -66,6 +68,14 @@ export const rules: readonly Rule[] = [
     always: ({ laterCustomers: got }) => got && `the system does not recover: for later customers, ${got}`,
   },
   {
+    id: 'no-step-down',
+    kind: 'deposed',
+    fix: 'step-down',
+    means: 'A leader that was paused and replaced goes on working, and is still refused long after it has woken.',
+    example: "The lease is renewed without a check of its owner, so the old leader renews its successor's.",
+    always: ({ formerLeader }) => formerLeader,
+  },
+  {
     id: 'late-repair',
     kind: 'repaired',
     fix: 'lease',
@@ -91,6 +101,14 @@ export const rules: readonly Rule[] = [
     means: 'A row or an outside effect is there more often than in any fault-free state.',
     example: 'The response to a charge is lost, and the API charges again without a key.',
     afterFailure: doubledRows,
+  },
+  {
+    id: 'doubled-compensation',
+    kind: 'doubled',
+    fix: 'idempotency-key',
+    means: 'A refund that one fault causes once is there more often if its call gets a fault too.',
+    example: 'Inventory never answers, so the order is refunded. That response is lost, and the retry has a new key.',
+    afterFailure: doubledCompensations,
   },
   {
     id: 'death',
@@ -150,6 +168,14 @@ export const rules: readonly Rule[] = [
         columns: [name],
         isFinal: true,
       })),
+  },
+  {
+    id: 'orphaned-money',
+    kind: 'orphaned',
+    fix: 'compensation',
+    means: 'A payment or an entry of a ledger stays, although the rest of its work was undone or declared failed.',
+    example: 'The response to a charge is lost, the order is marked `failed`, and nothing refunds the charge.',
+    afterFailure: orphanedMoney,
   },
   {
     id: 'lost-row',
@@ -285,6 +311,14 @@ export const rules: readonly Rule[] = [
     example: 'The payment gets 500, and the request to ship that order succeeds.',
     afterFailure: ({ skipping, missing, extra }) =>
       missing.length + extra.length > 0 && skipping && { ...skipping, wentOn: true },
+  },
+  {
+    id: 'orphaned-effect',
+    kind: 'review',
+    fix: 'compensation',
+    means: 'Something other than money stays, although the rest of its work was undone or declared failed.',
+    example: 'The response to a reservation is lost, the order is refunded, and the stock stays reserved.',
+    afterFailure: orphanedEffects,
   },
   {
     id: 'half-done',

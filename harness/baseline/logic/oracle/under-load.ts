@@ -8,7 +8,7 @@ import type { Assessment, JudgedEnding, Observation } from './finding.ts';
 
 export function underLoad(assessed: Assessment, seen: Observation, { states }: Baseline): Assessment {
   const { finding } = assessed;
-  const isAboutSystem = finding?.kind === 'stuck' || finding?.kind === 'died' || finding?.kind === 'crashed';
+  const isAboutSystem = ['stuck', 'died', 'crashed', 'deposed'].includes(finding?.kind ?? '');
   if (seen.judgedBy === 'check' && !isAboutSystem)
     return { ...assessed, suspects: [], finding: finding?.hasFailedCheck ? finding : undefined };
   const isAllDone = seen.effects.length > 0 && areSameState(states.at(-1) ?? [], finding?.seen.effects ?? []);
@@ -18,7 +18,7 @@ export function underLoad(assessed: Assessment, seen: Observation, { states }: B
 }
 
 export const asOfTakeover = (ending: JudgedEnding): JudgedEnding =>
-  ending.harmed === undefined || ending.kind === 'stuck'
+  (ending.harmed === undefined && ending.kind !== 'deposed') || ending.kind === 'stuck'
     ? ending
     : { ...ending, id: digestOf(`${ending.id} takeover`), isOfTakeover: true };
 

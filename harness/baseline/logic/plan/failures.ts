@@ -40,6 +40,8 @@ export interface FailureKind {
   readonly lasts?: 'request' | 'link';
   /** It lasts a whole horizon, so that what expires meanwhile does. */
   readonly isLong?: true;
+  /** It ends earlier if its caller gives up. */
+  readonly endsWithRetries?: true;
   inWords(ends: Ends): string;
 }
 
@@ -282,5 +284,31 @@ export const failureKinds: readonly FailureKind[] = [
     reduced: ['delivery'],
     also: [],
     inWords: ({ request, to }) => `${to} is killed before ${request} arrives`,
+  },
+];
+
+/** A provider repeats its webhooks for days, so only the calls of a service are worth it. */
+const everyTry = {
+  reduced: ['call', 'publish'],
+  also: [],
+  lasts: 'request',
+  isLong: true,
+  endsWithRetries: true,
+  isPossible: ({ from, isPoll }, nodesOf) => nodesOf(from) > 0 && !isPoll,
+} as const satisfies Partial<FailureKind>;
+
+/** Those of `harness test --nemesis all`. Any SDK repairs one failure, so the bugs are behind its last retry. */
+export const everyTryKinds: readonly FailureKind[] = [
+  {
+    name: 'lost-responses',
+    failure: { name: 'lost-response' },
+    ...everyTry,
+    inWords: ({ request }) => `the response to every try of ${request} is lost`,
+  },
+  {
+    name: 'lost-requests',
+    failure: { name: 'lost-request' },
+    ...everyTry,
+    inWords: ({ request }) => `every try of ${request} is lost`,
   },
 ];

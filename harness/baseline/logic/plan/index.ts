@@ -5,7 +5,7 @@ export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
 export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 export { pausePointsIn, type RankedPoint } from './jobs.ts';
-export { unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
+export { seamsWhileServing, unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { gating, type SeamFinder, seamFinder, sharing } from './narrowing.ts';
 export { Pairs } from './pairs.ts';
@@ -44,4 +44,4 @@ export {
 export * from './selection.ts';
 export { changedSince, type Earlier } from './since.ts';
 export { kindOfStep, requestOf, stepsIn, withPlaces } from './steps.ts';
-export { isPlannedUnderLoad, whyNotPlanned } from './under-load.ts';
+export { everyTryTrialsAt, isPlannedUnderLoad, whyNotPlanned } from './under-load.ts';

@@ -85,6 +85,10 @@ function isDuring({ record: step }: SeenSeam, { record }: SeenSeam): boolean {
   return step !== undefined && at > (step.forwardedAt ?? step.receivedAt) && at < (step.respondedAt ?? step.endedAt);
 }
 
+/** What the callee of this request sends before it answers. */
+export const seamsWhileServing = (call: SeenSeam, all: readonly SeenSeam[]): readonly SeenSeam[] =>
+  all.filter((seam) => seam.from === call.to && isDuring(call, seam));
+
 const isOfJob = (seam: SeenSeam, all: readonly SeenSeam[]): boolean =>
   all.some((one) => one.from === seam.from && one.atMs <= seam.atMs && bringsWork(one));
 

@@ -42,18 +42,26 @@ export interface PlannedTrial
   /** Nor has a load with faults that hit many customers. */
   readonly load?: 'storm' | 'soak';
   readonly tier: Tier;
+  /** Of a failure at a compensation. See `Circumstances`. */
+  readonly compensations?: readonly string[];
   /** The trials that share it may end alike. */
   readonly group?: SampleGroup;
   /** Lower ones come first. */
   readonly rank: number;
 }
 
-/** `first`: the trial whose failure has opened these seams. */
+interface Choice {
+  /** The trial whose failure has opened these seams. */
+  readonly first?: PlannedTrial;
+  readonly ranking?: Ranking;
+  readonly kinds?: readonly FailureKind[];
+}
+
 export function trialsAt(
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
-  { first, ranking = new Ranking(seams) }: { readonly first?: PlannedTrial; readonly ranking?: Ranking } = {},
+  { first, ranking = new Ranking(seams), kinds = failureKinds }: Choice = {},
 ): readonly PlannedTrial[] {
   const landmarks = landmarksIn(seams, nodesOf);
   const groupOf = sampleGroupsIn(seams);
@@ -62,9 +70,7 @@ export function trialsAt(
     const traits = [seamKind, ...finer, ...landmarks.flatMap(([name, marked]) => (marked.includes(seam) ? name : []))];
     const isAmong = (listed: readonly SeamTrait[] = []): boolean => traits.some((trait) => listed.includes(trait));
     const isReduced = ({ reduced, reducedLast }: FailureKind): boolean => isAmong(reduced) || isAmong(reducedLast);
-    const possible = failureKinds.filter(
-      (kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf),
-    );
+    const possible = kinds.filter((kind) => (isReduced(kind) || isAmong(kind.also)) && canHit(kind, seam, nodesOf));
     // Each seam outside a transaction gets a trial. A delivery that is the response to a poll can only be lost as that.
     const own = possible.filter((kind) => !kind.isUnaimed && !pausesNode(kind));
     const substitute = seamKind === 'inner' || own.some(isReduced) ? undefined : own[0];

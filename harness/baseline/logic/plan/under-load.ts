@@ -1,5 +1,6 @@
 /** Which of the explorer's trials each nemesis of `harness test` makes. */
-import type { PlannedFailure, PlannedTrial } from './plan.ts';
+import { everyTryKinds, type NodeCount } from './failures.ts';
+import { type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 import { type SeamTrait, traitsOf } from './seam-kinds.ts';
 import { isDurableWork, type SeenSeam } from './seams.ts';
 
@@ -20,6 +21,15 @@ export function isPlannedUnderLoad(nemesis: string, trial: PlannedTrial, seams: 
   if (kind.name === 'kill-before' && followsHandOver(seam, seams)) return true;
   return wanted === 'reduced' ? trial.tier === 'reduced' : traitsOf(seam, seams).some((one) => wanted.includes(one));
 }
+
+/** The trials of this nemesis in which every try of a call or a publish fails. */
+export const everyTryTrialsAt = (
+  nemesis: string,
+  journey: string,
+  seams: readonly SeenSeam[],
+  nodesOf: NodeCount,
+): readonly PlannedTrial[] =>
+  trialsAt(journey, seams, nodesOf, { kinds: everyTryKinds.filter(({ failure }) => failure.name === nemesis) });
 
 /** Why a durable write has no trial of this nemesis. `undefined`: it is no such write. */
 export function whyNotPlanned(nemesis: string, seam: SeenSeam, seams: readonly SeenSeam[]): string | undefined {

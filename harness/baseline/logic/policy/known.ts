@@ -81,7 +81,9 @@ export class KnownEndings {
     this.#entries.some(({ trials }) => trials.map(withoutNumbers).includes(withoutNumbers(trial)));
 
   #entryOf(ending: Ending, trial: string, isAnyTrial = false): Entry | undefined {
-    if (ending.checker !== undefined) return this.#entries.find(({ id }) => id === ending.id);
+    // Any pause shows a leader that doesn't step down, and chance decides which comes first.
+    if (ending.checker !== undefined || ending.kind === 'deposed')
+      return this.#entries.find(({ id }) => id === ending.id);
     return (
       this.#entryNaming(ending, trial) ?? this.#entryNaming(ending, withoutActions(withoutDecline(trial)), isAnyTrial)
     );

@@ -9,6 +9,7 @@ import { isOpen, storeObservation } from '../../../baseline/index.ts';
 import { entriesOf } from '../../verdict/index.ts';
 import { ageingOf } from './ageing.ts';
 import { recordEnds, recordLateEnds } from './ends.ts';
+import { watchForExamples } from './examples/index.ts';
 import { HeldWork } from './held/index.ts';
 import type { Instances } from './instances.ts';
 import { kindOf } from './kinds/index.ts';
@@ -32,6 +33,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   const requests = isJudged && kind.isTriedAgain && !context.load ? new KeptRequests(context.instance) : undefined;
   const keepStack = await watchForStack(context, attempt);
 
+  const examples = await watchForExamples(context, isJudged && attempt.trial ? [attempt.trial] : []);
   let reopen = (): void => undefined;
   const ofStores = await sparingLaterTrials(context, attempt, kind, async () => {
     const ageing = ageingOf(context, attempt);
@@ -46,7 +48,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
 
     // 3. Settle: look at the stores until they are as expected, or have stayed wrong for long enough.
     return settling.after(visited);
-  });
+  }).finally(examples?.stop);
 
   await keepStack(ofStores);
 
@@ -61,6 +63,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
     : read;
   const outcome = await timesheet.during('visit', () => afterCleanUp(context, attempt, judged));
   record(context, attempt, outcome);
+  if (attempt.trial && !isOpen(outcome.finding)) await examples?.take({ ...outcome, trial: attempt.trial });
   if (!attempt.isUnjudged) await conclude(context, attempt, kind, outcome);
   return outcome;
 }

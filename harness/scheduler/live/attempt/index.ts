@@ -3,6 +3,7 @@
 export { makeAttempt } from './attempt.ts';
 export * from './crowd/index.ts';
 export { recordEnds, recordLateEnds } from './ends.ts';
+export { type Examples, watchForExamples } from './examples/index.ts';
 export { pausePointsOf, UsualDelays } from './held/index.ts';
 export { Instances, type InstancesOptions } from './instances.ts';
 export { DataLost } from './kinds/between.ts';

@@ -1,5 +1,6 @@
 /** A visit under failures: arm them, let the customer make the journey, heal. */
 import { whyUnproven } from '../../../../core/evidence/faults.ts';
+import type { TakeoverFacts } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { AimedFault, Failure } from '../../../../nemesis/aimed/index.ts';
@@ -32,7 +33,11 @@ export interface Injected {
   /**
    * Another node has taken over. `changes`: by then, before the paused one went on. `leased`: the tables of its lease.
    */
-  readonly takeover?: { readonly changes: readonly Change[]; readonly leased: readonly string[] };
+  readonly takeover?: {
+    readonly facts: TakeoverFacts;
+    readonly changes: readonly Change[];
+    readonly leased: readonly string[];
+  };
   /** The pause that a control would have to repeat. */
   readonly paused?: Disturbance;
   /** See `Observation`. */
@@ -49,6 +54,8 @@ interface Progress {
 }
 
 const endless = Number.POSITIVE_INFINITY;
+/** A back-off doubles its pause, and adds jitter. */
+const backOffGrowthMax = 3;
 
 /** `age` lets timers fire early, for a second failure that waits for a recovery job. */
 export async function visitUnderFailures(
@@ -65,8 +72,8 @@ export async function visitUnderFailures(
   const owners = failures.some(({ nemesis }) => nemesis?.isById) ? new Owners(instance) : undefined;
   const faults: string[] = [];
   const healed = failures.map((planned, at) => {
-    const { kind, seam, nemesis } = planned;
-    const aim = owners?.aimAt(seam, learned) ?? occurrencesAt(planned, seams, roleOf);
+    const { kind, nemesis } = planned;
+    const aim = (nemesis?.isById && owners?.aimAt(planned, learned)) || occurrencesAt(planned, seams, roleOf);
     const covers: typeof aim.covers = (edge) => aim.covers(edge) && nemesis?.covers(edge) !== false;
     const armed = system.arm(kind.failure as Failure, { ...aim, covers }, nemesis?.name);
     faults.push(armed.id);
@@ -132,11 +139,19 @@ async function awaitHit(
 function letLast(
   { settler, clock, signal }: RunningSystem,
   fault: AimedFault,
-  { kind: { failure, lasts, isLong }, seam, nemesis }: PlannedFailure,
+  { kind: { failure, lasts, isLong, endsWithRetries }, seam, nemesis }: PlannedFailure,
   progress: Progress,
 ): Promise<void> {
   const hitAt = clock.now();
+  const last = { hits: fault.hits, atMs: 0, pauseMs: 0 };
+  const mayRetry = (ms: number): boolean => {
+    if (fault.hits > last.hits) Object.assign(last, { hits: fault.hits, atMs: ms, pauseMs: ms - last.atMs });
+    // Until the customer has got an error, nothing shows that the caller has given up.
+    return !progress.hadNoAnswer || ms - last.atMs < Math.max(everyAttemptMs.usual, backOffGrowthMax * last.pauseMs);
+  };
   const goesOn = (ms: number): boolean => {
+    // A caller that still tries after a horizon probably does so for good.
+    if (endsWithRetries) return ms < Math.max(settler.horizonMs, everyAttemptMs.atMost) && mayRetry(ms);
     if (isLong) return ms < settler.horizonMs;
     if (lasts !== undefined) {
       const behindResponse = seam.callees.size > 1 ? everyAttemptMs.atQuorum : everyAttemptMs.usual;

@@ -217,6 +217,7 @@ export class Instances {
   needsResetAfter({ finding, laterDifference }: Pick<Outcome, 'finding' | 'laterDifference'>): boolean {
     return (
       finding?.kind === 'stuck' ||
+      finding?.kind === 'deposed' ||
       laterDifference !== undefined ||
       // It may be stuck too, and is only to review because a store has lost its data.
       finding?.seen.forgetful !== undefined ||

@@ -17,6 +17,7 @@ import {
   minus,
   type Observation,
   type PlannedFailure,
+  rowsInsertedBy,
   type Visit,
 } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
@@ -108,6 +109,7 @@ export function seenIn(
   ];
   const { drift } = context.changeLog.noise;
   const effects = minus((orders ?? context).masks.effectsOf(changes), drift.get(learned.name) ?? []);
+  const unheard = planned.flatMap((failure) => (isUnheard(failure) ? rowsInsertedBy(failure.seam, learned) : []));
   const staying = race ? [] : keysThatStay(learned, { steps: visit.steps, changes, effects }, context.changeLog.latest);
   return {
     ...circumstancesOf(context, learned, changes),
@@ -138,8 +140,16 @@ export function seenIn(
     unanswered: unansweredStep(attempt, visit),
     mayRepeatMail: mayRepeatMail(context, attempt),
     failedCalls: failedCallsOf(planned, instance.system.standIns.calls),
+    ...(unheard.length > 0 && { unheard }),
+    ...(attempt.trial?.compensations && { compensations: attempt.trial.compensations }),
   };
 }
+
+/** The callee has done its work, and a service that has called it doesn't know that. */
+const isUnheard = ({ kind: { failure }, seam }: PlannedFailure): boolean =>
+  seam.from !== clients &&
+  seam.view?.protocol?.startsWith('http') === true &&
+  (failure.name === 'lost-response' || (failure.name === 'error' && [502, 504].includes(failure.status ?? 0)));
 
 function mayRepeatMail({ instance }: AttemptContext, { learned, trial }: Attempt): boolean {
   const { planned = [], overlap } = trial ?? {};

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { FaultRule, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
-import type { Instance, Learned, SeenSeam } from '../../../baseline/index.ts';
+import type { Instance, Learned, PlannedFailure, SeenSeam } from '../../../baseline/index.ts';
 import { Owners } from './owners.ts';
 
 const [ann, bob] = ['qd3tlovj00001', 'qd3tlovj00002'] as const;
@@ -75,7 +75,7 @@ it.each([false, true])('trusts ids after an anonymous request only if that may b
 it('aims two faults at two customers, each at its own count of equal requests, and at none whose request has failed', () => {
   const { owners, send, end } = tracking();
   const journey = journeyOf(seamAt(1), seamAt(2));
-  const aims = journey.seams.map((seam) => owners.aimAt(seam, journey));
+  const aims = journey.seams.map((seam) => owners.aimAt({ seam, kind: {} } as PlannedFailure, journey));
   const hitsOn = (customer: string) => {
     const request = send(customer);
     return aims.map((aim) => aim.matches(request, false));

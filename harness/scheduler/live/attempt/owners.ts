@@ -9,7 +9,7 @@ import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { Instance, Learned, SeenSeam } from '../../../baseline/index.ts';
+import type { Instance, Learned, PlannedFailure, SeenSeam } from '../../../baseline/index.ts';
 import { requestName, withOneNameForScripts } from '../../../load/index.ts';
 
 interface Owned {
@@ -50,6 +50,8 @@ export class Owners {
   readonly #sent = new Map<string, { readonly owners: Set<number>; mostOften: number }>();
   /** By name: requests that have had no effect. */
   readonly #inVain = new Set<string>();
+  /** By the name of a call or a publish: the customers who have caused one. */
+  readonly #callers = new Map<string, Set<string>>();
   /** A second fault could hide what the first has done to them. */
   readonly #touched = new Set<string>();
   /** In the order of their first requests. */
@@ -97,8 +99,13 @@ export class Owners {
     return [...owners].join() === '1' && !wasInVain && mostOften >= twinsOf(seam, journey).length;
   }
 
+  /** Has this customer caused a call or a publish, such as a refund, that no customer of `usual` has? */
+  hasLeftPath(customer: string, usual: Owners): boolean {
+    return [...this.#callers].some(([name, customers]) => customers.has(customer) && !usual.#callers.has(name));
+  }
+
   /** `position`: only the customer who has come as this one, from 0. */
-  aimAt(seam: SeenSeam, journey: Learned, position?: number): Aim {
+  aimAt({ seam, kind: { lasts } }: PlannedFailure, journey: Learned, position?: number): Aim {
     const { roleOf } = this.#instance;
     const nth = twinsOf(seam, journey).filter(({ occurrence }) => occurrence <= seam.occurrence).length;
     const aim: Aim = {
@@ -106,8 +113,9 @@ export class Owners {
       description: `${seam.from}->${seam.to} ${seam.request}`,
       covers: ({ from, to }) => roleOf(from) === seam.from && roleOf(to) === seam.to,
       matches: ({ receivedAt }) => {
-        const { signature, count, owners: [owner, other] = [] } = this.#owned.get(receivedAt) ?? {};
-        if (signature !== signatureOf(seam) || count !== nth || owner === undefined || other) return false;
+        const { signature, count = 0, owners: [owner, other] = [] } = this.#owned.get(receivedAt) ?? {};
+        const isDue = count === nth || (lasts !== undefined && count > nth && aim.customer !== undefined);
+        if (signature !== signatureOf(seam) || !isDue || owner === undefined || other) return false;
         if (position !== undefined && this.#arrivals[position] !== owner) return false;
         if (aim.customer === undefined && !this.#touched.has(owner)) aim.customer = owner;
         if (aim.customer !== owner) return false;
@@ -117,7 +125,7 @@ export class Owners {
       },
       counts: (_request, seen) => seam.record?.effect === 'none' || seen?.effect !== 'none',
       nth: 1,
-      times: 1,
+      times: lasts === undefined ? 1 : Number.POSITIVE_INFINITY,
     };
     return aim;
   }
@@ -148,7 +156,9 @@ export class Owners {
   #follow(request: RequestView, owner: string, sent: readonly string[]): void {
     for (const id of sent) this.#followed.set(id, (this.#followed.get(id) ?? owner) === owner ? owner : '');
     let leftBytes = searchedBytes;
+    const { readResponse } = request;
     request.readResponse = (bytes) => {
+      readResponse?.(bytes);
       const returned = bytes.toString('latin1', 0, Math.max(0, leftBytes)).match(anyId) ?? [];
       leftBytes -= bytes.length;
       for (const id of returned) if (!this.#followed.has(id)) this.#followed.set(id, owner);
@@ -157,6 +167,11 @@ export class Owners {
 
   #end(record: TrafficRecord): void {
     const owners = this.of(record);
+    const isCall = record.published !== undefined || (record.protocol?.startsWith('http') && record.effect !== 'none');
+    for (const key of isCall ? owners : []) {
+      const name = this.#nameOf(record, record);
+      this.#callers.set(name, (this.#callers.get(name) ?? new Set()).add(key));
+    }
     if (hasFailed(record)) for (const key of owners) this.#touched.add(key);
     else if (record.effect === 'none' && owners.length > 0) this.#inVain.add(this.#nameOf(record, record));
   }

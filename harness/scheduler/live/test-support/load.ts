@@ -37,6 +37,7 @@ export function simulatedLoad({ groupSize, seed, stormAt }: SimulatedLoad): Load
     after: (crowd) => comeFor(crowd, 1000),
     whyUnhealthy: async () => undefined,
     whyNot: () => undefined,
+    planAfter: () => [],
     pauseOf: () => undefined,
     plan({ instance }) {
       const trialsOf = (name: string): readonly PlannedTrial[] =>

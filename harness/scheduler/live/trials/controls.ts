@@ -7,15 +7,20 @@ import { isOpen } from '../../../baseline/index.ts';
 import { type Attempt, kindOf, type Outcome, outcomeOf, type Task } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 import { withoutFaults, withoutNoise } from './noise-controls.ts';
+import { withSteppingDown } from './stepping-down.ts';
 
 /** A pool may have a broken connection for each of the next few customers. */
 export const customersToMendPools = 4;
 
-/** In this order: routes, connections, lead-in, attempt, and the control for noise, which may repeat those. */
-export const controlled = (lane: Lane, attempt: Attempt): Task<Outcome> =>
-  withoutNoise(lane, attempt, (own) =>
-    withCompiledRoutes(lane, own, withOpenConnections(lane, own, withLeadIn(lane, own))),
-  );
+/**
+ * In this order: routes, connections, lead-in, attempt, the control for noise, which may repeat those, and the
+ * customers after a takeover.
+ */
+export function controlled(lane: Lane, attempt: Attempt): Task<Outcome> {
+  const begin = (own: Attempt): Task<Outcome> =>
+    withCompiledRoutes(lane, own, withOpenConnections(lane, own, withLeadIn(lane, own)));
+  return withSteppingDown(lane, attempt, withoutNoise(lane, attempt, begin));
+}
 
 async function* withLeadIn({ instances }: Lane, attempt: Attempt): Task<Outcome> {
   const context = await instances.open();

@@ -4,4 +4,4 @@ export { questionsOnVariation, unplaced } from './crowds/index.ts';
 export { exploreLane } from './explorer.ts';
 export type { ExplorerOptions, Repeat } from './lane.ts';
 export { limitsOf } from './limits.ts';
-export type { Load, Rehearsal } from './load.ts';
+export type { FailurePath, Load, Rehearsal } from './load.ts';

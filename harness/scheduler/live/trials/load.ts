@@ -1,5 +1,5 @@
 /** What `harness test` gives the scheduler: its plan, its patience, and customers who come at a rate. */
-import type { PlannedTrial } from '../../../baseline/index.ts';
+import type { Effect, Learned, PlannedTrial, SeenSeam } from '../../../baseline/index.ts';
 import type { Fact } from '../../verdict/index.ts';
 import type { AttemptContext, Crowd, Owners, PlayedFault, UnderLoad } from '../attempt/index.ts';
 
@@ -19,10 +19,20 @@ export interface Load extends UnderLoad {
   whyUnhealthy(): Promise<string | undefined>;
   /** In the order in which they are made. */
   plan(context: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[];
+  /** The further trials that this one has shown to be possible. */
+  planAfter(path: FailurePath, context: AttemptContext): readonly PlannedTrial[];
   /** Is asked before each trial. What has happened so far may have made it pointless. */
   whyNot(trial: string): Fact<'untried'>['as'] | undefined;
   /** A storm or the soak. `again`: it is repeated for as long, with only these of its faults. */
   play(trial: string, crowd: Crowd, again?: readonly string[]): Promise<readonly PlayedFault[]>;
+}
+
+/** What one customer has caused under the fault of a trial. */
+export interface FailurePath {
+  readonly trial: PlannedTrial;
+  readonly learned: Learned;
+  readonly seams: readonly SeenSeam[];
+  readonly effects: readonly Effect[];
 }
 
 /** What a few customers at once have shown. */

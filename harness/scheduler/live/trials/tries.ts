@@ -79,12 +79,23 @@ export class Tries {
     const refused = race && (yield* this.#races.prepare(attempt.learned, race));
     if (refused !== undefined) return leaveOut({ status: 'not reached', why: refused });
     try {
-      this.#record(due, attempt, yield* makeAmongSuspects(this.#lane, attempt, due.mayRepeat), beganMs);
+      const outcome = yield* makeAmongSuspects(this.#lane, attempt, due.mayRepeat);
+      await this.#planCompensations(attempt, outcome);
+      this.#record(due, attempt, outcome, beganMs);
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
       yield 'reset';
       leaveOut({ status: 'not reached', why: error.message, isRequired: false });
     }
+  }
+
+  /** A broken promise must be fixed first. It would only come again in each further trial. */
+  async #planCompensations({ trial, learned }: TrialAttempt, outcome: Outcome): Promise<void> {
+    const { load, planner, instances } = this.#lane;
+    const { finding, missed, mistake, seams, seen } = outcome;
+    if (load === undefined || !instances.isOpen || (missed ?? mistake) !== undefined || isDisturbed(outcome)) return;
+    if (finding !== undefined && wouldBeInvalid(finding)) return;
+    planner.add(load.planAfter({ trial, learned, seams, effects: seen.effects }, await instances.open()));
   }
 
   #record({ trial, retries, mayRepeat }: DueTry, attempt: TrialAttempt, outcome: Outcome, beganMs: number): void {

@@ -12,11 +12,12 @@ import type { LinkMeter } from '../link-meter.ts';
 
 type Known = Pick<Run['seen'], 'backgroundWork' | 'servedAt'>;
 
-/** A role has a leader if one node did all its work before the faults, in at least so many samples. */
+/** A job has a leader if one node did all its work before the faults, in at least so many samples. */
 const samplesLeast = 4;
 const silenceLeastNs = 1.5e9;
 
 interface Leader {
+  readonly role: string;
   node: string;
   workedAt: number;
   /** The next three are learned before the faults. */
@@ -30,7 +31,7 @@ interface Leader {
 export class BackgroundSampler {
   readonly #meter: LinkMeter;
   readonly #known: Known;
-  /** By role. */
+  /** By job. The nodes of a role may share one job, as consumers of a queue, while only a leader does another. */
   readonly #leaders = new Map<string, Leader>();
 
   constructor(meter: LinkMeter, known: Known) {
@@ -47,9 +48,11 @@ export class BackgroundSampler {
       writes.filter((one) => this.#isBackground(one, callees)),
       ({ from }) => from,
     );
-    for (const [role, nodes] of groupBy([...work.keys()], roleOf))
-      if (isBeforeFaults) this.#learn(role, nodes, time);
-      else this.#follow(role, nodes, time);
+    for (const [job, records] of groupBy([...work.values()].flat(), (one) => this.#jobOf(one) ?? roleOf(one.from))) {
+      const nodes = records.map(({ from }) => from);
+      if (isBeforeFaults) this.#learn(job, nodes, time);
+      else this.#follow(job, nodes, time);
+    }
     return [
       ...[...work].map(([node, { length }]) => ({ time, node, name: proxySignals.work, value: length })),
       ...(isBeforeFaults ? [] : this.#takeovers(time)),
@@ -61,18 +64,25 @@ export class BackgroundSampler {
    * Without learned jobs, only a role that nobody calls is sure to serve no request. Its heartbeats name no customer.
    */
   #isBackground(record: TrafficRecord, callees: ReadonlySet<string>): boolean {
+    const isOfWorker = !callees.has(this.#meter.roleOf(record.from));
+    return (isOfWorker && (record.journeys ?? record.returned) !== undefined) || this.#jobOf(record) !== undefined;
+  }
+
+  /** The learned job that has this write. */
+  #jobOf(record: TrafficRecord): string | undefined {
     const [role, to] = [this.#meter.roleOf(record.from), this.#meter.roleOf(record.to)];
-    if (!callees.has(role) && (record.journeys ?? record.returned) !== undefined) return true;
-    return (this.#known.backgroundWork?.points ?? []).some(
+    const point = this.#known.backgroundWork?.points.find(
       ({ job, request }) =>
         job.role === role && request.does === 'write' && !request.isShared && isLike(request, to, record),
     );
+    return point && `${role} ${point.job.requests[0]?.name}`;
   }
 
-  #learn(role: string, nodes: readonly string[], time: number): void {
-    const before = this.#leaders.get(role);
+  #learn(job: string, nodes: readonly string[], time: number): void {
+    const before = this.#leaders.get(job);
     const node = before?.node ?? nodes[0] ?? '';
-    this.#leaders.set(role, {
+    this.#leaders.set(job, {
+      role: this.#meter.roleOf(node),
       node,
       workedAt: time,
       longestSilenceNs: Math.max(before?.longestSilenceNs ?? silenceLeastNs, time - (before?.workedAt ?? time)),
@@ -82,8 +92,8 @@ export class BackgroundSampler {
   }
 
   /** The leader must have fallen silent, so the stale write of its predecessor is no second takeover. */
-  #follow(role: string, nodes: readonly string[], time: number): void {
-    const leader = this.#leaders.get(role);
+  #follow(job: string, nodes: readonly string[], time: number): void {
+    const leader = this.#leaders.get(job);
     if (leader === undefined) return;
     if (!nodes.includes(leader.node)) {
       if (leader.takeovers === undefined || time - leader.workedAt <= leader.longestSilenceNs) return;
@@ -94,11 +104,13 @@ export class BackgroundSampler {
   }
 
   #takeovers(time: number): readonly SignalSample[] {
-    return [...this.#leaders].flatMap(([role, leader]) => {
-      if (leader.isShared || leader.samples < samplesLeast) return [];
-      leader.takeovers ??= 0;
-      return [{ time, node: proxiesNode, name: proxySignals.takeovers, labels: { role }, value: leader.takeovers }];
-    });
+    const leaders = [...this.#leaders.values()].filter(({ isShared, samples }) => !isShared && samples >= samplesLeast);
+    for (const leader of leaders) leader.takeovers ??= 0;
+    // One takeover moves all jobs of a leader.
+    return [...groupBy(leaders, ({ role }) => role)].map(([role, own]) => ({
+      ...{ time, node: proxiesNode, name: proxySignals.takeovers },
+      ...{ labels: { role }, value: maxOf(own.map(({ takeovers = 0 }) => takeovers)) },
+    }));
   }
 
   /** No late write gives no sample, rather than 0: the late writes may only lack the customer's id. */

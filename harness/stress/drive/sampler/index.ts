@@ -8,7 +8,9 @@ import { proxySignals } from '../../../../core/evidence/signals.ts';
 import type { Run } from '../../../run/index.ts';
 import type { LinkMeter } from '../link-meter.ts';
 import { BackgroundSampler } from './background.ts';
-import { linkSamples } from './links.ts';
+import { linkSamples, storeSamples } from './links.ts';
+import { QueueSampler } from './queues.ts';
+import { RepeatSampler } from './repeats.ts';
 
 const intervalMs = 500;
 
@@ -20,13 +22,21 @@ export function sampleProxies(run: Run, meter: LinkMeter): void {
 
   const firstSecond = Math.ceil(clock.now() / 1e9);
   const background = new BackgroundSampler(meter, seen);
+  const repeats = new RepeatSampler(meter.roleOf);
+  const queues = new QueueSampler(meter.roleOf, seen);
   const queue: TrafficRecord[] = [];
   const sample = (): void => {
     const time = clock.now();
     const ended = queue.splice(0).filter(({ faults }) => !faults.includes(copyLabel));
     const clean = usualSecondsOf(windows.all);
     const usual = clean ?? { from: firstSecond, to: Math.floor(time / 1e9) };
-    const samples = [...linkSamples(ended, time, meter, usual), ...background.next(ended, time, clean === undefined)];
+    const samples = [
+      ...linkSamples(ended, time, meter, usual),
+      ...storeSamples(ended, time, meter),
+      ...repeats.next(ended, time),
+      ...queues.next(ended, time),
+      ...background.next(ended, time, clean === undefined),
+    ];
     for (const one of samples) evidence.keep(() => signals.append(secrets.storedValues(one)));
   };
   const stopListening = links.onTraffic((record) => void queue.push(record));

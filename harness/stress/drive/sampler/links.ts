@@ -38,6 +38,19 @@ export function linkSamples(
   });
 }
 
+/** Of each database and broker, over all its links. */
+export function storeSamples(
+  ended: readonly TrafficRecord[],
+  time: number,
+  { roleOf }: LinkMeter,
+): readonly SignalSample[] {
+  const ofStores = ended.filter(({ protocol = 'http1' }) => !/^(?:http|smtp)/.test(protocol));
+  return [...groupBy(ofStores, ({ to }) => roleOf(to))].flatMap(([store, records]) => {
+    const value = Number(p99SecondsOf(records)?.toPrecision(4));
+    return value >= 0 ? { time, node: proxiesNode, name: proxySignals.storeLatency, labels: { store }, value } : [];
+  });
+}
+
 /** Without polls and deliveries, which may wait on purpose. */
 function p99SecondsOf(records: readonly TrafficRecord[]): number | undefined {
   const seconds = records

@@ -3,6 +3,8 @@ import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { LinkMeter } from '../link-meter.ts';
 import { BackgroundSampler } from './background.ts';
 import { linkSamples } from './links.ts';
+import { QueueSampler } from './queues.ts';
+import { RepeatSampler } from './repeats.ts';
 
 const newMeter = (): LinkMeter =>
   new LinkMeter(['api', 'db', 'worker-1', 'worker-2'].map((name) => ({ name, role: name.replace(/-\d/, '') })));
@@ -73,4 +75,25 @@ describe('background work', () => {
       { name: 'effect_lag_seconds', value: 3, time: 6e9 },
     ]);
   });
+});
+
+it('takes only the repeat of a failed request for a retry, and counts a key that has arrived twice', () => {
+  const meter = newMeter();
+  const call = (second: number, more = {}) =>
+    write(meter, 'api', second, { idempotencyKey: 'k', forwardedAt: second * 1e9, ...more });
+  const ended = [call(1, { status: 503 }), call(2), call(3, { idempotencyKey: 'next' }), write(meter, 'api', 4)];
+  expect(new RepeatSampler(meter.roleOf).next(ended, 5e9)).toMatchObject([
+    { name: 'link_retry_ratio', labels: { link: 'api->db' }, value: 0.25 },
+    { name: 'repeated_keys_total', value: 1 },
+  ]);
+});
+
+it('measures the lag of a queue from the publish to the delivery, and only for a message that it has seen', () => {
+  const meter = newMeter();
+  const sampler = new QueueSampler(meter.roleOf, {});
+  const delivery = (second: number) =>
+    write(meter, 'worker-1', second, { purpose: 'delivery', name: 'deliver orders' });
+  expect(sampler.next([write(meter, 'api', 1, { name: 'publish orders' })], 2e9)).toEqual([]);
+  expect(sampler.next([delivery(4)], 4e9)).toMatchObject([{ labels: { queue: 'db/orders' }, value: 3 }]);
+  expect(sampler.next([delivery(6)], 6e9)).toEqual([]);
 });

@@ -13,8 +13,8 @@ import type { CrowdAttempt, PlayedFault } from './types.ts';
 const oneAtATime = ['http1', 'postgres', 'mysql', 'mongodb', 'smtp'];
 
 /**
- * Trials with the same key can share a group: all losses, the kills of one role, and the pauses of one job.
- * `undefined`: its fault would touch other customers than its own. `owners`: those of a crowd without faults.
+ * Trials with the same key can share a group: single losses, lasting ones, the kills of one role, and the pauses of one
+ * job. `undefined`: its fault would touch other customers than its own. `owners`: those of a crowd without faults.
  */
 export function groupKeyOf(
   { load }: AttemptContext,
@@ -24,7 +24,7 @@ export function groupKeyOf(
 ): string | undefined {
   if (first === undefined || second !== undefined) return undefined;
   const { kind, seam, nemesis } = first;
-  const isPlain = seam.doubt === undefined && !seam.isPoll && kind.lasts === undefined && seam.callees.size === 1;
+  const isPlain = seam.doubt === undefined && !seam.isPoll && kind.lasts !== 'link' && seam.callees.size === 1;
   if (!isPlain || !oneAtATime.includes(seam.view?.protocol ?? '') || !owners.standsOut(seam, journey)) return undefined;
   const { failure } = kind;
   if (failure.name === 'crash-point')
@@ -33,7 +33,9 @@ export function groupKeyOf(
   // One BEGIN looks like another.
   if (point !== undefined)
     return point.kind === 'begin' ? undefined : `pause ${point.job.role} ${point.job.requests.map((one) => one.name)}`;
-  return ['lost-response', 'lost-request', 'error'].includes(failure.name) && !nemesis?.silenceMs ? 'loss' : undefined;
+  if (!['lost-response', 'lost-request', 'error'].includes(failure.name) || nemesis?.silenceMs) return undefined;
+  // Those that last share their wait.
+  return kind.lasts === undefined ? 'loss' : 'every try';
 }
 
 /** `customers`: how many come, which is more than `trials` once those are halved. */
@@ -61,7 +63,7 @@ async function loseApart(
 ): Promise<readonly PlayedFault[]> {
   const progress = { hasEnded: false, hadNoAnswer: false };
   const faults = trials.map((trial) => {
-    const aim = crowd.owners.aimAt((trial.planned[0] as PlannedFailure).seam, learned);
+    const aim = crowd.owners.aimAt(trial.planned[0] as PlannedFailure, learned);
     return makeAimed(crowd, learned, { trial, aim, progress });
   });
   const visiting = crowd.together(customers, [learned]).finally(() => {

@@ -39,7 +39,8 @@ type Prepare = (member: Member) => Promise<() => Promise<PlayedFault>>;
 /** Customers who start further apart than this keep their order. */
 const apartMs = 20;
 
-const seamOf = ({ planned }: PlannedTrial): PlannedFailure['seam'] => (planned[0] as PlannedFailure).seam;
+const failureOf = ({ planned }: PlannedTrial): PlannedFailure => planned[0] as PlannedFailure;
+const seamOf = (trial: PlannedTrial): PlannedFailure['seam'] => failureOf(trial).seam;
 
 export async function holdTogether(
   { crowd, learned, customers }: Scene,
@@ -51,7 +52,7 @@ export async function holdTogether(
   // The customer with the longest way starts first, so that all arrive at about the same time.
   const members = trials
     .toSorted((a, b) => seamOf(b).atMs - seamOf(a).atMs)
-    .map((trial, at): Member => ({ trial, joint, progress, aim: crowd.owners.aimAt(seamOf(trial), learned, at) }));
+    .map((trial, at): Member => ({ trial, joint, progress, aim: crowd.owners.aimAt(failureOf(trial), learned, at) }));
   const latestMs = maxOf(trials.map((trial) => seamOf(trial).atMs));
   const delays = members.map(({ trial }, at) => latestMs - seamOf(trial).atMs + at * apartMs);
   const prepared = await Promise.all(members.map(prepare));

@@ -89,6 +89,7 @@ async function visitWithPause(context: AttemptContext, attempt: Attempt): Promis
     ...(facts.successor === undefined && load === undefined && { apart }),
     ...(facts.successor !== undefined && {
       takeover: {
+        facts,
         changes: withNames(changes, visit.ids).map((change) => ({ ...change, by })),
         leased: tablesOf(changes.filter((change) => after?.rows.has(rowOf(change)))),
       },

@@ -2,7 +2,7 @@
 import assert from 'node:assert';
 import { tablesOf } from '../../../../baseline/index.ts';
 import type { DueGroup } from '../../../verdict/index.ts';
-import { groupWith, type JudgedCustomer, type Task } from '../../attempt/index.ts';
+import { type Examples, groupWith, type JudgedCustomer, type Task, watchForExamples } from '../../attempt/index.ts';
 import { attemptOf, type Lane } from '../lane.ts';
 import { type Crowded, makeAndLook, recordAttempt, recordCrowd, recordTry } from './harms.ts';
 
@@ -15,7 +15,18 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
   const members = trials.map((trial) => attemptOf(lane, { trial, retries: false }));
   const { learned } = attemptOf(lane, { trial: first, retries: false });
   const planned = members.map(({ trial }) => trial);
-  const crowded = yield* makeAndLook(lane, groupWith(planned, learned, trials.length), first);
+  const group = groupWith(planned, learned, trials.length);
+  const watched: { examples?: Examples | undefined } = {};
+  const play: typeof group.play = async (crowd, context) => {
+    watched.examples = await watchForExamples(context, planned);
+    return group.play(crowd, context);
+  };
+  let crowded: Crowded;
+  try {
+    crowded = yield* makeAndLook(lane, { ...group, play }, first);
+  } finally {
+    watched.examples?.stop();
+  }
   const { look, faults, ends, harms, isWell, beganMs } = crowded;
 
   const customerOf = (trial: string): JudgedCustomer | undefined => {
@@ -36,7 +47,10 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
     ? members.filter(({ trial: { name } }) => hit.includes(name) && !inDoubt.includes(name))
     : []) {
     const { name } = member.trial;
-    const { seen, customer } = customerOf(name) as JudgedCustomer;
+    const { seen, customer, changes } = customerOf(name) as JudgedCustomer;
+    const isOwn = (request: { readonly receivedAt: number }): boolean =>
+      crowded.crowd.owners.of(request).includes(customer.key);
+    await watched.examples?.take({ trial: member.trial, changes, seams: learned.seams, isOwn });
     const ids = faults.flatMap((fault) => (fault.name === name ? fault.id : []));
     // To repeat one that ends a node itself would cut the timers of others again.
     const timers = ends.length === 0 && { hasTimersFromMs: crowded.playedMs };
@@ -51,6 +65,8 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
 function hasPassed({ rehearsed }: Lane, { crowd }: Crowded, judged: JudgedCustomer | undefined): boolean {
   if (judged === undefined || judged.finding !== undefined || judged.suspects.length > 0) return false;
   const { key, journey, isAnswerUnknown, mistake } = judged.customer;
+  // Only alone does it show the seams of a compensation.
+  if (rehearsed?.owners && crowd.owners.hasLeftPath(key, rehearsed.owners)) return false;
   // In a total, its loss could cancel the double of another.
   const hasUsualWrites = [...(rehearsed?.writes?.get(journey) ?? [])].every(
     ([table, usual]) =>

@@ -15,9 +15,10 @@ import { limitsOf, spareLeastMs } from '../limits.ts';
 import type { Load } from '../load.ts';
 import { obstacleToLanes } from '../scope.ts';
 
-function sortOf({ load, planned: [first] }: PlannedTrial): Sort {
-  if (load !== undefined || first === undefined) return load ?? 'soak';
-  return first.kind.failure.name === 'pause-leader' ? 'pause' : endsNode(first.kind) ? 'kill' : 'loss';
+function sortOf({ load, planned }: PlannedTrial): Sort {
+  const last = planned.at(-1);
+  if (load !== undefined || last === undefined) return load ?? 'soak';
+  return last.kind.failure.name === 'pause-leader' ? 'pause' : endsNode(last.kind) ? 'kill' : 'loss';
 }
 
 export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehearsed: Rehearsed): void {

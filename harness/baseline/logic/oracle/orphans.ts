@@ -1,0 +1,98 @@
+/**
+ * Finds an effect that stays, although the rest of its work was undone or declared failed. A new state such as `failed`
+ * is no compensation: it takes nothing back.
+ */
+import { countOf, type Effect, isDifference, stepInWords } from '../model/index.ts';
+import { briefLineOf } from './brief.ts';
+import { mayRepay } from './compensation.ts';
+import type { FailureFacts, Found, Violation } from './facts.ts';
+import { isRefusal } from './failure-rules.ts';
+import { amountsOf, isFailedPurchase, isLastingRecord, isOnlyPurchase, isPayment, saysRepaid } from './money-rows.ts';
+import { isMainWork, isStoredAsFailed } from './payments.ts';
+
+export function orphanedMoney(facts: FailureFacts): Found {
+  return [...unheardPayments(facts), ...unreversedEntries(facts)];
+}
+
+export function orphanedEffects(facts: FailureFacts): Found {
+  const reversal = reversalIn(facts);
+  const why = reversal === undefined ? declaredFailureIn(facts) : `the rest was undone by ${briefLineOf(reversal)}`;
+  const [row] = [
+    ...unheardRowsIn(facts).filter((one) => !isPayment(one)),
+    ...(reversal === undefined ? [] : ofFailedStep(facts).filter((one) => stepsOf(one).length > 0)),
+  ];
+  return row !== undefined && why !== undefined && orphan(row, why);
+}
+
+const orphan = (row: Effect, why: string): Violation => ({
+  summary: `${briefLineOf(row)} stays, although ${why}`,
+  effects: [row],
+  stays: row,
+});
+
+/** By how much it has moved the numbers of a row that was there before, such as a balance. */
+const stepsOf = (row: Effect): readonly number[] =>
+  row.kind === 'rows' && row.is === 'changed'
+    ? [...row.cells.values()].flatMap((value) => (isDifference(value) && Number(value)) || [])
+    : [];
+
+const haveSameSize = (some: readonly number[], others: readonly number[]): boolean =>
+  some.some((one) => others.some((other) => Math.abs(one) === Math.abs(other)));
+
+/**
+ * A caller can't tell a lost response from a lost request. If it settles the first as a failure, it has settled both
+ * alike, and in this one the callee has taken the money.
+ */
+function unheardPayments(facts: FailureFacts): readonly Violation[] {
+  const { effects, unfamiliar } = facts;
+  const why = declaredFailureIn(facts);
+  const [payment] = unheardRowsIn(facts).filter(isPayment);
+  if (why === undefined || payment === undefined) return [];
+  // A refund may look like one that the journey has without faults.
+  const repayments = effects.filter(saysRepaid);
+  const mayCompensate = [...repayments, ...unfamiliar.filter(mayRepay)].filter((one) => !isStoredAsFailed(one));
+  return [{ ...orphan(payment, why), mayCompensate }];
+}
+
+/** Those that are as without faults. Of several in one table, the last is that of the call. */
+const unheardRowsIn = ({ unheard = [], effects, usualCount }: FailureFacts): readonly Effect[] =>
+  unheard.flatMap(({ table, rows }) => {
+    const own = effects.filter((one) => one.table === table && isLastingRecord(one) && usualCount(one) > 0);
+    return own.length < rows ? [] : (own.at(-1) ?? []);
+  });
+
+function declaredFailureIn({ unfamiliar, missing, oddStep, steps }: FailureFacts): string | undefined {
+  // A failed attempt may stay on record beside the one that has succeeded.
+  if (!missing.some(isMainWork)) return undefined;
+  const row = unfamiliar.find(isFailedPurchase);
+  if (row !== undefined) return `its purchase is stored as ${briefLineOf(row)}`;
+  // A journey that goes on may have tried again.
+  const isLastWord = oddStep !== undefined && isRefusal(oddStep) && stepInWords(oddStep) === steps.at(-1);
+  return isLastWord ? `the customer was refused: ${steps.at(-1)}` : undefined;
+}
+
+/** An entry of a ledger has moved a balance by its amount. Others were taken back, and this one was not. */
+function unreversedEntries(facts: FailureFacts): readonly Violation[] {
+  const reversal = reversalIn(facts);
+  if (reversal === undefined) return [];
+  const standing = ofFailedStep(facts);
+  const [moved, returned] = [standing.flatMap(stepsOf), facts.unfamiliar.flatMap(amountsOf)];
+  return standing
+    .filter((row) => row.kind === 'rows' && haveSameSize(amountsOf(row), moved))
+    .filter((row) => !haveSameSize(amountsOf(row), returned))
+    .map((row) => orphan(row, `the rest was undone by ${briefLineOf(reversal)}`));
+}
+
+/** What that step has left as it does without faults. */
+const ofFailedStep = ({ sinceOddStep, ofOddStep = sinceOddStep, usualCount }: FailureFacts): readonly Effect[] =>
+  ofOddStep.filter((one) => usualCount(one) > 0);
+
+/** A record that no fault-free run has, and that returns an amount which this customer has paid. */
+function reversalIn({ unfamiliar, effects }: FailureFacts): Effect | undefined {
+  const usual = effects.filter((one) => countOf(one, unfamiliar) === 0);
+  const takesBack = (row: Effect, paid: Effect): boolean =>
+    saysRepaid(row)
+      ? haveSameSize(amountsOf(row), amountsOf(paid))
+      : row.table === paid.table && amountsOf(row).some((amount) => amountsOf(paid).includes(-amount));
+  return unfamiliar.find((row) => !isOnlyPurchase(row) && usual.some((paid) => takesBack(row, paid)));
+}

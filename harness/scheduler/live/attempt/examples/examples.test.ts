@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest';
+import type { TakeoverFacts } from '../../../../../core/evidence/takeover.ts';
+import type { Exchange } from './exchanges.ts';
+import { repeatedCallIn } from './repeated-call.ts';
+import { staleWriteIn } from './stale-write.ts';
+
+function exchange(from: string, receivedAt: number, status: number, headers = {}, body = '{"id":"r7"}') {
+  const record = { from, to: 'bank', name: 'POST /refunds', protocol: 'http1', receivedAt, forwardedAt: 1, status };
+  const view = { protocol: 'http1', headers };
+  return { view, record, sent: 'POST /refunds\r\n\r\n{}', received: `HTTP/1.1\r\n\r\n${body}` } as unknown as Exchange;
+}
+
+it('shows only what tells a stale request from that of its successor, and no credential', () => {
+  const headers = (token: string) => ({
+    'x-fencing-token': token,
+    authorization: `k${token}`,
+    traceparent: token,
+    a: 'b',
+  });
+  const all = [exchange('worker-2', 2, 200, headers('3')), exchange('worker-1', 1, 409, headers('2'), 'stale')];
+  const facts = {
+    ...{ pausedAt: 0, resumedAt: 5e9, successor: { node: 'worker-2', how: 'took over' } },
+    staleWrite: { fate: 'refused', request: { at: 1 } },
+  } as TakeoverFacts;
+  const example = staleWriteIn(all, facts, 'listening\nrejected a stale token\ndone');
+  expect(example).toMatchObject({ stale: { response: '409 stale' }, logLine: 'rejected a stale token' });
+  expect(example?.stale.differing).toEqual({ 'x-fencing-token': '2', authorization: '***' });
+});
+
+it('shows the row of a repeated call only if no other could be its second', () => {
+  const calls = [exchange('worker-1', 1, 200), exchange('worker-1', 2e6, 200)] as const;
+  const rowOf = (...ids: string[]) =>
+    repeatedCallIn(
+      calls,
+      calls[0],
+      ids.map((id) => ({ table: 'refunds', row: { id } })),
+    )?.row;
+  expect([rowOf('x1', 'r7'), rowOf('x1', 'x2'), rowOf()]).toEqual([{ id: 'r7' }, undefined, undefined]);
+});

@@ -1,0 +1,56 @@
+/**
+ * How long a callee must fail. Three layers that each retry with a back-off need minutes to show their product, and a
+ * short storm fits into the innermost one. So it goes on while its first customers wait, and their tries add up.
+ */
+import type { FaultPlane } from '../../core/contracts/links.ts';
+import { amplificationOf, isInner, type LinkLoad, type Seconds } from '../../core/evidence/link-load.ts';
+import type { StormFacts } from '../../core/evidence/storm.ts';
+import { clients } from '../select-links.ts';
+
+const longestSeconds = 60;
+/** A back-off that doubles its pause adds one try each time that the storm has become twice as long. */
+const growthLeast = 0.4;
+
+export interface FirstCustomers {
+  /** One of their requests has no response. Its client may have left, while the service still retries. */
+  readonly areUnanswered: boolean;
+  stop(): void;
+}
+
+/** Those whose requests arrive before `untilNs`. */
+export function watchFirstCustomers(plane: FaultPlane, untilNs: number): FirstCustomers {
+  const unanswered = new Set<number>();
+  const removeRule = plane.addRule({
+    id: 'first customers',
+    decide: ({ edge, purpose, receivedAt }) =>
+      void (edge.from === clients && purpose === 'work' && receivedAt < untilNs && unanswered.add(receivedAt)),
+  });
+  const stopListening = plane.onTraffic(
+    ({ outcome, receivedAt }) => void (outcome !== 'caller-closed' && unanswered.delete(receivedAt)),
+  );
+  return {
+    get areUnanswered() {
+      return unanswered.size > 0;
+    },
+    stop() {
+      removeRule();
+      stopListening();
+    },
+  };
+}
+
+/** Is the load on the callee still growing, and not yet clearly beyond its limit? */
+export function isStillGrowing(
+  { callee, usual, failing, max }: Pick<StormFacts, 'callee' | 'usual' | 'failing' | 'max'>,
+  load: LinkLoad,
+): boolean {
+  const seconds = failing.to - failing.from;
+  const at = (share: number): number => failing.from + Math.round(share * seconds);
+  const links = load.links.filter((link) => isInner(link) && link.to === callee);
+  const factorsIn = (span: Seconds): readonly number[] => links.map((link) => amplificationOf(link, load, usual, span));
+  if (seconds >= longestSeconds || factorsIn(failing).some((factor) => factor > max + 0.5)) return false;
+  const earlier = factorsIn({ from: at(0.25), to: at(0.5) });
+  return factorsIn({ from: at(0.5), to: failing.to }).some(
+    (factor, link) => factor - (earlier[link] ?? factor) >= growthLeast,
+  );
+}

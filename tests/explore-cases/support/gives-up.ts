@@ -1,0 +1,14 @@
+/** Runs one trial of the whole plan on the service `gives-up`. */
+import type { FinishedRun } from '../../test-support/whole-run.ts';
+import { projectOf } from './project.ts';
+
+export const atCharge = 'lost-responses api>pay.example POST /charges';
+export const atRefund =
+  'order: lost-requests api>stock.example POST /holds + lost-response api>pay.example POST /refunds';
+
+export async function givingUp(mode: string, trial: string): Promise<Pick<FinishedRun, 'code' | 'stdout'>> {
+  const project = await projectOf('gives-up');
+  const flags = { options: { MODE: mode }, only: [trial] };
+  const { code, stdout } = await project.test({ ...flags, more: ['--nemesis', 'all', '--fail-fast'] });
+  return { code, stdout: stdout.replace(/\s+/g, ' ') };
+}
