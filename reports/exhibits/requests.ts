@@ -36,6 +36,6 @@ export function repeatedCall({ calls, table, row, of }: RepeatedCallExample): Ma
     'repeated-call',
     `${count} calls, one ${of === 'compensation' ? 'compensation' : 'record'}`,
     `${calls[0]?.to} answered the first call, and the harness dropped that response.`,
-    html`<div class="cards">${cards}</div><div class="card wide"><b>The one row in ${table}</b>${fields(Object.entries(row))}</div>`,
+    html`<div class="cards">${cards}</div><div class="card row"><b>The one row in ${table}</b>${fields(Object.entries(row))}</div>`,
   );
 }

@@ -48,6 +48,16 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a paused worker', patient, () => {
     });
   });
 
+  it('is a second leader if it renews the lease of its successor', async () => {
+    const { code, stdout } = await underLoad('renewing', 'off');
+    expect([code, stdout]).toEqual([1, expect.stringContaining('TWO LEADERS')]);
+  });
+
+  it('is none if it steps down', async () => {
+    const { code, stdout } = await underLoad('renewing', 'on');
+    expect(code, stdout).toBe(0);
+  });
+
   it('proves nothing under load if its job is never taken over, although the other node works', async () => {
     const { code, stdout } = await underLoad('locked', 'off');
     expect(code, stdout).toBe(2);

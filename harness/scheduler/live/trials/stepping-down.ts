@@ -3,12 +3,13 @@
  * nothing takes over if the successor dies. So after a refused stale write, more customers come, and show whether the
  * old leader goes on.
  */
+import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import type { TakeoverFacts } from '../../../../core/evidence/takeover.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isLike, type Job } from '../../../../nemesis/takeover/index.ts';
-import { type Instance, isOpen, isTableOf, type Learned, objectsOf } from '../../../baseline/index.ts';
+import { type Instance, isTableOf, type Learned, objectsOf } from '../../../baseline/index.ts';
 import { type Attempt, type Crowd, type Outcome, outcomeOfCrowd, type Task } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 
@@ -27,7 +28,8 @@ export async function* withSteppingDown(lane: Lane, attempt: Attempt, task: Task
   const job = load?.pauseOf(attempt.trial?.name ?? '')?.point.job;
   if (!load || !rehearsed || rehearsed.obstacle?.hasFixtures || !job || !facts || !isFencedOut(facts)) return outcome;
   const subject = `stepping down ${facts.job}`;
-  if (isOpen(outcome.finding) || (attempt.purpose === 'trial' && experiments.has(subject))) return outcome;
+  const isBroken = outcome.finding !== undefined && wouldBeInvalid(outcome.finding);
+  if (isBroken || (attempt.purpose === 'trial' && experiments.has(subject))) return outcome;
   experiments.add(subject);
   const { instance, oracle } = await lane.instances.open();
   const former = new FormerLeader(instance, attempt.learned, job, facts);

@@ -9,6 +9,8 @@ const me = randomUUID();
 const pay = (tx, id) => tx.query('insert into payouts (order_id) values ($1)', [id]);
 const finish = (tx, id) => tx.query("update orders set state = 'paid' where id = $1", [id]);
 
+let term;
+
 const modes = {
   /** An elected leader. The repair checks its token in the transaction. */
   async elected() {
@@ -23,6 +25,20 @@ const modes = {
         await pay(tx, id);
         await finish(tx, id);
       });
+  },
+
+  /** Its writes are fenced. Without the repair, it renews any lease, so it never learns that it was replaced. */
+  async renewing() {
+    const until = "until = now() + interval '2 seconds'";
+    const acquire = `update leader set token = token + 1, ${until} where until < now() returning token`;
+    const renew = `update leader set ${until} where token ${fixed ? '=' : '>='} $1`;
+    if (term === undefined) term = (await db.query(acquire)).rows[0]?.token;
+    else if ((await db.query(renew, [term])).rowCount === 0) term = undefined;
+    if (term === undefined) return;
+    const claim = `update orders set taken_at = now()
+      where state = 'new' and (taken_at is null or taken_at < now() - interval '1 second') returning id`;
+    const done = "update orders set state = 'paid' where id = $1 and $2 = (select token from leader)";
+    for (const { id } of (await db.query(claim)).rows) await db.query(done, [id, term]);
   },
 
   /** Several jobs at once, whose requests carry only a serial number. */
