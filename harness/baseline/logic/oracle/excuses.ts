@@ -131,7 +131,7 @@ export const excuses: readonly Excuse[] = [
     id: 'went-on',
     rules: ['torn-transaction'],
     because: 'the journey went on after a step without an answer, and a later step may write a part of the same',
-    example: 'The first record is lost with its collection, and the next read makes that collection.',
+    example: 'The first record is lost with its collection, and the next read creates that collection.',
     applies: (_, facts) =>
       facts.race === undefined &&
       facts.oddStep?.outcome === 'no answer' &&
@@ -149,7 +149,7 @@ export const excuses: readonly Excuse[] = [
     id: 'only-a-notice',
     rules: ['paid-for-nothing', 'locked-out', 'doubled-by-retry'],
     because: 'by its name it may be only a notification, a session or a query',
-    example: 'After a payment, only the page of thanks adds a row to `sessions`.',
+    example: 'After a payment, only the thank-you page adds a row to `sessions`.',
     applies: (violation, facts) =>
       facts.race === undefined && facts.again ? isDispensable(violation, facts) : !facts.missing.some(isMainWork),
     summaryOf: ({ summary }, facts) => (facts.race === undefined && facts.debt && !facts.again ? summary : undefined),

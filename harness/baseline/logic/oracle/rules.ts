@@ -63,7 +63,8 @@ export const rules: readonly Rule[] = [
     id: 'no-recovery',
     kind: 'stuck',
     fix: 'error-handling',
-    means: 'Later customers without faults are refused or harmed, for longer than the horizon.',
+    means:
+      'The fault is over, but new customers are still refused or harmed after a horizon. A passing fault must not cause a lasting outage.',
     example: 'The database was restarted, and the API never connects again.',
     always: ({ laterCustomers: got }) => got && `the system does not recover: for later customers, ${got}`,
   },
@@ -71,7 +72,8 @@ export const rules: readonly Rule[] = [
     id: 'no-step-down',
     kind: 'deposed',
     fix: 'step-down',
-    means: 'A leader that was paused and replaced goes on working, and is still refused long after it has woken.',
+    means:
+      'A leader that was paused and replaced keeps working, and its writes are still refused long after it woke. It may block the next takeover.',
     example: "The lease is renewed without a check of its owner, so the old leader renews its successor's.",
     always: ({ formerLeader }) => formerLeader,
   },
@@ -79,7 +81,8 @@ export const rules: readonly Rule[] = [
     id: 'late-repair',
     kind: 'repaired',
     fix: 'lease',
-    means: 'It was broken for longer than the horizon, and then came right.',
+    means:
+      'The data were wrong for longer than the horizon, and were then repaired. Only you can say whether that is soon enough.',
     example: 'The horizon is 5 s, and a sweeper sends the missing email after 20 s.',
     always: (facts) =>
       facts.repairedAfterMs !== undefined &&
@@ -90,7 +93,7 @@ export const rules: readonly Rule[] = [
     id: 'crash',
     kind: 'crashed',
     fix: 'error-handling',
-    means: 'A service has ended by itself, and the accept file has `crashes: invalid`.',
+    means: 'A service exited by itself. That counts as a bug because your accept file has `crashes: invalid`.',
     example: 'A reset connection raises an error that nothing catches.',
     always: ({ crashed = [], failedCheck }) => crashed.length > 0 && !failedCheck && `${crashed.join(', ')} crashes`,
   },
@@ -98,7 +101,7 @@ export const rules: readonly Rule[] = [
     id: 'doubled-row',
     kind: 'doubled',
     fix: 'idempotency-key',
-    means: 'A row or an outside effect is there more often than in any fault-free state.',
+    means: 'A row, a call or an email exists more often than it ever does without faults, so the work was done twice.',
     example: 'The response to a charge is lost, and the API charges again without a key.',
     afterFailure: doubledRows,
   },
@@ -106,7 +109,8 @@ export const rules: readonly Rule[] = [
     id: 'doubled-compensation',
     kind: 'doubled',
     fix: 'idempotency-key',
-    means: 'A refund that one fault causes once is there more often if its call gets a fault too.',
+    means:
+      'One fault causes one refund, but a second fault at the refund causes more. Undoing work must be safe to retry too.',
     example: 'Inventory never answers, so the order is refunded. That response is lost, and the retry has a new key.',
     afterFailure: doubledCompensations,
   },
@@ -115,7 +119,7 @@ export const rules: readonly Rule[] = [
     kind: 'died',
     fix: 'error-handling',
     means:
-      'A service without a restart policy has ended, or one has stopped listening for good, and no check has failed.',
+      'A service exited and has no restart policy, or it stopped listening for good. No check failed, and in production something else may restart it.',
     example: 'A worker exits when the broker closes its connection.',
     always: ({ died = [], hasNoExit, failedCheck }) =>
       died.length > 0 &&
@@ -126,7 +130,7 @@ export const rules: readonly Rule[] = [
     id: 'endless-work',
     kind: 'stuck',
     fix: 'idempotency-key',
-    means: 'The services never stop working on it.',
+    means: 'The services never stop working on this customer, so the work will never be finished.',
     example: 'A job fails on its own duplicate key, and is retried for ever.',
     always: ({ busy, failedCheck }) =>
       busy?.kind === 'work' && `${restless}${failedCheck === undefined ? `: ${busy.text}` : `, and ${failedCheck}`}`,
@@ -135,7 +139,8 @@ export const rules: readonly Rule[] = [
     id: 'no-rest',
     kind: 'review',
     fix: 'error-handling',
-    means: 'The system does not become quiet for another reason.',
+    means:
+      "The system never became quiet, for another reason than endless work. Its data may still change, so they can't be judged.",
     example: 'A service that was killed is not ready again in time.',
     always: ({ busy }) => busy && `${restless}: ${busy.text}`,
   },
@@ -143,7 +148,8 @@ export const rules: readonly Rule[] = [
     id: 'two-winners',
     kind: 'two winners',
     fix: 'lock-or-constraint',
-    means: 'Both actors were told of success, as in no serial order, and the state shows it.',
+    means:
+      'Both racing requests were told of success, and the data show it. One after the other, only one of them succeeds.',
     example: 'Ann and Bob both get the last seat.',
     afterRace: twoWinners,
   },
@@ -151,16 +157,17 @@ export const rules: readonly Rule[] = [
     id: 'surplus-row',
     kind: 'doubled',
     fix: 'lock-or-constraint',
-    means: 'A table or a stand-in has more new rows than in any serial order.',
-    example: 'A double click passes the test for a used key twice, and pays twice.',
+    means: 'The race left more new rows or outside calls than the two requests leave one after the other.',
+    example: 'A double click passes the check for a used key in both requests, and pays twice.',
     afterRace: surplusRows,
   },
   {
     id: 'same-number',
     kind: 'doubled',
     fix: 'lock-or-constraint',
-    means: 'Two customers at once have got the same number, slot or reference. One after the other, each gets its own.',
-    example: 'Both read the highest number of an invoice, and add 1.',
+    means:
+      'Two concurrent customers got the same number, slot or reference. One after the other, each gets its own, so it is meant to be unique.',
+    example: 'Both read the highest invoice number, and add 1.',
     always: ({ sameNumbers = [] }) =>
       sameNumbers.length > 0 &&
       sameNumbers.map((name) => ({
@@ -173,7 +180,8 @@ export const rules: readonly Rule[] = [
     id: 'orphaned-money',
     kind: 'orphaned',
     fix: 'compensation',
-    means: 'A payment or an entry of a ledger stays, although the rest of its work was undone or declared failed.',
+    means:
+      'A payment or a ledger entry stays, although the rest of its work was undone or marked as failed. Money has moved for nothing.',
     example: 'The response to a charge is lost, the order is marked `failed`, and nothing refunds the charge.',
     afterFailure: orphanedMoney,
   },
@@ -181,7 +189,7 @@ export const rules: readonly Rule[] = [
     id: 'lost-row',
     kind: 'lost',
     fix: 'outbox',
-    means: 'A row or an outside effect is missing, although the customer saw success.',
+    means: 'A row, a call or an email is missing. The customer saw success, and so has no reason to try again.',
     example: 'The API answers 201, and is killed before it publishes the event for the invoice.',
     afterFailure: lostRows,
     afterRace: rowsLostInRace,
@@ -190,7 +198,8 @@ export const rules: readonly Rule[] = [
     id: 'lost-update',
     kind: 'lost update',
     fix: 'lock-or-constraint',
-    means: 'Both actors have succeeded, and a column has the value that one alone gives it.',
+    means:
+      'Both racing requests succeeded, but a column shows the change of only one. The other change was overwritten.',
     example: 'Two deposits of 10 both read a balance of 0, and leave 10.',
     afterRace: lostUpdates,
   },
@@ -198,7 +207,7 @@ export const rules: readonly Rule[] = [
     id: 'failed-check',
     kind: 'check',
     fix: 'one-transaction',
-    means: "The journey's `check` or `checkAll` fails.",
+    means: "The journey's own `check` or `checkAll` fails, so a promise that you have stated is broken.",
     example: 'A check finds the invoice of another order.',
     always: ({ failedCheck }) => failedCheck,
   },
@@ -206,7 +215,7 @@ export const rules: readonly Rule[] = [
     id: 'doubled-step',
     kind: 'doubled',
     fix: 'idempotency-key',
-    means: 'A number or a time has made a step of its path twice.',
+    means: 'A number or a time changed twice by the amount by which it should change once.',
     example: 'The stock has moved by -2 instead of -1.',
     afterFailure: doubledSteps,
     afterRace: stepsOfBoth,
@@ -215,7 +224,8 @@ export const rules: readonly Rule[] = [
     id: 'lost-write',
     kind: 'lost',
     fix: 'one-transaction',
-    means: 'A row stays in an earlier state of its path, although the customer saw success.',
+    means:
+      'A row exists, but missed an update that it gets without faults. The customer saw success, and so relies on that update.',
     example: 'The order is stored, the error of the debit is swallowed, and the balance has not moved.',
     afterFailure: lostWrites,
   },
@@ -223,7 +233,8 @@ export const rules: readonly Rule[] = [
     id: 'refused-but-done',
     kind: 'refused but done',
     fix: 'reconciliation',
-    means: 'A call of a stand-in failed but took effect, and the customer got a 4xx other than 408, 409 or 429.',
+    means:
+      'A call to a stand-in seemed to fail but took effect, and the customer got a 4xx, which says that nothing happened. 408, 409 and 429 are exempt.',
     example: 'A charge times out after its effect, and the API says that the card was declined.',
     afterFailure: refusedButDone,
   },
@@ -231,15 +242,17 @@ export const rules: readonly Rule[] = [
     id: 'paid-for-nothing',
     kind: 'paid for nothing',
     fix: 'reconciliation',
-    means: 'A provider has taken money and keeps it, but its work has been given up, or waits for the customer.',
-    example: 'Only the page of thanks makes the order, and the customer closes the tab.',
+    means:
+      'A provider took money and keeps it, but your system gave up the purchase, or waits for a customer who may never return.',
+    example: 'Only the thank-you page creates the order, and the customer closes the tab.',
     afterFailure: paidForNothing,
   },
   {
     id: 'doubled-by-retry',
     kind: 'doubled',
     fix: 'one-transaction',
-    means: 'A second try doubles something, although it has a key or names an object, and a clean repetition does not.',
+    means:
+      "The customer's retry doubles something, although it has an idempotency key or names an existing object. Without a fault, repeating it doubles nothing.",
     example: 'The member is added, the invitation stays open, and the customer accepts it again.',
     afterSecondTry: doubledByRetry,
   },
@@ -247,7 +260,8 @@ export const rules: readonly Rule[] = [
     id: 'locked-out',
     kind: 'locked out',
     fix: 'one-transaction',
-    means: 'A row that the failed step makes, or an email that the journey uses, is still missing after a second try.',
+    means:
+      'Even after a retry, a row of the failed step or an email that the journey needs is missing. The customer has no way to finish.',
     example: 'A team is stored without its owner, and each further try gets 409.',
     afterSecondTry: lockedOut,
   },
@@ -255,7 +269,8 @@ export const rules: readonly Rule[] = [
     id: 'torn-transaction',
     kind: 'torn',
     fix: 'one-transaction',
-    means: 'One new row of a transaction is there without another.',
+    means:
+      'Two new rows are normally written in one transaction, but only one of them exists. They should be stored together or not at all.',
     example: 'After a deadlock, the API repeats only its last INSERT, and leaves a line without its order.',
     afterFailure: tornTransaction,
   },
@@ -263,7 +278,7 @@ export const rules: readonly Rule[] = [
     id: 'dangling-reference',
     kind: 'torn',
     fix: 'outbox',
-    means: 'All rows are those of finished work, but an object or a file that one of them names is missing.',
+    means: "The rows say that the work is finished, but an object or a file that one of them names doesn't exist.",
     example: 'The row of a release is committed, and the API is killed before it uploads the archive.',
     afterFailure: danglingReferences,
   },
@@ -271,7 +286,8 @@ export const rules: readonly Rule[] = [
     id: 'failing-read',
     kind: 'unreadable',
     fix: 'one-transaction',
-    means: 'A read of the customer gets a 5xx, for longer than the horizon.',
+    means:
+      "A request that reads the customer's data still gets a 5xx after a horizon, so the fault has left data that your code can't handle.",
     example: 'An order is left without its address, and its page fails.',
     afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'failing'),
   },
@@ -279,7 +295,8 @@ export const rules: readonly Rule[] = [
     id: 'stale-read',
     kind: 'stale',
     fix: 'expiry',
-    means: 'A read of the customer is that of an earlier state, while the rows are in a later one.',
+    means:
+      'The rows are up to date, but the customer still reads an earlier state, as from a cache that was not cleared.',
     example: 'The response to a COMMIT is lost, so the API keeps the unpaid order in its cache.',
     afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'stale'),
   },
@@ -287,7 +304,8 @@ export const rules: readonly Rule[] = [
     id: 'stale-key',
     kind: 'stale',
     fix: 'expiry',
-    means: 'After a race, a key of a cache has what only the actor that reads leaves alone, and no serial order does.',
+    means:
+      'After a read raced with a write, a cache holds the value from before the write. That never happens one after the other.',
     example: 'A writer deletes the key before its COMMIT, and a reader puts the old row back.',
     afterRace: staleKeys,
   },
@@ -295,7 +313,8 @@ export const rules: readonly Rule[] = [
     id: 'stale-overwrite',
     kind: 'overwritten',
     fix: 'fencing',
-    means: 'After a takeover, the paused node has replaced a value of its successor that differs in every run.',
+    means:
+      "After a takeover, the paused node overwrote a value of its successor. The value differs in every run, so the harness can't say whether that does harm.",
     example: 'Two workers generate an answer, and the stale one replaces what the customer may have read.',
     afterFailure: ({ overwritten = [] }) =>
       overwritten.length > 0 && {
@@ -307,7 +326,8 @@ export const rules: readonly Rule[] = [
     id: 'skipped-step',
     kind: 'review',
     fix: 'error-handling',
-    means: 'A step has failed without any effect, and the journey went on with a step that may depend on it.',
+    means:
+      'A step failed and had no effect, but the journey went on. You must judge whether the later step should have worked without it.',
     example: 'The payment gets 500, and the request to ship that order succeeds.',
     afterFailure: ({ skipping, missing, extra }) =>
       missing.length + extra.length > 0 && skipping && { ...skipping, wentOn: true },
@@ -316,7 +336,8 @@ export const rules: readonly Rule[] = [
     id: 'orphaned-effect',
     kind: 'review',
     fix: 'compensation',
-    means: 'Something other than money stays, although the rest of its work was undone or declared failed.',
+    means:
+      'Something other than money stays, although the rest of its work was undone or marked as failed. It may be harmless, or expire later.',
     example: 'The response to a reservation is lost, the order is refunded, and the stock stays reserved.',
     afterFailure: orphanedEffects,
   },
@@ -324,7 +345,8 @@ export const rules: readonly Rule[] = [
     id: 'half-done',
     kind: 'half done',
     fix: 'one-transaction',
-    means: 'The customer got no answer, and the work stopped on its path.',
+    means:
+      'The work stopped part of the way through. The customer got no answer, so nothing was promised, but the leftovers may matter.',
     example: 'The card is charged, and the order stays `pending`.',
     afterFailure: halfDone,
   },
@@ -332,7 +354,7 @@ export const rules: readonly Rule[] = [
     id: 'other-answer',
     kind: 'review',
     fix: 'idempotency-key',
-    means: 'The customer got another answer than without faults.',
+    means: 'The customer got another response than without faults. It may be a proper way to report the failure.',
     example: 'The retry of an order gets 409.',
     afterFailure: otherAnswer,
   },
@@ -340,7 +362,8 @@ export const rules: readonly Rule[] = [
     id: 'repeated-mail',
     kind: 'review',
     fix: 'idempotency-key',
-    means: 'Nothing differs but a repeated email, which has an excuse.',
+    means:
+      'The only difference is a repeated email, and an excuse applies to it. Many systems prefer a second email to none.',
     example: 'A worker is killed between sending an email and noting that.',
     afterFailure: ({ doubled, extra, missing }) =>
       doubled.length > 0 &&
@@ -352,7 +375,7 @@ export const rules: readonly Rule[] = [
     id: 'unfinished',
     kind: 'unfinished',
     fix: 'lease',
-    means: 'The effects are there, but a job or a passing row is left.',
+    means: 'The customer has every effect, but a job or a temporary row is left over. It may be run again later.',
     example: 'The email is sent, and its job stays `running`.',
     afterFailure: unfinished,
   },
@@ -360,7 +383,8 @@ export const rules: readonly Rule[] = [
     id: 'reused-credential',
     kind: 'review',
     fix: 'lock-or-constraint',
-    means: 'A credential that works only once in series has worked for both requests of a double click.',
+    means:
+      'A credential that normally works only once worked for both requests of a double click. Whether that matters depends on what it allows.',
     example: 'Two uses of one reset link both get 204. One after the other, the second gets 401.',
     afterRace: credentialUsedTwice,
   },
@@ -368,7 +392,7 @@ export const rules: readonly Rule[] = [
     id: 'other-state',
     kind: 'review',
     fix: 'one-transaction',
-    means: 'Any other difference. It may be compensation.',
+    means: 'The data differ in a way that no other rule describes. Your system may have undone the work on purpose.',
     example: 'The order is cancelled, and the charge refunded.',
     afterFailure: otherState,
     afterRace: unlikeAnyOrder,
@@ -377,7 +401,8 @@ export const rules: readonly Rule[] = [
     id: 'other-read',
     kind: 'review',
     fix: 'expiry',
-    means: 'The stores are as expected, but a read of the customer differs in another way.',
+    means:
+      'The stores are as expected, but the customer reads something else than without faults. The difference may come from state in memory.',
     example: 'A total that the API keeps in memory is twice as high.',
     afterFailure: ({ oddReads }) => oddReadsInWords(oddReads, 'other'),
   },
@@ -385,7 +410,8 @@ export const rules: readonly Rule[] = [
     id: 'changed-body',
     kind: 'review',
     fix: 'idempotency-key',
-    means: "The stores are as expected, but the response to a command's write says something else than without faults.",
+    means:
+      'The stores are as expected, but the response to a write has another body than without faults. It may mislead the customer.',
     example: 'The seat is booked, and the response is 200 with `"booked": false`.',
     afterFailure: ({ objections, effects }) =>
       objections?.body &&
@@ -395,7 +421,8 @@ export const rules: readonly Rule[] = [
     id: 'failed-test',
     kind: 'review',
     fix: 'expiry',
-    means: 'The stores are as expected, and the command got its usual statuses, but then it failed.',
+    means:
+      "The stores and the statuses are as expected, but your command failed. It may check something that the harness doesn't see.",
     example: 'The test asserts a total that the API keeps in memory.',
     afterFailure: ({ objections }) => objections?.test && 'the statuses and the stores are as without faults',
   },
@@ -403,7 +430,8 @@ export const rules: readonly Rule[] = [
     id: 'no-answer',
     kind: 'review',
     fix: 'lease',
-    means: 'A customer who retries gets no answer, although the failure is over.',
+    means:
+      "The fault is over, but the customer's retries still get no answer. Something may be blocked until a timeout.",
     example: 'The first request has left a lock, on which each retry times out.',
     always: ({ unanswered }) => unanswered && `${unanswered} still gets no answer after the failure is over`,
   },
