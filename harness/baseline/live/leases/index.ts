@@ -8,4 +8,5 @@
  * 4. `aftermath.ts` compares the stores before and after the stale write.
  */
 export { leasesIn } from './claimed.ts';
-export { type AfterTakeover, StoreLeases } from './watch.ts';
+export { StoreLeases } from './store-leases.ts';
+export type { AfterTakeover } from './watch.ts';

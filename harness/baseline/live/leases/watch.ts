@@ -1,17 +1,16 @@
-/** Ends the lease of a paused node as time would, and looks at the stores around its stale write. */
+/**
+ * Follows one pause of a worker. The nemesis calls its methods in this order:
+ *
+ * 1. `paused` finds the lease timestamps that the worker has set.
+ * 2. `end` moves them into the past, so that a successor takes over without a wait of minutes.
+ * 3. `beforeResume` takes a snapshot of the successor's work.
+ * 4. `afterStaleWrite` compares the stores with that snapshot, and restores the timestamps.
+ */
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
 import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
 import { isStatement, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
-import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import {
-  type EndedLease,
-  type Holding,
-  isLike,
-  type Leases,
-  type LeaseWatch,
-  type PausePoint,
-} from '../../../../nemesis/takeover/index.ts';
+import type { EndedLease, Holding, LeaseWatch, PausePoint } from '../../../../nemesis/takeover/index.ts';
 import type { Held, Row, Snapshot } from '../../../targets/index.ts';
 import { type Baseline, type Masks, objectsOf, tablesOf } from '../../logic/index.ts';
 import { type Instance, rowOf } from '../system/index.ts';
@@ -19,7 +18,7 @@ import { aftermathOf } from './aftermath.ts';
 import { isSetByClaim } from './claimed.ts';
 import { findLease, isUnrenewed, type Stores } from './find.ts';
 import { leaseInStores } from './holder.ts';
-import { NodeWrites, type Write } from './node-writes.ts';
+import type { NodeWrites, Write } from './node-writes.ts';
 import { endOutsideStores } from './outside.ts';
 import type { Stamp } from './stamps.ts';
 
@@ -43,46 +42,22 @@ export interface AfterTakeover {
   readonly rows: ReadonlySet<string>;
 }
 
-export class StoreLeases implements Leases {
-  readonly writes: NodeWrites;
-  /** Is called for each. */
-  onTakeover: ((seen: AfterTakeover) => void) | undefined;
-  readonly options: LeaseOptions;
-
-  constructor(options: LeaseOptions) {
-    const { plane, instance, points } = options;
-    this.options = options;
-    this.writes = new NodeWrites(plane, (node) => points.some(({ job }) => job.role === instance.roleOf(node)));
-  }
-
-  readonly #isLikeAnyJob = (record: TrafficRecord): boolean => {
-    const { instance, points } = this.options;
-    return points.some(({ job }) => job.requests.some((known) => isLike(known, instance.roleOf(record.to), record)));
-  };
-
-  isOfAnyJob(record: TrafficRecord): boolean {
-    return (record.journeys ?? record.returned) !== undefined || this.#isLikeAnyJob(record);
-  }
-
-  /** See `periodMsSince`. */
-  reaperPeriodMs(pausedAt: number): number {
-    return this.writes.periodMsSince(pausedAt, (record) => record.journeys !== undefined || this.#isLikeAnyJob(record));
-  }
-
-  /** `idPrefix`: this pause comes among other customers. */
-  async open(idPrefix?: string): Promise<LeaseWatch> {
-    return new Watch(this, { ...this.options, ...defined({ idPrefix }) }, await look(this.options.instance));
-  }
-}
-
 /** A store that fails just now is unread, and holds an unknown lease. */
-async function look(instance: Instance): Promise<Stores> {
+export async function readStores(instance: Instance): Promise<Stores> {
   const expiring = instance.system.state.expiring?.() ?? Promise.resolve([]);
   const [snapshot, keys] = await Promise.all([instance.snapshot(), expiring.catch(() => undefined)]);
   const unread = [...snapshot.unread, ...(keys ? [] : [{ name: 'expiring keys', reason: 'no response' }])];
   return { snapshot: { ...snapshot, unread }, expiring: keys ?? [] };
 }
 
+/** What the run has seen of the workers so far. */
+interface KnownWork {
+  readonly writes: NodeWrites;
+  readonly onTakeover: ((seen: AfterTakeover) => void) | undefined;
+  isOfAnyJob(record: TrafficRecord): boolean;
+}
+
+/** The state at the moment of the pause. `held`: the messages that a broker has given to the node. */
 interface Paused {
   readonly at: number;
   readonly holding: Holding;
@@ -91,15 +66,15 @@ interface Paused {
   readonly stamps: ReturnType<typeof findLease>;
 }
 
-class Watch implements LeaseWatch {
-  readonly #leases: StoreLeases;
+export class Watch implements LeaseWatch {
+  readonly #leases: KnownWork;
   readonly #options: LeaseOptions;
   readonly #before: Stores;
   #paused!: Paused;
   #beforeResume!: Snapshot;
   readonly #aged: Stamp[] = [];
 
-  constructor(leases: StoreLeases, options: LeaseOptions, before: Stores) {
+  constructor(leases: KnownWork, options: LeaseOptions, before: Stores) {
     this.#leases = leases;
     this.#options = options;
     this.#before = before;
@@ -107,11 +82,12 @@ class Watch implements LeaseWatch {
 
   async paused(holding: Holding): Promise<void> {
     const at = this.#options.instance.system.clock.now();
-    const stores = await look(this.#options.instance);
+    const stores = await readStores(this.#options.instance);
     const held = (await this.#options.instance.system.state.held?.()) ?? [];
     this.#paused = { at, holding, stores, held, stamps: this.#find(holding, stores) };
   }
 
+  /** Its only lease is a lock that ends with its connection. */
   hasOnlySession(): boolean {
     const { holding, stamps, held } = this.#paused;
     const others = [...stamps.ofJob, ...stamps.ofNode, ...held];
@@ -121,7 +97,7 @@ class Watch implements LeaseWatch {
   async end(): Promise<EndedLease> {
     const { instance, masks, ages } = this.#options;
     const { holding, held, stamps: atPause } = this.#paused;
-    const stores = await look(instance);
+    const stores = await readStores(instance);
     // Other nodes have finished their jobs since the pause began, and have renewed their own leases.
     const found = this.#find(holding, stores);
     const ofJob = found.ofJob.filter((stamp) => atPause.ofJob.some((one) => isUnrenewed(one, stamp)));
@@ -168,19 +144,25 @@ class Watch implements LeaseWatch {
       );
     };
     const isOfClaim = (table: string, column: string): boolean => isSetByClaim(holding.claim, table, column);
-    const looks = { atPause: stores.snapshot, beforeResume: this.#beforeResume, afterwards: await instance.snapshot() };
+    const snapshots = {
+      atPause: stores.snapshot,
+      beforeResume: this.#beforeResume,
+      afterwards: await instance.snapshot(),
+    };
     const isOfOtherCustomer = (text: string): boolean => this.#isOfOtherCustomer(text, holding.customers);
     const { durationMs } = holding.point.job;
     if (this.#aged.length > 0) await instance.system.clock.sleep(durationMs).then(() => this.#restore());
-    return aftermathOf({ ...looks, isOfJob, isOfClaim, isOfOtherCustomer }, masks);
+    return aftermathOf({ ...snapshots, isOfJob, isOfClaim, isOfOtherCustomer }, masks);
   }
 
+  /** Undoes the ageing of each timestamp that no other node has replaced. */
   async #restore(): Promise<void> {
     const { state } = this.#options.instance.system;
     for (const { table, key, cell } of this.#aged.splice(0))
       if (cell !== undefined) await state.age([{ table, key, cell: { ...cell, from: cell.to, to: cell.from } }]);
   }
 
+  /** `ofJob`: the timestamps that its claim has set. `ofNode`: those that its heartbeats renew. */
   #find({ node, claim, customers }: Holding, now: Stores): Paused['stamps'] {
     const { instance, journeys } = this.#options;
     const { clock } = instance.system;
