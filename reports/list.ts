@@ -97,7 +97,7 @@ export function listReport(
   const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
   const isOfWorst = featured?.evidence === story.groups[0]?.example;
   const table = coverageIn(input);
-  const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], ...findings, load ? told : []]);
+  const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], ...findings, load ? told : [], notes]);
   const below = load ? [] : told;
   const further = table && furtherFindings(story, paint, out.verbose);
   const proofs = proofLines(proofsIn(input) ?? [], paint);
@@ -110,7 +110,6 @@ export function listReport(
       worstViolation(story, limits, paint),
       isOfWorst ? below : [],
       further ?? otherViolations(story, limits, paint),
-      notes,
       [...held, ...doubtLines(input, story, limits, paint)],
       isOfWorst ? [] : below,
       // The verdict of a few faults would be taken for that of the system.
@@ -258,10 +257,11 @@ function heldLines({ verdict }: ReportInput, { held, explanation }: RunStory, pa
 
 function doubtLines(
   { run, verdict }: ReportInput,
-  { doubts }: RunStory,
+  { doubts, asides }: RunStory,
   limits: Limits,
   paint: Paint,
 ): readonly string[] {
+  const shown = doubts.filter((text) => !asides.includes(text)).slice(0, limits.doubts);
   const crossed = run.thresholds
     .filter((threshold) => threshold.crossed)
     .map((threshold) => `threshold ${describeThreshold(threshold)}`);
@@ -271,13 +271,18 @@ function doubtLines(
     );
   // The reason for an unknown verdict ends with what to do.
   const linesAt = (at: number): number => (at === 0 && verdict.verdict === 'unknown' ? 2 : 1) * limits.linesEach;
-  const more = doubts.length - limits.doubts;
+  const more = doubts.length - shown.length;
   return [
     ...crossed.flatMap((text) => marked(paint('bad', verdictMark.invalid), text, limits.linesEach)),
-    ...doubts
-      .slice(0, limits.doubts)
-      .flatMap((text, at) => marked(paint('doubt', verdictMark.unknown), text, linesAt(at))),
-    ...(more > 0 ? [paint('quiet', `  and ${plural(more, 'more remark')} in the report`)] : []),
+    ...shown.flatMap((text, at) => marked(paint('doubt', verdictMark.unknown), text, linesAt(at))),
+    ...(more > 0
+      ? [
+          paint(
+            'quiet',
+            `  ${shown.length > 0 ? `and ${plural(more, 'more remark')}` : plural(more, 'remark')} in the report`,
+          ),
+        ]
+      : []),
   ];
 }
 

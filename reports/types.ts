@@ -43,6 +43,8 @@ export interface RunSummary {
   readonly thresholds: readonly { readonly text: string; readonly value?: number; readonly crossed: boolean }[];
   /** Unplanned events, for example a node that crashed. Each is one sentence without its full stop. */
   readonly remarks: readonly string[];
+  /** Those of `remarks` that change no decision. The terminal leaves them to the report. */
+  readonly asides?: readonly string[];
   /** The one of `remarks` that names the machine as the likely reason why the run went badly. */
   readonly busyMachine?: string;
   readonly exitCode: number;

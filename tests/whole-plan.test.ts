@@ -1,4 +1,6 @@
 /** The main job on a sound pipeline that declares nothing. Only such a run can show a false alarm. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { expect, it } from 'vitest';
 import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
@@ -17,8 +19,14 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))(
       'test --nemesis all --horizon 3s --seed 1 --lanes 2 --json -- sh order.sh',
     );
     expect(run.code, run.stdout).toBe(0);
-    const { proofs, coverage } = JSON.parse(run.stdout);
-    expect(proofs).toMatchObject(Array(4).fill({ state: 'held' }));
+    const { proofs, coverage, runDirectory } = JSON.parse(run.stdout);
+    // A single lost request raises no alarm.
+    expect(proofs).toMatchObject([
+      ...Array(3).fill({ state: 'held' }),
+      { state: expect.stringMatching(/held|in part/) },
+    ]);
+    const page = readFileSync(path.resolve(directory, runDirectory, 'report.html'), 'utf8');
+    for (const id of ['stale-write', 'repeated-call', 'worst-storm', 'dashboard']) expect(page).toContain(`id="${id}"`);
     expect(coverage.faultsOfParts).toContainEqual(expect.objectContaining({ id: expect.stringMatching(/^lane-2\//) }));
     const hit = coverage.entries.flatMap(({ state, nemesis }: Record<string, string>) =>
       state === 'hit' ? nemesis : [],

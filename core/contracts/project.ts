@@ -61,6 +61,8 @@ export interface ComposeProject {
   /** The nodes that exist only because of `--scale`. */
   readonly addedNodes?: readonly string[];
   readonly application?: Application;
+  /** A shell command that fills the stores before the other services start. */
+  readonly prepare?: { readonly command: string; readonly directory: string };
   /** The variables that these options of the target set. They win over the environment. */
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
   /** Where tests read the Mailpit or MailHog that the run leaves out. */

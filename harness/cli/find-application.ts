@@ -4,7 +4,7 @@ import path from 'node:path';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { UsageError } from '../config/index.ts';
-import { type ApplicationOptions, type ApplicationSurvey, surveyApplication } from '../targets/index.ts';
+import { type ApplicationOptions, type ApplicationSurvey, filesChosenIn, surveyApplication } from '../targets/index.ts';
 import type { Arguments } from './command.ts';
 import { composeFiles } from './compose-files.ts';
 
@@ -28,8 +28,8 @@ export function startOptionsIn(args: Arguments): { start?: string[]; prepare?: s
 /** `--start 'COMPOSE_FILE=infra/compose.yaml next dev'` names a file that is not in the usual place. */
 export const composeFileOf = (directory: string, { start = [] }: ApplicationOptions): string | undefined =>
   /\bCOMPOSE_FILE=["']?([^\s"';]+)/.exec([start].flat().join('\n'))?.[1] ??
-  composeFiles.find((name) => existsSync(path.join(directory, name))) ??
-  (process.env['COMPOSE_FILE']?.split(process.env['COMPOSE_PATH_SEPARATOR'] || path.delimiter)[0] || undefined);
+  filesChosenIn(directory)[0] ??
+  composeFiles.find((name) => existsSync(path.join(directory, name)));
 
 /** `argv`: the test command. */
 export function findApplication(
@@ -40,14 +40,14 @@ export function findApplication(
   const compose = composeFileOf(directory, given);
   try {
     const found = surveyApplication(directory, { ...given, ...defined({ compose }) }, argv);
-    if (found !== undefined || (given.prepare ?? given.mayReach) === undefined) return found;
+    if (found !== undefined || given.mayReach === undefined) return found;
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
     throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
   }
   throw new UsageError({
     code: 'conflicting-settings',
-    happened: `--${given.prepare === undefined ? 'may-reach' : 'prepare'} is for an application outside a compose file, and none was found`,
-    advice: `add --start 'npm run dev'; or ${given.prepare === undefined ? 'leave it out' : 'make the preparation a service of the compose file'}`,
+    happened: '--may-reach is for an application outside a compose file, and none was found',
+    advice: "add --start 'npm run dev'; or leave it out",
   });
 }

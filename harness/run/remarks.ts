@@ -11,15 +11,17 @@ export interface Remark {
   /**
    * What it is about, for code that must know. Decisions never read `text`. `node-died`: a node has ended by itself,
    * and no restart policy starts it again. `node-silent`: one counted as ready without a sign of life.
-   * `node-only-listens`: the same, but it has opened a port that it doesn't list. `node-restarted`: one has ended
+   * `node-restarted`: one has ended
    * without a fault, and runs again. `stopped`: the run was interrupted.
    */
-  readonly kind?: 'node-died' | 'node-restarted' | 'node-silent' | 'node-only-listens' | 'stopped';
+  readonly kind?: 'node-died' | 'node-restarted' | 'node-silent' | 'stopped';
   readonly node?: string;
   /** One sentence, without a full stop. */
   readonly text: string;
   /** The run did not go as planned, so it may not have tested the target properly. Its verdict can't be `valid`. */
   readonly preventsValid: boolean;
+  /** It changes no decision, or the result says it elsewhere. So the last screen leaves it to the report. */
+  readonly isAside?: true;
   /** A mistake in the test may have led the system astray, so no violation counts. */
   readonly preventsInvalid?: true;
   /** The last lines that a node printed, when they may show the cause. */

@@ -95,6 +95,8 @@ export interface Seen {
   ratePerSecond: number | undefined;
   fitted?: FittedLoad;
   backgroundWork?: BackgroundWork;
+  /** The nodes that counted as ready only because they have opened a port that they don't list. */
+  onlyListening?: Set<string>;
   /** When each served customer of a load ended, by its key. */
   servedAt?: ReadonlyMap<string, number>;
   /** How much longer than planned the load lasted, because of faults. */

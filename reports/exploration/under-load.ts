@@ -68,6 +68,7 @@ export function besideFindings(story: RunStory, view: LoadView | undefined): Run
     violationCount: groups.reduce((sum, { count }) => sum + count, 0),
     doubts: story.doubts.filter((text) => !view.checkers.some((name) => text.startsWith(`${name}: `))),
     held: story.held,
+    asides: story.asides,
     figures: story.figures,
   };
   if (view.explainsVerdict) return { ...rest, headline: view.headline };

@@ -24,6 +24,8 @@ export interface RunStory {
   readonly held: readonly string[];
   /** What the run could not tell, one sentence each. */
   readonly doubts: readonly string[];
+  /** Those of them that change no decision. */
+  readonly asides: readonly string[];
   /** `905 operations in 43 s, 3 faults.` */
   readonly figures: string;
 }
@@ -43,6 +45,7 @@ export function tellRun(input: ReportInput, rules: Rules): RunStory {
   );
   const common = {
     groups,
+    asides: (input.run.asides ?? []).map(remarkSentence),
     violationCount: groups.reduce((sum, { count }) => sum + count, 0),
     held,
     doubts: doubtsOf(input),
@@ -97,7 +100,9 @@ function doubtsOf(input: ReportInput): readonly string[] {
   // The run's own remark on its baseline says the same, and also why checkers compared nothing.
   const hasRemark = run.remarks.some((remark) => remark.startsWith('before the first fault'));
   const baseline = hasRemark ? undefined : unservedBeforeFaults(evidence);
-  const remarks = run.remarks.filter((remark) => remark !== run.busyMachine).map(remarkSentence);
+  const { asides = [] } = run;
+  const weighty = run.remarks.filter((remark) => remark !== run.busyMachine && !asides.includes(remark));
+  const remarks = [...weighty, ...asides].map(remarkSentence);
   // Without a final state or a baseline several checkers can't decide. The reason must come before these consequences.
   const isCause = (remark: string): boolean => /^(?:The final reads failed|Before the first fault)/.test(remark);
   return [

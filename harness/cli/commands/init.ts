@@ -7,7 +7,6 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { exitCodes, isTargetFile, quoted, suggest, UsageError } from '../../config/index.ts';
 import { choose } from '../choose.ts';
 import type { Arguments, LightCommand, LightContext } from '../command.ts';
-import { composeFiles } from '../compose-files.ts';
 import type { Draft } from '../init/draft.ts';
 import { ignoreRuns } from '../init/gitignore.ts';
 import { packageFile, tutorialFrom } from '../package-file.ts';
@@ -138,10 +137,17 @@ async function draftOf(args: Arguments, destination: string, context: LightConte
     return undefined;
   });
   if (ofApplication !== undefined) return ofApplication;
-  const composeFile = composeFiles.map((name) => path.join(workingDirectory, name)).find(existsSync);
-  return composeFile === undefined
-    ? draftOfKind(await askForKind(io))
-    : draftForCompose(composeFile, destination, context);
+  const { composeFileOf, startOptionsIn, adviceToStart } = await import('../find-application.ts');
+  const [composeFile, { prepare }] = [composeFileOf(workingDirectory, {}), startOptionsIn(args)];
+  if (composeFile !== undefined)
+    return draftForCompose(path.resolve(workingDirectory, composeFile), destination, context, prepare);
+  if (prepare !== undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--prepare has no application',
+      advice: adviceToStart,
+    });
+  return draftOfKind(await askForKind(io));
 }
 
 function kindNamed(name: string): Kind {

@@ -24,6 +24,7 @@ export async function draftForCompose(
   file: string,
   destination: string,
   { io, environment }: LightContext,
+  prepare?: string,
 ): Promise<Draft> {
   const { callable, services, replaced, viewers, outside } = surveyOf(file);
   if (callable.length === 0)
@@ -53,7 +54,7 @@ export async function draftForCompose(
     mending.push('  For …, write what starts the service in its build folder, such as bin/api.');
   const without = [...replaced, ...viewers];
   return {
-    text: targetText({ name, url, clientRole, without, outside, obstacles }),
+    text: targetText({ name, url, clientRole, without, outside, obstacles, prepare }),
     found: [
       `Clients call ${clientRole} at ${new Map(choices).get(clientRole)} (\`clientRole\`).`,
       ...(viewers.length === 0 ? [] : [`Dashboards are left out: ${viewers.join(', ')} (\`without\`).`]),

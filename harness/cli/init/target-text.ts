@@ -8,6 +8,8 @@ export interface TargetParts extends Pick<ProjectSurvey, 'outside'> {
   readonly url: string;
   readonly application?: ApplicationOptions;
   readonly clientRole?: string;
+  /** For a compose file. */
+  readonly prepare?: string | undefined;
   readonly without?: readonly string[];
   readonly mountAsIs?: readonly string[];
   readonly obstacles?: readonly Obstacle[];
@@ -48,6 +50,7 @@ export function targetText(parts: TargetParts): string {
   );
   const options = [
     'privateFiles: true,',
+    ...(parts.prepare === undefined ? [] : [`prepare: ${code(parts.prepare)},`]),
     ...(without.length === 0 ? [] : [`without: [${without.map(code).join(', ')}],`]),
     ...(mountAsIs.length === 0 ? [] : [`mountAsIs: [${mountAsIs.map(code).join(', ')}],`]),
     ...block('commands: {', commands),

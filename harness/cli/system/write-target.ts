@@ -66,7 +66,7 @@ export function writeTarget(
 
 function partsOfCompose(
   directory: string,
-  { without: leftOut = [], mountAsIs = [] }: ApplicationOptions,
+  { without: leftOut = [], mountAsIs = [], prepare }: ApplicationOptions,
 ): Omit<TargetParts, 'name'> & { readonly roles: readonly string[] } {
   const notFound = (why: string): UsageError =>
     new UsageError({
@@ -82,7 +82,15 @@ function partsOfCompose(
   const { callable, replaced, viewers, outside } = survey;
   const without = [...replaced, ...viewers, ...leftOut];
   const roles = callable.flatMap(({ name, isStore }) => (isStore ? [] : name));
-  return { url: pathToFileURL(compose).href, roles, clientRole: callable[0]?.name ?? '', without, mountAsIs, outside };
+  return {
+    url: pathToFileURL(compose).href,
+    roles,
+    clientRole: callable[0]?.name ?? '',
+    without,
+    mountAsIs,
+    outside,
+    prepare,
+  };
 }
 
 function surveyOf(compose: string, without: readonly string[]): ProjectSurvey {

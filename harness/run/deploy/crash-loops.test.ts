@@ -4,14 +4,14 @@ import { watchCrashLoops } from './crash-loops.ts';
 /** `api` ends 20 times. Returns at which of them it is given up. */
 function givenUpAt(
   unreadyAt: (count: number) => string[],
-  { others = ['db'], jobs = [''], isBeforeLoad = true, timeoutMs = 30_000 } = {},
+  { others = ['db'], jobs = [''], isBeforeLoad = true, timeoutMs = 30_000, exit = '1' } = {},
 ) {
   const nodes = ['api', ...others].map((name) => ({ name, role: name }));
   let count = 0;
   const ends = {
     isBeforeLoad,
     isJob: (name: string) => jobs.includes(name),
-    restartedAfter: (name: string) => (name === 'api' ? '1' : undefined),
+    restartedAfter: (name: string) => (name === 'api' ? exit : undefined),
     countOf: () => count,
   };
   const target = { nodes: () => nodes, ports: { api: {}, db: {} } };
@@ -34,3 +34,6 @@ it('waits for a third of the time for the start', () =>
   expect(givenUpAt(() => ['api'], { timeoutMs: 90_000 })).toBe(16));
 
 it('waits after a fault', () => expect(givenUpAt(() => ['api'], { isBeforeLoad: false })).toBeUndefined());
+
+it('gives up at once if its command is not found, whatever the others do', () =>
+  expect(givenUpAt(() => ['api', 'db'], { exit: '127' })).toBe(2));

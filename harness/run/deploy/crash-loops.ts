@@ -6,6 +6,8 @@ import type { TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 
 const endsLeast = 8;
+/** The exit codes of a shell whose command can't be executed, or isn't found. */
+export const notRunnable: readonly string[] = ['126', '127'];
 /** Of the time for the start. A node may open its port some time before it serves. */
 const patienceShare = 1 / 3;
 
@@ -21,7 +23,11 @@ export function watchCrashLoops(
   // One without a port counts as ready while it may still be migrating the database.
   const isAtRest = ({ name, role }: TargetNode): boolean =>
     ends.isJob(name) || (target.ports?.[role] !== undefined && awaited.some((one) => one.name === name));
+  // No waiting installs a program. The second end rules out that another service was just building it.
+  const isNotFound = (name: string): boolean =>
+    ends.isBeforeLoad && ends.countOf(name) >= 2 && notRunnable.includes(ends.restartedAfter(name) ?? '');
   return (unready) => {
+    if (unready.some(isNotFound)) return unready.filter(isNotFound);
     const areOthersReady =
       ends.isBeforeLoad &&
       unready.every((name) => ends.restartedAfter(name) !== undefined) &&

@@ -100,7 +100,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     if (port === undefined) return false;
     prepared?.callAt(node.name, { ...addressOf(node), port });
     urls.set(node.name, urlOf(node));
-    if (node.role === target.clientRole)
+    if (node.role === target.clientRole && target.ports?.[node.role] === undefined)
       options.remark(
         `${node.name} has not opened the port ${guessed} of its Dockerfile, so clients call it at ${port}; add \`expose: [${port}]\` to it in the compose file, and the run starts sooner`,
       );

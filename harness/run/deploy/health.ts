@@ -6,7 +6,7 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { isInside } from '../../../drivers/index.ts';
 import { type Correction, FailedStart, type TargetNode } from '../../targets/index.ts';
-import { watchCrashLoops } from './crash-loops.ts';
+import { notRunnable, watchCrashLoops } from './crash-loops.ts';
 import { diagnose, untilStuck } from './diagnosis.ts';
 import { wrongPlaceOf } from './listeners.ts';
 import { collectLog, errorInLog } from './logs.ts';
@@ -66,11 +66,13 @@ export async function awaitHealth(
           const reason = await obstacleTo(node, deadline);
           if (reason === undefined) return void waiting.delete(node.name);
           waiting.set(node.name, reason);
-          for (const name of inLoop([...waiting.keys()]))
-            dead.set(
-              name,
-              `${ends.restartedAfter(name)}, ${ends.countOf(name)} times in a row (if it only waits for another service, raise \`readyWithinMs\`)`,
-            );
+          for (const name of inLoop([...waiting.keys()])) {
+            const exit = ends.restartedAfter(name) ?? '';
+            const hint = notRunnable.includes(exit)
+              ? "its command can't be run"
+              : 'if it only waits for another service, raise `readyWithinMs`';
+            dead.set(name, `${exit}, ${ends.countOf(name)} times in a row (${hint})`);
+          }
           await sleep(readyPollMs, deadline).catch(() => undefined);
         }
       }),

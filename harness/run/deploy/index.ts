@@ -1,4 +1,5 @@
 /** Deploys the target, or finds it when it already runs, and waits until every node is ready. */
+import path from 'node:path';
 import type { Ability, Attaching } from '../../../core/contracts/found.ts';
 import { abilitiesOf } from '../../../nemesis/index.ts';
 import { optionValuesOf, type ServiceLife } from '../../targets/index.ts';
@@ -26,13 +27,18 @@ export async function deploy(run: Run): Promise<Deployment> {
   observer.watch({ operations: recorder.operations, activeFaults });
   run.enter('deploy');
   const remark: DeployOptions['remark'] = (text, about) => run.remarks.add({ text, preventsValid: false, ...about });
+  const files = (target.project?.files ?? []).map((file) => path.relative('.', file));
+  if (files.length > 0 && run.config.attach === undefined) observer.note(`starting from ${files.join(', ')}`);
   const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
   const notApplied = 'prepare' in driver && driver.containers === undefined ? (services?.checkAsProcesses() ?? []) : [];
   if (notApplied.length > 0)
-    remark(`not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`);
+    remark(`not applied: ${notApplied.join(', ')}; services run as processes, unless you say --driver docker`, {
+      isAside: true,
+    });
   const lives = services?.lives ?? new Map<string, ServiceLife>();
   const ends = watchNodeEnds(run, target.nodes(deploymentOptions), lives);
   run.atEnd(ends.stop);
+  seen.onlyListening = new Set();
   const deployment = await start({
     target,
     driver,
@@ -55,6 +61,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     sleep: clock.sleep,
     note: observer.note,
     remark,
+    onlyListening: seen.onlyListening,
     mistake: (text) => run.remarks.add({ text, preventsValid: true, preventsInvalid: true }),
     keepEvidence: (write) => run.evidence.keep(write),
     atEnd: run.atEnd,

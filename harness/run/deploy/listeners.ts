@@ -1,7 +1,7 @@
 /** Tells the user where a node really listens, if that is not where the harness calls it. */
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import type { NodeAddress } from '../../../drivers/index.ts';
-import { mainPortOf, type TargetNode } from '../../targets/index.ts';
+import { mainPortOf, portsByName, type TargetNode } from '../../targets/index.ts';
 import type { DeployOptions } from './options.ts';
 
 type Options = Pick<DeployOptions, 'driver' | 'target' | 'lives'>;
@@ -28,6 +28,11 @@ const firstEphemeral = 32_768;
 /** The debuggers of Java, Python and Node.js, and the hot reloading of Vite. */
 const toolPorts: readonly number[] = [5005, 5678, 9229, 24_678];
 
+export const isToolPort = (port: number): boolean => toolPorts.includes(port);
+
+export const listedPortsOf = ({ target }: Pick<Options, 'target'>, role: string): readonly number[] =>
+  Object.values(portsByName(target.ports?.[role] ?? {})).map(({ port }) => port);
+
 export const mayBeOfServer = (port: number): boolean => port < firstEphemeral && !toolPorts.includes(port);
 
 const isOpen = ({ host }: NodeAddress): boolean => host !== '127.0.0.1';
@@ -45,15 +50,17 @@ export function openPortOf(options: Options, node: string): number | undefined {
 const usualPort = 8080;
 
 /**
- * `EXPOSE` is only documentation, and may be out of date. If a service that lists no port has not opened `port`, this
- * is the next guess that it has opened.
+ * If a service has not opened `port`, this is the next that it lists and has opened. If it lists none, it is the next
+ * guess, because `EXPOSE` is only documentation, and may be out of date.
  */
 export function otherPortOf(options: Options, { name, role }: TargetNode, port: number): number | undefined {
   const exposed = options.lives.get(role)?.dockerfile?.ports ?? [];
-  if (exposed.length === 0 || options.target.ports?.[role] !== undefined) return undefined;
+  const isListed = options.target.ports?.[role] !== undefined;
+  if (isListed ? !options.lives.has(role) : exposed.length === 0) return undefined;
   const listeners = listenersOf(options, name);
   if (listeners.some((one) => one.port === port)) return undefined;
-  return [usualPort, ...exposed].find((guess) => listeners.some((one) => one.port === guess && isOpen(one)));
+  const others = isListed ? listedPortsOf(options, role).filter(mayBeOfServer) : [usualPort, ...exposed];
+  return others.find((guess) => listeners.some((one) => one.port === guess && isOpen(one)));
 }
 
 /** `undefined` if the node listens at `port`, or nowhere. */

@@ -38,7 +38,9 @@ export interface DeployOptions {
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly note: (message: string) => void;
   /** A note that the verdict repeats. */
-  readonly remark: (text: string, about?: Pick<Remark, 'kind' | 'node'>) => void;
+  readonly remark: (text: string, about?: Pick<Remark, 'kind' | 'node' | 'isAside'>) => void;
+  /** Gets the nodes that are ready only by a port that they don't list. */
+  readonly onlyListening?: Set<string>;
   /** A remark on a mistake in the test, which makes the verdict `unknown`. */
   readonly mistake: (text: string) => void;
   /** Ends the run if `write` throws. */

@@ -28,7 +28,7 @@ export async function untilIdle(
 }
 
 /** Does one of them print something, write to another service, or use the CPU? */
-async function showWork(
+export async function showWork(
   { driver, plane, runDirectory, sleep }: Options,
   nodes: readonly string[],
   watchMs: number,

@@ -15,6 +15,7 @@ async function after11s(listening: readonly number[]) {
     healthyMs: 90_000,
     now: () => clock.ms * 1e6,
     sleep: async () => undefined,
+    onlyListening: { add: () => kinds.push('only listens') },
     remark: (_text: string, about: { kind: string }) => kinds.push(about.kind),
   } as unknown as Parameters<typeof createReadiness>[0];
   const readiness = createReadiness(options, new Map(), { listeningPortsOf: async () => listening });
@@ -26,6 +27,6 @@ async function after11s(listening: readonly number[]) {
 
 it('takes a service that listens for ready, and waits for one that shows nothing', async () =>
   expect([await after11s([80]), await after11s([])]).toEqual([
-    [true, false, ['node-only-listens']],
+    [true, false, ['only listens']],
     [true, true, []],
   ]));

@@ -5,6 +5,7 @@ import { withDeadline } from '../../../core/util/deadline.ts';
 import { httpUrl } from '../../../core/util/http-url.ts';
 import type { NodeStatus } from '../../../drivers/index.ts';
 import { type HealthCheck, isReady, type TargetNode } from '../../targets/index.ts';
+import { watchClosedPorts } from './closed-ports.ts';
 import { listenersOf, openPortOf } from './listeners.ts';
 import { collectLog, watchLog } from './logs.ts';
 import type { DeployOptions } from './options.ts';
@@ -117,18 +118,19 @@ export function createReadiness(
       return 'it lists no port, and has not connected to another service';
     }
     // A node that listens may be a server that needs no other service. If no node calls it, the explorer asks the user.
-    if (port !== undefined) listening.add(name);
-    const listIt = target.project?.application?.processes.includes(name)
-      ? `begin its command with PORT=${port}`
-      : `add \`expose: [${port}]\` to it in the compose file`;
+    if (port !== undefined) {
+      listening.add(name);
+      options.onlyListening?.add(name);
+      return undefined;
+    }
     const advice = [
-      port === undefined ? 'list its port (`expose` in a compose file)' : `it listens on port ${port}, so ${listIt}`,
+      'list its port (`expose` in a compose file)',
       'or give `ready` a pattern of its log',
       ...(options.awaitsSilent ? [`or, if it is only slow, ${adviceOnTime(options.healthyMs)}`] : []),
     ];
     remark(
-      `${name} lists no port and connected to no service, so it counted as ready ${port === undefined ? `after ${longestMs / 1000} s` : 'once it listened'}; ${advice.join(', ')}`,
-      { kind: port === undefined ? 'node-silent' : 'node-only-listens', node: name },
+      `${name} lists no port and connected to no service, so it counted as ready after ${longestMs / 1000} s; ${advice.join(', ')}`,
+      { kind: 'node-silent', node: name },
     );
     return undefined;
   };
@@ -155,6 +157,17 @@ export function createReadiness(
     return byWaiting(name, status, 'up' in driver ? Number.POSITIVE_INFINITY : withoutSignMs);
   };
 
+  const mayStayClosed = watchClosedPorts(options);
+  const responds = async (node: TargetNode, isByPort: boolean, signal: AbortSignal): Promise<boolean> => {
+    const url = urls.get(node.name) ?? '';
+    try {
+      return await target.ready(node, url, signal);
+    } catch (error) {
+      if (isByPort && (await mayStayClosed(node, Number(new URL(url).port || 80), signal))) return true;
+      throw error;
+    }
+  };
+
   const isAwaitedToEnd = (role: string): boolean =>
     [...lives.values()].some(({ dependsOn }) => dependsOn.get(role) === 'service_completed_successfully');
 
@@ -168,7 +181,7 @@ export function createReadiness(
     if (sign instanceof RegExp) {
       const reason = await byLog(name, sign, signal);
       if (reason !== undefined) return reason;
-    } else if (!(await target.ready(node, urls.get(name) ?? '', signal))) return 'it responds that it is not ready';
+    } else if (!(await responds(node, sign === undefined, signal))) return 'it responds that it is not ready';
     const life = lives.get(role);
     if (stage === 'started' || life === undefined) return undefined;
     const status = await driver.status(name);

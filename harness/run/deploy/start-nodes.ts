@@ -20,6 +20,7 @@ import { placeContainers } from './containers.ts';
 import { withHooks } from './hook-folders.ts';
 import type { DeployOptions } from './options.ts';
 import { openPeers, type Peers, resolvesOutsideNames } from './peers.ts';
+import { startAroundPreparation } from './prepare-stores.ts';
 import { publishAtIpv6, publishPorts } from './published-ports.ts';
 import { watchSiblingPorts } from './sibling-ports.ts';
 import type { Site } from './site.ts';
@@ -122,7 +123,9 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     async start(awaitReady) {
       if (containers.size > 0) await driver.containers?.up(options.signal, options.healthyMs);
       await startAll(nodes, giveCertificate);
-      await startInOrder(options, nodes, specOf, awaitReady, (node) => containers.has(node));
+      await startAroundPreparation(options, nodes, awaitReady, (some) =>
+        startInOrder(options, some, specOf, awaitReady, (node) => containers.has(node)),
+      );
     },
     hostOf: (node) => peers.hostOf(node),
     async startAnew(name, joins) {

@@ -10,6 +10,7 @@ import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../t
 import { startInWaves } from './added-replicas.ts';
 import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
+import { startAroundPreparation } from './prepare-stores.ts';
 import { type LinkTo, redirectClients, relayedLinks } from './relayed-links.ts';
 import { nowhere, type Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
@@ -63,7 +64,7 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
     standIns,
     async start(awaitReady) {
       const started: TargetNode[] = [];
-      await startInWaves(options, nodes, awaitReady, async (wave) => {
+      const startWave = async (wave: readonly TargetNode[]): Promise<void> => {
         await awaitReady(neededBy(wave, started, options));
         await driver.up(
           signal,
@@ -71,7 +72,10 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
           wave.length < nodes.length ? wave.map(({ name }) => name) : undefined,
         );
         started.push(...wave);
-      });
+      };
+      await startAroundPreparation(options, nodes, awaitReady, (some) =>
+        startInWaves(options, some, awaitReady, startWave),
+      );
     },
     calleeOf: (node) => relayed.get(node)?.calleeAt(mainPort(node) ?? nowhere.port) ?? nowhere,
     listeningPortsOf: async (node) => (await relayed.get(node)?.listeningPorts()) ?? [],

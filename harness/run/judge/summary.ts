@@ -13,11 +13,13 @@ import type { Judgement } from './index.ts';
 const loadWindows: ReadonlySet<string> = new Set(['warm-up', 'clean-before', 'faults', 'clean-after']);
 
 export function summarize(run: Run, { thresholds, exitCode, busyMachine }: Judgement): RunSummary {
+  const asides = run.remarks.all.flatMap(({ text, isAside }) => (isAside ? text : []));
   return {
     ...identify(run),
     stats: statsOf(run),
     thresholds,
     remarks: [...(busyMachine === undefined ? [] : [busyMachine]), ...run.remarks.all.map(({ text }) => text)],
+    ...(asides.length > 0 && { asides }),
     ...defined({ busyMachine }),
     exitCode,
   };

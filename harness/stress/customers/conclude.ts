@@ -35,9 +35,10 @@ export function conclude(
   const { notices, doubts, notCompared = [] } = explorationOf(log);
   const unread = notCompared.map(({ name, why }) => `${name} (${why})`).join(', ');
   const starts = instances.starts > 1 ? [`the system was started ${instances.starts} times`] : [];
-  for (const text of [...notices, ...starts]) remarks.add({ text, preventsValid: false });
+  for (const text of notices) remarks.add({ text, preventsValid: false });
+  for (const text of starts) remarks.add({ text, preventsValid: false, isAside: true });
   if (!log.some(({ is }) => is === 'crowded' || is === 'attempted')) return doubts;
-  if (unread !== '') remarks.add({ text: `not compared: ${unread}`, preventsValid: false });
+  if (unread !== '') remarks.add({ text: `not compared: ${unread}`, preventsValid: false, isAside: true });
 
   seen.faults = seen.faults.toSorted((a, b) => a.startedAt - b.startedAt);
   const hasCompany = entriesOf(log, 'untried').some(({ as }) => as.leftOutBy === 'shard');

@@ -28,6 +28,8 @@ export interface Joined extends Pick<Base, 'evidence' | 'verdict'> {
   /** What the checkers of the parts have found. The endings have none of those yet. */
   readonly violations: readonly Violation[];
   readonly remarks: readonly string[];
+  /** The one of them that says how many parts there were. */
+  readonly inParts: string;
 }
 
 /** They judge the whole from its journal and its coverage. Any other has judged each part by itself. */
@@ -66,6 +68,7 @@ export async function join(
     evidence,
     verdict: await joinedVerdict({ ...base, evidence }, [...parts.map(resultsOf), ...earlier]),
     violations: ofParts.flatMap(({ judged }) => (judged ? storedViolationsIn(judged) : [])),
+    inParts,
     remarks: [...(parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
   };
 }

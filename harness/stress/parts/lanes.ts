@@ -26,6 +26,7 @@ export async function joinLanes(
   if (lanes.length === 0 && coverage?.faultsOfParts === undefined) return undefined;
   const base = { directory, evidence: { ...evidence, effects }, verdict, checkers: checkersOf(run), secrets };
   const joined = await join(base, lanes, 'lane');
-  for (const text of joined.remarks) remarks.add({ text, preventsValid: false });
+  for (const text of joined.remarks)
+    remarks.add({ text, preventsValid: false, ...(text === joined.inParts && { isAside: true }) });
   return joined;
 }

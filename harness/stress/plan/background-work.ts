@@ -51,7 +51,11 @@ export function noteBackgroundWork(
     ([store, why]) => `the run may not have started ${store}, since ${why}; so no lease is aged there`,
   );
   for (const text of [...advice, ...foreign])
-    if (!run.remarks.all.some((one) => one.text === text)) run.remarks.add({ text, preventsValid: false });
+    run.remarks.add({
+      text,
+      preventsValid: false,
+      ...(run.config.isAll && advice.includes(text) && { isAside: true }),
+    });
   const nodes = instance.system.nodes.map(({ name, role }) => ({ name, role }));
   const { idPrefix, links: plane } = run;
   const options = { instance, plane, masks, journeys, points, ages };

@@ -33,6 +33,11 @@ export interface ComposeOptions {
    * else of the Dockerfile, works only in the image.
    */
   readonly commands?: Readonly<Record<string, string>>;
+  /**
+   * A shell command that fills the fresh stores, such as `npm run migrate`. It runs in the folder of the compose file
+   * once they are ready, before the other services start, and reaches them at their published ports.
+   */
+  readonly prepare?: string;
   /** Services that the run doesn't need, such as a dashboard. */
   readonly without?: readonly string[];
   /** By service, how many replicas it has, whatever the compose file says. */
@@ -68,6 +73,7 @@ const oneLocation = z.union([z.string().min(1), z.instanceof(URL)]);
 const locationSchema = z.union([oneLocation, z.array(oneLocation).min(1)], 'expected a path or URL, or a list of them');
 const schema = z.strictObject({
   commands: z.record(z.string(), z.string().min(1)).optional(),
+  prepare: z.string().trim().min(1).optional(),
   without: z.array(z.string()).optional(),
   replicas: z.record(z.string(), z.int().min(1).max(20)).optional(),
   profiles: z.array(z.string().min(1)).optional(),
@@ -123,6 +129,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
       outside,
       mountAsIs,
       variablesOf,
+      ...(options.prepare !== undefined && { prepare: { command: options.prepare, directory } }),
       inboxesOf: (values) =>
         read(values)
           .started.filter(({ name }) => without.includes(name))

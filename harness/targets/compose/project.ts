@@ -107,13 +107,18 @@ const usualName = /^(?:docker-)?compose\.ya?ml$/;
 /** Compose takes the first that exists, whatever the main file is called. */
 const overrides = ['compose', 'docker-compose'].flatMap((name) => [`${name}.override.yml`, `${name}.override.yaml`]);
 
+/** Those that `COMPOSE_FILE` names, in the environment or in the `.env` of this directory. */
+export function filesChosenIn(directory: string): readonly string[] {
+  const { COMPOSE_FILE: list, COMPOSE_PATH_SEPARATOR: separator } = valuesIn(directory);
+  return listIn(list, separator || path.delimiter);
+}
+
 /** What `docker compose up` reads in the folder of this file. If that is not this file, only this file. */
 function filesWith(file: string): readonly string[] {
   const directory = path.dirname(file);
-  const { COMPOSE_FILE: list, COMPOSE_PATH_SEPARATOR: separator } = valuesIn(directory);
   // A shell names the files from its working directory, which need not be their folder.
   for (const base of [directory, process.cwd()]) {
-    const listed = listIn(list, separator || path.delimiter).map((name) => path.resolve(base, name));
+    const listed = filesChosenIn(base).map((name) => path.resolve(base, name));
     if (listed.includes(file)) return listed;
   }
   if (!usualName.test(path.basename(file))) return [file];

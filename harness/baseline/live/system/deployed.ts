@@ -13,7 +13,6 @@ import {
   openAimedFaults,
   openRun,
   type PreparedRun,
-  type Remark,
   type Run,
   type RunPlace,
   withTwinsAsReplicas,
@@ -103,8 +102,9 @@ export async function connect(
   if (state.stores.length === 0 && run.workload.scripts !== undefined)
     stage.activity.background.pollers.forgetSlowOnes();
   // One that only listens may also be a worker with a port for its metrics, which was not waited for.
-  const isSilent = (node: string, kind: Remark['kind']): boolean =>
-    kind === 'node-only-listens' ? !run.links.wasCalled(node) : kind === 'node-silent' && !run.links.hasCalled(node);
+  const isSilent = (name: string): boolean =>
+    (run.seen.onlyListening?.has(name) === true && !run.links.wasCalled(name)) ||
+    (run.remarks.all.some(({ kind, node }) => kind === 'node-silent' && node === name) && !run.links.hasCalled(name));
   // MySQL blocks a host that keeps connecting without logging in.
   const services = nodes.filter(({ role }) => !state.stores.includes(role) && run.config.attach === undefined);
   const urls = new Map(services.map(({ name }) => [name, deployment.addresses.get(name) ?? '']));
@@ -150,10 +150,7 @@ export async function connect(
     },
     identities: () => identitiesOf(run, nodes),
     closedNodes: await watchPorts(urls, signal),
-    silentNodes: () =>
-      run.remarks.all.flatMap(({ kind, node = '' }) =>
-        nodes.some(({ name }) => name === node) && isSilent(node, kind) ? node : [],
-      ),
+    silentNodes: () => nodes.map(({ name }) => name).filter(isSilent),
     requireProxied: () => deployment.unfenced?.requireProxied(),
     calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
     followLog: (node) => followLog(driver, run.directory, node),

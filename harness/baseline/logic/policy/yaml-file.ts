@@ -16,7 +16,9 @@ const kibMax = 512;
 /** A file that doesn't exist is empty. Throws a `UsageError` that says what was `expected` if it can't be read. */
 export function openYaml<Content>(file: string, schema: z.ZodType<Content>, expected: string): YamlFile<Content> {
   try {
-    const document: Document = parseDocument(existsSync(file) ? readSmallFile(file, kibMax) : '');
+    const text = existsSync(file) ? readSmallFile(file, kibMax) : '';
+    // YAML allows a bare CR as a line end, but the parser doesn't.
+    const document: Document = parseDocument(text.replace(/\r(?!\n)/g, '\n'));
     if (document.errors[0] !== undefined) throw document.errors[0];
     if (document.toJS() === null) document.contents = document.createNode({});
     return { document, content: schema.parse(document.toJS()) };
