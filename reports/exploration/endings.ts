@@ -173,6 +173,8 @@ export interface DifferenceLine {
   readonly effect: string;
 }
 
+const standingMax = 6;
+
 /**
  * Outside effects come first, and then the tables by name, so that a row stands next to its fault-free form. `isWhole`:
  * with all columns.
@@ -186,7 +188,8 @@ export function differenceOf(ending: Ending, isWhole = false): readonly Differen
   const { without, with: more } = isWhole ? ending : (brief ?? ending);
   // An outside effect that stands is part of the harm.
   const same = signed(' ', ending.same).filter((line) => isWhole || brief === undefined || isOutside(line));
-  return [...same, ...signed('-', without), ...signed('+', more)].sort(
+  const standing = signed(' ', isWhole ? [] : (brief?.standing ?? []).slice(0, standingMax));
+  return [...same, ...standing, ...signed('-', without), ...signed('+', more)].sort(
     (a, b) => Number(isOutside(b)) - Number(isOutside(a)) || tableOf(a).localeCompare(tableOf(b), 'en'),
   );
 }

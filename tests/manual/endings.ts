@@ -84,8 +84,7 @@ export const endingsPage = (): string =>
     '# Endings, rules and excuses',
     introduction,
     '## Rules',
-    `The rules are tried in this order. The first that applies without an excuse names the ending, unless a later one finds a
-broken promise that does more harm, such as a lost payment beside a doubled row.
+    `The rules are tried in this order. The ending is named after the first rule that applies and has no excuse. A later rule wins if it finds a more harmful broken promise: a lost payment outranks a doubled row.
 
 The column *after a* says when a rule is used: after an injected *failure*, after a *race*, after *both*, or after the
 customer's [*second try*](customers.md#the-second-try) of a step that got no answer. The column *ending* has the label

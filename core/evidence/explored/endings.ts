@@ -49,6 +49,8 @@ export interface Ending {
     readonly stoppedAt: readonly string[];
     /** The tables of outside effects. */
     readonly outside: readonly string[];
+    /** If work is stored as failed: the rows that are still as without faults. */
+    readonly standing?: readonly string[];
   };
   /** It is compared with the serial orders of a race, and not with a run without faults. */
   readonly isOfRace?: true;

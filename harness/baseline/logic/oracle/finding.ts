@@ -3,14 +3,15 @@
 import { breaksPromise, type Ending, endingKinds } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { ToldStep } from '../../../load/index.ts';
-import { asShown, digestOf, type Effect, isOutside, tablesOf } from '../model/index.ts';
+import { asShown, digestOf, type Effect, isOutside, minus, tablesOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
-import { briefly } from './brief.ts';
+import { briefLineOf, briefly } from './brief.ts';
 import type { Comparison, EndingLines } from './compare.ts';
 import { declinedChargeIn } from './declined-charge.ts';
 import type { Circumstances, Course, SecondTry } from './facts.ts';
 import { harmedIn } from './harmed.ts';
 import type { Judgement } from './judge.ts';
+import { isStoredAsFailed } from './payments.ts';
 import type { OddRead, ReadsBack } from './read-back.ts';
 import type { RaceObservation } from './serial-orders.ts';
 
@@ -92,11 +93,14 @@ export function findingOf(
     extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one)),
     missing,
   );
+  // Only a person knows whether failed work should have given these back, as it should a slot or a hold.
+  const standing = unfamiliar.some(isStoredAsFailed) ? minus(effects, extra).filter(({ kind }) => kind === 'rows') : [];
   const brief = {
     without: briefly(without, more),
     with: briefly(more, without, 'extra'),
     stoppedAt: briefly(passing, without),
     outside: tablesOf([...effects, ...missing].filter(isOutside)),
+    ...(standing.length > 0 && { standing: standing.map(briefLineOf) }),
   };
   const { violation: _, ...judged } = judgement;
   // A check says what its author has lost. A row that is missing beside that may be mere bookkeeping.

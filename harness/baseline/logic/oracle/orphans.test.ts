@@ -85,3 +85,10 @@ describe('a refund under a fault of its own', () => {
 
   it('is not if it is there once', () => expect(judged(saga, once, { compensations })?.kind).not.toBe('doubled'));
 });
+
+it('shows what stands beside work that is stored as failed, so that a person sees a slot that was not released', () => {
+  const queued = { job: 'jobs status=queued', slot: 'users file_count=1' };
+  const path = [queued, { ...queued, job: 'jobs status=done', file: 'files words=3' }];
+  expect(judged(path, { ...queued, job: 'jobs status=failed' })?.brief?.standing).toEqual(['users file_count=1']);
+  expect(judged(path, queued)?.brief?.standing).toBeUndefined();
+});
