@@ -97,7 +97,7 @@ export function listReport(
   const told = featured === undefined ? [] : featuredLines(featured, paint, out.verbose).map((line) => `  ${line}`);
   const isOfWorst = featured?.evidence === story.groups[0]?.example;
   const table = coverageIn(input);
-  const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], ...findings, load ? told : [], notes]);
+  const above = linesOf([table ? coverageLines(table, paint, out.verbose) : [], ...findings, load ? told : []]);
   const below = load ? [] : told;
   const further = table && furtherFindings(story, paint, out.verbose);
   const proofs = proofLines(proofsIn(input) ?? [], paint);
@@ -110,6 +110,7 @@ export function listReport(
       worstViolation(story, limits, paint),
       isOfWorst ? below : [],
       further ?? otherViolations(story, limits, paint),
+      notes,
       [...held, ...doubtLines(input, story, limits, paint)],
       isOfWorst ? [] : below,
       // The verdict of a few faults would be taken for that of the system.

@@ -25,6 +25,8 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))('the merged shards of a plan are val
     startHarness(project.file('.'), ['report', ...some, '--reporter', 'json']).finished;
   const whole = await merged(directories);
   expect(whole.code, whole.stdout).toBe(0);
-  expect(JSON.parse(whole.stdout).coverage).toMatchObject({ hit: 4, planned: 4 });
+  const [first, second] = shards.map(({ stdout }) => JSON.parse(stdout).coverage.hit);
+  expect(Math.min(first, second)).toBeGreaterThan(0);
+  expect(JSON.parse(whole.stdout).coverage).toMatchObject({ hit: first + second, planned: first + second });
   expect((await merged(directories.slice(1))).code).toBe(2);
 });

@@ -206,3 +206,30 @@ it('names the line at which the receiver of a failed call writes, although it wr
   });
   expect(findingsOf(explored)[0]?.sites.map(({ line }) => line)).toEqual([2, 3]);
 });
+
+it('makes one finding of a crash, its other messages, its trace in the log and the outage that follows', () => {
+  const crashOf = (id: string, ...stack: string[]) => ({ id, role: 'api', exit: '1', stack });
+  const crashes = [
+    crashOf('a', 'Error: reset', 'at pay (api.js:3:1) {'),
+    crashOf('b', 'Error: closed', 'at pay (api.js:3:1)'),
+    crashOf('c', '}'),
+    crashOf('d', 'TypeError', 'at ship (api.js:9:1)'),
+  ];
+  const met = (ending: Partial<Ending>, ...own: string[]): Met => [
+    'api>db INSERT teams',
+    ending,
+    { name: ending.summary ?? '', crashes: own },
+  ];
+  const all = [
+    met({ kind: 'died', summary: 'api ends, and has no restart policy' }, 'b'),
+    met({ kind: 'check', checker: 'storms', summary: "the system doesn't recover after an outage of db" }, 'c'),
+    met({ kind: 'check', checker: 'log-pattern', summary: 'api printed a panic' }),
+    met({ kind: 'check', checker: 'log-pattern', summary: 'api printed corrupted data' }),
+  ];
+  const found = findingsOf(teamExplored(all, undefined, { crashes }));
+  expect(found.map(({ crash, endings, verdict }) => [crash?.id, endings.length, verdict].join()).sort()).toEqual([
+    ',1,invalid',
+    'a,3,invalid',
+    'd,0,valid',
+  ]);
+});

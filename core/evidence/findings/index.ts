@@ -19,6 +19,7 @@ import {
 import type { FixName } from '../fixes.ts';
 import { fixOf } from './advice.ts';
 import { causeOf, causeOfCrash, harmedBy, isTailOf, isTwinOf, type Placed, placed } from './causes.ts';
+import { crashBehind, firstLike } from './crashes.ts';
 import { headlineOf } from './headline.ts';
 import { type FittingPolicy, policyFor } from './policy.ts';
 import { harmOrder, severityOf } from './severity.ts';
@@ -72,10 +73,15 @@ export function findingsOf(exploration: Exploration, tails: 'joined' | 'apart' =
   );
   // Once the worse ending is settled, what is left is a finding of its own.
   const open = all.filter(({ ending }) => tails === 'joined' && !isSettled(ending));
-  const byCause = groupBy(all, (one) =>
-    causeOf(open.find((whole) => isTailOf(one, whole) || isTwinOf(one, whole)) ?? one),
+  const byCause = groupBy(all, (one) => {
+    const crash = tails === 'joined' ? crashBehind(one, exploration) : undefined;
+    if (crash !== undefined) return causeOfCrash(crash.id);
+    return causeOf(open.find((whole) => isTailOf(one, whole) || isTwinOf(one, whole)) ?? one);
+  });
+  const distinct = (exploration.crashes ?? []).filter(
+    (crash) => tails === 'apart' || firstLike(crash.id, exploration) === crash,
   );
-  const crashes = new Map((exploration.crashes ?? []).map((crash) => [causeOfCrash(crash.id), crash]));
+  const crashes = new Map(distinct.map((crash) => [causeOfCrash(crash.id), crash]));
   const findings = [...new Set([...byCause.keys(), ...crashes.keys()])].map((cause) => {
     const own = byCause.get(cause) ?? [];
     const ranks =
@@ -116,7 +122,9 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
   const [lead] = sorted;
   const endings = sorted.map(({ ending }) => ending);
   const tails = sorted.filter(isTail).map(({ ending }) => ending);
-  const ofCrash = exploration.trials.filter(({ crashes }) => crash !== undefined && crashes?.includes(crash.id));
+  const ofCrash = exploration.trials.filter(({ crashes = [] }) =>
+    crashes.some((id) => crash !== undefined && (id === crash.id || firstLike(id, exploration) === crash)),
+  );
   const trials = [...new Set([...sorted.flatMap((one) => one.trials), ...ofCrash])];
   return {
     id: createHash('sha256').update(cause).digest('hex').slice(0, idLength),
@@ -131,6 +139,6 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
       endings.filter((one) => !tails.includes(one)),
       tails,
     ),
-    fix: lead === undefined ? 'error-handling' : fixOf(lead, exploration),
+    fix: lead === undefined || (crash && lead.ending.checker) ? 'error-handling' : fixOf(lead, exploration),
   };
 }

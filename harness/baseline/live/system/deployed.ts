@@ -72,7 +72,8 @@ export async function deploySystem(
 }
 
 /** An error may print its fields behind its stack. */
-const stackLines = 150;
+/** Node.js prints an error with all its properties, and one of `pg` has the whole client. */
+const stackLines = 400;
 
 type Connected = Omit<RunningSystem, 'startedAt' | 'close'>;
 
