@@ -62,7 +62,7 @@ export interface ComposeProject {
   readonly addedNodes?: readonly string[];
   readonly application?: Application;
   /** A shell command that fills the stores before the other services start. */
-  readonly prepare?: { readonly command: string; readonly directory: string };
+  readonly prepare?: { readonly command: string; readonly directory: string; readonly stores: readonly string[] };
   /** The variables that these options of the target set. They win over the environment. */
   variablesOf(options: Readonly<Record<string, string | number | boolean>>): Readonly<Record<string, string>>;
   /** Where tests read the Mailpit or MailHog that the run leaves out. */

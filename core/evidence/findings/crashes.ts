@@ -12,11 +12,19 @@ const framesOf = ({ stack }: Crash): string =>
     )
     .join();
 
-/** The first crash of the same role at the same frames. One without a trace goes with any of its role. */
+export const isSameCrash = (one: Crash, other: Crash): boolean =>
+  one.role === other.role && (framesOf(one) === framesOf(other) || [one, other].some((own) => framesOf(own) === ''));
+
+/**
+ * By id, so that chance doesn't decide: the first crash of the same role at the same frames. One without a trace goes
+ * with any of its role.
+ */
 export function firstLike(id: string, { crashes = [] }: Exploration): Crash | undefined {
   const crash = crashes.find((one) => one.id === id);
   const frames = crash && framesOf(crash);
-  const traced = crashes.filter((one) => one.role === crash?.role && framesOf(one) !== '');
+  const traced = crashes
+    .filter((one) => one.role === crash?.role && framesOf(one) !== '')
+    .sort((a, b) => a.id.localeCompare(b.id));
   return traced.find((one) => frames === '' || framesOf(one) === frames) ?? crash;
 }
 

@@ -142,3 +142,5 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     fix: lead === undefined || (crash && lead.ending.checker) ? 'error-handling' : fixOf(lead, exploration),
   };
 }
+
+export { isSameCrash } from './crashes.ts';

@@ -30,6 +30,12 @@ export function writeTarget(
   const services = without.filter((name) => !hosts.includes(name));
   const given = { ...others, ...(services.length > 0 && { without: services }) };
   const found = findApplication(directory, given, argv);
+  if (found === undefined && isAttached && given.prepare !== undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--prepare is for fresh stores, and --attach uses those that run already',
+      advice: 'run that command yourself, and leave out --prepare',
+    });
   const parts =
     found === undefined
       ? partsOfCompose(directory, given)

@@ -35,5 +35,7 @@ it('waits for a third of the time for the start', () =>
 
 it('waits after a fault', () => expect(givenUpAt(() => ['api'], { isBeforeLoad: false })).toBeUndefined());
 
-it('gives up at once if its command is not found, whatever the others do', () =>
-  expect(givenUpAt(() => ['api', 'db'], { exit: '127' })).toBe(2));
+it('gives up at once if its command is not found, unless another service may still install it', () => {
+  expect(givenUpAt(() => ['api'], { exit: '127' })).toBe(2);
+  expect(givenUpAt((count) => (count < 6 ? ['api', 'db'] : ['api']), { exit: '127' })).toBe(6);
+});

@@ -23,11 +23,11 @@ export function watchCrashLoops(
   // One without a port counts as ready while it may still be migrating the database.
   const isAtRest = ({ name, role }: TargetNode): boolean =>
     ends.isJob(name) || (target.ports?.[role] !== undefined && awaited.some((one) => one.name === name));
-  // No waiting installs a program. The second end rules out that another service was just building it.
+  // No waiting installs a program, unless another service that is still starting does so.
   const isNotFound = (name: string): boolean =>
     ends.isBeforeLoad && ends.countOf(name) >= 2 && notRunnable.includes(ends.restartedAfter(name) ?? '');
   return (unready) => {
-    if (unready.some(isNotFound)) return unready.filter(isNotFound);
+    if (unready.every(isNotFound)) return unready;
     const areOthersReady =
       ends.isBeforeLoad &&
       unready.every((name) => ends.restartedAfter(name) !== undefined) &&

@@ -29,6 +29,8 @@ export async function deploy(run: Run): Promise<Deployment> {
   const remark: DeployOptions['remark'] = (text, about) => run.remarks.add({ text, preventsValid: false, ...about });
   const files = (target.project?.files ?? []).map((file) => path.relative('.', file));
   if (files.length > 0 && run.config.attach === undefined) observer.note(`starting from ${files.join(', ')}`);
+  if (target.project?.prepare !== undefined && run.config.attach !== undefined)
+    remark('`prepare` is not run under --attach, because the stores are not fresh');
   const services = target.services?.(optionValuesOf(target, deploymentOptions.targetOptions));
   const notApplied = 'prepare' in driver && driver.containers === undefined ? (services?.checkAsProcesses() ?? []) : [];
   if (notApplied.length > 0)

@@ -157,7 +157,7 @@ export function createReadiness(
     return byWaiting(name, status, 'up' in driver ? Number.POSITIVE_INFINITY : withoutSignMs);
   };
 
-  const mayStayClosed = watchClosedPorts(options);
+  const { mayStayClosed, workers } = watchClosedPorts(options);
   const responds = async (node: TargetNode, isByPort: boolean, signal: AbortSignal): Promise<boolean> => {
     const url = urls.get(node.name) ?? '';
     try {
@@ -189,7 +189,7 @@ export function createReadiness(
     if (sign !== undefined) return undefined;
     if (life.healthCheck !== undefined && 'prepare' in driver && !uncheckable.has(name))
       return byCommand(name, life.healthCheck, signal);
-    if (target.ports?.[role] !== undefined) return undefined;
+    if (target.ports?.[role] !== undefined) return workers.has(name) ? byWaiting(name, status) : undefined;
     if ('up' in driver && urls.get(name) !== httpUrl(nowhere)) return byExposedPort(node, status, signal);
     if (!('prepare' in driver) || driver.addresses === undefined) return byWaiting(name, status);
     const { ports: [port] = [], givesCommand = false } = life.dockerfile ?? {};

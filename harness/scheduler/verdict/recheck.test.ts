@@ -105,3 +105,15 @@ it.each([
   const ids = findingsOf(explored(before)).map(({ id }) => id);
   expect(recheckedIn(explored(now), { earlier: explored(before), ids })).toMatchObject([{ result }]);
 });
+
+it('does not call a crash fixed while its line still throws another message', () => {
+  const crashing = (...ids: string[]) =>
+    teamExplored([[gap, undefined, { crashes: ids }]], teamSeams, {
+      crashes: ids.map((id) => ({ id, role: 'api', exit: '1', stack: [`Error: ${id}`, 'at pay (api.js:3:1)'] })),
+    });
+  const before = crashing('closed', 'reset');
+  const results = [crashing('reset'), crashing()].map(
+    (now) => recheckedIn(now, { earlier: before, ids: findingsOf(before).map(({ id }) => id) })[0]?.result,
+  );
+  expect(results).toEqual(['still there', 'fixed']);
+});

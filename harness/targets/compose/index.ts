@@ -112,6 +112,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
       )
       .map((service) => (serverOf(service) === undefined ? service : withLoginFiles(service)));
   const usual = servicesWith();
+  const stores = usual.flatMap((one) => ((serverOf(one) ?? usualPortOf(one)) === undefined ? [] : one.name));
   const serviceOf = (name: string, values: OptionValues): Service => {
     const [before, chosen] = [usual, servicesWith(values)].map((among) => among.find((one) => one.name === name));
     if (before && chosen && isDeepStrictEqual([before.ports, serverOf(before)], [chosen.ports, serverOf(chosen)]))
@@ -129,7 +130,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
       outside,
       mountAsIs,
       variablesOf,
-      ...(options.prepare !== undefined && { prepare: { command: options.prepare, directory } }),
+      ...(options.prepare !== undefined && { prepare: { command: options.prepare, directory, stores } }),
       inboxesOf: (values) =>
         read(values)
           .started.filter(({ name }) => without.includes(name))

@@ -12,6 +12,7 @@ import {
   findingsOf,
   findingsWithIds,
   harmedBy,
+  isSameCrash,
   stepAt,
 } from '../../../../core/evidence/findings/index.ts';
 import type { Verdict } from '../../../../core/history/index.ts';
@@ -78,7 +79,9 @@ export function resultsOfRecheck(
           (!isOwn(trial) || isLeftToChance(other, trial) || had.some(({ name }) => name === trial.name)),
       );
     const others = after.filter((other) => other.trials.some((one) => trials.includes(one) && !wasThere(other, one)));
-    const same = after.find(({ id }) => id === finding.id);
+    // The same lines may now throw only another of their messages.
+    const isItsCrash = ({ crash }: Finding): boolean => !!crash && !!finding.crash && isSameCrash(crash, finding.crash);
+    const same = after.find(({ id }) => id === finding.id) ?? after.find(isItsCrash);
     const unmade = trials.filter(
       ({ status, isRequired, leftOutBy }) => status !== 'made' && (isRequired || leftOutBy === 'shard'),
     );
