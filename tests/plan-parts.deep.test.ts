@@ -69,6 +69,30 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () =
     expect([again.code, fromEarlier(again.entries)]).toEqual([0, again.entries.filter(({ state }) => state === 'hit')]);
   });
 
+  it('shares the storms among lanes, and has the failed one in the graph of the first', async () => {
+    const storms = 'test --nemesis retry-storm --horizon 2s --lanes 3 --rate 1.5 --json -- sh order.sh';
+    const sound = await run(repaired(), storms);
+    expect([sound.code, sound.entries.some(({ faults }) => faults[0]?.startsWith('lane-'))]).toEqual([0, true]);
+    const broken = await run(copyOfPayouts(), storms);
+    const { checkers } = JSON.parse(readFileSync(path.join(broken.directory, 'verdict.json'), 'utf8'));
+    expect([broken.code, checkers.storms.summary]).toEqual([1, expect.not.stringContaining('In lane')]);
+  });
+
+  it('kills a lane that hangs when the budget is used up', async () => {
+    const directory = repaired();
+    const { finished } = startHarness(directory, test('--lanes 2 --budget 50s'));
+    const journal = path.join(directory, 'runs/latest/lane-2/latest/attempts.jsonl');
+    const hasTried = (): boolean => existsSync(journal) && readFileSync(journal, 'utf8').includes('"is":"tried"');
+    await expect.poll(hasTried, { timeout: 200_000 }).toBe(true);
+    const [first = ''] = readFileSync(path.join(path.dirname(journal), 'journal.jsonl'), 'utf8').split('\n');
+    process.kill(JSON.parse(first).pid, 'SIGSTOP');
+    const { code, stdout } = await finished;
+    expect([code, stdout]).toEqual([
+      2,
+      expect.stringContaining('lane 2 ended without a verdict: it was still running'),
+    ]);
+  });
+
   it.each(['SIGINT', 'SIGKILL'] as const)('goes on after %s', async (signal) => {
     const directory = repaired();
     const { child, finished } = startHarness(directory, test('--lanes 1'));

@@ -31,6 +31,9 @@ import {
   worstLinkOf,
   worstWindowOf,
 } from './measure.ts';
+import { passedInWords } from './passed.ts';
+
+export { allPassed } from './passed.ts';
 
 const question =
   'While a callee fails, does the load on each link stay bounded, and are customers served again afterwards?';
@@ -72,7 +75,7 @@ function checkStorms(evidence: RunEvidence): CheckResult {
   const examined = { storms: made.length, links: load?.links.length ?? 0 };
   if (load === undefined || first === undefined)
     return resultMaker(question, examined)('unknown', 'No callee was made to fail.');
-  const { usual, max } = first.facts;
+  const { usual } = first.facts;
   const customers = sumIn(load.customers.arrived, usual);
   if (customers < sampleLeast.customers)
     return resultMaker(question, examined)(
@@ -80,7 +83,7 @@ function checkStorms(evidence: RunEvidence): CheckResult {
       counted`Only ${customers} customer[s] came before the first storm, so the usual load is not known; raise --rate or --time.`,
     );
 
-  const rate = `${Number((customers / (usual.to - usual.from)).toPrecision(2))} customers a second`;
+  const perSecond = Number((customers / (usual.to - usual.from)).toPrecision(2));
   const judged = made
     .map((fault) => judge(fault, load, evidence))
     .sort((a, b) => (b.worst?.factor ?? 0) - (a.worst?.factor ?? 0));
@@ -88,27 +91,27 @@ function checkStorms(evidence: RunEvidence): CheckResult {
   for (const one of judged)
     for (const { clause, summary } of one.violations)
       findings.violation(clause, {
-        summary: `${summary} The load was ${rate}.${clause === 'no-recovery' ? '' : ` ${usualFix}`}`,
-        data: dataOf(one),
+        summary: `${summary} The load was ${perSecond} customers a second.${clause === 'no-recovery' ? '' : ` ${usualFix}`}`,
+        data: dataOf(one, perSecond),
       });
   const told = judged.map(
-    (one): Evidence => ({ kind: 'context', summary: `${one.fault.id}: ${inWords(one)}.`, data: dataOf(one) }),
+    (one): Evidence => ({
+      kind: 'context',
+      summary: `${one.fault.id}: ${inWords(one)}.`,
+      data: dataOf(one, perSecond),
+    }),
   );
   if (findings.total > 0) return invalidResult(question, findings, examined, told);
 
   const result = resultMaker(question, examined, told);
   const doubts = [...new Set(judged.flatMap((one) => one.doubts))];
-  const worst = judged[0]?.worst;
-  if (doubts.length > 0 || worst === undefined) return result('unknown', `${doubts.slice(0, 3).join('. ')}.`);
+  if (doubts.length > 0) return result('unknown', `${doubts.slice(0, 3).join('. ')}.`);
   const leftOut = [...new Set(made.flatMap(({ facts }) => facts.planned))].filter(
     (one) => !made.some(({ facts }) => stormInWords(facts) === one),
   );
-  const { link, factor } = worst;
-  const slowest = Math.max(1, ...judged.map(({ recovery = 0 }) => recovery));
-  return result(
-    'valid',
-    `With ${[...new Set(made.map(({ facts }) => facts.callee))].join(', ')} failing at ${rate}, no link got more than ${factorInWords(factor)} times its usual requests (${link.from} → ${link.to}; ${max} are allowed), and customers were served again within ${slowest} s${leftOut.length === 0 ? '' : `; but --time left out ${leftOut.join(', ')}`}.`,
-  );
+  const inOrder = made.map((fault) => dataOf(judged.find((one) => one.fault === fault) as JudgedStorm, perSecond));
+  const but = leftOut.length === 0 ? '' : `; but --time left out ${leftOut.join(', ')}`;
+  return result('valid', `${passedInWords(inOrder)}${but}.`);
 }
 
 function judge(fault: JudgedStorm['fault'], load: LinkLoad, evidence: RunEvidence): JudgedStorm {
@@ -225,12 +228,18 @@ function inWords({ fault, worst, recovery }: JudgedStorm): string {
   return `under ${stormInWords(fault.facts)}, ${most ?? 'nothing was measured'}; ${recovery === undefined ? 'no recovery was seen' : `recovered after ${recovery} s`}`;
 }
 
-function dataOf({ fault, worst, recovery, needsMoreLoad }: JudgedStorm): NonNullable<Evidence['data']> {
+function dataOf(
+  { fault, worst, recovery, needsMoreLoad }: JudgedStorm,
+  perSecond: number,
+): NonNullable<Evidence['data']> {
   const link = worst && { from: worst.link.from, to: worst.link.to, factor: Number(worst.factor.toFixed(2)) };
   return {
     fault: fault.id,
     atMs: fault.startedAt / 1e6 + 1,
+    callee: fault.facts.callee,
+    customersPerSecond: perSecond,
     ...link,
+    max: fault.facts.max,
     ...defined({ recoverySeconds: recovery, needsMoreLoad }),
   };
 }

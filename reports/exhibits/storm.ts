@@ -15,7 +15,7 @@ import { exhibit } from './exhibit.ts';
 const marginSeconds = 5;
 
 export async function worstStorm({ input }: ReportModel): Promise<Markup | undefined> {
-  const { faults, linkLoad } = input.evidence;
+  const { faults, linkLoad, coverage } = input.evidence;
   const { data = {} } = input.verdict.checkers['storms']?.evidence.find((one) => one.data?.['to'] !== undefined) ?? {};
   const fault = faults.find(({ id }) => id === data['fault']);
   const facts = fault && factsOf(fault, storm);
@@ -35,9 +35,10 @@ export async function worstStorm({ input }: ReportModel): Promise<Markup | undef
     typeof recoverySeconds !== 'number'
       ? 'No recovery was seen'
       : `Customers were served again ${recoverySeconds === 0 ? 'at once' : `after ${recoverySeconds} s`}`;
+  const areThereOthers = coverage?.faultsOfParts?.some(({ nemesis }) => nemesis === storm.nemesis);
   return exhibit(
     'worst-storm',
-    'The worst storm',
+    areThereOthers ? 'A storm' : 'The worst storm',
     `Under ${stormInWords(facts)}, ${worst.link.from} → ${worst.link.to} got ${Number(factor).toFixed(1)} times its usual requests; ${facts.max} are allowed. ${recovery}.`,
     html`<div class="lanes links">${await Promise.all(lanes.map((lane) => drawLane(lane, frame)))}${timeRow(frame)}</div>
 ${key([

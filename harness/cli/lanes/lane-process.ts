@@ -42,10 +42,12 @@ export class LaneProcess {
     return this.#child.exitCode;
   }
 
-  start(folder: string, isVerbose: boolean, note: (text: string) => void): void {
+  /** `onOver`: it has ended its trials at a finding, and only has to clean up. */
+  start(folder: string, isVerbose: boolean, note: (text: string) => void, onOver: () => void): void {
     createInterface(this.#child.stdout).on('line', (line) => {
       const message = laneMessageIn(line);
       if (message !== undefined) this.messages.push(message);
+      if (message?.is === 'over') onOver();
       if (message?.is === 'sighted' || message?.is === 'confirmed') note(message.text);
     });
     createInterface(this.#child.stderr).on('line', (line) => {
@@ -59,5 +61,20 @@ export class LaneProcess {
   stop(): void {
     this.#child.stdin.end();
     this.#child.stderr.resume();
+  }
+
+  /** Its guardian then ends its nodes. */
+  kill(): void {
+    const { pid } = this.#child;
+    if (this.isClosed || pid === undefined) return;
+    this.lastLine = 'it was still running when the budget was used up, and was killed';
+    try {
+      process.kill(-pid, 'SIGKILL');
+    } catch {
+      // It has just ended.
+    }
+    // A process that it has started may hold its output open.
+    this.#child.stdout.destroy();
+    this.#child.stderr.destroy();
   }
 }

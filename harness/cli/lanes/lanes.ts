@@ -179,7 +179,7 @@ class Lanes implements OtherLanes {
       // 3. Add the lanes that fit. One that has given up shows that the machine is full, or that copies don't agree.
       if (this.#lanes.some(({ process }) => process.isClosed)) continue;
       const leftMs = work === checked ? work.leftMs() : 0;
-      const load = room.loadOf(work.runsMs);
+      const load = room.loadOf(work.runsMs, work.isGuess ? this.count - 1 : 0);
       const fit = lanesThatFit({ ...load, readyWithinMs, lanes: this.count, isLearning: work.isGuess, leftMs });
       if (!work.isGuess) this.#whyNoRoom ??= fit.why;
       if (fit.lanes > 1 && this.#lanes.length === 0)
@@ -214,12 +214,19 @@ class Lanes implements OtherLanes {
       mkdirSync(folder);
       openJournal(folder, { config, options }, prepared.secrets)(beginning());
       const process = this.#shells.shift() ?? new LaneProcess(this.#command, environment, this.#hasNamespaces);
-      process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`));
+      process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`), this.#onOver);
       const run = path.join(folder, 'latest');
       this.#lanes.push({ index, process, run, beganAfterMs: nowMs(), lastLine: () => process.lastLine });
       void process.closed.then(() => this.haveFound && this.#found.resolve());
     }
   }
+
+  /** All lanes clean up at the same time. */
+  readonly #onOver = (): void => {
+    this.#joining.abort();
+    stop(this.#lanes);
+    this.#found.resolve();
+  };
 
   async whileResting<Result>(work: () => Promise<Result>): Promise<Result> {
     const file = restFileIn(this.#claims);
@@ -238,7 +245,7 @@ class Lanes implements OtherLanes {
     }
   }
 
-  async join(atOnce: boolean): Promise<readonly OtherLane[]> {
+  async join(atOnce: boolean, killAt = Number.POSITIVE_INFINITY): Promise<readonly OtherLane[]> {
     const { notice, settings } = this.#first;
     const all = this.#lanes;
     // 1. Start no more, and wait for those that have work.
@@ -247,7 +254,12 @@ class Lanes implements OtherLanes {
     for (const shell of this.#shells) shell.stop();
     stop(atOnce || this.#context.io.signal.aborted ? all : this.#idle());
     if (settings.config.failFast) void this.found.then(() => stop(all));
-    await Promise.all([...this.#shells, ...all.map(({ process }) => process)].map(({ closed }) => closed));
+    const processes = [...this.#shells, ...all.map(({ process }) => process)];
+    const watch = setInterval(() => {
+      for (const late of Date.now() > killAt ? processes : []) late.kill();
+    }, 200);
+    await Promise.all(processes.map(({ closed }) => closed));
+    clearInterval(watch);
     // 2. Say why some have not helped.
     const idle = this.#idle();
     const [failure] = all.flatMap((lane) => failureOf(lane, idle.includes(lane)) ?? []);
@@ -276,8 +288,9 @@ class Lanes implements OtherLanes {
   }
 }
 
+/** One that is over ends by itself, and would take a signal for an interruption. */
 function stop(lanes: readonly Lane[]): void {
-  for (const lane of lanes) lane.process.stop();
+  for (const { process } of lanes) if (!process.messages.some(({ is }) => is === 'over')) process.stop();
 }
 
 function failureOf({ index, process: { exitCode, messages, lastLine } }: Lane, isIdle: boolean): string | undefined {

@@ -26,6 +26,7 @@ it.each([
   ['a first lane that is learning', { isLearning: true }, 2],
   ['another that is starting meanwhile', { isLearning: true, lanes: 2, busyCores: 1.5 }, 2],
   ['lanes that wait for the baseline', { isLearning: true, lanes: 4, busyCores: 0.1 }, 4],
+  ['the same with a quick start', { isLearning: true, lanes: 4, busyCores: 0.1, bootCoreMs: 2000 }, 5],
   ['idle cores that a waiting lane will need', { isLearning: true, lanes: 2, busyCores: 1 }, 2],
   ['waiting lanes with a browser', { isLearning: true, lanes: 2, busyCores: 0.1, busyCoresOfOne: 1.7 }, 2],
   ['starts that would time out side by side', { bootCoreMs: 50_000 }, 2],

@@ -18,6 +18,10 @@ const coresOfStart = 0.9;
  * waits for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
  */
 const averagedMs = 60_000;
+/** About so long, learning only watches. Many lanes may start then if their starts fit into that time. */
+const idleWhileLearningMs = 20_000;
+/** What a lane's own harness needs to start. */
+const harnessCoreMs = 1000;
 
 /** Cores count all that the machine has used, also for other programs. */
 export interface Load {
@@ -50,7 +54,7 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
   const unreservedCores = idleCores - (lanes - 1) * Math.min(coresOfStart, load.busyCoresOfOne / 2);
   const whileLearning = Math.min(
     lanes + unreservedCores / coresOfStart,
-    2 * cores,
+    Math.max(2 * cores, (cores * idleWhileLearningMs) / (bootCoreMs + harnessCoreMs)),
     (1.5 * cores) / load.busyCoresOfOne,
   );
   // A start costs CPU time, which the idle time that is left must pay back.
@@ -110,15 +114,20 @@ export class Room {
     this.#watched.push(this.#now());
   }
 
-  /** `runsMs`: what a further lane does between its start and its first trial. */
-  loadOf(runsMs: number): Omit<Load, 'lanes' | 'isLearning' | 'leftMs' | 'readyWithinMs'> {
+  /**
+   * `runsMs`: what a further lane does between its start and its first trial. `waiting`: so many have started, and wait
+   * for the baseline. What their starts have cost doesn't last, so it is left out of the average.
+   */
+  loadOf(runsMs: number, waiting = 0): Omit<Load, 'lanes' | 'isLearning' | 'leftMs' | 'readyWithinMs'> {
     const [now, before, started, alone = started] = [this.#now(), this.#before, this.#started, this.#watched[0]];
     const longAgo = this.#watched.findLast(({ at }) => now.at - at >= averagedMs) ?? started;
     const bootMs = started.at - before.at;
     const bootCoreMs = bootMs * busyCoresIn(before, started);
+    const ofStarts =
+      longAgo === started ? (waiting * (bootCoreMs + harnessCoreMs)) / Math.max(1, now.at - started.at) : 0;
     return {
       cores: coresAt(now),
-      busyCores: Math.max(busyCoresIn(this.#watched.at(-1) ?? started, now), busyCoresIn(longAgo, now)),
+      busyCores: Math.max(busyCoresIn(this.#watched.at(-1) ?? started, now), busyCoresIn(longAgo, now) - ofStarts),
       busyCoresOfOne: busyCoresIn(started, alone),
       bootCoreMs,
       freeBytes: alone.freeBytes,

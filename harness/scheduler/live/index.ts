@@ -21,7 +21,6 @@ export {
   sumInWords,
 } from './attempt/index.ts';
 export {
-  allLoads,
   changeSince,
   claim,
   confirmedBy,
@@ -48,6 +47,7 @@ export {
   resultAfter,
   roughly,
   seenFrom,
+  soakClaim,
   tellerOf,
   type Work,
 } from './record/index.ts';

@@ -3,8 +3,10 @@ import { describe, expect, it } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { digestOf } from '../../baseline/logic/model/digest.ts';
 import { entriesOf, estimateIn, type Log, timeLeftOf } from '../verdict/index.ts';
+import { checksOf } from '../verdict/log.ts';
 import { next } from '../verdict/next.ts';
 import { heldIn } from '../verdict/resume.ts';
+import { claimAfter } from './record/index.ts';
 import { type Blueprint, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
@@ -113,6 +115,56 @@ describe('the order', () => {
     const before = steps.flatMap((step, at) => (step === 'kill' && steps[at - 1] !== 'kill' ? steps[at - 1] : []));
     expect(before).toEqual(['as before', 'as before']);
   });
+});
+
+describe('a storm in a further lane', () => {
+  const storm = 'order: retry-storm';
+  const stormsIn = ({ log }: Explored) => entriesOf(log, 'crowded').filter(({ purpose }) => purpose === 'storm');
+
+  it.each([
+    ['passed', 'made', true],
+    ['failed', 'made', false],
+    ['undecided', 'skipped', false],
+  ] as const)('that has %s is %s', async (screening, status, isCleared) => {
+    const claimed: string[] = [];
+    const load = simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' });
+    const run = await exploreSimulated(plainShop, {
+      lane: { index: 3, of: 3, beganAt: 0 },
+      claim: (what) => claimed.push(what) > 0,
+      load: { ...load, screensStorms: async () => true, screeningOf: () => screening },
+    });
+    expect([stormsIn(run).length, run.trials.find(({ name }) => name === storm)?.status]).toEqual([1, status]);
+    expect(claimed.includes(claimAfter(storm, true))).toBe(isCleared);
+  });
+
+  it.each([
+    ['has passed there', [claimAfter(`${storm} 2`, true)], 1],
+    ['has not passed there', [claimAfter(`${storm} 2`, false)], 2],
+    ['never ends there', [], 2],
+  ])('that %s leaves the first lane with so many', async (_, after, count) => {
+    const load = simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' });
+    const plan: typeof load.plan = (...given) =>
+      load.plan(...given).flatMap((one) => (one.load ? [one, { ...one, name: `${storm} 2` }] : one));
+    const taken = [`${storm} 2`, ...after];
+    const isTaken = (what: string) => taken.includes(what);
+    const run = await exploreSimulated(plainShop, {
+      isTaken,
+      claim: (what) => !isTaken(what),
+      load: { ...load, plan },
+    });
+    expect(stormsIn(run)).toHaveLength(count);
+  });
+});
+
+it('lets the last customers come while the last horizon passes, and waits for the rest of it', async () => {
+  const { log } = await test(plainShop);
+  const [lastFault, lastCustomers, end] = [
+    entriesOf(log, 'tried').at(-1),
+    checksOf(log, 'as before').at(-1),
+    checksOf(log, 'horizon').at(-1),
+  ].map((one) => one?.atMs ?? Number.NaN) as [number, number, number];
+  expect(end - lastFault).toBeGreaterThan(horizonMs);
+  expect(end - lastCustomers).toBeLessThan(horizonMs);
 });
 
 it('estimates the rest within a factor of two, once each kind of fault has run', async () => {

@@ -4,7 +4,7 @@ import { groupBy } from '../../../core/util/group-by.ts';
 import { gapMax } from '../../baseline/index.ts';
 import { failureOf, sum } from './budget.ts';
 import { inDoubtIn } from './crowds.ts';
-import { horizonMsIn, isUnderLoad, type Log } from './log.ts';
+import { entriesOf, horizonMsIn, isUnderLoad, type Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface Estimate {
@@ -16,8 +16,10 @@ export interface Estimate {
   readonly more: number;
   /** In one lane. */
   readonly leftMs: number;
-  /** Under load: the part of that which only the first lane can do. */
-  readonly ofFirstLaneMs: number;
+  /** Under load: the parts of that which not every lane can do. The soak is the first lane's. */
+  readonly stormsMs: number;
+  readonly soakMs: number;
+  readonly stormLanes: readonly number[];
   /** Under load: the last customers, and the wait for late effects. */
   readonly closingMs: number;
   /** Under load: no kind of fault that is left has only a guess. */
@@ -56,14 +58,18 @@ export function estimateIn(lane: Log): Estimate {
     done: planned.length - left.length,
     more: all.filter(({ trial, tries }) => tries.length > 0 && !trial.isPlanned).length,
     leftMs: sum([...groups.values()].map((members) => sum(members.map(msOf)) * shareMadeOf(members))),
-    ofFirstLaneMs: sum(left.filter(({ sort }) => sort === 'storm' || sort === 'soak').map(msOf)),
-    closingMs: isUnderLoad(lane) ? 1.5 * horizonMsIn(lane) : 0,
+    stormsMs: sum(left.filter(({ sort }) => sort === 'storm').map(msOf)),
+    soakMs: sum(left.filter(({ sort }) => sort === 'soak').map(msOf)),
+    stormLanes: entriesOf(lane, 'storm lanes')[0]?.lanes ?? [1],
+    closingMs: isUnderLoad(lane) ? 1.2 * horizonMsIn(lane) : 0,
     isMeasured: left.every(({ sort }) => sort === 'soak' || sorts.has(sort)),
   };
 }
 
-export const timeLeftOf = ({ leftMs, ofFirstLaneMs, closingMs }: Estimate, lanes: number): number =>
-  Math.max(ofFirstLaneMs, leftMs / lanes) + closingMs;
+export function timeLeftOf({ leftMs, stormsMs, soakMs, stormLanes, closingMs }: Estimate, lanes: number): number {
+  const withStorms = stormLanes.filter((lane) => lane <= lanes).length;
+  return Math.max(stormsMs / withStorms + soakMs, leftMs / lanes) + closingMs;
+}
 
 /** If they hold alike, these are the first, the last, and one for each gap. */
 function shareMadeOf(members: readonly TrialState[]): number {

@@ -4,6 +4,7 @@ export { type DueGroup, likelyOutagesIn, sortOf, unexplainedIn, unrepeatedIn } f
 export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
+export { servedAfterFaultsMs } from './late-changes.ts';
 export {
   type AttemptOfTrial,
   type Check,

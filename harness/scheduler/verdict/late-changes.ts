@@ -1,6 +1,8 @@
 /**
  * A trial ends once its state looks right. This says what follows from a change, or the end of a service, after that.
  */
+import { maxOf, minOf } from '../../../core/util/extremes.ts';
+import { msOf } from '../../../core/util/nanoseconds.ts';
 import { repairedTrialsIn, standingIn } from './endings.ts';
 import {
   type AttemptOfTrial,
@@ -95,6 +97,24 @@ export function cutTimersIn(lane: Log): readonly AttemptOfTrial[] {
     ({ hasTimersFromMs: fromMs }) =>
       fromMs !== undefined && ends.some(({ endedMs }) => endedMs >= fromMs && endedMs < fromMs + horizonMs),
   );
+}
+
+/**
+ * Under load, the last customers come while the last horizon passes. It counts from the moment by which one of each
+ * journey has been served since the last fault. `undefined`: there is no such moment.
+ */
+export function servedAfterFaultsMs(lane: Log, journeys: readonly string[]): number | undefined {
+  const hasFault = (entry: Entry): boolean =>
+    entry.is === 'crowded' ? entry.purpose !== 'control' : entry.is === 'attempted' && entry.trial !== undefined;
+  const since = lane.slice(lane.findLastIndex((entry) => hasFault(entry) || entry.is === 'timers ended') + 1);
+  const served = [
+    ...entriesOf(since, 'attempted').flatMap(({ customer }) => customer ?? []),
+    ...entriesOf(since, 'crowded').flatMap(({ customers }) => customers),
+  ].filter(({ outcome }) => outcome === 'served');
+  const firstOf = (name: string): number =>
+    minOf(served.flatMap(({ journey, to, lastWriteAt = to }) => (journey === name ? Math.max(to, lastWriteAt) : [])));
+  const latest = maxOf(journeys.map(firstOf));
+  return Number.isFinite(latest) ? msOf(latest) : undefined;
 }
 
 const repetitionsMax = 3;

@@ -136,6 +136,10 @@ interface Kinds {
     readonly isTakenOver?: true;
   };
   proven: Proof;
+  /** Under load: the lanes that would make storms, by their numbers. */
+  'storm lanes': { readonly lanes: readonly number[] };
+  /** A checker has objected to this storm. It may have passed in another lane, but `--resume` must make it again. */
+  refuted: { readonly trial: string };
   /** Under load: it shows more than any earlier one of its kind. */
   example: { readonly example: ProofExample };
   /** The trial is another lane's, or has turned out to be impossible. */

@@ -9,6 +9,8 @@ export interface Place {
   /** Counts from 1. */
   readonly lane: number;
   readonly hasCompany: boolean;
+  /** Another lane has begun this storm. The first lane makes it too, unless it has passed there by then. */
+  isScreened?(trial: string): boolean;
 }
 
 /** The first lane begins with the likeliest trial of each, so its report has an example of every kind of fault. */
@@ -21,8 +23,8 @@ export function examplesIn(lane: Log): readonly string[] {
 }
 
 /**
- * A storm must wait a horizon after a loss or a pause. So if the other lanes will be done before the storms are, which
- * only this one makes, those two examples come last.
+ * A storm must wait a horizon after a loss or a pause. So if the storms are much of the work, those two examples come
+ * last.
  */
 function firstRoundOf(trials: readonly TrialState[], { hasCompany }: Place): readonly Sort[] {
   const msOf = (isStorm: boolean): number =>
@@ -32,14 +34,14 @@ function firstRoundOf(trials: readonly TrialState[], { hasCompany }: Place): rea
 
 /** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
 function preferenceOf({ lane, hasCompany }: Place): readonly Sort[] {
-  // Only the first lane makes storms. Further ones begin at different kinds.
   if (lane === 1) return hasCompany ? ['storm', 'kill', 'loss', 'pause'] : ['loss', 'pause', 'storm', 'kill'];
+  // Further lanes begin at different kinds.
   const ofFurther: readonly (readonly Sort[])[] = [
     ['loss', 'pause', 'kill'],
     ['kill', 'pause', 'loss'],
     ['pause', 'loss', 'kill'],
   ];
-  return [...(ofFurther[(lane - 2) % ofFurther.length] ?? []), 'storm'];
+  return ['storm', ...(ofFurther[(lane - 2) % ofFurther.length] ?? [])];
 }
 
 export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
@@ -53,11 +55,14 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
     return [
       Number(sort === 'soak'),
       Number(!isUrgent),
+      Number(sort === 'storm' && !round.includes(sort) && place.isScreened?.(trial.name) === true),
       // Each outage costs a long wait and a new copy.
       Number(outages.has(state)),
       Number(!inDoubt.has(trial.name)),
       round.includes(sort) ? round.indexOf(sort) : round.length,
       preference.indexOf(sort),
+      // The likeliest storms are left to the first lane, whose report has the load graph.
+      sort === 'storm' && place.lane > 1 ? -trials.indexOf(state) : 0,
     ];
   });
 }

@@ -38,11 +38,18 @@ export class Arrivals {
     if (run.config.command !== undefined) this.#history.follow(run, instance.names.steady);
   }
 
-  /** Returns how long customers must come so that a storm can be compared with their usual load. */
-  chooseRate({ ratePerSecond: comfortable, obstacle }: Rehearsal): number {
+  get rate(): number {
+    return this.#pace.rate;
+  }
+
+  /**
+   * Returns how long customers must come so that a storm can be compared with their usual load. `ofFirstLane`: the rate
+   * that all lanes must have.
+   */
+  chooseRate({ ratePerSecond: comfortable, obstacle }: Rehearsal, ofFirstLane?: number): number {
     const { config, seen, observer } = this.#run;
     const hasStorms = needsSteadyLoad(this.#run) && obstacle === undefined;
-    const rate = config.rate ?? (hasStorms ? Math.min(comfortable, stormRateMax) : comfortable);
+    const rate = config.rate ?? ofFirstLane ?? (hasStorms ? Math.min(comfortable, stormRateMax) : comfortable);
     this.#pace = { rate, concurrency: obstacle ? 1 : config.concurrency };
     if (config.rate === undefined) {
       seen.fitted = { ratePerSecond: rate, addedMs: 0, isServed: true };

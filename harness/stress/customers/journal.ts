@@ -42,9 +42,11 @@ export function followJournal(
   }
 
   function onTried({ trial, atMs }: Entry<'tried'>, log: Log): void {
+    if (load.screeningOf(trial) === 'undecided') return;
     const ids = entriesOf(log, 'attempted').flatMap((one) => (one.trial === trial ? (one.faults ?? []) : []));
-    const { result, violations = [] } = load.storms.get(trial) ?? {};
+    const { result, violations = [] } = load.storms.judgementOf(trial) ?? {};
     const faults = seen.faults.filter(({ id }) => ids.includes(id));
+    if (result?.verdict === 'invalid') journal([{ is: 'refuted', atMs, trial }]);
     if (trial !== load.soak && (result?.verdict ?? 'valid') === 'valid')
       journal([{ is: 'proven', atMs, trial, faults, ...(result && { results: { storms: result } }) }]);
     const news = violations.filter(({ id, checker }) => !known.has({ id, checker } as Ending, ''));

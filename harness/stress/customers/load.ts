@@ -18,23 +18,19 @@ import {
   unplaced,
 } from '../../scheduler/index.ts';
 import { type Entry, isStep, narrowed, omitted, type Plan, planOf, type Step } from '../coverage/index.ts';
-import { isAmplified, isRechecked, judgeStorm, needsMoreLoad } from '../findings/index.ts';
-import { budgetOf, type Injected, injectFaults, prepareToLearn } from '../inject/index.ts';
+import { isRechecked } from '../findings/index.ts';
+import { budgetOf, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
 import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
+import { type Played, Storms } from './storms.ts';
 import type { Times } from './times.ts';
 
 /** With less left of `--time`, no random fault would fit into a soak. */
 const soakLeastMs = 1000;
 /** Its last customers end, and the stores are read. */
 const afterSoakMs = 10_000;
-
-/** For a storm with too few requests. */
-const stormRaise = { factor: 3, timesMax: 9 };
-
-type Played = Injected & { readonly ms: number };
 
 export class CustomerLoad implements Load {
   readonly recoverWithinMs: number;
@@ -44,8 +40,8 @@ export class CustomerLoad implements Load {
   planned: Plan = { entries: [], steps: [], timed: [] };
   /** By trial: what its storm or soak has injected, and how long its load took. */
   readonly played = new Map<string, Played>();
-  /** By trial: what the checker has said of its storm. */
-  readonly storms = new Map<string, Awaited<ReturnType<typeof judgeStorm>>>();
+  readonly storms: Storms;
+  stormLanes: readonly number[] | undefined;
   soak = '';
   /** A harm without faults is entered as a trial before then. */
   hasPlanned = false;
@@ -53,8 +49,6 @@ export class CustomerLoad implements Load {
   readonly #copies: Copies;
   readonly #share: Share;
   readonly #times: Times;
-  /** The ids of all storms, also of those that were made again. */
-  readonly #stormIds: string[] = [];
   #steps = new Map<string, Step>();
   readonly #pauses = new Pauses();
   readonly #compensations: Compensations;
@@ -65,6 +59,8 @@ export class CustomerLoad implements Load {
   #scheduled: readonly PlannedFault[];
   #spare: readonly Step[] = [];
   #plannedAt = 0;
+  /** Only a further lane that screens storms has it. */
+  #rateOfFirstLane: number | undefined;
 
   constructor(run: Run, copies: Copies, share: Share, times: Times) {
     const { recoverWithinMs = defaults.recoverWithinMs, budgetMs = 0, concurrency } = run.config;
@@ -77,6 +73,7 @@ export class CustomerLoad implements Load {
     this.#copies = copies;
     this.#share = share;
     this.#times = times;
+    this.storms = new Storms(run, copies, share);
     this.#compensations = new Compensations(run);
     this.#scheduled = run.plan.faults;
   }
@@ -100,10 +97,21 @@ export class CustomerLoad implements Load {
     if (this.#learned) this.#arrivals.follow(copy);
   }
 
+  async screensStorms({ obstacle }: Rehearsal): Promise<boolean> {
+    if (obstacle !== undefined) return false;
+    this.#rateOfFirstLane = await this.#share.stormRate(this.#run.signal);
+    return this.#rateOfFirstLane !== undefined;
+  }
+
+  screeningOf(trial: string): ReturnType<Storms['screeningOf']> {
+    return this.storms.screeningOf(trial);
+  }
+
   async before(crowd: Crowd, rehearsal: Rehearsal): Promise<void> {
     const { plan, clock, signal, enter, windows } = this.#run;
     const { run, deployment, instance } = this.#copies.current;
-    const usualMs = this.#arrivals.chooseRate(rehearsal);
+    const usualMs = this.#arrivals.chooseRate(rehearsal, this.#rateOfFirstLane);
+    this.stormLanes = this.storms.shareOut(rehearsal, this.#arrivals.rate);
     const restMs = plan.faults.length === 0 ? plan.faultsMs + plan.cleanAfterMs : 0;
     const pick = (await prepareToLearn(run, deployment, instance.system.settler.activity.background))();
     await this.#arrivals.during(crowd, async () => {
@@ -126,7 +134,7 @@ export class CustomerLoad implements Load {
 
   async after(crowd: Crowd): Promise<void> {
     const { plan, clock, signal, enter, windows } = this.#run;
-    if (this.#share.options.lane !== undefined) return;
+    if (this.#share.options.lane !== undefined && this.played.size === 0) return;
     enter('clean-after');
     await this.#arrivals.during(crowd, () => clock.sleep(plan.cleanAfterMs, signal).finally(windows.end));
   }
@@ -135,6 +143,7 @@ export class CustomerLoad implements Load {
     const { run, deployment } = this.#copies.current;
     this.hasPlanned = true;
     this.#rehearsal = rehearsal;
+    this.stormLanes ??= this.storms.shareOut(rehearsal, 0);
     if (run.plan.faults.length === 0) return [];
     const setting = { run, deployment, instance, journeys, rehearsal };
     this.planned = planOf(
@@ -243,7 +252,7 @@ export class CustomerLoad implements Load {
 
   async play(trial: string, crowd: Crowd, again?: readonly string[]): Promise<readonly PlayedFault[]> {
     const { seen } = this.#run;
-    const [storm, first] = [this.stepOf(trial), this.played.get(trial)];
+    const [step, first] = [this.stepOf(trial), this.played.get(trial)];
     if (seen.backgroundWork) seen.backgroundWork = { ...seen.backgroundWork, ownersOf: crowd.owners.of };
     const soak = {
       timed: this.planned.timed,
@@ -257,52 +266,23 @@ export class CustomerLoad implements Load {
           faultsMs: first.ms,
           isRepeat: true,
         })
-      : storm
-        ? this.#storm(trial, storm, crowd)
+      : step
+        ? this.storms.make(trial, step, {
+            timed: this.planned.timed,
+            inject: (fault) => this.#inject(crowd, { timed: [fault], faultsMs: 0, isRepeat: true }),
+            addCustomers: (work, times) => this.#arrivals.during(crowd, work, times),
+          })
         : this.#inject(crowd, soak));
     if (again === undefined) {
-      seen.faults = [...seen.faults, ...made.records];
+      if (this.screeningOf(trial) !== 'undecided') seen.faults = [...seen.faults, ...made.records];
       this.played.set(trial, made);
     }
     return made.records.map((record) => ({
       id: record.id,
-      name: storm?.name ?? record.nemesis,
-      failure: storm?.trial?.failures[0] ?? unplaced(record.nemesis, inWords(record)),
+      name: step?.name ?? record.nemesis,
+      failure: step?.trial?.failures[0] ?? unplaced(record.nemesis, inWords(record)),
       missed: whyUnproven(record),
     }));
-  }
-
-  /** Its verdict must not depend on what other lanes do with the cores. So one that doesn't pass is made again. */
-  async #storm(trial: string, step: Step, crowd: Crowd): Promise<Played> {
-    const { others } = this.#share;
-    const { config, clock, signal, observer } = this.#run;
-    const once = async (times = 1): Promise<Played> => {
-      // Only while the callee fails, since a recovery must not be judged under a load that the machine can't serve.
-      const failing = (): Promise<void> =>
-        clock.sleep(Number(step.options['durationMs']), signal).catch(() => undefined);
-      const [made] = await Promise.all([
-        this.#inject(crowd, { timed: [this.#faultOf(step)], faultsMs: 0, isRepeat: true }),
-        times > 1 && this.#arrivals.during(crowd, failing, times - 1),
-      ]);
-      const judged = await judgeStorm(this.#copies.current.run, made.records);
-      this.storms.set(trial, judged);
-      const mayRaise = config.rate === undefined && times < stormRaise.timesMax && !signal.aborted;
-      if (!mayRaise || judged === undefined || !needsMoreLoad(judged.result)) return made;
-      const more = times * stormRaise.factor;
-      observer.note(
-        `${step.name} had too few requests to be judged, so it runs again with ${more} times the customers`,
-      );
-      return once(more);
-    };
-    const before = others?.count ?? 1;
-    const made = await once();
-    const hadCompany = Math.max(before, others?.count ?? 1) > 1;
-    const { result } = this.storms.get(trial) ?? {};
-    // A busy machine never excuses amplification, and a second storm might only meet an open breaker.
-    const isFinal = result === undefined || result.verdict === 'valid' || isAmplified(result);
-    if (isFinal || others === undefined || !hadCompany || signal.aborted) return made;
-    observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
-    return others.whileResting(() => once());
   }
 
   #inject(crowd: Crowd, window: Parameters<typeof injectFaults>[2]): Promise<Played> {
@@ -316,14 +296,6 @@ export class CustomerLoad implements Load {
       await clock.sleep(window.faultsMs - ms, signal).catch(() => undefined);
       return { ...made, ms: Math.max(window.faultsMs, ms) };
     });
-  }
-
-  #faultOf({ nemesis, options }: Step): PlannedFault {
-    const taken = [...[...this.#run.seen.faults, ...this.planned.timed].map(({ id }) => id), ...this.#stormIds];
-    let number = 1;
-    while (taken.includes(`${nemesis}-${number}`)) number += 1;
-    this.#stormIds.push(`${nemesis}-${number}`);
-    return { id: `${nemesis}-${number}`, nemesis, atMs: 0, options };
   }
 }
 

@@ -42,7 +42,13 @@ const saying = (checkers: Record<string, CheckResult>): Part['verdict'] => ({
 });
 
 /** The first part has made `a`, and has left `b` to the other. */
-async function joined(other: Partial<Part>, whole: 'lane' | 'shard' = 'lane', owner = whole, gaps: string[] = []) {
+async function joined(
+  other: Partial<Part>,
+  whole: 'lane' | 'shard' = 'lane',
+  owner = whole,
+  gaps: string[] = [],
+  own = {},
+) {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-join-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [log, secrets] = [await logOf(plainShop), secretsOf(resolveForTest())];
@@ -53,7 +59,9 @@ async function joined(other: Partial<Part>, whole: 'lane' | 'shard' = 'lane', ow
     effects: { ...effectsIn(log), compared: ['orders'], summed: [], recording: { faults: [] } },
     coverage: { isAll: true, scope: [], entries: [entry('a', 'hit'), entry('b', 'left out', owner)] },
   };
-  const verdict = saying({ course: result('valid'), 'log-pattern': result('valid') }) as NonNullable<Part['verdict']>;
+  const verdict = saying({ course: result('valid'), 'log-pattern': result('valid'), ...own }) as NonNullable<
+    Part['verdict']
+  >;
   const part: Part = {
     ...{ name: 'lane-2', log: [], verdict, effects: undefined, faults: [], named: [], schedule: [] },
     entries: [entry('a', 'left out', owner), entry('b', 'hit')],
@@ -106,4 +114,20 @@ it('has the finding of another part, with a fault and a customer of that', async
   expect(evidence.effects.findings).toMatchObject([
     { kind: 'doubled', part: 'lane-2', fault: ofPart, customer: ofPart },
   ]);
+});
+
+it('names the storms of all parts in one sentence, with the worst link of any', async () => {
+  const passed = (callee: string, factor: number): CheckResult => ({
+    ...result('valid'),
+    evidence: [
+      {
+        kind: 'context',
+        summary: callee,
+        data: { callee, from: 'api', to: callee, factor, max: 5, customersPerSecond: 2 },
+      },
+    ],
+  });
+  const other = { verdict: saying({ storms: passed('db', 4) }) };
+  const { verdict } = await joined(other, 'lane', 'lane', [], { storms: passed('rates', 2) });
+  expect(verdict.checkers['storms']?.summary).toMatch(/^With rates, db failing .* 4 times .*\(api → db;/);
 });

@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Checker, composeVerdict } from '../../../checkers/index.ts';
+import { allPassed, storms } from '../../../checkers/storms/index.ts';
 import type { Coverage, CoverageEntry } from '../../../core/evidence/coverage.ts';
 import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
@@ -64,9 +65,12 @@ export async function join(
 
   const earlier = entriesOf(log, 'began').flatMap(({ proofs = [] }) => proofs.map(({ results = {} }) => results));
   const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the timeline, the load graph and the signals are those of the first`;
+  const ofStorms = [base.verdict.checkers, ...parts.map(({ verdict }) => verdict?.checkers), ...earlier].flatMap(
+    (results) => results?.[storms.name] ?? [],
+  );
   return {
     evidence,
-    verdict: await joinedVerdict({ ...base, evidence }, [...parts.map(resultsOf), ...earlier]),
+    verdict: await joinedVerdict({ ...base, evidence }, [...parts.map(resultsOf), ...earlier], ofStorms),
     violations: ofParts.flatMap(({ judged }) => (judged ? storedViolationsIn(judged) : [])),
     inParts,
     remarks: [...(parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
@@ -130,7 +134,11 @@ function resultsOf({ name: part, verdict, effects }: Part): Results {
 
 const gravityOf = ({ verdict }: CheckResult): number => ['valid', 'unknown', 'invalid'].indexOf(verdict);
 
-async function joinedVerdict({ evidence, verdict, checkers }: Base, others: readonly Results[]): Promise<RunVerdict> {
+async function joinedVerdict(
+  { evidence, verdict, checkers }: Base,
+  others: readonly Results[],
+  ofStorms: readonly CheckResult[],
+): Promise<RunVerdict> {
   const mistakes = evidence.effects.isAfterMistake
     ? [{ text: '', preventsValid: true, preventsInvalid: true as const }]
     : [];
@@ -141,6 +149,8 @@ async function joinedVerdict({ evidence, verdict, checkers }: Base, others: read
     // Which signal comes first is a question about one copy of the system.
     if (own === undefined || (name !== 'signals' && gravityOf(result) > gravityOf(own))) results[name] = result;
   }
+  const shown = results[storms.name];
+  if (shown?.verdict === 'valid' && ofStorms.length > 1) results[storms.name] = allPassed(shown, ofStorms);
   const settled = Object.entries(results).map(([name, result]): Checker => {
     const isOfRun = name === 'course' || checkers.find((one) => one.name === name)?.subject === 'run';
     return { name, question: result.question, ...(isOfRun && { subject: 'run' }), check: () => result };

@@ -50,6 +50,7 @@ export async function readResumed(
       .flatMap(proofsIn)
       .map((proof) => [proof.trial, proof]),
   );
+  for (const { trial } of entriesOf(log, 'refuted')) proofs.delete(trial);
   const done = isClean ? stillHeldIn(log, rulings, acceptFile).filter(({ name }) => proofs.has(name)) : [];
   const asked = done.length === 0 ? [] : entriesOf(log, 'question').filter(({ name }) => !rulings.isIgnored(name));
   const questions = asked.map(({ name, text }) => ({ name, text }));

@@ -18,7 +18,6 @@ import {
 import { quoted } from '../../config/index.ts';
 import type { Judgement, PreparedRun, Run, RunIo } from '../../run/index.ts';
 import {
-  allLoads,
   changeSince,
   claim,
   currentCommit,
@@ -30,14 +29,16 @@ import {
   type OtherLanes,
   readEarlier,
   restFileIn,
+  soakClaim,
   tellerOf,
   type Wiring,
 } from '../../scheduler/index.ts';
-import { budgetIsUsedUp } from '../budget/index.ts';
+import { budgetIsUsedUp, deadlineMsOf } from '../budget/index.ts';
 import { withFindings } from '../findings/index.ts';
 import { joinLanes } from './lanes.ts';
 import { type Part, readPart } from './part.ts';
 import { type Resumed, readResumed } from './resumed.ts';
+import { awaitStormLanes, postStormLanes, removeStormLanes, type StormLanes } from './storm-lanes.ts';
 
 /** What only the command knows. */
 export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
@@ -56,6 +57,8 @@ type Known = Pick<Wiring['options'], 'change' | 'earlier'> &
 
 /** The first lane needs the verdicts of the others before its own time is up. */
 const headStartMs = 5000;
+/** So long after that time, it kills a lane that hangs. The rest of the budget is for the reports. */
+const graceMs = 4000;
 
 export class Share {
   readonly wishes: Wishes;
@@ -145,7 +148,7 @@ export class Share {
       usedPorts: this.ports.used,
       shareAt: (claims) => {
         this.#claims = claims;
-        for (const what of [allLoads, ...(this.known.resumed?.done ?? []).map(({ name }) => name)]) this.#claim(what);
+        for (const what of [soakClaim, ...(this.known.resumed?.done ?? []).map(({ name }) => name)]) this.#claim(what);
       },
       nowMs: () => msOf(clock.now()),
       beginning: () => [],
@@ -178,9 +181,17 @@ export class Share {
       },
     };
     const earlier = (): readonly string[] => (wishes.resumed ? [wishes.resumed] : []);
+    const lessons = lessonStoreOf({ options, directory, shaping, signal, earlier });
     return {
       ...defined({ commit, code, done: resumed?.done, proofs: resumed?.proofs }),
-      lessons: lessonStoreOf({ options, directory, shaping, signal, earlier }),
+      lessons: {
+        ...lessons,
+        // The first lane chooses the rate by its rehearsal, which so many other lanes would slow down.
+        find: async () => {
+          if ((options.lane?.index ?? 1) > 2) await this.stormRate(signal);
+          return lessons.find();
+        },
+      },
       options: {
         ...ofChange,
         others: ofOthers,
@@ -200,7 +211,11 @@ export class Share {
     // Each lane keeps the budget by itself. If this one has ended without a plan, they have none either.
     const isStopped = run.signal.aborted && messageOf(run.signal.reason) !== budgetIsUsedUp;
     const isOver = this.#isOver || run.seen.coverage === undefined;
-    const lanes = await others.join(isBroken || isStopped || isOver);
+    const deadlineMs = deadlineMsOf(run);
+    const claims = this.#claims;
+    const killAt = deadlineMs && (this.wishes.beganAt ?? Date.parse(run.clock.startedAtIso)) + deadlineMs + graceMs;
+    const lanes = await others.join(isBroken || isStopped || isOver, killAt);
+    if (claims !== undefined) removeStormLanes(claims);
     run.seen.leftovers = [...run.seen.leftovers, ...others.leftovers];
     const parts = await Promise.all(lanes.map((lane) => readPart(lane.run, `lane-${lane.index}`)));
     for (const lane of lanes.filter((_, at) => parts[at]?.verdict === undefined))
@@ -209,9 +224,22 @@ export class Share {
     return parts;
   }
 
+  /** See `storm-lanes.ts`. It does nothing in a further lane. */
+  postStormLanes(decided: StormLanes): void {
+    if (this.#claims !== undefined && this.options.lane === undefined) postStormLanes(this.#claims, decided);
+  }
+
+  /** In a further lane. `undefined`: it makes no storms. */
+  async stormRate(signal: AbortSignal): Promise<number | undefined> {
+    if (this.#claims === undefined) return undefined;
+    const { rate, lanes } = await awaitStormLanes(this.#claims, signal);
+    return lanes.includes(this.options.lane?.index ?? 1) ? rate : undefined;
+  }
+
   /** This lane has ended its trials at a finding, so the others may stop too. */
   markOver(): void {
     this.#isOver = true;
+    this.tell({ is: 'over' });
   }
 
   /** With its other parts, and with what the team knows of its findings. */

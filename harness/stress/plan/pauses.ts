@@ -42,7 +42,9 @@ export class Pauses {
       const inWords = `a node of ${job.role} is paused before ${point.place}`;
       const failures = [{ failure: nemesis, seam: { from, to, request }, inWords }];
       const planned = failureKinds.flatMap((kind) => (kind.name === nemesis ? { kind, seam } : []));
-      return { ...place, options, trial: { name, journey, failures, planned, rank, tier: 'reduced' } };
+      // Behind a lock, only the lease that an earlier pause has measured says how long to wait.
+      const series = mayLock(point) && { series: `pauses of job ${points.findIndex((one) => one.job === job)}` };
+      return { ...place, options, trial: { name, journey, failures, planned, rank, tier: 'reduced', ...series } };
     });
   }
 
@@ -61,12 +63,10 @@ export class Pauses {
     const planned = this.#planned.get(trial);
     if (planned === undefined) return undefined;
     const { point, reaperMs } = planned;
-    const { record } = point.seam;
-    const mayLock = record?.transaction !== undefined && record.protocol !== 'redis';
     const { horizonMs } = leases.options.instance.system.settler;
     return {
       ...planned,
-      ...pauseTimesOf(horizonMs, mayLock ? leaseMsIn(this.#ofJob(point)) : undefined),
+      ...pauseTimesOf(horizonMs, mayLock(point) ? leaseMsIn(this.#ofJob(point)) : undefined),
       leases,
       reaperMs: Math.min(reaperMs, reaperMsAfter(this.#ofJob(point))),
       onMade: (facts) =>
@@ -78,6 +78,9 @@ export class Pauses {
     return this.#made.filter(({ at }) => at.job === point.job && isClaimed(at) === isClaimed(point));
   }
 }
+
+const mayLock = ({ seam: { record } }: RankedPoint): boolean =>
+  record?.transaction !== undefined && record.protocol !== 'redis';
 
 /** These points lie in one transaction, which is the claim. Any other job may take a lease with its next write. */
 const isHeldByLock = (pauses: readonly Made[], point: RankedPoint): boolean =>

@@ -121,6 +121,7 @@ async function withReads(
   // What follows a read is learned anew on each instance.
   await changesBy(context, async () => {
     const readings = await usual.read(customer);
+    if (context.isForLoad) return visit.check?.();
     const oddIn = (all: readonly ReadBack[]): readonly string[] =>
       usual.names.filter((name) => all.find((one) => one.name === name)?.unlike.at(-1)?.length !== 0);
     const other = warmUp.visit.reads;
@@ -128,7 +129,7 @@ async function withReads(
     if (other !== undefined && readsOfCopy.length > 0)
       usual = UsualReads.of(forInstance(reads.usual, [readings, await usual.read(other)]), customer);
     [odd] = oddIn(usual.compare(readings));
-    await visit.check?.();
+    return visit.check?.();
   });
   return odd === undefined
     ? { ...learned, reads: { ...reads, usual }, readsOfCopy }

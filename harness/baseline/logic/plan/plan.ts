@@ -48,6 +48,8 @@ export interface PlannedTrial
   readonly group?: SampleGroup;
   /** Lower ones come first. */
   readonly rank: number;
+  /** Trials with the same value are made by one lane, since each needs what the earlier ones have shown. */
+  readonly series?: string;
 }
 
 interface Choice {

@@ -11,8 +11,8 @@ export {
   readJournalOfLoad,
 } from './journal.ts';
 export {
-  allLoads,
   claim,
+  claimAfter,
   claimOf,
   type FirstLane,
   folderOfLane,
@@ -23,6 +23,7 @@ export {
   type OtherLanes,
   restFileIn,
   seenFrom,
+  soakClaim,
   tellerOf,
   type Work,
 } from './lanes.ts';

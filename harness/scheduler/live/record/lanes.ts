@@ -29,13 +29,16 @@ export interface OtherLanes {
   readonly findings: number;
   /** One of them has ended as invalid. */
   readonly haveFound: boolean;
-  /** Resolves when that is so. */
+  /** Resolves when that is so, or when one has ended its trials at a finding. */
   readonly found: Promise<void>;
   readonly leftovers: readonly string[];
   /** The others begin no task until `work` is done. It waits a while for those that they have begun. */
   whileResting<Result>(work: () => Promise<Result>): Promise<Result>;
-  /** Resolves with those that have claimed a trial, once all have ended. `atOnce`: they are stopped. */
-  join(atOnce: boolean): Promise<readonly OtherLane[]>;
+  /**
+   * Resolves with those that have claimed a trial, once all have ended. `atOnce`: they are stopped. Any that is left at
+   * `killAt`, in milliseconds since 1970, is killed.
+   */
+  join(atOnce: boolean, killAt?: number): Promise<readonly OtherLane[]>;
 }
 
 export interface OtherLane {
@@ -83,7 +86,7 @@ export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): stri
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
 
 const laneMessage = z.discriminatedUnion('is', [
-  z.object({ is: z.enum(['planned', 'resting']) }),
+  z.object({ is: z.enum(['planned', 'resting', 'over']) }),
   z.object({ is: z.literal('withdrawn'), why: z.string() }),
   z.object({ is: z.enum(['sighted', 'confirmed']), text: z.string() }),
 ]);
@@ -123,13 +126,16 @@ export function seenFrom(first: Log, log: Log, beganAfterMs: number): Log {
   );
 }
 
-/** Storms and the soak belong to the first lane, whose report has the load graph. */
-export const allLoads = 'loads';
+/** The soak belongs to the first lane, whose report has the load graph. */
+export const soakClaim = 'soak';
+
+/** A further lane claims one of these once it has made a storm. Unless that has passed, the first lane makes it too. */
+export const claimAfter = (storm: string, hasPassed: boolean): string => `${hasPassed ? 'passed' : 'left'} ${storm}`;
 
 /** The schedules of a race go together, because they share what is learned of it. */
-export function claimOf({ name, journey, schedule, load }: PlannedTrial): string {
-  if (load !== undefined) return allLoads;
-  return schedule === undefined ? name : `${journey}: race ${labelOf(schedule.race)}`;
+export function claimOf({ name, journey, schedule, load, series }: PlannedTrial): string {
+  if (load === 'soak') return soakClaim;
+  return schedule === undefined ? (series ?? name) : `${journey}: race ${labelOf(schedule.race)}`;
 }
 
 /** While this file exists, further lanes begin no task. */

@@ -27,7 +27,7 @@ import { simulateSystem } from './system.ts';
 
 export interface Simulation
   extends Partial<ExploreOptions>,
-    Pick<ExplorerOptions, 'earlier' | 'claim' | 'change' | 'spentMs' | 'others' | 'isKnown' | 'isKnownAt'> {
+    Pick<ExplorerOptions, 'earlier' | 'claim' | 'isTaken' | 'change' | 'spentMs' | 'others' | 'isKnown' | 'isKnownAt'> {
   /** All its journeys take the same steps. */
   readonly source?: Partial<Wiring['source']>;
   readonly rulings?: Rulings;

@@ -64,7 +64,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
     const due = next(recorder.log, {
       ...policy,
       isInvalidElsewhere: options.others?.haveFound === true,
-      place: { lane: options.lane?.index ?? 1, hasCompany },
+      place: { lane: options.lane?.index ?? 1, hasCompany, isScreened: (trial) => options.isTaken?.(trial) === true },
     });
     if (due === undefined) return;
     const entries = recorder.log.length;

@@ -1,4 +1,6 @@
 /** A trial ends once its state looks right. After the last one, this waits for what changes later. */
+import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { servedAfterFaultsMs } from '../../verdict/index.ts';
 import { type AttemptContext, readLateChanges, recordLateEnds, type Task } from '../attempt/index.ts';
 import { controlled } from './controls.ts';
 import type { Lane } from './lane.ts';
@@ -10,8 +12,14 @@ export async function* awaitHorizon(lane: Lane): Task {
   const journeys = instances.journeys.filter(({ race }) => race === undefined);
   yield* probeSuspects(lane, journeys);
   const context = await instances.open();
-  const { settler, clock, signal } = context.instance.system;
-  await recorder.timesheet.during('horizon', () => settler.outlastTimers(clock.now(), signal));
+  const { settler, signal } = context.instance.system;
+  const since = nsOf(
+    servedAfterFaultsMs(
+      recorder.log,
+      journeys.map(({ name }) => name),
+    ) ?? recorder.nowMs,
+  );
+  await recorder.timesheet.during('horizon', () => settler.outlastTimers(since, signal));
   const busy = await context.instance.settle();
   if (busy?.kind === 'node-down') recorder.doubt(`in the end, a service was down: ${busy.text}`, 'any trial');
   await readLateChanges(context);

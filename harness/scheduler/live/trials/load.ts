@@ -12,6 +12,15 @@ export interface Load extends UnderLoad {
   readonly concurrency: number | undefined;
   /** Throws a `Halt` if what was learned leaves its nemeses nothing to do. */
   onLearned(context: AttemptContext): void;
+  /** Once the first lane has had its steady load: the lanes that make storms. Absent: it alone does. */
+  readonly stormLanes?: readonly number[] | undefined;
+  /** Is asked in a further lane. If not, it has no steady load. */
+  screensStorms?(rehearsal: Rehearsal): Promise<boolean>;
+  /**
+   * In a further lane: what its storm has shown. A busy machine may be to blame for an `undecided` one, so that counts
+   * for nothing.
+   */
+  screeningOf?(storm: string): 'passed' | 'failed' | 'undecided' | undefined;
   /** Customers without faults, before the trials and after them. */
   before(crowd: Crowd, rehearsal: Rehearsal): Promise<void>;
   after(crowd: Crowd): Promise<void>;

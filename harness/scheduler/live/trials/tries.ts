@@ -5,7 +5,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import { type NodeCount, Pairs, type PlannedTrial } from '../../../baseline/index.ts';
 import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
-import { claimOf } from '../record/index.ts';
+import { claimAfter, claimOf } from '../record/index.ts';
 import { screen, tryLoad } from './crowds/index.ts';
 import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
@@ -18,6 +18,8 @@ const ofAnotherLane: Fact<'untried'>['as'] = {
   leftOutBy: 'shard',
   why: 'it belongs to another lane',
 };
+
+const screening = { waitMs: 60_000, pollMs: 100 };
 
 export class Tries {
   readonly #lane: Lane;
@@ -48,10 +50,14 @@ export class Tries {
 
   /** Returns whether any was another lane's. */
   #leaveOut(trials: readonly string[], isLost: (claim: string) => boolean | undefined): boolean {
-    const { recorder, planner } = this.#lane;
-    const lost = trials.filter(
-      (one) => isLost(claimOf(planner.planned.get(one) as PlannedTrial)) && !this.#examples.has(one),
-    );
+    const { recorder, planner, options } = this.#lane;
+    const lost = trials.filter((name) => {
+      const trial = planner.planned.get(name) as PlannedTrial;
+      // The first lane claims what has passed in the run that it continues by name.
+      const hasPassed = trial.series !== undefined && options.isTaken?.(name) === true;
+      if (!(hasPassed || isLost(claimOf(trial))) || this.#examples.has(name)) return false;
+      return trial.load !== 'storm' || options.lane !== undefined || options.isTaken?.(claimAfter(name, true));
+    });
     for (const trial of lost) recorder.add({ is: 'untried', trial, as: ofAnotherLane });
     return lost.length > 0;
   }
@@ -63,6 +69,7 @@ export class Tries {
   async *make(due: DueTry): Task {
     const { options, recorder, planner, load } = this.#lane;
     const leaveOut = (as: Fact<'untried'>['as']): void => recorder.add({ is: 'untried', trial: due.trial, as });
+    await this.#awaitScreening(due.trial);
     if (!this.#claimsAll(due.claims)) return;
     options.status?.('trials');
     const needless = load?.whyNot(due.trial);
@@ -72,7 +79,12 @@ export class Tries {
       const { clock, signal } = (await this.#lane.instances.open()).instance.system;
       await clock.sleep(last.atMs + load.intervalMs - recorder.nowMs, signal);
     }
-    if (planner.planned.get(due.trial)?.load !== undefined) return yield* tryLoad(this.#lane, due.trial);
+    if (planner.planned.get(due.trial)?.load !== undefined) {
+      yield* tryLoad(this.#lane, due.trial);
+      const result = load?.screeningOf?.(due.trial);
+      if (result !== undefined) options.claim?.(claimAfter(due.trial, result === 'passed'));
+      return result === 'undecided' ? leaveOut(ofAnotherLane) : undefined;
+    }
     const beganMs = recorder.nowMs;
     const attempt: TrialAttempt = { ...attemptOf(this.#lane, due), purpose: 'trial' };
     const race = attempt.trial.schedule?.race;
@@ -87,6 +99,17 @@ export class Tries {
       yield 'reset';
       leaveOut({ status: 'not reached', why: error.message, isRequired: false });
     }
+  }
+
+  /** Another lane has begun this storm. That lane may also have died, so the wait has a limit. */
+  async #awaitScreening(name: string): Promise<void> {
+    const { options, recorder, planner, instances } = this.#lane;
+    const isStorm = planner.planned.get(name)?.load === 'storm';
+    if (!isStorm || options.lane !== undefined || this.#examples.has(name) || !options.isTaken?.(name)) return;
+    const { clock, signal } = (await instances.open()).instance.system;
+    const isOver = (): boolean => [true, false].some((hasPassed) => options.isTaken?.(claimAfter(name, hasPassed)));
+    const untilMs = recorder.nowMs + screening.waitMs;
+    while (!isOver() && recorder.nowMs < untilMs) await clock.sleep(screening.pollMs, signal);
   }
 
   /** A broken promise must be fixed first. It would only come again in each further trial. */

@@ -32,6 +32,7 @@ export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehear
     const key = groupKeyOf(context, trial, journeyOf(trial.journey), owners);
     return key === undefined ? undefined : { key, size };
   };
+  if (load.stormLanes) recorder.add({ is: 'storm lanes', lanes: load.stormLanes });
   const trials = load.plan(context, rehearsed);
   const { earlier, others } = options;
   if (entriesOf(recorder.log, 'learned')[0]?.change === undefined)
@@ -43,7 +44,8 @@ export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehear
   others?.offer({
     isGuess: false,
     leftMs() {
-      const { leftMs, ofFirstLaneMs } = estimateIn(recorder.log);
+      const { leftMs, stormsMs, soakMs, stormLanes } = estimateIn(recorder.log);
+      const ofFirstLaneMs = soakMs + (stormLanes.includes(others.count + 1) ? 0 : stormsMs);
       return Math.min(leftMs - ofFirstLaneMs, others.count * context.timeLeftMs());
     },
     // A lane rehearses too.

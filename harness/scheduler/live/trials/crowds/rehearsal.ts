@@ -29,8 +29,7 @@ export async function* rehearseAndPlan(lane: Lane, load: Load): Task {
   const { obstacle } = rehearsed;
   lane.rehearsed = rehearsed;
   if (obstacle !== undefined) recorder.notice(`customers come one at a time, because ${obstacle.text}`);
-  // The first lane has the load for all.
-  if (!obstacle?.hasFixtures && options.lane === undefined) {
+  if (!obstacle?.hasFixtures && (options.lane === undefined || (await load.screensStorms?.(rehearsed)))) {
     const clean = yield* withoutFaults(lane, 'control', (crowd) => load.before(crowd, rehearsed));
     remarkOn(lane, clean);
     for (const harm of clean.harms) await recordWithoutFaults(lane, harm);

@@ -1,0 +1,111 @@
+/**
+ * The storms of one lane. Their verdict must not depend on what other lanes do with the cores. So a further lane only
+ * screens them, and the first makes each that has not passed, if need be while the others rest.
+ */
+import { availableParallelism } from 'node:os';
+import { whyUnproven } from '../../../core/evidence/faults.ts';
+import { storm } from '../../../core/evidence/storm.ts';
+import type { PlannedFault } from '../../../nemesis/index.ts';
+import type { Run } from '../../run/index.ts';
+import type { Rehearsal } from '../../scheduler/index.ts';
+import type { Step } from '../coverage/index.ts';
+import { isAmplified, judgeStorm, needsMoreLoad } from '../findings/index.ts';
+import type { Injected } from '../inject/index.ts';
+import { type Share, stormLanesFor } from '../parts/index.ts';
+import type { Copies } from './copies.ts';
+
+/** With how long its load took. */
+export type Played = Injected & { readonly ms: number };
+
+interface Stage {
+  /** The faults that come at their times, and so have ids already. */
+  readonly timed: readonly PlannedFault[];
+  inject(fault: PlannedFault): Promise<Played>;
+  /** So many times the usual customers come besides, until `work` is done. */
+  addCustomers(work: () => Promise<void>, times: number): Promise<void>;
+}
+
+type Judged = Awaited<ReturnType<typeof judgeStorm>>;
+type Screening = 'passed' | 'failed' | 'undecided';
+
+/** For a storm with too few requests. */
+const raise = { factor: 3, timesMax: 9 };
+
+export class Storms {
+  readonly #run: Run;
+  readonly #copies: Copies;
+  readonly #share: Share;
+  /** Also of those that were made again. */
+  readonly #ids: string[] = [];
+  readonly #latest = new Map<string, { readonly judged: Judged; readonly screening: Screening }>();
+
+  constructor(run: Run, copies: Copies, share: Share) {
+    this.#run = run;
+    this.#copies = copies;
+    this.#share = share;
+  }
+
+  /** Tells the other lanes which of them make storms, and returns those. */
+  shareOut({ obstacle, ratePerSecond: comfortableRate }: Rehearsal, rate: number): readonly number[] {
+    const areStorms = this.#run.plan.faults.map(({ nemesis }) => nemesis === storm.nemesis);
+    const setting = { rate, comfortableRate, cores: availableParallelism(), hasOtherTrials: areStorms.includes(false) };
+    const decided = obstacle === undefined && areStorms.includes(true) ? stormLanesFor(setting) : { rate, lanes: [1] };
+    this.#share.postStormLanes(decided);
+    return decided.lanes;
+  }
+
+  /** What the checker has said of it. */
+  judgementOf(trial: string): Judged {
+    return this.#latest.get(trial)?.judged;
+  }
+
+  /** `undefined` in the first lane, whose storms count in any case. */
+  screeningOf(trial: string): Screening | undefined {
+    return this.#share.options.lane && this.#latest.get(trial)?.screening;
+  }
+
+  async make(trial: string, step: Step, stage: Stage): Promise<Played> {
+    const { others } = this.#share;
+    const { signal, observer } = this.#run;
+    const before = others?.count ?? 1;
+    const made = await this.#once(trial, step, stage);
+    const hadCompany = Math.max(before, others?.count ?? 1) > 1;
+    const { result } = this.judgementOf(trial) ?? {};
+    const isFinal = result === undefined || this.#latest.get(trial)?.screening !== 'undecided';
+    if (isFinal || others === undefined || !hadCompany || signal.aborted) return made;
+    observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
+    return others.whileResting(() => this.#once(trial, step, stage));
+  }
+
+  async #once(trial: string, step: Step, stage: Stage, times = 1): Promise<Played> {
+    const { config, clock, signal, observer } = this.#run;
+    // Only while the callee fails, since a recovery must not be judged under a load that the machine can't serve.
+    const failing = (): Promise<void> => clock.sleep(Number(step.options['durationMs']), signal).catch(() => undefined);
+    const [made] = await Promise.all([
+      stage.inject(this.#faultOf(step, stage)),
+      times > 1 && stage.addCustomers(failing, times - 1),
+    ]);
+    const judged = await judgeStorm(this.#copies.current.run, made.records);
+    this.#latest.set(trial, { judged, screening: screeningOf(made, judged) });
+    const mayRaise = config.rate === undefined && times < raise.timesMax && !signal.aborted;
+    if (!mayRaise || judged === undefined || !needsMoreLoad(judged.result)) return made;
+    const more = times * raise.factor;
+    observer.note(`${step.name} had too few requests to be judged, so it runs again with ${more} times the customers`);
+    return this.#once(trial, step, stage, more);
+  }
+
+  #faultOf({ nemesis, options }: Step, { timed }: Stage): PlannedFault {
+    const taken = [...[...this.#run.seen.faults, ...timed].map(({ id }) => id), ...this.#ids];
+    let number = 1;
+    while (taken.includes(`${nemesis}-${number}`)) number += 1;
+    this.#ids.push(`${nemesis}-${number}`);
+    return { id: `${nemesis}-${number}`, nemesis, atMs: 0, options };
+  }
+}
+
+/** A busy machine never excuses amplification, and a second storm might only meet an open breaker. */
+function screeningOf({ records }: Played, judged: Judged): Screening {
+  if (judged !== undefined && isAmplified(judged.result)) return 'failed';
+  const hasHit = records.length > 0 && records.every((record) => whyUnproven(record) === undefined);
+  return hasHit && (judged?.result.verdict ?? 'valid') === 'valid' ? 'passed' : 'undecided';
+}
