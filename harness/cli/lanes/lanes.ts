@@ -34,8 +34,8 @@ interface Lane extends OtherLane {
 /** How long the load is watched before a decision. Many lanes may all wait at once by chance, so it takes longer. */
 const watchMs = { starting: 1500, fewLanes: 5000, manyLanes: 15_000 };
 
-/** A task that takes longer is waiting for something, and needs no CPU. */
-const restWithinMs = 30_000;
+/** A task that takes longer is waiting for something, and needs no CPU. Only a load may go on for several minutes. */
+const restWithinMs = { task: 30_000, load: 180_000 };
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
@@ -236,8 +236,10 @@ class Lanes implements OtherLanes {
     this.#isResting = true;
     writeFileSync(file, '');
     try {
-      const until = performance.now() + restWithinMs;
-      while (this.#lanes.some(isAtWork) && performance.now() < until) await sleep(100);
+      const beganAt = performance.now();
+      const isBusy = (lane: Lane, at: number): boolean =>
+        isAtWork(lane, at) && performance.now() - beganAt < restWithinMs[hasLoad(lane) ? 'load' : 'task'];
+      while (this.#lanes.some(isBusy)) await sleep(100);
       return await work();
     } finally {
       rmSync(file);
@@ -287,6 +289,9 @@ class Lanes implements OtherLanes {
     else note(text);
   }
 }
+
+const hasLoad = ({ process }: Lane): boolean =>
+  process.messages.findLast(({ is }) => is === 'loading' || is === 'loaded')?.is === 'loading';
 
 /** One that is over ends by itself, and would take a signal for an interruption. */
 function stop(lanes: readonly Lane[]): void {

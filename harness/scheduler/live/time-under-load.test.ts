@@ -212,11 +212,14 @@ it('is unknown if a node is unhealthy after a fault, although a later kill would
   expect([verdict, doubts]).toEqual(['unknown', ['after the faults, api is not healthy']]);
 });
 
-it('makes a storm again in a further run if only its crowd was harmed', async () => {
+it('makes a storm again in a further run if only its crowd was harmed, and in only one lane', async () => {
   const { log, verdict } = await test({ ...plainShop, handOver: 'timer', givesUp: true });
   const untilRepeat = log.findIndex((one) => one.is === 'crowded' && one.purpose === 'repetition');
   expect(verdict).toBe('invalid');
   expect(heldIn(log.slice(0, untilRepeat)).map(({ name }) => name)).not.toContain('order: retry-storm');
+  const passed = (await test(plainShop)).log;
+  const hasHeld = (all: Log) => heldIn(all).some(({ name }) => name === 'order: retry-storm');
+  expect([hasHeld(passed), hasHeld([...passed, ...log])]).toEqual([true, false]);
 });
 
 it.each([undefined, 'fresh key'] as const)('has the same findings in two lanes (%s)', async (mistake) => {

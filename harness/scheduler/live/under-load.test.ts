@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
+import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { entriesOf } from '../verdict/index.ts';
 import type { Tamper } from './test-support/backends.ts';
 import { type Blueprint, correctShops, type Mistake, plainShop } from './test-support/blueprints.ts';
@@ -31,6 +32,18 @@ describe('a sound shop', () => {
       ({ purpose, trial }) => purpose === 'trial' && trial?.includes('lost-'),
     );
     expect(groupsIn(run).flatMap(({ trials }) => trials).length).toBeGreaterThan(2 * alone.length);
+  });
+
+  it('asks nothing about a cache that the customers whom a storm has turned away have not filled', async () => {
+    const load = simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'db-1' });
+    const plan: typeof load.plan = (...given) => load.plan(...given).filter((one) => one.load === 'storm');
+    const run = await exploreSimulated(
+      { ...plainShop, noise: ['cache'] },
+      { load: { ...load, plan }, rulings: readRulings('') },
+    );
+    const [storm] = entriesOf(run.log, 'crowded').filter(({ purpose }) => purpose === 'storm');
+    expect(storm?.customers.some(({ outcome }) => outcome !== 'served')).toBe(true);
+    expect([run.verdict, run.trials.flatMap(({ suspects = [] }) => suspects)]).toEqual(['valid', []]);
   });
 
   it('is never invalid, whatever it is built from', () => {

@@ -44,7 +44,14 @@ export function heldIn(log: Log): readonly Trial[] {
     });
     return [...(entriesOf(lane, 'began')[0]?.held ?? []), ...own];
   });
-  return [...new Map(all.map((trial) => [trial.name, trial])).values()];
+  // One lane may pass by chance what another has failed.
+  const harmful = new Set([
+    ...lanesIn(log).flatMap((lane) =>
+      trialsIn(lane).flatMap(({ trial }) => (trial.endings.length > 0 || trial.crashes ? trial.name : [])),
+    ),
+    ...entriesOf(log, 'crowded').flatMap(({ harms, trials }) => (harms.length > 0 ? trials : [])),
+  ]);
+  return [...new Map(all.map((trial) => [trial.name, trial])).values()].filter(({ name }) => !harmful.has(name));
 }
 
 /** The trials before this time were followed by a horizon without a late change, and without a suspect crash. */

@@ -21,7 +21,7 @@ import { type Entry, isStep, narrowed, omitted, type Plan, planOf, type Step } f
 import { isRechecked } from '../findings/index.ts';
 import { budgetOf, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
-import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps } from '../plan/index.ts';
+import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps, type Setting } from '../plan/index.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
 import { type Played, Storms } from './storms.ts';
@@ -145,7 +145,8 @@ export class CustomerLoad implements Load {
     this.#rehearsal = rehearsal;
     this.stormLanes ??= this.storms.shareOut(rehearsal, 0);
     if (run.plan.faults.length === 0) return [];
-    const setting = { run, deployment, instance, journeys, rehearsal };
+    const storms = this.#share.options.lane && (this.#rateOfFirstLane === undefined ? 'none' : 'of customers');
+    const setting: Setting = { run, deployment, instance, journeys, rehearsal, storms };
     this.planned = planOf(
       this.#run,
       this.#scheduled,
@@ -191,13 +192,16 @@ export class CustomerLoad implements Load {
     return [...trials, { ...soak, load: 'soak', tier: 'reduced' }];
   }
 
-  planAfter(path: FailurePath, { instance, journeys }: AttemptContext): readonly PlannedTrial[] {
+  planAfter(path: FailurePath, { instance, journeys, recorder }: AttemptContext): readonly PlannedTrial[] {
     if (this.#rehearsal === undefined) return [];
     const { run, deployment } = this.#copies.current;
     const setting = { run, deployment, instance, journeys, rehearsal: this.#rehearsal };
     // They stay in the shard of their first fault.
     const { shard: _, ...flags } = this.#run.config;
-    const entries = narrowed(this.#compensations.entriesAfter(path, setting), flags);
+    const entries = narrowed(
+      this.#compensations.entriesAfter(path, setting, (text) => recorder.notice(text)),
+      flags,
+    );
     const steps = entries.filter(isStep);
     for (const step of steps) this.#steps.set(step.name, step);
     const { planned } = this;
@@ -289,13 +293,15 @@ export class CustomerLoad implements Load {
     const { run, deployment } = this.#copies.current;
     const { clock, signal } = run;
     const beganAt = clock.now();
-    return this.#arrivals.during(crowd, async () => {
+    this.#share.tell({ is: 'loading' });
+    const playing = this.#arrivals.during(crowd, async () => {
       const made = await injectFaults(run, deployment, window, signal);
       const ms = msOf(clock.now() - beganAt);
       // After an interruption, the run must still know what was injected.
       await clock.sleep(window.faultsMs - ms, signal).catch(() => undefined);
       return { ...made, ms: Math.max(window.faultsMs, ms) };
     });
+    return playing.finally(() => this.#share.tell({ is: 'loaded' }));
   }
 }
 

@@ -87,7 +87,9 @@ export class Storms {
     ]);
     const judged = await judgeStorm(this.#copies.current.run, made.records);
     this.#latest.set(trial, { judged, screening: screeningOf(made, judged) });
-    const mayRaise = config.rate === undefined && times < raise.timesMax && !signal.aborted;
+    // A further lane would do so while the first wants the cores for itself.
+    const mayRaise =
+      !this.#share.options.lane && config.rate === undefined && times < raise.timesMax && !signal.aborted;
     if (!mayRaise || judged === undefined || !needsMoreLoad(judged.result)) return made;
     const more = times * raise.factor;
     observer.note(`${step.name} had too few requests to be judged, so it runs again with ${more} times the customers`);

@@ -18,7 +18,7 @@ import {
 import type { Run } from '../../run/index.ts';
 import type { FailurePath } from '../../scheduler/index.ts';
 import type { Entry } from '../coverage/index.ts';
-import { entryOf } from './seams.ts';
+import { entryOf, rowOf } from './seams.ts';
 import type { Setting } from './setting.ts';
 
 /** By the name of a failure. */
@@ -37,9 +37,14 @@ export class Compensations {
     this.#faults = isWhole ? faults : [];
   }
 
-  entriesAfter({ trial: first, learned, seams, effects }: FailurePath, setting: Setting): readonly Entry[] {
+  /** `notice`: is told of those that get no fault. */
+  entriesAfter(
+    { trial: first, learned, seams, effects }: FailurePath,
+    setting: Setting,
+    notice: (text: string) => void,
+  ): readonly Entry[] {
     const { instance } = setting;
-    if (first.planned.length !== 1 || !first.planned[0]?.kind.failure.name.startsWith('lost-')) return [];
+    if (first.planned.length !== 1 || this.#faults.length === 0) return [];
     const usual = new Set([...learned.seams, ...learned.unsteady].map(nameOf));
     const opened = seams.filter(
       (seam) =>
@@ -49,6 +54,13 @@ export class Compensations {
         !usual.has(nameOf(seam)) &&
         !this.#known.has(nameOf(seam)),
     );
+    if (!first.planned[0]?.kind.failure.name.startsWith('lost-')) {
+      for (const seam of opened)
+        notice(
+          `a kill or a pause causes ${rowOf(seam)}, which gets faults only if a lost request or response causes it too`,
+        );
+      return [];
+    }
     for (const seam of opened) this.#known.add(nameOf(seam));
     const compensations = singleRecordsIn(effects, learned);
     return trialsAt(first.journey, opened.length > 0 ? seams : [], instance.nodesOf, { first }).flatMap((pair) => {

@@ -5,10 +5,14 @@ import { unplaced } from '../../scheduler/index.ts';
 import { anywhere, type Entry, omitted } from '../coverage/index.ts';
 import type { Setting } from './setting.ts';
 
-export function stormSteps(fault: PlannedFault, { run, deployment, journeys, rehearsal }: Setting): readonly Entry[] {
+export function stormSteps(fault: PlannedFault, setting: Setting): readonly Entry[] {
+  const { run, deployment, journeys, rehearsal } = setting;
   const nemesis = entryNamed(run.registry.nemeses, 'nemesis', fault.nemesis);
+  const isPlanned = (to: unknown): boolean =>
+    setting.storms === undefined ||
+    (setting.storms !== 'none' && journeys.some(({ seams }) => seams.some((seam) => seam.to === to)));
   const storms = (nemesis.expand?.(fault, contextFor(run, fault, deployment), 0) ?? []).filter(
-    ({ options }) => options['to'] !== '',
+    ({ options: { to } }) => to !== '' && isPlanned(to),
   );
   const why = rehearsal.obstacle ? 'customers come one at a time' : 'no service calls another, a store or a stand-in';
   if (rehearsal.obstacle || storms.length === 0) return [omitted(anywhere(nemesis.name), 'does not apply', why)];

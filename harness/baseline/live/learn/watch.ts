@@ -26,6 +26,7 @@ interface Look {
 }
 
 const looksInHorizon = 8;
+const heartbeatMarginMs = 2000;
 /** Late work may well move one number twice. What changes more often, with no work going on, does so by itself. */
 const idleChangesLeast = 3;
 
@@ -63,7 +64,9 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
     const movesOn = row !== change && [...change.cells.values()].some((value) => /^[a-z_]+$/i.test(value));
     return row !== undefined && (change.is !== 'changed' || change.cells.size > 0) && (carriesId(row) || movesOn);
   };
-  const leftMs = (): number => horizonMs - msOf(clock.now() - workAt);
+  // A write without a customer may be a heartbeat whose period is one horizon. It must be seen again to be known.
+  const marginMs = (): number => (workAt > ownAt ? Math.min(heartbeatMarginMs, horizonMs / 4) : 0);
+  const leftMs = (): number => horizonMs + marginMs() - msOf(clock.now() - workAt);
   while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
     context.progress?.show(`watching for background jobs, about ${Math.ceil(leftMs() / 1000)} s left (--horizon)`);
     await clock.sleep(Math.min(leftMs(), horizonMs / looksInHorizon), signal);

@@ -1,6 +1,7 @@
 /**
  * What a stale write has done to the rows of its job. The oracle sees a second row or a wrong state by itself. But a
- * value that differs in every run is masked, so only a look before and after the write shows that it was replaced.
+ * value that differs from run to run is not compared, so only a look before and after the write shows that it was
+ * replaced.
  */
 import type { Aftermath } from '../../../../nemesis/takeover/index.ts';
 import { differingRows, type Row, type Snapshot, type Table } from '../../../targets/index.ts';
@@ -21,7 +22,7 @@ export interface Looks {
 const twinIn = ({ tables }: Snapshot, table: Table): Table | undefined =>
   tables.find(({ name, kind }) => name === table.name && kind === table.kind);
 
-export function aftermathOf(looks: Looks, masks: Pick<Masks, 'effectsOf'>): Aftermath {
+export function aftermathOf(looks: Looks, masks: Pick<Masks, 'effectsOf' | 'varies'>): Aftermath {
   const { atPause, beforeResume, afterwards, isOfJob, isOfClaim } = looks;
   const changes = changesBetween(beforeResume, afterwards);
   const tables = [...afterwards.tables, ...beforeResume.tables.filter((table) => !twinIn(afterwards, table))];
@@ -40,7 +41,9 @@ export function aftermathOf(looks: Looks, masks: Pick<Masks, 'effectsOf'>): Afte
       const stale = new Map(leavesOf(is.get(change.key), '', 0));
       const [effect] = masks.effectsOf([change]).filter(({ kind }) => kind === 'rows');
       for (const [column, value] of leavesOf(successors, '', 0)) {
-        const isMasked = effect?.cells.get(column)?.includes('*') === true;
+        const isMasked =
+          effect?.cells.get(column)?.includes('*') === true ||
+          (change.cells.has(column) && masks.varies(`${table.name}.${column}`));
         // The stale node may release the job, or sign it again. But a claim may also clear the result.
         const isHolder = isOfClaim(table.name, column) && [undefined, earlier.get(column)].includes(stale.get(column));
         if (isMasked && value !== earlier.get(column) && !times.includes(column) && !isHolder)

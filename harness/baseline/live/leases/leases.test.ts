@@ -151,7 +151,7 @@ describe('what holds a job', () => {
 
 describe('a stale write', () => {
   const [first, second] = ['1', '2'].map((digit) => `answer ${digit.repeat(24)}`);
-  function judged(successors: Row, stale: Row, isIgnored = (_: string) => false, key = 'own') {
+  function judged(successors: Row, stale: Row, isIgnored = (_: string) => false, key = 'own', varying = '') {
     const runs = (row: Row): Snapshot => snapshotOf({ runs: { [key]: { state: 'done', ...row } } });
     const looks = {
       atPause: runs({ state: 'running', input: first, token: second }),
@@ -162,7 +162,12 @@ describe('a stale write', () => {
       isOfJob: (_: string, one: string) => one === 'own',
       isOfClaim: (_: string, one: string) => one === 'token' || one === 'output',
     };
-    return aftermathOf({ ...looks, ...tests, isOfOtherCustomer: (text) => text.includes('bob') }, new Masks(isIgnored));
+    const masks = new Masks(isIgnored);
+    const runWith = (value: string) => [
+      { table: 'runs', kind: 'rows', key, is: 'added', cells: new Map([[varying, value]]) } as const,
+    ];
+    masks.suspect(['1', '2', '1'].map(runWith));
+    return aftermathOf({ ...looks, ...tests, isOfOtherCustomer: (text) => text.includes('bob') }, masks);
   }
 
   it('has replaced a masked value of its successor, whatever else of the row is ignored', () => {
@@ -171,6 +176,12 @@ describe('a stale write', () => {
       hasChanged: true,
       overwritten: ['runs.output'],
     });
+  });
+
+  it('has replaced a value that is not compared because it varies, unless the accept file ignores it', () => {
+    const replaced = (isIgnored?: (name: string) => boolean) =>
+      judged({ total: 7 }, { total: 9 }, isIgnored, 'own', 'total').overwritten;
+    expect([replaced(), replaced((name) => name === 'runs.total')]).toEqual([['runs.total'], []]);
   });
 
   it('has replaced nothing with a time, a token of the claim, or a value that the successor has not written', () => {

@@ -44,6 +44,7 @@ export class Masks {
   readonly #touched = new Set<string>();
   /** Tables and columns that vary without faults, or can't be tied to a customer. */
   readonly #suspected = new Set<string>();
+  readonly #varying = new Set<string>();
   /** The columns whose numbers only look like times. */
   readonly #quantities = new Set<string>();
   readonly references = new References();
@@ -66,6 +67,7 @@ export class Masks {
     words: this.words.written,
     touched: this.#touched,
     suspected: this.#suspected,
+    varying: this.#varying,
     quantities: this.#quantities,
     followed: this.references.followed,
     layouts: this.#files.layouts,
@@ -217,6 +219,7 @@ export class Masks {
       return swapped?.length === 0 ? table : [...varying, ...(swapped ?? [])].map((column) => `${table}.${column}`);
     });
     this.leaveOut(names);
+    for (const name of names) this.#varying.add(name);
     return names;
   }
 
@@ -236,6 +239,13 @@ export class Masks {
         return isSum && this.#shown(row, column, value, new Set()) === '*' ? `${row.table}.${column}` : [];
       }),
     );
+  }
+
+  /**
+   * Is this `table.column` left out only because it varies without faults? The accept file has not ruled on it then.
+   */
+  varies(name: string): boolean {
+    return this.#varying.has(name);
   }
 
   /** Takes tables and `table.column`, about which a person is asked. */

@@ -10,7 +10,6 @@ import {
   type Effect,
   isAmong,
   isErrorType,
-  isNewRecord,
   linesOf,
   minus,
   stepInWords,
@@ -18,6 +17,7 @@ import {
   topicsShortOf,
   withoutPolls,
 } from '../model/index.ts';
+import { isDoubled, timesOf } from './doubles.ts';
 import { ignorableIn } from './ignorable.ts';
 import { formsOn, type Path } from './path.ts';
 import { type Debt, debtsIn, takesMoney } from './payments.ts';
@@ -73,6 +73,8 @@ export interface Differences {
   readonly hasAllPayments?: boolean;
   /** How often a fault-free state has it at most. */
   usualCount(effect: Effect): number;
+  /** Of one of `doubled`. See `doubles.ts`. */
+  timesOf(effect: Effect): ReturnType<typeof timesOf>;
 }
 
 export interface Tables {
@@ -130,8 +132,8 @@ export function compare(
   const all = { missing: lacked, extra: minus(effects, nearest) };
   const { missing, extra } = tables.tolerance?.without(all, nearest, formsOn(path)) ?? all;
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
-  const doubled = extra.filter((one) => isNewRecord(one) && usual(one) > 0 && countOf(one, effects) > usual(one));
-  const unfamiliar = extra.filter((one) => usual(one) === 0 && !isAmong(one, formsOn(path)));
+  const doubled = extra.filter((one) => isDoubled(one, effects, states, formsOn(path)));
+  const unfamiliar = extra.filter((one) => usual(one) === 0 && !doubled.includes(one) && !isAmong(one, formsOn(path)));
   const compared: EndingLines = {
     told,
     steps: steps.map(stepInWords),
@@ -143,7 +145,10 @@ export function compare(
   const sinceOddStep = answers.oddStep === undefined ? [] : minus(effects, stateAfter(0, fitting));
   const hasAllPayments = minus(finalState(states).filter(takesMoney), effects).length === 0;
   const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep, debt, hasAllPayments };
-  return { compared, differences: { ...rows, ...answers, path, usualCount: usual } };
+  return {
+    compared,
+    differences: { ...rows, ...answers, path, usualCount: usual, timesOf: (one) => timesOf(one, effects, states) },
+  };
 }
 
 interface Told extends Pick<Differences, 'oddStep' | 'usualStep' | 'saysOtherwise' | 'endsInErrorType'> {

@@ -29,14 +29,14 @@ import { differenceIn, isMoney, lacking, listed, times, worstFirst } from './sum
 
 export const doubledRows = (facts: FailureFacts): readonly Violation[] =>
   worstFirst(facts.doubled).map((row) => {
-    const count = countOf(row, facts.effects);
-    const usual = facts.usualCount(row);
+    const [count, usual] = facts.timesOf(row);
     // Rows that look equal here may differ in a masked column, so none of them need be there three times.
     const summary =
       usual === 1
         ? `${briefLineOf(row)} is there ${times(count)} instead of once`
         : `there are ${count} like ${briefLineOf(row)} instead of ${usual}`;
-    return { summary: withCheck(facts, summary), effects: [row], isFinal: true };
+    const how = facts.usualCount(row) === 0 ? ', under keys with different numbers' : '';
+    return { summary: withCheck(facts, summary + how), effects: [row], isFinal: true };
   });
 
 /** No fault-free run has a compensation, so the run with only the first fault says how often it should be there. */

@@ -92,3 +92,19 @@ it('shows what stands beside work that is stored as failed, so that a person see
   expect(judged(path, { ...queued, job: 'jobs status=failed' })?.brief?.standing).toEqual(['users file_count=1']);
   expect(judged(path, queued)?.brief?.standing).toBeUndefined();
 });
+
+describe('work that has failed', () => {
+  const held = { job: 'jobs status=queued', hold: 'holds status=open', free: 'accounts changed available=-250' };
+  const path = [held, { ...held, job: 'jobs status=done', hold: 'holds status=charged' }];
+  const job = 'jobs status=failed';
+
+  it.each([
+    ['a hold that is still open', { ...held, job }, 'holds'],
+    ['a number that has not moved back', { ...held, job, hold: 'holds status=released' }, 'accounts'],
+  ])('has kept %s', (_, state, table) =>
+    expect(judged(path, state)).toMatchObject({ kind: 'review', fix: 'compensation', harmed: { table, stays: true } }),
+  );
+
+  it('has kept nothing if all is given back', () =>
+    expect(judged(path, { job, hold: 'holds status=released' })?.harmed?.stays).toBeUndefined());
+});

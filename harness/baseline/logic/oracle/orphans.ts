@@ -2,7 +2,7 @@
  * Finds an effect that stays, although the rest of its work was undone or declared failed. A new state such as `failed`
  * is no compensation: it takes nothing back.
  */
-import { countOf, type Effect, isDifference, stepInWords } from '../model/index.ts';
+import { areAlike, countOf, type Effect, isDifference, stepInWords } from '../model/index.ts';
 import { briefLineOf } from './brief.ts';
 import { mayRepay } from './compensation.ts';
 import type { FailureFacts, Found, Violation } from './facts.ts';
@@ -21,7 +21,19 @@ export function orphanedEffects(facts: FailureFacts): Found {
     ...unheardRowsIn(facts).filter((one) => !isPayment(one)),
     ...(reversal === undefined ? [] : ofFailedStep(facts).filter((one) => stepsOf(one).length > 0)),
   ];
-  return row !== undefined && why !== undefined && orphan(row, why);
+  return row !== undefined && why !== undefined ? orphan(row, why) : keptByFailedWork(facts);
+}
+
+/**
+ * Work has ended as failed. Without faults, its other rows move on from a passing state, and its numbers move for
+ * something. So a row that is still in such a state, or a number that has not moved back, is kept for nothing.
+ */
+function keptByFailedWork({ unfamiliar, missing, extra, effects, doubled, usualCount }: FailureFacts): Found {
+  const failed = unfamiliar.find((one) => isStoredAsFailed(one) && missing.some((final) => areAlike(final, one)));
+  const passing = extra.filter((one) => !unfamiliar.includes(one) && !doubled.includes(one) && isLastingRecord(one));
+  const moved = effects.filter((one) => usualCount(one) > 0 && stepsOf(one).length > 0);
+  const row = [...passing, ...moved].find(({ kind }) => kind === 'rows');
+  return failed && row && orphan(row, `its work is stored as ${briefLineOf(failed)}`);
 }
 
 const orphan = (row: Effect, why: string): Violation => ({

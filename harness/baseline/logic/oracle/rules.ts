@@ -101,7 +101,8 @@ export const rules: readonly Rule[] = [
     id: 'doubled-row',
     kind: 'doubled',
     fix: 'idempotency-key',
-    means: 'A row, a call or an email exists more often than it ever does without faults, so the work was done twice.',
+    means:
+      "A row, a call or an email exists more often than it ever does without faults, so the work was done twice. Keys that differ only in a number beside the customer's id, as `order-7:1` and `order-7:2` do, count as equal.",
     example: 'The response to a charge is lost, and the API charges again without a key.',
     afterFailure: doubledRows,
   },
@@ -337,7 +338,7 @@ export const rules: readonly Rule[] = [
     kind: 'review',
     fix: 'compensation',
     means:
-      'Something other than money stays, although the rest of its work was undone or marked as failed. It may be harmless, or expire later.',
+      'Something other than money stays, although the rest of its work was undone or marked as failed: a reservation, a hold that is still open, or a number that has not moved back. It may be harmless, or expire later.',
     example: 'The response to a reservation is lost, the order is refunded, and the stock stays reserved.',
     afterFailure: orphanedEffects,
   },

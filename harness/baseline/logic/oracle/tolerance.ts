@@ -2,6 +2,7 @@
 import type { Policy } from '../../../../core/evidence/exploration.ts';
 import { columnsBetween, type Effect, type Form, isAmong, isMasked, isNewRecord, pairsOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
+import { areTwins } from './doubles.ts';
 
 type Rows = Readonly<Record<'missing' | 'extra', readonly Effect[]>>;
 
@@ -24,7 +25,7 @@ export class Tolerance {
       return isBehind && this.#mayBeLost(usual, found) ? [usual, found] : [];
     });
     const isRepeat = (one: Effect): boolean =>
-      isNewRecord(one) && isAmong(one, state) && this.#allows('at-least-once', [one.table]);
+      isNewRecord(one) && state.some((usual) => areTwins(one, usual)) && this.#allows('at-least-once', [one.table]);
     return {
       missing: missing.filter((one) => !tolerated.includes(one)),
       extra: extra.filter((one) => !tolerated.includes(one) && !isRepeat(one)),

@@ -26,6 +26,8 @@ export interface Injected {
   readonly silentMs?: number;
   /** A caller has given up on a request that a race held. That is a time-out, for which there are other trials. */
   readonly wasHeldTooLong?: true;
+  /** Its caller was still trying when a fault that fails every try was ended. */
+  readonly hasNotGivenUp?: true;
   /** The ids of its faults. */
   readonly faults?: readonly string[];
   /** See `Ending`. */
@@ -51,6 +53,7 @@ export interface Injected {
 interface Progress {
   hasEnded: boolean;
   hadNoAnswer: boolean;
+  hasNotGivenUp?: true;
 }
 
 const endless = Number.POSITIVE_INFINITY;
@@ -89,7 +92,11 @@ export async function visitUnderFailures(
   const [visit, misses] = await Promise.all([visiting, Promise.all(healed)]).finally(owners?.stop);
   system.settler.activity.markChanged();
   const missed = misses.find((why) => why !== undefined);
-  return { visit, faults, ...defined({ missed, besides: failures.map(resetOf).find(Boolean) }) };
+  return {
+    visit,
+    faults,
+    ...defined({ missed, hasNotGivenUp: progress.hasNotGivenUp, besides: failures.map(resetOf).find(Boolean) }),
+  };
 }
 
 /** A client may survive a lost response, and not the end of its connection. That needs another fix. */
@@ -144,14 +151,21 @@ function letLast(
 ): Promise<void> {
   const hitAt = clock.now();
   const last = { hits: fault.hits, atMs: 0, pauseMs: 0 };
+  const isStillTrying = (ms: number): boolean =>
+    ms - last.atMs < Math.max(everyAttemptMs.usual, backOffGrowthMax * last.pauseMs);
   const mayRetry = (ms: number): boolean => {
     if (fault.hits > last.hits) Object.assign(last, { hits: fault.hits, atMs: ms, pauseMs: ms - last.atMs });
     // Until the customer has got an error, nothing shows that the caller has given up.
-    return !progress.hadNoAnswer || ms - last.atMs < Math.max(everyAttemptMs.usual, backOffGrowthMax * last.pauseMs);
+    return !progress.hadNoAnswer || isStillTrying(ms);
   };
   const goesOn = (ms: number): boolean => {
     // A caller that still tries after a horizon probably does so for good.
-    if (endsWithRetries) return ms < Math.max(settler.horizonMs, everyAttemptMs.atMost) && mayRetry(ms);
+    if (endsWithRetries) {
+      const mayGoOn = mayRetry(ms);
+      if (ms < Math.max(settler.horizonMs, everyAttemptMs.atMost)) return mayGoOn;
+      if (last.pauseMs > 0 && isStillTrying(ms)) progress.hasNotGivenUp = true;
+      return false;
+    }
     if (isLong) return ms < settler.horizonMs;
     if (lasts !== undefined) {
       const behindResponse = seam.callees.size > 1 ? everyAttemptMs.atQuorum : everyAttemptMs.usual;

@@ -86,7 +86,7 @@ export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): stri
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
 
 const laneMessage = z.discriminatedUnion('is', [
-  z.object({ is: z.enum(['planned', 'resting', 'over']) }),
+  z.object({ is: z.enum(['planned', 'resting', 'over', 'loading', 'loaded']) }),
   z.object({ is: z.literal('withdrawn'), why: z.string() }),
   z.object({ is: z.enum(['sighted', 'confirmed']), text: z.string() }),
 ]);

@@ -26,7 +26,15 @@ export async function* withSteppingDown(lane: Lane, attempt: Attempt, task: Task
   const { load, rehearsed, experiments } = lane;
   const { facts } = outcome.takeover ?? {};
   const job = load?.pauseOf(attempt.trial?.name ?? '')?.point.job;
-  if (!load || !rehearsed || rehearsed.obstacle?.hasFixtures || !job || !facts || !isFencedOut(facts)) return outcome;
+  if (!load || !rehearsed || !job || !facts || !isFencedOut(facts)) return outcome;
+  const obstacle = rehearsed.obstacle?.hasFixtures
+    ? 'customers with fixtures come one at a time'
+    : !job.requests.some(({ does, isShared, isClaim }) => does === 'write' && !isShared && !isClaim) &&
+      'its job writes nothing but its claim';
+  if (obstacle) {
+    lane.recorder.notice(`whether an old leader of ${job.role} steps down is untested, because ${obstacle}`);
+    return outcome;
+  }
   const subject = `stepping down ${facts.job}`;
   const isBroken = outcome.finding !== undefined && wouldBeInvalid(outcome.finding);
   if (isBroken || (attempt.purpose === 'trial' && experiments.has(subject))) return outcome;

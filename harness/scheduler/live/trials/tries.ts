@@ -21,6 +21,9 @@ const ofAnotherLane: Fact<'untried'>['as'] = {
 
 const screening = { waitMs: 60_000, pollMs: 100 };
 
+const stillTrying = (caller: string): string =>
+  `${caller} was still retrying after a horizon, so what it does if it gives up is untested; if it ever does, raise --horizon`;
+
 export class Tries {
   readonly #lane: Lane;
   readonly #races: Races;
@@ -93,6 +96,8 @@ export class Tries {
     try {
       const outcome = yield* makeAmongSuspects(this.#lane, attempt, due.mayRepeat);
       await this.#planCompensations(attempt, outcome);
+      const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
+      if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;

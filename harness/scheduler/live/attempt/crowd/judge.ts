@@ -164,9 +164,12 @@ const rangeOf = (all: readonly (readonly number[])[]): Range =>
 
 const isIn = (actual: number, [least, most]: Range): boolean => actual >= least && actual <= most;
 
-/** Among equally grave endings, the one with the fewest differences shows best what is wrong. */
-function gravityOf({ finding }: Assessed): number {
-  if (!isOpen(finding)) return finding === undefined ? 0 : 1;
+/**
+ * Among equally grave endings, the one with the fewest differences shows best what is wrong. Suspected bookkeeping is
+ * one too: a customer who was turned away must not be given the cached keys of one who was served.
+ */
+function gravityOf({ finding, suspects }: Assessed): number {
+  if (!isOpen(finding)) return 2 * Number(finding !== undefined) + Number(suspects.length > 0);
   const harm = Number(breaksPromise(finding)) + Number(breaksPromise(finding) || finding.excuses !== undefined);
   return 1000 * (2 + harm) + finding.with.length + finding.without.length;
 }

@@ -1,0 +1,46 @@
+import { expect, it } from 'vitest';
+import { Oracle } from './assess.ts';
+import { pathOf } from './path.ts';
+import { effectsOf, rulingsOf, success } from './test-support/order.ts';
+
+const chargesWith = (keys: readonly string[]) =>
+  effectsOf(Object.fromEntries(keys.map((key, at) => [at, `charges amount=19 key=${key}`])));
+
+function judged(usual: readonly string[], found: readonly string[], before: readonly string[] = [], accepted = '') {
+  const looks = [[], before, usual].map((keys) => ({ effects: chargesWith(keys), isOfOneTransaction: false }));
+  const baseline = { steps: success, states: [[], chargesWith(usual)], path: pathOf([looks, looks]) };
+  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(accepted));
+  return oracle.assess({ journey: 'order', steps: success, effects: chargesWith(found) }).finding;
+}
+
+it.each([
+  [['$id:1'], ['$id:1', '$id:2']],
+  [['$id:1'], ['$id:2', '$id:3']],
+  [['$id'], ['$id', '$id-1']],
+  [['try-1-$id'], ['try-1-$id', 'try-2-$id']],
+  [
+    ['$id:1', '$id:2'],
+    ['$id:1', '$id:1'],
+  ],
+])('a row with the keys %j is doubled by %j', (usual, found) => expect(judged(usual, found)?.kind).toBe('doubled'));
+
+it.each([
+  [['$id:1'], ['$id:2']],
+  [['$id:charge'], ['$id:charge', '$id:refund']],
+  [['$id'], ['$id', '$id2']],
+  [['$id:1:оплата'], ['$id:1:оплата', '$id:2:возврат']],
+  [['+100×$amount'], ['+100×$amount', '-100×$amount']],
+  [['line-1'], ['line-1', 'line-2']],
+  [
+    ['$id:1', '$id:2'],
+    ['$id:1', '$id:3'],
+  ],
+])('a row with the keys %j is only to review with %j', (usual, found) =>
+  expect(judged(usual, found)?.kind).toBe('review'),
+);
+
+it('takes no row for a double that a fault-free run has for a moment', () =>
+  expect(judged(['$id:2'], ['$id:1', '$id:2'], ['$id:1'])?.kind).not.toBe('doubled'));
+
+it('lets at-least-once accept a double under another key', () =>
+  expect(judged(['$id:1'], ['$id:1', '$id:2'], [], 'at-least-once: { charges: fine }')?.ruling?.is).toBe('accepted'));
