@@ -7,7 +7,7 @@ import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { entriesOf } from '../verdict/index.ts';
 import type { Tamper } from './test-support/backends.ts';
 import { type Blueprint, correctShops, type Mistake, plainShop } from './test-support/blueprints.ts';
-import { type Explored, exploreSimulated, type Simulation } from './test-support/index.ts';
+import { type Explored, exploreSimulated, lostCharge, type Simulation } from './test-support/index.ts';
 import { type SimulatedLoad, simulatedLoad } from './test-support/load.ts';
 
 const test = (shop: Blueprint, load: Partial<SimulatedLoad> = {}, more: Simulation = {}): Promise<Explored> =>
@@ -44,6 +44,19 @@ describe('a sound shop', () => {
     const [storm] = entriesOf(run.log, 'crowded').filter(({ purpose }) => purpose === 'storm');
     expect(storm?.customers.some(({ outcome }) => outcome !== 'served')).toBe(true);
     expect([run.verdict, run.trials.flatMap(({ suspects = [] }) => suspects)]).toEqual(['valid', []]);
+  });
+
+  it('is valid if a request that a fault has caused once never comes again', async () => {
+    const load = simulatedLoad({ groupSize: 1, seed: 1 });
+    const plan: typeof load.plan = (...given) => load.plan(...given).filter(({ name }) => name === lostCharge);
+    const planAfter: typeof load.planAfter = ({ trial }) => {
+      const rare = trial.planned.map((one) => ({ ...one, seam: { ...one.seam, name: 'rare', request: 'rare' } }));
+      const pair = { ...trial, name: `${lostCharge} + rare`, planned: [...trial.planned, ...rare], compensations: [] };
+      return trial.name === lostCharge ? [pair] : [];
+    };
+    const run = await exploreSimulated(plainShop, { load: { ...load, plan, planAfter } });
+    expect(run.trials.at(-1)).toMatchObject({ status: 'not reached', tries: 3, isRequired: false });
+    expect(run.verdict, run.summary).toBe('valid');
   });
 
   it('is never invalid, whatever it is built from', () => {

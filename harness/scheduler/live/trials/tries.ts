@@ -2,7 +2,7 @@
 import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type NodeCount, Pairs, type PlannedTrial } from '../../../baseline/index.ts';
+import { type NodeCount, Pairs, type PlannedTrial, seamName } from '../../../baseline/index.ts';
 import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimAfter, claimOf } from '../record/index.ts';
@@ -23,6 +23,12 @@ const screening = { waitMs: 60_000, pollMs: 100 };
 
 const stillTrying = (caller: string): string =>
   `${caller} was still retrying after a horizon, so what it does if it gives up is untested; if it ever does, raise --horizon`;
+
+/** The request came once under its first fault, perhaps by chance. No run could be valid if it had to come again. */
+function hasMissedCompensation({ trial }: TrialAttempt, { missed, seams }: Outcome): boolean {
+  const seam = trial.compensations && trial.planned.at(-1)?.seam;
+  return missed !== undefined && seam !== undefined && !seams.some((one) => seamName(one) === seamName(seam));
+}
 
 export class Tries {
   readonly #lane: Lane;
@@ -99,6 +105,8 @@ export class Tries {
       const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
       if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
+      if (!due.mayRepeat && hasMissedCompensation(attempt, outcome))
+        leaveOut({ status: 'not reached', isRequired: false, why: 'its first fault only rarely causes that request' });
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
       yield 'reset';
