@@ -80,7 +80,7 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () =
 
   it('kills a lane that hangs when the budget is used up', async () => {
     const directory = repaired();
-    const { finished } = startHarness(directory, test('--lanes 2 --budget 50s'));
+    const { finished } = startHarness(directory, test('--lanes 2 --budget 2m'));
     const journal = path.join(directory, 'runs/latest/lane-2/latest/attempts.jsonl');
     const hasTried = (): boolean => existsSync(journal) && readFileSync(journal, 'utf8').includes('"is":"tried"');
     await expect.poll(hasTried, { timeout: 200_000 }).toBe(true);
