@@ -55,7 +55,8 @@ export class Compensations {
         !this.#known.has(nameOf(seam)),
     );
     if (!first.planned[0]?.kind.failure.name.startsWith('lost-')) {
-      for (const seam of opened)
+      // What a node sends at its start is no compensation, and names no customer.
+      for (const seam of opened.filter(({ record }) => record?.journeys !== undefined))
         notice(
           `a kill or a pause causes ${rowOf(seam)}, which gets faults only if a lost request or response causes it too`,
         );

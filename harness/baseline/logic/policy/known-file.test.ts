@@ -186,3 +186,13 @@ it.each([
   const late = { name: 'orders.status', lateIn: 'orders' };
   expect(recorded(asking(late)).mark(asking(question)).known?.questions).toEqual(known);
 });
+
+it.each([
+  ['under load', { isUnderLoad: true }, 'POST /charges', ''],
+  ['under load, after another first fault', { isUnderLoad: true }, 'POST /refunds', undefined],
+  ['in an exploration', {}, 'POST /charges', undefined],
+] as const)('knows the harm of one fault with a second fault beside it only %s', (_, rest, request, because) => {
+  const { mark } = recorded(doubling([lost('POST /charges')], {}, rest));
+  const pair = { ...lost(request), name: `${lost(request).name} + kill-caller api>db SELECT users` };
+  expect(mark(doubling([pair], {}, rest)).endings[0]?.knownBecause).toBe(because);
+});

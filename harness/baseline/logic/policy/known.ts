@@ -84,9 +84,12 @@ export class KnownEndings {
     // Any pause shows a leader that doesn't step down, and chance decides which comes first.
     if (ending.checker !== undefined || ending.kind === 'deposed')
       return this.#entries.find(({ id }) => id === ending.id);
-    return (
-      this.#entryNaming(ending, trial) ?? this.#entryNaming(ending, withoutActions(withoutDecline(trial)), isAnyTrial)
-    );
+    const own =
+      this.#entryNaming(ending, trial) ?? this.#entryNaming(ending, withoutActions(withoutDecline(trial)), isAnyTrial);
+    // Under load, chance decides which second faults are planned. The first is known to do this harm by itself.
+    const [first = trial] = trial.split(' + ');
+    const ofFirst = own === undefined && first !== trial ? this.#entryNaming(ending, first) : undefined;
+    return own ?? (ofFirst?.['under-load'] && ofFirst);
   }
 
   /**
@@ -145,7 +148,7 @@ export class KnownEndings {
       endings,
       doubts: [
         ...exploration.doubts,
-        ...(isShort ? ['some checks were left out while the findings were new, so explore again'] : []),
+        ...(isShort ? ['some checks were left out while the findings were new, so run it again'] : []),
       ],
       known: {
         file: this.#file,

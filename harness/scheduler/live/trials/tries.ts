@@ -22,7 +22,7 @@ const ofAnotherLane: Fact<'untried'>['as'] = {
 const screening = { waitMs: 60_000, pollMs: 100 };
 
 const stillTrying = (caller: string): string =>
-  `${caller} was still retrying after a horizon, so what it does if it gives up is untested; if it ever does, raise --horizon`;
+  `it is untested what ${caller} does if it gives up, since it was still retrying after a horizon; if it ever does, raise --horizon`;
 
 /** The request came once under its first fault, perhaps by chance. No run could be valid if it had to come again. */
 function hasMissedCompensation({ trial }: TrialAttempt, { missed, seams }: Outcome): boolean {
