@@ -24,11 +24,17 @@ function buggyOf(name: string, recording: Recording, real: readonly string[] = [
 /** The accept file has no say in a retry storm. */
 const isOfStorm = (recording: Recording): boolean => recording.unreplayed?.['storms'] === 'invalid';
 
+/**
+ * No trial reaches these bugs, so their recordings have no harm that an `ignore` could hide. The board counts them as
+ * wrong, and docs/project/scoreboard.md says what the plan lacks.
+ */
+const unreached = ['clevis-253--bug'];
+
 const buggy: readonly Buggy[] = [
   ...namesIn('cases').flatMap((name) => {
     const recording = readRecording('cases', name);
     const hasBug = recording.right?.includes('invalid') && !recording.right.includes('valid');
-    return hasBug && !isOfStorm(recording) ? buggyOf(name, recording) : [];
+    return hasBug && !isOfStorm(recording) && !unreached.includes(name) ? buggyOf(name, recording) : [];
   }),
   ...namesIn('applications').flatMap((name) => {
     const real = Object.entries(readLabels(name)).flatMap(([id, { is }]) => (is === 'real' ? id : []));
