@@ -4,11 +4,12 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { copyOfPayouts } from './test-support/examples.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
+import { repairPayouts } from './test-support/repair-payouts.ts';
 import { type JsonReport, runHarness } from './test-support/whole-run.ts';
 
-async function reportOf(flags: string, directory = copyOfPayouts()): Promise<JsonReport> {
+async function reportOf(flags: string, directory = copyOfPayouts(), code = 1): Promise<JsonReport> {
   const run = await runHarness(directory, `test ${flags} --seed 1 --json -- sh order.sh`);
-  expect(run.code).toBe(1);
+  expect(run.code).toBe(code);
   return run.report();
 }
 
@@ -21,11 +22,20 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a pipeline without a target',
     const worker = path.join(directory, 'worker.mjs');
     writeFileSync(worker, readFileSync(worker, 'utf8').replace("'2 seconds'", "'1 hour'"));
     const { effects, efficacy } = await checkersOf(
-      '--nemesis pause-leader --skip COMMIT --skip BEGIN --rate 3 --time 5 --horizon 2s',
+      '--nemesis pause-leader --skip COMMIT --skip BEGIN --skip first --rate 3 --time 5 --horizon 2s',
       directory,
     );
     expect(effects).toMatchObject({ verdict: 'invalid', summary: expect.stringMatching(/payouts .*twice/) });
     expect(efficacy?.summary).toMatch(/Takeover proven: .* aged \(orders.leased_until\).* was applied/);
+  });
+
+  it('pays once after its repair, also if the paused worker writes before its successor', async () => {
+    const directory = copyOfPayouts();
+    repairPayouts(directory);
+    const flags = '--nemesis pause-leader --only first --rate 3 --time 5 --horizon 3s';
+    const { effects, efficacy } = (await reportOf(flags, directory, 0)).checkers;
+    expect([effects?.verdict, efficacy?.verdict]).toEqual(['valid', 'valid']);
+    expect(efficacy?.summary).toMatch(/UPDATE orders, which came just before its successor's, was applied/);
   });
 
   it('stores an order twice when the plan loses the response to that write', async () => {

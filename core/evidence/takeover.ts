@@ -50,6 +50,8 @@ export const takeover = faultKind(
     successor: z
       .object({ node: z.string(), at: z.number(), how: z.enum(['took over', 'blocked']), request })
       .exactOptional(),
+    /** The successor was held at the same write, until the stale one had ended. */
+    isStaleFirst: z.literal(true).exactOptional(),
     resumedAt: z.number(),
     /** `refused` includes a rollback. `unknown`: no response told. */
     staleWrite: z.object({
@@ -64,6 +66,9 @@ export const takeover = faultKind(
 );
 
 export type TakeoverFacts = FactsOf<typeof takeover>;
+
+/** Ends the name of a trial in which the stale write comes before that of the successor. */
+export const staleFirstSuffix = ' (stale write first)';
 
 export const fates: Readonly<Record<TakeoverFacts['staleWrite']['fate'], string>> = {
   refused: 'was refused',
@@ -80,7 +85,8 @@ export function takeoverInWords(facts: TakeoverFacts): string {
   const paused = `${node} was paused before ${held.name}${endInWords(facts.lease)}`;
   const seconds = (((successor?.at ?? resumedAt) - pausedAt) / 1e9).toFixed(1);
   if (successor === undefined) return `${paused}, and no node took over within ${seconds} s`;
-  const write = `${staleWrite.request?.name ?? 'write'} ${fates[staleWrite.fate]}`;
+  const order = facts.isStaleFirst ? ", which came just before its successor's," : '';
+  const write = `${staleWrite.request?.name ?? 'write'}${order} ${fates[staleWrite.fate]}`;
   if (successor.how === 'blocked')
     return `${paused}, ${successor.node} came after ${seconds} s and waited for its lock, and the delayed ${write}`;
   const replaced = staleWrite.overwritten ? ` and replaced ${staleWrite.overwritten.join(', ')}` : '';

@@ -37,6 +37,11 @@ export interface PauseOptions extends Patience {
   isDue?(request: Sent['head']): boolean | undefined;
   /** How much longer it lasts after the takeover. */
   readonly holdMs: number;
+  /**
+   * The node wakes when its successor is about to make the same write. A check that asks only whether the job is done,
+   * and not whose it is, lets the stale write pass then. There must be only one customer.
+   */
+  readonly isStaleFirst?: boolean;
   /** Among others, whose requests the same pause holds: its own customer, who is known once `isDue` has said so. */
   readonly shared?: { readonly joint: Joint; customer(): string | undefined };
 }
@@ -64,10 +69,18 @@ export async function pauseAtWork(
   const { work, lease, catchMs, holdMs, shared } = options;
   const recorder = startRecording(fault, context);
   const beganAt = context.now();
-  const released = deferred();
+  const [released, staleWriteEnded] = [deferred(), deferred()];
   let first: Caught | undefined;
+  let rival: Sent | undefined;
+  const pause: Pause = { from: 0, to: 0 };
   const watch = watchWork(context.plane, fault.id, work, (request, isServing) => {
-    if (first !== undefined || shared?.joint.admits(request.from) === false) return undefined;
+    if (first !== undefined) {
+      const isAwaited = options.isStaleFirst && rival === undefined && pause.to === 0;
+      if (!isAwaited || !isRival(request, first, watch.sent, isServing)) return undefined;
+      rival = request;
+      return { label: 'held', does: 'hold', until: staleWriteEnded.promise };
+    }
+    if (shared?.joint.admits(request.from) === false) return undefined;
     const isEarly = msOf(context.now() - beganAt) < catchMs / 2;
     const wanted = isEarly ? [options.point] : work.points;
     const point = wanted.find(
@@ -97,8 +110,8 @@ export async function pauseAtWork(
       sent: shared ? watch.sent.filter((one) => one === held || mayBeOf(shared.customer(), one)) : watch.sent,
       isAlone: shared !== undefined || work.idPrefix === undefined,
       until,
+      rival,
     });
-    const pause: Pause = { from: 0, to: 0 };
     const untilTakeover = async (together?: () => Promise<void>): Promise<void> => {
       pause.from = context.now();
       await lease?.paused(holdingIn(sceneAt(pause.from)));
@@ -122,6 +135,7 @@ export async function pauseAtWork(
     return recorder.close(takeover, facts);
   } finally {
     released.resolve();
+    staleWriteEnded.resolve();
     watch.stop();
   }
 }
@@ -159,6 +173,13 @@ function isAt(
   const ofJob =
     customer === undefined ? own.slice(start + 1) : own.filter(({ customers }) => customers.includes(customer));
   return twins[ofJob.filter(({ like }) => like.includes(request)).length % twins.length] === request;
+}
+
+/** A successor goes on where the job stands, so its first such write counts, unless its claim looks the same. */
+function isRival(one: Sent, { held, point }: Caught, sent: readonly Sent[], isServing: boolean): boolean {
+  if (one.from === held.from || (isServing && point.request.isShared)) return false;
+  const mayBeClaim = one.like.some(({ isClaim }) => isClaim);
+  return mayBeClaim ? isAt(point, one, sent, undefined) : one.like.includes(point.request);
 }
 
 const requestOf = ({ head, to }: Sent): TakeoverFacts['held'] => ({
@@ -201,6 +222,7 @@ function factsIn(
         request: requestOf(found.by),
       },
     }),
+    ...(scene.rival && { isStaleFirst: true }),
     resumedAt: until,
     staleWrite: { fate, ...(by && { request: requestOf(by) }), ...(overwritten.length > 0 && { overwritten }) },
     work: stretchesIn(sent),

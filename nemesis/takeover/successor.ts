@@ -23,6 +23,8 @@ export interface Scene {
   readonly isAlone: boolean;
   /** Now, or the end of the pause. What the other nodes do later doesn't count. */
   readonly until: number;
+  /** The same write of another node, which is held too, so that the stale one comes first. */
+  readonly rival?: Sent | undefined;
 }
 
 export interface Succession {
@@ -68,6 +70,7 @@ export function customersInHand(scene: Scene): readonly string[] {
 
 export function successionIn(scene: Scene): Succession | undefined {
   const { sent, held, point, isAlone, until } = scene;
+  if (scene.rival !== undefined) return { by: scene.rival, how: 'took over', isCertain: true };
   const customers = customersInHand(scene);
   const others = sent.filter(
     ({ from, head, record }) =>
@@ -87,10 +90,10 @@ export function successionIn(scene: Scene): Succession | undefined {
 
   const waiting = others.filter((one) => waitsForLock(one, scene) && !pollsBehindClaim(one, scene));
   const namedBy = (one: Sent): readonly string[] => customersOf(withItsTransaction(one, sent));
-  const rival = waiting.find((one) =>
+  const blocked = waiting.find((one) =>
     isAlone ? does(one, 'write') : namedBy(one).some((customer) => customers.includes(customer)),
   );
-  if (rival !== undefined) return { by: rival, how: 'blocked', isCertain: true };
+  if (blocked !== undefined) return { by: blocked, how: 'blocked', isCertain: true };
 
   // A successor that finds the work half done may claim it, and then skip the write.
   const byValue = held.customers.length > 0 ? undefined : withSameValue(done, scene);

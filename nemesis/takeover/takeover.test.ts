@@ -30,6 +30,7 @@ async function play(
     ended = undefined as EndedLease | undefined,
     hasChanged = undefined as boolean | undefined,
     isClaim = true,
+    isStaleFirst = false,
   } = {},
 ) {
   const world = createWorld();
@@ -49,6 +50,7 @@ async function play(
     horizonMs,
     giveUpMs,
     holdMs: 0,
+    isStaleFirst,
     reaperMs,
     lease: ended && {
       paused: async () => undefined,
@@ -62,7 +64,10 @@ async function play(
   expect(world.states.get('order-1')).toBe('running');
   expect(world.rules.size).toBe(0);
   const facts = factsOf(record, takeover);
-  return { record, facts, resumedMs: (facts?.resumedAt ?? 0) / 1e6 };
+  // A request that was held until now needs a moment.
+  if (isStaleFirst) await world.run(world.context.sleep(100, world.signal));
+  const writers = world.records.filter(({ name }) => name === request.name).map(({ from }) => from);
+  return { record, facts, writers, resumedMs: (facts?.resumedAt ?? 0) / 1e6 };
 }
 
 describe('a pause at background work', () => {
@@ -156,6 +161,24 @@ describe('a pause at background work', () => {
 
   it('heals at once when the run is stopped', async () => {
     expect((await play(caught, { abortMs: 500 })).resumedMs).toBe(500);
+  });
+});
+
+describe('a pause with the stale write first', () => {
+  const steps: readonly Step[] = [...caught, [1000, 2, claim(1)], [4000, 2, pay(1)]];
+
+  it.each([
+    [false, ['order-2', 'order-1'], undefined],
+    [true, ['order-1', 'order-2'], true],
+  ])('%s: the writes arrive as %j', async (isStaleFirst, order, fact) => {
+    const { record, facts, writers } = await play(steps, { isStaleFirst });
+    expect([allHold(record), writers, facts?.isStaleFirst]).toEqual([true, order, fact]);
+    expect(facts?.successor).toMatchObject({ node: 'order-2', how: 'took over' });
+  });
+
+  it('is a usual pause if the successor skips that write', async () => {
+    const { record, facts } = await play(steps.slice(0, -1), { isStaleFirst: true });
+    expect([allHold(record), facts?.isStaleFirst]).toEqual([true, undefined]);
   });
 });
 

@@ -47,6 +47,7 @@ export async function awaitTakeover(
   const graceMs = Math.min(watch?.hasOnlySession?.() ? sessionLockMs : shortLeaseMs, horizonMs);
   while (!signal.aborted) {
     const scene = sceneAt(now());
+    if (scene.rival !== undefined) break;
     const found = takeoverIn(scene, lease);
     const pausedMs = msOf(scene.until - pausedAt);
     if (watch && lease === undefined && !found?.isCertain && pausedMs >= graceMs) {

@@ -1,12 +1,12 @@
-/** The plan of `pause-leader`: each point of each job. */
-import { hasNoLease, outlastedLease, type TakeoverFacts } from '../../../core/evidence/takeover.ts';
+/** The plan of `pause-leader`: each point of each job. At a write to a store, both nodes get to write first. */
+import { hasNoLease, outlastedLease, staleFirstSuffix, type TakeoverFacts } from '../../../core/evidence/takeover.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
 import { isClaimed, pauseTimesOf } from '../../../nemesis/takeover/index.ts';
-import { failureKinds, type RankedPoint, type StoreLeases, seamName } from '../../baseline/index.ts';
+import { failureKinds, type PlannedTrial, type RankedPoint, type StoreLeases, seamName } from '../../baseline/index.ts';
 import { defaults } from '../../config/index.ts';
 import type { Load, PlannedPause } from '../../scheduler/index.ts';
-import { anywhere, type Entry, omitted } from '../coverage/index.ts';
+import { anywhere, type Entry, omitted, type Step } from '../coverage/index.ts';
 import { distinctPointsOf, noBackgroundWork, withOneNode } from './background-work.ts';
 import { rowOf } from './seams.ts';
 import type { Setting } from './setting.ts';
@@ -14,6 +14,8 @@ import type { Setting } from './setting.ts';
 const usualMs = 5000;
 /** After so many pauses of a job without a takeover, further ones would only take as long. */
 const inVainMax = 2;
+/** Behind all trials in which the successor writes first. */
+const staleFirstRank = 100;
 
 interface Made extends TakeoverFacts {
   readonly at: RankedPoint;
@@ -23,14 +25,14 @@ interface Made extends TakeoverFacts {
 
 export class Pauses {
   /** By the name of a trial. */
-  readonly #planned = new Map<string, Pick<PlannedPause, 'point' | 'holdMs' | 'reaperMs'>>();
+  readonly #planned = new Map<string, Pick<PlannedPause, 'point' | 'holdMs' | 'reaperMs' | 'isStaleFirst'>>();
   readonly #made: Made[] = [];
 
   stepsOf({ nemesis, options }: PlannedFault, { run, instance, journeys }: Setting): readonly Entry[] {
     const points = distinctPointsOf(instance, journeys);
     if (points.length === 0) return [omitted(anywhere(nemesis), 'does not apply', noBackgroundWork)];
     const { budgetMs = defaults.budgetMs, isAll } = run.config;
-    return points.map((point): Entry => {
+    return points.flatMap((point): Entry | readonly Entry[] => {
       const { job, seam, journey, rank } = point;
       const { from, to, request } = seam;
       const name = `${journey}: ${nemesis} ${seamName(seam)}${point.kind === 'begin' ? ' (BEGIN)' : ''}`;
@@ -38,20 +40,33 @@ export class Pauses {
       if (instance.nodesOf(job.role) === 1) return omitted(place, 'does not apply', withOneNode(job.role));
       if (point.isUnqueued && isAll)
         return omitted(place, 'does not apply', 'no queue or poll brings this work, so no node could take it over');
-      this.#planned.set(name, { point, holdMs: Number(options['holdMs']), reaperMs: budgetMs });
+      const pause = { point, holdMs: Number(options['holdMs']), reaperMs: budgetMs };
+      this.#planned.set(name, pause);
       const inWords = `a node of ${job.role} is paused before ${point.place}`;
       const failures = [{ failure: nemesis, seam: { from, to, request }, inWords }];
       const planned = failureKinds.flatMap((kind) => (kind.name === nemesis ? { kind, seam } : []));
       // Behind a lock, only the lease that an earlier pause has measured says how long to wait.
       const series = mayLock(point) && { series: `pauses of job ${points.findIndex((one) => one.job === job)}` };
-      return { ...place, options, trial: { name, journey, failures, planned, rank, tier: 'reduced', ...series } };
+      const trial: PlannedTrial = { name, journey, failures, planned, rank, tier: 'reduced', ...series };
+      const step = { ...place, options, trial };
+      if (point.kind !== 'write') return step;
+      const twin = withStaleFirst(step, trial);
+      this.#planned.set(twin.name, { ...pause, isStaleFirst: true });
+      return [step, twin];
     });
   }
 
   /** What the earlier pauses of its job have shown. */
   whyNot(trial: string): ReturnType<Load['whyNot']> {
-    const { point } = this.#planned.get(trial) ?? {};
+    const { point, isStaleFirst } = this.#planned.get(trial) ?? {};
     if (point === undefined) return undefined;
+    const here = this.#made.filter(({ at }) => at === point);
+    if (isStaleFirst && here.length > 0 && here.every(({ successor }) => successor?.how !== 'took over'))
+      return {
+        status: 'skipped',
+        isRequired: false,
+        why: 'no other node comes to that write while one is paused there',
+      };
     if (isHeldByLock(this.#ofJob(point), point))
       return { status: 'skipped', isRequired: false, why: 'a transaction holds its job, and has no lease' };
     return isInVain(this.#ofJob(point))
@@ -77,6 +92,17 @@ export class Pauses {
   #ofJob(point: RankedPoint): readonly Made[] {
     return this.#made.filter(({ at }) => at.job === point.job && isClaimed(at) === isClaimed(point));
   }
+}
+
+/** It stays in the lane of the usual trial, which shows what a takeover changes by itself. */
+function withStaleFirst(step: Step, usual: PlannedTrial): Step {
+  const name = usual.name + staleFirstSuffix;
+  const failures = usual.failures.map((one) => ({
+    ...one,
+    inWords: `${one.inWords}, and woken just before its successor makes that write`,
+  }));
+  const rank = usual.rank + staleFirstRank;
+  return { ...step, name, trial: { ...usual, name, failures, rank, series: usual.series ?? usual.name } };
 }
 
 const mayLock = ({ seam: { record } }: RankedPoint): boolean =>

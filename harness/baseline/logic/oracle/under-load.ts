@@ -4,6 +4,7 @@ import { isRead } from '../../../load/index.ts';
 import { areSameState, digestOf, parseLine, tablesOf } from '../model/index.ts';
 import type { Baseline } from './compare.ts';
 import { deviationOf } from './crowd-excuses.ts';
+import { isRefusal } from './failure-rules.ts';
 import type { Assessment, JudgedEnding, Observation } from './finding.ts';
 
 export function underLoad(assessed: Assessment, seen: Observation, { states }: Baseline): Assessment {
@@ -12,9 +13,20 @@ export function underLoad(assessed: Assessment, seen: Observation, { states }: B
   if (seen.judgedBy === 'check' && !isAboutSystem)
     return { ...assessed, suspects: [], finding: finding?.hasFailedCheck ? finding : undefined };
   const isAllDone = seen.effects.length > 0 && areSameState(states.at(-1) ?? [], finding?.seen.effects ?? []);
-  if (finding === undefined || (!seen.busy && isOnlyTurnedAway(finding, isAllDone)))
+  const isExcused = !seen.busy && !(isAllDone && hasLostResult(seen));
+  if (finding === undefined || (isExcused && isOnlyTurnedAway(finding, isAllDone)))
     return { ...assessed, finding: undefined };
   return seen.isOfTakeover ? { ...assessed, finding: asOfTakeover(finding) } : assessed;
+}
+
+/**
+ * A takeover only delays the work. So a customer who has waited for it, and whose next read is refused, may have been
+ * left with what the stale node has made. One who has polled in vain has had no such read before.
+ */
+function hasLostResult({ isOfTakeover, steps }: Observation): boolean {
+  const [before, last] = steps.slice(-2);
+  if (!isOfTakeover || before === undefined || last === undefined) return false;
+  return isRead(before.name) && before.outcome === 'ok' && isRead(last.name) && isRefusal(last);
 }
 
 export const asOfTakeover = (ending: JudgedEnding): JudgedEnding =>

@@ -16,5 +16,6 @@ export interface PlannedPause extends Pick<ReturnType<typeof pauseTimesOf>, 'hor
   readonly leases: StoreLeases;
   readonly reaperMs: number;
   readonly holdMs: number;
+  readonly isStaleFirst?: boolean;
   onMade(facts: TakeoverFacts): void;
 }

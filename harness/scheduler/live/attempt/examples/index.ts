@@ -53,6 +53,8 @@ export async function watchForExamples(
     stop: exchanges.stop,
     async take(passed) {
       const { facts } = passed.takeover ?? {};
+      // An example shows what the successor had written before.
+      if (facts?.isStaleFirst) return;
       const log = facts && (await logs.get(facts.staleWrite.request?.to ?? '')?.());
       keep(context, facts ? staleWriteIn(exchanges.all, facts, log ?? '') : repeatOf(context, exchanges, passed));
     },
