@@ -53,6 +53,24 @@ it.runIf(hasRedis())('Redis', async () => {
   expect(await reader.expiring?.()).toContainEqual(expect.objectContaining({ table: 'db/lock', value: 'token-1' }));
 });
 
+it.runIf(hasRedis())('a lock in Redis loses the time that a job skips', async () => {
+  const port = await freePort();
+  await serveRedis(port);
+  const { reader, pool } = await open(redis, port, []);
+  const client = (await pool()).client as Redis;
+  await client.zadd('retry', Math.floor(Date.now() / 1000) + 1200, 'job');
+  await client.set('lock', 'token-1', 'EX', 3000);
+  const { tables } = await reader.read();
+  const rowIn = (table: string) => ({
+    table,
+    key: [...(tables.find(({ name }) => name === table)?.rows.keys() ?? [])].join(),
+  });
+  const rows = [{ ...rowIn('db/lock'), keepsPace: true } as const, { ...rowIn('db/retry'), isJob: true } as const];
+  // The second time, the job is due already.
+  expect([await reader.age(rows), await reader.age(rows)]).toEqual([1, 0]);
+  expect(Math.round((await client.ttl('lock')) / 600)).toBe(3);
+});
+
 it.runIf(hasRedis())('a pending entry of a Redis stream', async () => {
   const port = await freePort();
   await serveRedis(port);

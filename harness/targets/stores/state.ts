@@ -84,6 +84,8 @@ export interface RowToAge {
   readonly key: string;
   readonly isJob?: true;
   readonly isLock?: true;
+  /** This expiring key loses as much of its life as the jobs of the same call have skipped of their wait. */
+  readonly keepsPace?: true;
   /** Only this time is replaced, and only if the row still has it. */
   readonly cell?: Cell;
 }

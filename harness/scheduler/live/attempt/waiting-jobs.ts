@@ -29,7 +29,7 @@ export function waitingJobsIn(
   );
 }
 
-const storeOf = ({ table }: Change): string => table.split('/', 1).join();
+export const storeOf = ({ table }: Pick<Change, 'table'>): string => table.split('/', 1).join();
 
 /** Resolves with whether there was a time to set back. */
 export async function makeDue(

@@ -6,19 +6,26 @@ import type { Keyspace } from './save.ts';
 /** Teams with long jobs raise the time-out after which one is delivered again to hours or days. */
 export const overdueMs = 30 * dayMs;
 
-/** One script, so that a score which a worker renews meanwhile stays. Scores are seconds or milliseconds. */
+/**
+ * One script, so that a score which a worker renews meanwhile stays. Scores are seconds or milliseconds. It returns how
+ * many milliseconds of its wait the job has skipped, but at least 1.
+ */
 const setBack = `
   if redis.call('type', KEYS[1]).ok ~= 'zset' then return 0 end
   local score = tonumber(redis.call('zscore', KEYS[1], ARGV[1]) or 0)
   for _, unitMs in ipairs({ 1, 1000 }) do
     if math.abs(score * unitMs - ARGV[2]) < ${hourMs} then
       redis.call('zincrby', KEYS[1], -${overdueMs} / unitMs, ARGV[1])
-      return 1
+      return math.max(1, score * unitMs - ARGV[2])
     end
   end
   return 0`;
 
 const expire = `return redis.call('pttl', KEYS[1]) > 0 and redis.call('pexpire', KEYS[1], 1) or 0`;
+
+const shorten = `
+  local life = redis.call('pttl', KEYS[1])
+  return life > 0 and redis.call('pexpire', KEYS[1], math.max(1, life - ARGV[1])) or 0`;
 
 /** Takes the member or the field, the old time and the new one. A string keeps its time to live. */
 const replace = `
@@ -38,15 +45,21 @@ export async function ageJobs(
   { clientOf }: Keyspace,
   rows: Parameters<StoreReader['age']>[0],
 ): Promise<number> {
-  let count = 0;
-  for (const { table, key, isJob, isLock, cell } of rows) {
+  let [count, skippedMs] = [0, 0];
+  const keysLast = rows.toSorted((a, b) => Number(a.keepsPace === true) - Number(b.keepsPace === true));
+  for (const { table, key, isJob, isLock, keepsPace, cell } of keysLast) {
     const [, database = '', name, member] = /^(\d+) (\S+)(?: (.+) 1)?$/s.exec(key) ?? [];
     if (name === undefined || !table.startsWith(`${store}/`)) continue;
     const run = async (script: string, ...values: (string | number)[]): Promise<number> =>
       Number(await (await clientOf(database)).eval(script, 1, name, ...values));
     if (cell !== undefined) count += await run(replace, member ?? cell.column, cell.from, cell.to);
     else if (isLock) count += await run(expire);
-    else if (isJob && member !== undefined) count += await run(setBack, member, Date.now());
+    else if (keepsPace && skippedMs > 0) await run(shorten, skippedMs);
+    else if (isJob && member !== undefined) {
+      const ms = await run(setBack, member, Date.now());
+      count += Math.min(1, ms);
+      skippedMs = Math.max(skippedMs, ms);
+    }
   }
   return count;
 }

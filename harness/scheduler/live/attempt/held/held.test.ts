@@ -98,6 +98,25 @@ it('neither hurries a message again, nor calls it stuck, while a new lock may ke
   expect(await outwait()).toEqual(['moved', 5]);
 });
 
+it('makes a job in a store due once, and again only while a new lock may put it off', async () => {
+  const waiting = [{ table: 'cache/retry', key: 'job', kind: 'queue', is: 'added', cells: new Map() } as const];
+  const roundsWith = async (isLocked: boolean) => {
+    const { work } = await attempt(
+      () => [],
+      {},
+      (seconds) => isLocked && seconds >= 0,
+    );
+    return [
+      await work.makeDue({ changes: waiting, waiting, held: [] }),
+      await work.makeDue({ changes: waiting, waiting, held: [] }),
+    ];
+  };
+  expect([await roundsWith(false), await roundsWith(true)]).toEqual([
+    [true, false],
+    [true, true],
+  ]);
+});
+
 it.each([
   [true, {}],
   [false, { isHeld: true }],

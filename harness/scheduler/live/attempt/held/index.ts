@@ -11,9 +11,10 @@
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { type Change, type Observation, rowOf } from '../../../../baseline/index.ts';
 import { defaults, formatDuration } from '../../../../config/index.ts';
-import type { Held } from '../../../../targets/index.ts';
+import type { ExpiringKey, Held } from '../../../../targets/index.ts';
 import type { AttemptContext } from '../types.ts';
 import { makeDue } from '../waiting-jobs.ts';
+import { Locks } from './locks.ts';
 
 export { claimsIn, jobsIn, pausePointsOf } from './in-rows.ts';
 export { UsualDelays } from './usual-delays.ts';
@@ -49,6 +50,7 @@ export class HeldWork {
   readonly #faults: Faults;
   /** What earlier customers have left, in brokers and as keys that expire. */
   readonly #earlier: ReadonlySet<string>;
+  readonly #locks: Locks;
   readonly #madeDue = new Set<string>();
   #rounds = 0;
   #waitedForReapersMs = 0;
@@ -64,14 +66,16 @@ export class HeldWork {
     return new HeldWork(
       context,
       faults,
-      [...held.filter(({ isOfAny, isDelay }) => !isOfAny && !isDelay), ...keys].map(rowOf),
+      held.filter(({ isOfAny, isDelay }) => !isOfAny && !isDelay),
+      keys,
     );
   }
 
-  private constructor(context: AttemptContext, faults: Faults, earlier: readonly string[]) {
+  private constructor(context: AttemptContext, faults: Faults, held: readonly Held[], keys: readonly ExpiringKey[]) {
     this.#faults = faults;
     this.#context = context;
-    this.#earlier = new Set(earlier);
+    this.#earlier = new Set([...held, ...keys].map(rowOf));
+    this.#locks = new Locks(context.instance.system.state, keys);
   }
 
   /** Resolves with whether any has become due. Each is made so once for each of its deliveries. */
@@ -83,9 +87,11 @@ export class HeldWork {
       return false;
     const isNew = (state: string): boolean => !this.#madeDue.has(state) && this.#madeDue.add(state).size > 0;
     const messages = ofBrokers.filter((one) => one.due !== 'now' && isNew(stateOf(one)));
-    const jobs = waiting.filter((job) => !ofBrokers.some((one) => rowOf(one) === rowOf(job)) && isNew(rowOf(job)));
+    const inStores = waiting.filter((job) => !ofBrokers.some((one) => rowOf(one) === rowOf(job)));
+    const wasPutOff = inStores.length > 0 && (await this.#locks.hurry(inStores, await this.#newKeys()));
+    const jobs = inStores.filter((job) => isNew(rowOf(job)));
     const count = await instance.system.state.age(messages.map(({ table, key }) => ({ table, key, isJob: true })));
-    const isDue = (jobs.length > 0 && (await makeDue(this.#context, jobs, changes))) || count > 0;
+    const isDue = (jobs.length > 0 && (await makeDue(this.#context, jobs, changes))) || count > 0 || wasPutOff;
     if (isDue) instance.system.settler.activity.markChanged();
     this.#rounds += Number(isDue);
     return isDue;
@@ -147,8 +153,13 @@ export class HeldWork {
 
   /** A worker may leave a message for later until a lock has expired. Hurrying would only use up its deliveries. */
   async #mayBeLocked(): Promise<boolean> {
+    return (await this.#newKeys()).length > 0;
+  }
+
+  /** Those of this attempt that expire within the longest wait. */
+  async #newKeys(): Promise<readonly ExpiringKey[]> {
     const keys = (await this.#context.instance.system.state.expiring?.()) ?? [];
-    return keys.some((key) => !this.#earlier.has(rowOf(key)) && key.endsMs - Date.now() < this.#limitMs);
+    return keys.filter((key) => !this.#earlier.has(rowOf(key)) && key.endsMs - Date.now() < this.#limitMs);
   }
 
   get #limitMs(): number {

@@ -1,0 +1,46 @@
+/**
+ * The locks that a fault has left behind, as keys that expire. A worker may put its job off again and again until one
+ * has. To end the lock at once would hide a job that runs out of retries before then, and to hurry only the job would
+ * use those up. So both skip the same time.
+ */
+import { type Change, isDeadJob, libraryOfRow, rowOf } from '../../../../baseline/index.ts';
+import type { ExpiringKey, StateReader } from '../../../../targets/index.ts';
+import { storeOf } from '../waiting-jobs.ts';
+
+/** Two readings of one key's end differ by less than this, unless a node has renewed the key. */
+const jitterMs = 1000;
+
+export class Locks {
+  readonly #state: StateReader;
+  /** Customers leave such keys without any fault, so those are no locks. */
+  readonly #usualTables: ReadonlySet<string>;
+  #known: readonly ExpiringKey[] = [];
+
+  /** `earlier`: the keys from before the attempt. */
+  constructor(state: StateReader, earlier: readonly ExpiringKey[]) {
+    this.#state = state;
+    this.#usualTables = new Set(earlier.map(({ table }) => table));
+  }
+
+  /**
+   * `keys`: those that are new now. Makes the jobs due that one of the last call may have put off, and resolves with
+   * whether there were any.
+   */
+  async hurry(jobs: readonly Change[], keys: readonly ExpiringKey[]): Promise<boolean> {
+    const now = keys.filter(
+      (key) =>
+        !this.#usualTables.has(key.table) && !libraryOfRow({ ...key, kind: 'cache', is: 'added', cells: new Map() }),
+    );
+    const laterOf = (key: ExpiringKey): ExpiringKey | undefined => now.find((one) => rowOf(one) === rowOf(key));
+    const locks = this.#known.filter((key) => (laterOf(key) ?? key).endsMs < key.endsMs + jitterMs);
+    const putOff = jobs.filter((job) => !isDeadJob(job) && locks.some((key) => storeOf(key) === storeOf(job)));
+    const rows = [
+      ...putOff.map(({ table, key }) => ({ table, key, isJob: true }) as const),
+      ...locks.map(({ table, key }) => ({ table, key, keepsPace: true }) as const),
+    ];
+    const isDue = putOff.length > 0 && (await this.#state.age(rows)) > 0;
+    // One that has expired meanwhile may still be why a job waits.
+    this.#known = [...now, ...locks.filter((key) => !isDue && laterOf(key) === undefined)];
+    return isDue;
+  }
+}
