@@ -41,6 +41,16 @@ function fallsShortOf(effect: Effect, usual: Form): boolean {
   return effect.cells.size > 0 && areAlike(effect, usual) && columnsBetween(effect, usual).every(isLess);
 }
 
+/** It is a row that the customer has anyway, under another key. A retry writes that, and takes nothing back by it. */
+export function isSecondCopy(row: Effect, { effects, unfamiliar }: FailureFacts): boolean {
+  const isKey = (one: Effect, column: string): boolean => one.cells.get(column)?.includes('$') === true;
+  const isFirst = (other: Effect): boolean =>
+    !unfamiliar.includes(other) &&
+    areAlike(row, other) &&
+    columnsBetween(row, other).every((column) => isKey(row, column) && isKey(other, column));
+  return row.kind === 'rows' && row.is === 'added' && !namesRepayment(lineOf(row)) && effects.some(isFirst);
+}
+
 /** A small number in a new row is more often a code or a position than a sum. */
 const codeMax = 9;
 

@@ -44,3 +44,16 @@ it('takes no row for a double that a fault-free run has for a moment', () =>
 
 it('lets at-least-once accept a double under another key', () =>
   expect(judged(['$id:1'], ['$id:1', '$id:2'], [], 'at-least-once: { charges: fine }')?.ruling?.is).toBe('accepted'));
+
+it.each([
+  ['key=$id_retry amount=19', 'doubled'],
+  ['key=$id_refund amount=19', 'review'],
+  ['key=$id_retry amount=-19', 'review'],
+])('a balance that has moved twice, beside a further entry with %s, is %s', (further, kind) => {
+  const usual = { entry: 'entries key=$id amount=19', balance: 'accounts changed balance=-19' };
+  const looks = [{}, usual].map((state) => ({ effects: effectsOf(state), isOfOneTransaction: false }));
+  const baseline = { steps: success, states: [[], effectsOf(usual)], path: pathOf([looks, looks]) };
+  const effects = effectsOf({ ...usual, balance: 'accounts changed balance=-38', further: `entries ${further}` });
+  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
+  expect(oracle.assess({ journey: 'order', steps: success, effects }).finding?.kind).toBe(kind);
+});

@@ -19,7 +19,7 @@ import {
   testFailed,
 } from '../model/index.ts';
 import { briefLineOf, briefly } from './brief.ts';
-import { compensationIn, mayBeCode } from './compensation.ts';
+import { compensationIn, isSecondCopy, mayBeCode } from './compensation.ts';
 import { type FailureFacts, type Found, type Violation, withCheck } from './facts.ts';
 import { isMovement } from './money-rows.ts';
 import { overshootsOf } from './overshoot.ts';
@@ -63,7 +63,7 @@ export function doubledSteps(facts: FailureFacts): readonly Violation[] {
       effects: [effect],
       columns,
       mayCompensate: compensationIn(facts).filter(
-        (other) => other !== effect && !certain.some((one) => one.effect === other),
+        (other) => other !== effect && !certain.some((one) => one.effect === other) && !isSecondCopy(other, facts),
       ),
     };
   });

@@ -4,6 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { endings } from '../../../../checkers/endings/index.ts';
 import type { Ending, Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
+import { staleFirstSuffix } from '../../../../core/evidence/takeover.ts';
 import { endingOf, explorationOf, trialOf } from '../../../../core/evidence/test-support/exploration.ts';
 import { temporaryDirectory } from '../../../../tests/test-support/whole-run.ts';
 import { checkLimits } from '../../../run/judge/index.ts';
@@ -195,4 +196,26 @@ it.each([
   const { mark } = recorded(doubling([lost('POST /charges')], {}, rest));
   const pair = { ...lost(request), name: `${lost(request).name} + kill-caller api>db SELECT users` };
   expect(mark(doubling([pair], {}, rest)).endings[0]?.knownBecause).toBe(because);
+});
+
+it.each([
+  ['lost', ''],
+  ['doubled', undefined],
+] as const)(
+  'takes an excused ending at another request for a known loss unless it is a double (%s)',
+  (kind, because) => {
+    const underLoad = { isUnderLoad: true } as const;
+    const { mark } = recorded(doubling([lost('POST /charges')], { kind: 'lost' }, underLoad));
+    const { isConfirmed: _, ...excused } = endingOf(lost('POST /refunds'), {
+      kind: 'review',
+      excuses: [{ id: 'compensation', kind, because: '' }],
+    });
+    const later = explorationOf([lost('POST /refunds')], { ...underLoad, endings: [excused] });
+    expect(mark(later).endings[0]?.knownBecause).toBe(because);
+  },
+);
+
+it('knows the harm of a pause whichever node writes first', () => {
+  const paused = (suffix: string) => doubling([trialOf('pause-leader', `UPDATE jobs${suffix}`, { endings: ['a'] })]);
+  expect(recorded(paused('')).mark(paused(staleFirstSuffix)).endings[0]?.knownBecause).toBe('');
 });

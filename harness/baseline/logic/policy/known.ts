@@ -15,6 +15,7 @@ import {
   wouldBeInvalid,
 } from '../../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../../core/evidence/findings/index.ts';
+import { staleFirstSuffix } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
@@ -39,7 +40,9 @@ export const entrySchema = z.strictObject({
 });
 type Entry = Readonly<z.infer<typeof entrySchema>>;
 
-const withoutNumbers = (trial: string): string => withOneNameForScripts(trial.replace(/ #\d+/g, ''));
+/** Also without the order of a stale write, which the files of earlier versions lack. */
+const withoutNumbers = (trial: string): string =>
+  withOneNameForScripts(trial.replace(/ #\d+/g, '').replace(staleFirstSuffix, ''));
 const journeyOf = (trial: string): string => trial.split(':', 1).join();
 /** Without the kind of failure: `place: api>db UPDATE users`. */
 const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
@@ -53,11 +56,16 @@ const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): stri
 
 /**
  * Under load, chance decides which fault meets a bystander, or leads to an ending that doesn't come again. A harm that
- * was not repeated, because the run had confirmed a like one, may well be another bug.
+ * was not repeated, because the run had confirmed a like one, may well be another bug. So may a double that has an
+ * excuse: a loss in the same columns must not make it known.
  */
 function isByChance(ending: Ending, trial: string, { isUnderLoad, trials }: Exploration): boolean {
   if (!isUnderLoad) return false;
-  const { id, isConfirmed = wouldBeInvalid(ending) } = ending;
+  const {
+    id,
+    excuses = [],
+    isConfirmed = wouldBeInvalid(ending) || excuses.some(({ kind }) => kind === 'doubled'),
+  } = ending;
   const own = trials.filter(({ name, endings }) => withoutNumbers(name) === trial && endings.includes(id));
   return !isConfirmed || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
 }
