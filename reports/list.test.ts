@@ -178,7 +178,7 @@ describe('the end of a run in the terminal', () => {
     );
     expect(text).toContain('✓ All 5 orders ended.\n    saga\n');
     expect(text).toContain(
-      '? 50.0 % of operations failed before the first fault, so when customers noticed is unknown.',
+      'Note: 50.0 % of operations failed before the first fault, so when customers noticed is unknown.',
     );
     expect(text).toMatch(/✓ VALID {2}.*, 1 fault, proven\./);
   });
@@ -189,7 +189,7 @@ describe('the end of a run in the terminal', () => {
     const evidence = { history: historyOf(...open), windows, faults: [fault(1, 5, 6)] };
     const remarks = ['before the first fault, only 0 of 20 operations were served and 20 were still open'];
     const text = end(smallInput({ saga: smallResult() }, { evidence, run: { remarks } }));
-    expect(text).toContain('? Before the first fault, only 0 of 20 operations were served and 20 were still open.');
+    expect(text).toContain('Note: Before the first fault, only 0 of 20 operations were served and 20 were still open.');
     expect(end(smallInput({ saga: smallResult() }, { evidence }))).not.toContain('first fault');
   });
 

@@ -275,7 +275,12 @@ function doubtLines(
   const more = doubts.length - shown.length;
   return [
     ...crossed.flatMap((text) => marked(paint('bad', verdictMark.invalid), text, limits.linesEach)),
-    ...shown.flatMap((text, at) => marked(paint('doubt', verdictMark.unknown), text, linesAt(at))),
+    ...shown.flatMap((text, at) =>
+      // A question mark would say that the verdict is in doubt.
+      verdict.verdict === 'valid'
+        ? wrapText(escapeLine(text), width - 8, linesAt(at)).map((line, row) => (row > 0 ? '      ' : 'Note: ') + line)
+        : marked(paint('doubt', verdictMark.unknown), text, linesAt(at)),
+    ),
     ...(more > 0
       ? [
           paint(

@@ -24,7 +24,7 @@ export function passedInWords(storms: readonly Evidence['data'][]): string | und
   const callees = [...new Set(all.map(({ callee }) => callee))].join(', ');
   const rate = Math.min(...all.map(({ customersPerSecond }) => customersPerSecond));
   const slowest = Math.max(1, ...all.map(({ recoverySeconds }) => recoverySeconds));
-  return `With ${callees} failing at ${rate} customers a second, no link got more than ${factorInWords(worst.factor)} times its usual requests (${worst.from} → ${worst.to}; ${worst.max} are allowed), and customers were served again within ${slowest} s`;
+  return `With ${callees} failing at ${rate} ${rate === 1 ? 'customer' : 'customers'} a second, no link got more than ${factorInWords(worst.factor)} times its usual requests (${worst.from} → ${worst.to}; ${worst.max} are allowed), and customers were served again within ${slowest} s`;
 }
 
 /** `shown` keeps its evidence, and gets the sentence for all. */
