@@ -21,6 +21,7 @@ export {
   sumInWords,
 } from './attempt/index.ts';
 export {
+  awaitFile,
   changeSince,
   claim,
   confirmedBy,
@@ -38,6 +39,7 @@ export {
   type OtherLanes,
   openJournal,
   openJournalOfLoad,
+  postFile,
   progressOf,
   readEarlier,
   readJournal,

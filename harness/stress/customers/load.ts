@@ -25,7 +25,7 @@ import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps, type
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
 import { type Played, Storms } from './storms.ts';
-import type { Times } from './times.ts';
+import { type Times, usualLoadOf } from './times.ts';
 
 /** With less left of `--time`, no random fault would fit into a soak. */
 const soakLeastMs = 1000;
@@ -99,8 +99,13 @@ export class CustomerLoad implements Load {
 
   async screensStorms({ obstacle }: Rehearsal): Promise<boolean> {
     if (obstacle !== undefined) return false;
-    this.#rateOfFirstLane = await this.#share.stormRate(this.#run.signal);
+    const { rate, lanes = [] } = (await this.#share.rehearsed(this.#run.signal)) ?? {};
+    this.#rateOfFirstLane = lanes.includes(this.#share.options.lane?.index ?? 1) ? rate : undefined;
     return this.#rateOfFirstLane !== undefined;
+  }
+
+  async rehearsalOfFirstLane(): Promise<Rehearsal | undefined> {
+    return (await this.#share.rehearsed(this.#run.signal))?.rehearsal;
   }
 
   screeningOf(trial: string): ReturnType<Storms['screeningOf']> {
@@ -108,17 +113,19 @@ export class CustomerLoad implements Load {
   }
 
   async before(crowd: Crowd, rehearsal: Rehearsal): Promise<void> {
-    const { plan, clock, signal, enter, windows } = this.#run;
+    const { clock, signal, enter, windows } = this.#run;
     const { run, deployment, instance } = this.#copies.current;
     const usualMs = this.#arrivals.chooseRate(rehearsal, this.#rateOfFirstLane);
-    this.stormLanes = this.storms.shareOut(rehearsal, this.#arrivals.rate);
-    const restMs = plan.faults.length === 0 ? plan.faultsMs + plan.cleanAfterMs : 0;
-    const pick = (await prepareToLearn(run, deployment, instance.system.settler.activity.background))();
+    const { journeys = [] } = this.#learned ?? {};
+    this.stormLanes = this.storms.shareOut(rehearsal, this.#arrivals.rate, journeys);
+    const { background } = instance.system.settler.activity;
+    const { warmUpMs, cleanMs } = usualLoadOf(this.#run, journeys, background.slowestMs);
+    const pick = (await prepareToLearn(run, deployment, background))();
     await this.#arrivals.during(crowd, async () => {
       enter('warm-up');
-      await clock.sleep(plan.warmUpMs, signal);
+      await clock.sleep(warmUpMs, signal);
       enter('clean-before');
-      await clock.sleep(Math.max(plan.cleanBeforeMs + restMs, usualMs), signal);
+      await clock.sleep(Math.max(cleanMs, usualMs), signal);
       windows.end();
     });
     this.#scheduled = pick();
@@ -143,7 +150,7 @@ export class CustomerLoad implements Load {
     const { run, deployment } = this.#copies.current;
     this.hasPlanned = true;
     this.#rehearsal = rehearsal;
-    this.stormLanes ??= this.storms.shareOut(rehearsal, 0);
+    this.stormLanes ??= this.storms.shareOut(rehearsal, 0, journeys);
     if (run.plan.faults.length === 0) return [];
     const storms = this.#share.options.lane && (this.#rateOfFirstLane === undefined ? 'none' : 'of customers');
     const setting: Setting = { run, deployment, instance, journeys, rehearsal, storms };

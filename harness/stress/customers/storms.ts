@@ -5,7 +5,8 @@
 import { availableParallelism } from 'node:os';
 import { whyUnproven } from '../../../core/evidence/faults.ts';
 import { storm } from '../../../core/evidence/storm.ts';
-import type { PlannedFault } from '../../../nemesis/index.ts';
+import { clients, type PlannedFault } from '../../../nemesis/index.ts';
+import type { Learned } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { Rehearsal } from '../../scheduler/index.ts';
 import type { Step } from '../coverage/index.ts';
@@ -46,11 +47,21 @@ export class Storms {
   }
 
   /** Tells the other lanes which of them make storms, and returns those. */
-  shareOut({ obstacle, ratePerSecond: comfortableRate }: Rehearsal, rate: number): readonly number[] {
+  shareOut(rehearsal: Rehearsal, rate: number, journeys: readonly Learned[]): readonly number[] {
+    const { obstacle, ratePerSecond: comfortableRate } = rehearsal;
+    const calls = journeys.flatMap(({ seams }) => seams).filter(({ from }) => from !== clients);
+    // Each callee fails, and stalls.
+    const storms = 2 * new Set(calls.map(({ to }) => to)).size;
     const areStorms = this.#run.plan.faults.map(({ nemesis }) => nemesis === storm.nemesis);
-    const setting = { rate, comfortableRate, cores: availableParallelism(), hasOtherTrials: areStorms.includes(false) };
+    const setting = {
+      rate,
+      comfortableRate,
+      cores: availableParallelism(),
+      storms,
+      hasOtherTrials: areStorms.includes(false),
+    };
     const decided = obstacle === undefined && areStorms.includes(true) ? stormLanesFor(setting) : { rate, lanes: [1] };
-    this.#share.postStormLanes(decided);
+    this.#share.postStormLanes({ ...decided, rehearsal });
     return decided.lanes;
   }
 

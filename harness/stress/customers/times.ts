@@ -1,4 +1,6 @@
 /** The times that bound the trials of a run, by its own clock. */
+import { maxOf } from '../../../core/util/extremes.ts';
+import type { Learned } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { Wiring } from '../../scheduler/index.ts';
 import { deadlineMsOf } from '../budget/index.ts';
@@ -22,5 +24,26 @@ export function timesOf(run: Run, horizonMs: number, beganAt: number | undefined
   return {
     trialsUntilMs: budgetMs && budgetMs - spentMs,
     options: { budgetMs, spentMs, failFastAfterMs: config.changed ? gateWithFindingMs - spentMs : undefined },
+  };
+}
+
+/** Signals need five readings of the usual load, and each poller must come round several times. */
+const usualLeast = { ms: 6000, rounds: 4 };
+
+/**
+ * How long customers come before the first fault. Without `--time` that is only as long as the system needs: the
+ * rehearsal has warmed it up, so the first customers must only be through. `backgroundMs`: its slowest period.
+ */
+export function usualLoadOf(
+  { plan, config }: Pick<Run, 'plan' | 'config'>,
+  journeys: readonly Pick<Learned, 'runMs'>[],
+  backgroundMs: number,
+): { readonly warmUpMs: number; readonly cleanMs: number } {
+  const { warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs, faults } = plan;
+  if (faults.length === 0) return { warmUpMs, cleanMs: cleanBeforeMs + faultsMs + cleanAfterMs };
+  if (!config.isTimeOpen) return { warmUpMs, cleanMs: cleanBeforeMs };
+  return {
+    warmUpMs: Math.min(warmUpMs, maxOf(journeys.map(({ runMs }) => runMs))),
+    cleanMs: Math.min(cleanBeforeMs, Math.max(usualLeast.ms, usualLeast.rounds * backgroundMs)),
   };
 }

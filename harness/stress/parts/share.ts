@@ -38,7 +38,7 @@ import { withFindings } from '../findings/index.ts';
 import { joinLanes } from './lanes.ts';
 import { type Part, readPart } from './part.ts';
 import { type Resumed, readResumed } from './resumed.ts';
-import { awaitStormLanes, postStormLanes, removeStormLanes, type StormLanes } from './storm-lanes.ts';
+import { awaitStormLanes, postStormLanes, type Rehearsed, removeStormLanes } from './storm-lanes.ts';
 
 /** What only the command knows. */
 export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
@@ -153,7 +153,7 @@ export class Share {
       nowMs: () => msOf(clock.now()),
       beginning: () => [],
       note: observer.note,
-      notice: (text) => remarks.add({ text, preventsValid: false }),
+      notice: (text) => remarks.add({ text, preventsValid: false, ...(!others.areAskedFor && { isAside: true }) }),
     });
     if (config.failFast || options.changed) void others?.found.then(() => this.stop('another lane has a finding'));
   }
@@ -188,7 +188,7 @@ export class Share {
         ...lessons,
         // The first lane chooses the rate by its rehearsal, which so many other lanes would slow down.
         find: async () => {
-          if ((options.lane?.index ?? 1) > 2) await this.stormRate(signal);
+          if ((options.lane?.index ?? 1) > 2) await this.rehearsed(signal);
           return lessons.find();
         },
       },
@@ -225,15 +225,13 @@ export class Share {
   }
 
   /** See `storm-lanes.ts`. It does nothing in a further lane. */
-  postStormLanes(decided: StormLanes): void {
+  postStormLanes(decided: Rehearsed): void {
     if (this.#claims !== undefined && this.options.lane === undefined) postStormLanes(this.#claims, decided);
   }
 
-  /** In a further lane. `undefined`: it makes no storms. */
-  async stormRate(signal: AbortSignal): Promise<number | undefined> {
-    if (this.#claims === undefined) return undefined;
-    const { rate, lanes } = await awaitStormLanes(this.#claims, signal);
-    return lanes.includes(this.options.lane?.index ?? 1) ? rate : undefined;
+  /** In a further lane: waits until the first has rehearsed. */
+  async rehearsed(signal: AbortSignal): Promise<Rehearsed | undefined> {
+    return this.#claims === undefined ? undefined : awaitStormLanes(this.#claims, signal);
   }
 
   /** This lane has ended its trials at a finding, so the others may stop too. */

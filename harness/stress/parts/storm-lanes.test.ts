@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest';
 import { stormLanesFor } from './storm-lanes.ts';
 
-const heavy = { rate: 1.2, comfortableRate: 1.2, cores: 2, hasOtherTrials: true };
+const heavy = { rate: 1.2, comfortableRate: 1.2, cores: 2, storms: 8, hasOtherTrials: true };
 
 it.each([
   ['a load that fills two cores', {}, [1]],
   ['the same on eight', { cores: 8 }, [1, 3, 4, 5]],
   ['a plan of storms alone', { cores: 4, hasOtherTrials: false }, [1, 2]],
   ['a light load', { comfortableRate: 5 }, [1, 3, 4, 5, 6]],
+  ['the same with one callee', { comfortableRate: 5, storms: 2 }, [1, 3]],
 ])('chooses the lanes that make storms for %s', (_, setting, first) => {
   expect(stormLanesFor({ ...heavy, ...setting }).lanes.slice(0, 5)).toEqual(first);
 });

@@ -7,6 +7,7 @@
 import type { RequestView } from '../../../../core/contracts/links.ts';
 import type { RequestFacts, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { addAll, type Collections } from '../../../../core/util/add-all.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
 
 import { beginsLike, clients } from '../../../../nemesis/index.ts';
 import { masked } from '../../../../proxy/index.ts';
@@ -67,6 +68,12 @@ export class Background {
   /** Something has come only once so far, so its period is unknown. */
   get isUnsure(): boolean {
     return [...this.#seen.values()].some(({ count }) => count === 1);
+  }
+
+  /** The longest time between two equal requests of the idle system. It is infinite if one comes too rarely to tell. */
+  get slowestMs(): number {
+    const gaps = [...this.#seen.values()].map(({ longestGap }) => msOf(longestGap));
+    return this.isUnsure ? Number.POSITIVE_INFINITY : Math.max(0, ...gaps);
   }
 
   /** The names of the requests that the idle system sends, and that find nothing. */

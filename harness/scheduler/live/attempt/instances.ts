@@ -61,6 +61,8 @@ export class Instances {
   /** Of all instances. A table that is too large is added only once it has changed. */
   readonly unread: Snapshot['unread'][number][] = [];
   starts = 0;
+  /** It has taken over what another lane or run has learned. */
+  hasRecalled = false;
   readonly noise = new Noise();
   readonly orders = new Map<Race, Orders>();
   /** Under load, once the journeys are learned. */
@@ -203,6 +205,7 @@ export class Instances {
     else if (found?.from !== undefined)
       recorder.notice(`what ${from} has learned was taken over, since a run without faults agrees with it`);
     if (typeof recalled === 'string') this.#runs.length = 0;
+    this.hasRecalled = typeof recalled === 'object';
     const learning =
       typeof recalled === 'object' ? recalled : await learnSource(context, source, (text) => recorder.notice(text));
     context.instance.system.requireProxied?.();

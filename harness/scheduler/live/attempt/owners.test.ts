@@ -69,7 +69,7 @@ it('follows no id that two customers send, such as a key of the API', () => {
 it.each([false, true])('trusts ids after an anonymous request only if that may be background (%s)', (isBackground) => {
   const { owners, send } = tracking({ isBackground });
   for (const body of [ann, '']) send(body);
-  expect(owners.haveIds(seamAt(1))).toBe(isBackground);
+  expect(owners.sightings.haveIds(seamAt(1))).toBe(isBackground);
 });
 
 it('aims two faults at two customers, each at its own count of equal requests, and at none whose request has failed', () => {
@@ -93,16 +93,16 @@ it('aims two faults at two customers, each at its own count of equal requests, a
 it('keeps a request out of groups if it may be part of a batch', () => {
   const { owners, send } = tracking();
   send(ann);
-  const before = owners.standsOut(seamAt(1), journeyOf(seamAt(1)));
+  const before = owners.sightings.standsOut(seamAt(1), journeyOf(seamAt(1)));
   send(`${ann} ${bob}`);
-  expect([before, owners.standsOut(seamAt(1), journeyOf(seamAt(1)))]).toEqual([true, false]);
+  expect([before, owners.sightings.standsOut(seamAt(1), journeyOf(seamAt(1)))]).toEqual([true, false]);
 });
 
 it('tells polls apart by their ids only if several customers have had their own', () => {
   const { owners, send } = tracking({ isBackground: true });
   const journey = journeyOf(seamAt(1));
   for (const _ of [1, 2]) send(`poll ${ann}`);
-  expect([owners.haveIds(seamAt(1)), owners.tellApart(seamAt(1), journey)]).toEqual([true, false]);
+  expect([owners.sightings.haveIds(seamAt(1)), owners.sightings.tellApart(seamAt(1), journey)]).toEqual([true, false]);
   send(`poll ${bob}`);
-  expect(owners.tellApart(seamAt(1), journey)).toBe(true);
+  expect(owners.sightings.tellApart(seamAt(1), journey)).toBe(true);
 });

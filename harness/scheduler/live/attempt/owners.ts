@@ -9,8 +9,9 @@ import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import type { Instance, Learned, PlannedFailure, SeenSeam } from '../../../baseline/index.ts';
-import { requestName, withOneNameForScripts } from '../../../load/index.ts';
+import type { Instance, Learned, PlannedFailure } from '../../../baseline/index.ts';
+import { requestName } from '../../../load/index.ts';
+import { nameOf, Sightings, signatureOf, twinsOf } from './sightings.ts';
 
 interface Owned {
   readonly signature: string;
@@ -30,11 +31,9 @@ const searchedBytes = 16_384;
 /** No two customers have such a word by chance, as they do a serial number or a time. */
 const anyId = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\da-z])(?=[a-z]*\d)(?=\d*[a-z])[\da-z]{12,}/gi;
 
-const nameOf = ({ from, to }: EdgeName, name: string): string => `${from}>${to} ${withOneNameForScripts(name)}`;
-const signatureOf = (seam: SeenSeam): string => `${nameOf(seam, seam.name)}\n${seam.view?.shape}`;
-
 export class Owners {
   readonly stop: () => void;
+  readonly sightings = new Sightings();
   readonly #instance: Instance;
   readonly #anyKey: RegExp;
   readonly #texts = new WeakMap<RequestView, string>();
@@ -42,16 +41,8 @@ export class Owners {
   readonly #owned = new Map<number, Owned>();
   /** By an id that the system has given. Empty: several customers have sent it. */
   readonly #followed = new Map<string, string>();
-  /** By customer and signature. */
-  readonly #counts = new Map<string, number>();
   /** By connection. */
   readonly #transactions = new Map<number | undefined, { readonly id: string; readonly owners: readonly string[] }>();
-  /** By signature: how many owners such requests have had, and how often one customer has sent it at most. */
-  readonly #sent = new Map<string, { readonly owners: Set<number>; mostOften: number }>();
-  /** By name: requests that have had no effect. */
-  readonly #inVain = new Set<string>();
-  /** By the name of a call or a publish: the customers who have caused one. */
-  readonly #callers = new Map<string, Set<string>>();
   /** A second fault could hide what the first has done to them. */
   readonly #touched = new Set<string>();
   /** In the order of their first requests. */
@@ -76,33 +67,6 @@ export class Owners {
 
   readonly of = ({ receivedAt }: Pick<RequestView, 'receivedAt'>): readonly string[] =>
     this.#owned.get(receivedAt)?.owners ?? [];
-
-  /** Has each such request had an owner? */
-  haveIds(seam: SeenSeam): boolean {
-    return this.#sent.get(signatureOf(seam))?.owners.has(0) === false;
-  }
-
-  /**
-   * The same for a request that the idle system sends too. A worker's poll may have a word that some response for a
-   * customer had, such as the name of its queue. Then that one customer seems to send them all.
-   */
-  tellApart(seam: SeenSeam, journey: Learned): boolean {
-    const counts = [...this.#counts].filter(([key]) => key.endsWith(` ${signatureOf(seam)}`));
-    const usual = twinsOf(seam, journey).length;
-    return this.haveIds(seam) && counts.filter(([, count]) => count >= usual).length > 1;
-  }
-
-  /** Is it the same among others as alone? It may be part of a batch then, or find its lock taken. */
-  standsOut(seam: SeenSeam, journey: Learned): boolean {
-    const { owners = [], mostOften = 0 } = this.#sent.get(signatureOf(seam)) ?? {};
-    const wasInVain = seam.record?.effect !== 'none' && this.#inVain.has(nameOf(seam, seam.name));
-    return [...owners].join() === '1' && !wasInVain && mostOften >= twinsOf(seam, journey).length;
-  }
-
-  /** Has this customer caused a call or a publish, such as a refund, that no customer of `usual` has? */
-  hasLeftPath(customer: string, usual: Owners): boolean {
-    return [...this.#callers].some(([name, customers]) => customers.has(customer) && !usual.#callers.has(name));
-  }
 
   /** `position`: only the customer who has come as this one, from 0. */
   aimAt({ seam, kind: { lasts } }: PlannedFailure, journey: Learned, position?: number): Aim {
@@ -145,10 +109,13 @@ export class Owners {
     if (request.edge.from === clients && owner !== '' && !this.#arrivals.includes(owner)) this.#arrivals.push(owner);
     if (owner !== '' && other === undefined) this.#follow(request, owner, ids);
     const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
-    const count = (this.#counts.get(`${owner} ${signature}`) ?? 0) + 1;
-    const sent = this.#sent.get(signature) ?? { owners: new Set(), mostOften: 0 };
-    this.#counts.set(`${owner} ${signature}`, count);
-    this.#sent.set(signature, { owners: sent.owners.add(owners.length), mostOften: Math.max(count, sent.mostOften) });
+    const count = (this.sightings.data.counts.get(`${owner} ${signature}`) ?? 0) + 1;
+    const sent = this.sightings.data.sent.get(signature) ?? { owners: new Set(), mostOften: 0 };
+    this.sightings.data.counts.set(`${owner} ${signature}`, count);
+    this.sightings.data.sent.set(signature, {
+      owners: sent.owners.add(owners.length),
+      mostOften: Math.max(count, sent.mostOften),
+    });
     this.#owned.set(request.receivedAt, { signature, owners, count });
   }
 
@@ -170,10 +137,11 @@ export class Owners {
     const isCall = record.published !== undefined || (record.protocol?.startsWith('http') && record.effect !== 'none');
     for (const key of isCall ? owners : []) {
       const name = this.#nameOf(record, record);
-      this.#callers.set(name, (this.#callers.get(name) ?? new Set()).add(key));
+      this.sightings.data.callers.set(name, (this.sightings.data.callers.get(name) ?? new Set()).add(key));
     }
     if (hasFailed(record)) for (const key of owners) this.#touched.add(key);
-    else if (record.effect === 'none' && owners.length > 0) this.#inVain.add(this.#nameOf(record, record));
+    else if (record.effect === 'none' && owners.length > 0)
+      this.sightings.data.inVain.add(this.#nameOf(record, record));
   }
 
   #withTransaction({ connection, transaction: id }: RequestView, named: readonly string[]): readonly string[] {
@@ -183,6 +151,3 @@ export class Owners {
     return owners;
   }
 }
-
-const twinsOf = (seam: SeenSeam, { seams, unsteady }: Learned): readonly SeenSeam[] =>
-  [...seams, ...unsteady].filter((other) => signatureOf(other) === signatureOf(seam));

@@ -28,5 +28,6 @@ export {
   type Work,
 } from './lanes.ts';
 export { type LessonStore, lessonStoreOf, type Singles } from './lessons.ts';
+export { awaitFile, postFile } from './mailbox.ts';
 export { confirmedBy, progressOf, reportsDue, resultAfter, roughly } from './progress.ts';
 export { Recorder, type RecorderOptions } from './recorder.ts';

@@ -2,13 +2,13 @@
  * What a run has learned, for its further lanes and for a run that repeats or continues it. It has requests with their
  * headers, so it lies in `data/`, which CI doesn't upload.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { deserialize, serialize } from 'node:v8';
 import type { StandInCall } from '../../../../core/evidence/stand-ins.ts';
 import { type CleanRun, digestOf, type ExploreOptions, type Lessons, type Recalled } from '../../../baseline/index.ts';
 import { runFiles } from '../../../run/index.ts';
+import { awaitFile, postFile } from './mailbox.ts';
 
 /** The single customers by whom a crowd is judged. */
 export interface Singles {
@@ -39,14 +39,11 @@ interface Learner {
   earlier(): readonly string[];
 }
 
-const pollMs = 200;
-
 export function lessonStoreOf({ options, directory, shaping, signal, earlier }: Learner): LessonStore {
   const key = keyOf(options.acceptFile, shaping);
   async function ofFirstLane(claims: string): ReturnType<LessonStore['find']> {
     const first = path.dirname(claims);
-    // The first lane stops this one if it can't learn.
-    while (!existsSync(path.join(first, runFiles.lessons))) await sleep(pollMs, undefined, { signal });
+    await awaitFile(path.join(first, runFiles.lessons), signal);
     const kept = keptIn(first);
     return kept && { ...kept, isSpare: options.lane?.isSpare === true };
   }
@@ -60,13 +57,7 @@ export function lessonStoreOf({ options, directory, shaping, signal, earlier }: 
   }
   return {
     find: async () => (options.claims === undefined ? ofEarlierRun() : ofFirstLane(options.claims)),
-    keep(lessons, singles) {
-      const file = path.join(directory, runFiles.lessons);
-      mkdirSync(path.dirname(file), { recursive: true });
-      // A lane must not read half of it.
-      writeFileSync(`${file}.new`, serialize({ key, lessons, singles }), { mode: 0o600 });
-      renameSync(`${file}.new`, file);
-    },
+    keep: (lessons, singles) => postFile(path.join(directory, runFiles.lessons), serialize({ key, lessons, singles })),
   };
 }
 

@@ -42,16 +42,6 @@ export interface ExplorerOptions extends ExploreOptions {
 
 export type Repeat = (trial: Pick<PlannedTrial, 'name' | 'journey'>) => Pick<Ending, 'command' | 'test'>;
 
-export interface Rehearsed extends Rehearsal {
-  /** So many customers came at once. */
-  readonly size: number;
-  /**
-   * By journey and shared table: how often each customer has written there. Absent: the parts of a shared number can't
-   * be told apart, so there are no groups.
-   */
-  readonly writes: ReadonlyMap<string, ReadonlyMap<string, number>> | undefined;
-}
-
 export interface Lane {
   readonly options: ExplorerOptions;
   readonly instances: Instances;
@@ -60,7 +50,7 @@ export interface Lane {
   /** Absent: it is an exploration. */
   readonly load: Load | undefined;
   /** Under load, once it has rehearsed. */
-  rehearsed?: Rehearsed;
+  rehearsed?: Rehearsal;
   /** The experiments of `noise-controls.ts` that have been made. */
   readonly experiments: Set<string>;
   /** Says how a user repeats a trial. */

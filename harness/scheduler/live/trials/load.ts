@@ -1,7 +1,7 @@
 /** What `harness test` gives the scheduler: its plan, its patience, and customers who come at a rate. */
 import type { Effect, Learned, PlannedTrial, SeenSeam } from '../../../baseline/index.ts';
 import type { Fact } from '../../verdict/index.ts';
-import type { AttemptContext, Crowd, Owners, PlayedFault, UnderLoad } from '../attempt/index.ts';
+import type { AttemptContext, Crowd, PlayedFault, Sightings, UnderLoad } from '../attempt/index.ts';
 
 export interface Load extends UnderLoad {
   /** How long later customers may go unserved. */
@@ -14,6 +14,8 @@ export interface Load extends UnderLoad {
   onLearned(context: AttemptContext): void;
   /** Once the first lane has had its steady load: the lanes that make storms. Absent: it alone does. */
   readonly stormLanes?: readonly number[] | undefined;
+  /** Is asked in a further lane. It may be a copy without its methods. */
+  rehearsalOfFirstLane?(): Promise<Rehearsal | undefined>;
   /** Is asked in a further lane. If not, it has no steady load. */
   screensStorms?(rehearsal: Rehearsal): Promise<boolean>;
   /**
@@ -49,5 +51,14 @@ export interface Rehearsal {
   readonly ratePerSecond: number;
   /** Why only one can come at a time. With fixtures, only a trial can have one. */
   readonly obstacle?: { readonly text: string; readonly hasFixtures: boolean };
-  readonly owners?: Owners;
+  readonly owners?: Sightings;
+  /** So many customers came at once. */
+  readonly size: number;
+  /**
+   * By journey and shared table: how often each customer has written there. Absent: the parts of a shared number can't
+   * be told apart, so there are no groups.
+   */
+  readonly writes: ReadonlyMap<string, ReadonlyMap<string, number>> | undefined;
+  /** Each customer has left what a single one does, so a further lane would learn nothing by its own. */
+  readonly isClean?: boolean;
 }

@@ -3,7 +3,8 @@ import type { Failure } from '../../../../../nemesis/aimed/index.ts';
 import type { Joint } from '../../../../../nemesis/joint.ts';
 import { killedBy, type Learned, type PlannedFailure, type PlannedTrial } from '../../../../baseline/index.ts';
 import { awaitFault } from '../inject.ts';
-import type { Aim, Owners } from '../owners.ts';
+import type { Aim } from '../owners.ts';
+import type { Sightings } from '../sightings.ts';
 import type { AttemptContext } from '../types.ts';
 import type { Crowd } from './crowd.ts';
 import { holdTogether, type Member, pauseAmongOthers } from './joint.ts';
@@ -20,7 +21,7 @@ export function groupKeyOf(
   { load }: AttemptContext,
   { name, planned: [first, second] }: PlannedTrial,
   journey: Learned,
-  owners: Owners,
+  owners: Sightings,
 ): string | undefined {
   if (first === undefined || second !== undefined) return undefined;
   const { kind, seam, nemesis } = first;
@@ -29,10 +30,10 @@ export function groupKeyOf(
   const { failure } = kind;
   if (failure.name === 'crash-point')
     return failure.does === 'kill' && !failure.wholeRole ? `kill ${killedBy(first)}` : undefined;
-  const point = load?.pauseOf(name)?.point;
-  // One BEGIN looks like another.
-  if (point !== undefined)
-    return point.kind === 'begin' ? undefined : `pause ${point.job.role} ${point.job.requests.map((one) => one.name)}`;
+  const { point, isStaleFirst } = load?.pauseOf(name) ?? {};
+  // One BEGIN looks like another. And a successor can't be held for as long as the takeovers of others need.
+  if (point?.kind === 'begin' || isStaleFirst) return undefined;
+  if (point !== undefined) return `pause ${point.job.role} ${point.job.requests.map((one) => one.name)}`;
   if (!['lost-response', 'lost-request', 'error'].includes(failure.name) || nemesis?.silenceMs) return undefined;
   // Those that last share their wait.
   return kind.lasts === undefined ? 'loss' : 'every try';

@@ -66,7 +66,7 @@ function hasPassed({ rehearsed }: Lane, { crowd }: Crowded, judged: JudgedCustom
   if (judged === undefined || judged.finding !== undefined || judged.suspects.length > 0) return false;
   const { key, journey, isAnswerUnknown, mistake } = judged.customer;
   // Only alone does it show the seams of a compensation.
-  if (rehearsed?.owners && crowd.owners.hasLeftPath(key, rehearsed.owners)) return false;
+  if (rehearsed?.owners && crowd.owners.sightings.hasLeftPath(key, rehearsed.owners)) return false;
   // In a total, its loss could cancel the double of another.
   const hasUsualWrites = [...(rehearsed?.writes?.get(journey) ?? [])].every(
     ([table, usual]) =>

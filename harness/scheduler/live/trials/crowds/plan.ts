@@ -10,9 +10,9 @@ import {
 } from '../../../../baseline/index.ts';
 import { entriesOf, estimateIn, type Sort } from '../../../verdict/index.ts';
 import { type AttemptContext, groupKeyOf } from '../../attempt/index.ts';
-import type { Lane, Rehearsed } from '../lane.ts';
+import type { Lane } from '../lane.ts';
 import { limitsOf, spareLeastMs } from '../limits.ts';
-import type { Load } from '../load.ts';
+import type { Load, Rehearsal } from '../load.ts';
 import { obstacleToLanes } from '../scope.ts';
 
 function sortOf({ load, planned }: PlannedTrial): Sort {
@@ -21,7 +21,7 @@ function sortOf({ load, planned }: PlannedTrial): Sort {
   return last.kind.failure.name === 'pause-leader' ? 'pause' : endsNode(last.kind) ? 'kill' : 'loss';
 }
 
-export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehearsed: Rehearsed): void {
+export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehearsed: Rehearsal): void {
   const { instances, recorder, planner, options } = lane;
   const { owners, writes, size } = rehearsed;
   const journeyOf = (name: string): Learned => instances.journeys.find((one) => one.name === name) as Learned;

@@ -6,9 +6,9 @@ import { groupBy } from '../../../../../core/util/group-by.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { deviationsIn, isOpen, type Learned, parseLine, tablesOf } from '../../../../baseline/index.ts';
 import type { Harm } from '../../../verdict/index.ts';
-import type { Crowd, CrowdAttempt, Task } from '../../attempt/index.ts';
-import type { Lane, Rehearsed } from '../lane.ts';
-import type { Load } from '../load.ts';
+import { type Crowd, type CrowdAttempt, Sightings, type Task } from '../../attempt/index.ts';
+import type { Lane } from '../lane.ts';
+import type { Load, Rehearsal } from '../load.ts';
 import { type Crowded, makeAndLook, recordCrowd, recordWithoutFaults } from './harms.ts';
 import { remarkOn } from './loads.ts';
 import { planLoad } from './plan.ts';
@@ -25,7 +25,7 @@ export async function* rehearseAndPlan(lane: Lane, load: Load): Task {
   const { instances, recorder, options } = lane;
   load.onLearned(await instances.open());
   options.status?.('rehearse');
-  const rehearsed = yield* rehearse(lane, load);
+  const rehearsed = (await ofFirstLane(lane, load)) ?? (yield* rehearse(lane, load));
   const { obstacle } = rehearsed;
   lane.rehearsed = rehearsed;
   if (obstacle !== undefined) recorder.notice(`customers come one at a time, because ${obstacle.text}`);
@@ -37,7 +37,13 @@ export async function* rehearseAndPlan(lane: Lane, load: Load): Task {
   planLoad(lane, load, await instances.open(), rehearsed);
 }
 
-async function* rehearse(lane: Lane, load: Load): Task<Rehearsed> {
+/** All lanes then plan the same groups. It holds only for what that lane has learned. */
+async function ofFirstLane({ options, instances }: Lane, load: Load): Promise<Rehearsal | undefined> {
+  const first = options.lane && instances.hasRecalled ? await load.rehearsalOfFirstLane?.() : undefined;
+  return first?.isClean ? { ...first, owners: new Sightings(first.owners?.data) } : undefined;
+}
+
+async function* rehearse(lane: Lane, load: Load): Task<Rehearsal> {
   const { journeys, fixtures } = lane.instances;
   const alone = { size: 1, writes: undefined, ratePerSecond: 0 };
   if (fixtures !== undefined) return { ...alone, obstacle: { text: fixtures, hasFixtures: true } };
@@ -60,8 +66,13 @@ async function* rehearse(lane: Lane, load: Load): Task<Rehearsed> {
   const last = needsSecond ? yield* withoutFaults(lane, 'rehearsal', inStep) : first;
   const problem = problemIn(last);
   for (const harm of last.harms) if (!isMixUp(harm, last)) await recordWithoutFaults(lane, harm);
-  if (problem === undefined)
-    return { size, ratePerSecond: rateOf(1), owners: first.crowd.owners, writes: writesIn(lane, first) };
+  if (problem === undefined) {
+    const writes = writesIn(lane, first);
+    const isUsual = ({ look, harms }: Crowded): boolean =>
+      harms.length === 0 && look.customers.every(({ finding }) => finding === undefined);
+    const isClean = writes !== undefined && lane.instances.crowding?.varying.size === 0 && [first, last].every(isUsual);
+    return { size, ratePerSecond: rateOf(1), owners: first.crowd.owners.sightings, writes, isClean };
+  }
   const text =
     `without faults, but with several at once, ${problem}. Give each customer files and names of its own, as with ` +
     '$SEAMPROOF_ID or t.id(). If it has those, the system has a race or a limit, which `harness explore` can show';
@@ -104,8 +115,8 @@ function isMixUp({ ending }: Harm, { harms }: Crowded): boolean {
   return ending.told !== 'success' || (own.length > 0 && own.every((one) => opposites.includes(one)));
 }
 
-/** See `Rehearsed`. */
-function writesIn({ instances }: Lane, { look, crowd }: Crowded): Rehearsed['writes'] {
+/** See `Rehearsal`. */
+function writesIn({ instances }: Lane, { look, crowd }: Crowded): Rehearsal['writes'] {
   const { observed, inexact, customers } = look;
   const sums = instances.crowding?.observer.sums.all.filter(({ kind }) => kind !== 'topic') ?? [];
   const counts = [...groupBy(customers, ({ customer }) => customer.journey)].map(([journey, own]) => {

@@ -1,0 +1,105 @@
+/** The waits that a run of `harness test` shortens or shares, through the real scheduler on a simulated shop. */
+import { deserialize, serialize } from 'node:v8';
+import { describe, expect, it } from 'vitest';
+import { entriesOf } from '../verdict/index.ts';
+import { checksOf } from '../verdict/log.ts';
+import { horizonMs, plainShop } from './test-support/blueprints.ts';
+import { type Explored, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
+import type { Rehearsal } from './trials/index.ts';
+
+const sorted = (names: readonly unknown[]) => names.map(String).sort();
+const alone = () => simulatedLoad({ groupSize: 1, seed: 1 });
+
+describe('the confirmation of a double', () => {
+  const shop = { ...plainShop, effect: 'invoice', mistake: 'fresh key' } as const;
+  const only = ['lost-response api>db INSERT invoices'];
+
+  /** A second invoice is gone again after three quarters of a horizon. */
+  const tidying: NonNullable<Simulation['system']> = (system) => {
+    const seenAt = new Map<string, number>();
+    const isKept = ([key, { order }]: [string, Record<string, unknown>], at: number, all: [string, object][]) => {
+      seenAt.set(key, seenAt.get(key) ?? system.clock.now());
+      const isFirst = all.findIndex(([, row]) => Reflect.get(row, 'order') === order) === at;
+      return isFirst || system.clock.now() - (seenAt.get(key) ?? 0) < 0.75 * horizonMs * 1e6;
+    };
+    async function read() {
+      const { tables, ...rest } = await system.state.read();
+      const tidied = tables.map((one) =>
+        one.name === 'invoices' ? { ...one, rows: new Map([...one.rows].filter(isKept)) } : one,
+      );
+      return { ...rest, tables: tidied };
+    }
+    return { ...system, state: { ...system.state, read } };
+  };
+
+  it("takes one horizon from the first customer's end", async () => {
+    const { log, verdict } = await exploreSimulated(shop, { load: alone(), only });
+    const [first, second] = entriesOf(log, 'attempted').flatMap(({ trial, atMs }) => (trial ? atMs : []));
+    const [{ atMs = 0 } = {}] = checksOf(log, 'confirmation');
+    expect([verdict, atMs - (first ?? atMs) >= horizonMs, atMs - (second ?? 0) < horizonMs]).toEqual([
+      'invalid',
+      true,
+      true,
+    ]);
+  });
+
+  it('fails if the double is taken back within that time', async () => {
+    const { endings } = await exploreSimulated(shop, { load: alone(), only, system: tidying });
+    expect(endings.map(({ kind, isConfirmed }) => [kind, isConfirmed])).toEqual([['doubled', false]]);
+  });
+});
+
+it('repeats a crash of an old node, so that its control needs no such time', async () => {
+  const intervalMs = 300_000;
+  const only = ['lost-request client>api POST /orders', 'lost-request api>db INSERT orders'];
+  const load = { ...alone(), intervalMs };
+  const plan: typeof load.plan = (...given) => load.plan(...given).toSorted((a, b) => b.name.localeCompare(a.name));
+  const { log, verdict } = await exploreSimulated(
+    { ...plainShop, noise: ['crash'] },
+    { load: { ...load, plan }, only },
+  );
+  const [horizon, control] = [checksOf(log, 'horizon')[0]?.atMs ?? 0, checksOf(log, 'crash control')[0]?.atMs];
+  expect([verdict, entriesOf(log, 'crashed').map(({ lifeMs }) => lifeMs > intervalMs)]).toEqual([
+    'valid',
+    [true, false],
+  ]);
+  expect((control ?? Number.NaN) - horizon).toBeLessThan(intervalMs / 4);
+});
+
+describe('a further lane', () => {
+  const groupsIn = ({ log }: Explored) =>
+    entriesOf(log, 'planned').flatMap(({ trials }) => trials.map(({ group }) => group?.key));
+
+  async function afterFirstLane(rest: Partial<Rehearsal>) {
+    const load = simulatedLoad({ groupSize: 6, seed: 1 });
+    const posted: { lessons?: Buffer; rehearsal?: Buffer } = {};
+    const lessons: NonNullable<Simulation['lessons']> = {
+      find: async () => posted.lessons && deserialize(posted.lessons),
+      keep: (learned, singles) => void Object.assign(posted, { lessons: serialize({ lessons: learned, singles }) }),
+    };
+    const before: typeof load.before = (crowd, rehearsal) => {
+      posted.rehearsal = serialize({ ...rehearsal, ...rest });
+      return load.before(crowd, rehearsal);
+    };
+    const first = await exploreSimulated(plainShop, { lessons, load: { ...load, before } });
+    const second = await exploreSimulated(plainShop, {
+      ...{ lessons, lane: { index: 2, of: 2 } },
+      load: { ...load, rehearsalOfFirstLane: async () => posted.rehearsal && deserialize(posted.rehearsal) },
+    });
+    const hasRehearsed = entriesOf(second.log, 'crowded').some(({ purpose }) => purpose === 'rehearsal');
+    return { first, second, hasRehearsed };
+  }
+
+  it('takes over a clean rehearsal, and plans the same groups', async () => {
+    const { first, second, hasRehearsed } = await afterFirstLane({});
+    expect([hasRehearsed, second.verdict]).toEqual([false, 'valid']);
+    expect(sorted(madeIn(second))).toEqual(sorted(madeIn(first)));
+    expect(sorted(groupsIn(second))).toEqual(sorted(groupsIn(first)));
+    expect(groupsIn(second)).toContain('loss');
+  });
+
+  it('rehearses by itself after any other', async () => {
+    expect((await afterFirstLane({ isClean: false })).hasRehearsed).toBe(true);
+  });
+});
