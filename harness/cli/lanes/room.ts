@@ -18,8 +18,8 @@ const coresOfStart = 0.9;
  * waits for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
  */
 const averagedMs = 60_000;
-/** About so long, learning only watches. Many lanes may start then if their starts fit into that time. */
-const idleWhileLearningMs = 20_000;
+/** For the usual horizon, learning only watches. Many lanes may start then if their starts fit into that time. */
+const idleWhileLearningMs = 25_000;
 /** What a lane's own harness needs to start. */
 const harnessCoreMs = 1000;
 

@@ -11,6 +11,14 @@ import type { Rehearsal } from './trials/index.ts';
 const sorted = (names: readonly unknown[]) => names.map(String).sort();
 const alone = () => simulatedLoad({ groupSize: 1, seed: 1 });
 
+function sharedLessons(): NonNullable<Simulation['lessons']> {
+  const posted: { lessons?: Buffer } = {};
+  return {
+    find: async () => posted.lessons && deserialize(posted.lessons),
+    keep: (lessons, singles) => void Object.assign(posted, { lessons: serialize({ lessons, singles }) }),
+  };
+}
+
 describe('the confirmation of a double', () => {
   const shop = { ...plainShop, effect: 'invoice', mistake: 'fresh key' } as const;
   const only = ['lost-response api>db INSERT invoices'];
@@ -73,11 +81,8 @@ describe('a further lane', () => {
 
   async function afterFirstLane(rest: Partial<Rehearsal>) {
     const load = simulatedLoad({ groupSize: 6, seed: 1 });
-    const posted: { lessons?: Buffer; rehearsal?: Buffer } = {};
-    const lessons: NonNullable<Simulation['lessons']> = {
-      find: async () => posted.lessons && deserialize(posted.lessons),
-      keep: (learned, singles) => void Object.assign(posted, { lessons: serialize({ lessons: learned, singles }) }),
-    };
+    const posted: { rehearsal?: Buffer } = {};
+    const lessons = sharedLessons();
     const before: typeof load.before = (crowd, rehearsal) => {
       posted.rehearsal = serialize({ ...rehearsal, ...rest });
       return load.before(crowd, rehearsal);
@@ -101,5 +106,33 @@ describe('a further lane', () => {
 
   it('rehearses by itself after any other', async () => {
     expect((await afterFirstLane({ isClean: false })).hasRehearsed).toBe(true);
+  });
+});
+
+describe('a lane that has made no trial yet', () => {
+  const load = () => simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' });
+
+  it('begins its storm at once', async () => {
+    const lessons = sharedLessons();
+    await exploreSimulated(plainShop, { lessons, load: load(), only: ['retry-storm'] });
+    const { log } = await exploreSimulated(plainShop, {
+      ...{ lessons, lane: { index: 3, of: 3 }, only: ['retry-storm'] },
+      load: { ...load(), screensStorms: async () => true, before: async () => undefined },
+    });
+    const [planned, [storm]] = [entriesOf(log, 'planned')[0], entriesOf(log, 'observed')];
+    expect(planned?.atMs).toBeLessThan(horizonMs);
+    expect(storm?.beganMs).toBeLessThan(horizonMs);
+  });
+
+  it.each([
+    [[1], 'loss'],
+    [[1, 3, 4, 5, 6, 7], 'kill'],
+  ])('begins as the eighth, after storms in the lanes %j, with a %s', async (stormLanes, sort) => {
+    const { log } = await exploreSimulated(plainShop, {
+      lane: { index: 8, of: 8 },
+      load: { ...simulatedLoad({ groupSize: 1, seed: 1 }), stormLanes },
+    });
+    const first = entriesOf(log, 'tried')[0]?.trial;
+    expect(entriesOf(log, 'planned')[0]?.trials.find(({ trial }) => trial.name === first)?.sort).toBe(sort);
   });
 });

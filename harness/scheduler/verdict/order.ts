@@ -2,7 +2,7 @@
 import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
 import { sum } from './budget.ts';
 import { inDoubtIn, likelyOutagesIn } from './crowds.ts';
-import type { Log, Sort } from './log.ts';
+import { entriesOf, type Log, type Sort } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface Place {
@@ -33,22 +33,23 @@ function firstRoundOf(trials: readonly TrialState[], { hasCompany }: Place): rea
 }
 
 /** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
-function preferenceOf({ lane, hasCompany }: Place): readonly Sort[] {
+function preferenceOf(log: Log, { lane, hasCompany }: Place): readonly Sort[] {
   if (lane === 1) return hasCompany ? ['storm', 'kill', 'loss', 'pause'] : ['loss', 'pause', 'storm', 'kill'];
-  // Further lanes begin at different kinds.
+  // Further lanes begin at different kinds. Those with a storm come to theirs too late to count.
+  const withStorms = entriesOf(log, 'storm lanes')[0]?.lanes.filter((one) => one > 1 && one < lane) ?? [];
   const ofFurther: readonly (readonly Sort[])[] = [
     ['loss', 'pause', 'kill'],
     ['kill', 'pause', 'loss'],
     ['pause', 'loss', 'kill'],
   ];
-  return ['storm', ...(ofFurther[(lane - 2) % ofFurther.length] ?? [])];
+  return ['storm', ...(ofFurther[(lane - 2 - withStorms.length) % ofFurther.length] ?? [])];
 }
 
 export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
   const outages = new Set(likelyOutagesIn(lane, trials));
   const inDoubt = inDoubtIn(lane);
   const begun = new Set(trials.flatMap(({ sort, tries }) => (tries.length > 0 ? [sort] : [])));
-  const preference = preferenceOf(place);
+  const preference = preferenceOf(lane, place);
   const round = place.lane === 1 ? firstRoundOf(trials, place).filter((sort) => !begun.has(sort)) : [];
   return sortedByRanks(trials, (state) => {
     const { sort = 'loss', isUrgent, trial } = state;

@@ -99,8 +99,9 @@ export class CustomerLoad implements Load {
 
   async screensStorms({ obstacle }: Rehearsal): Promise<boolean> {
     if (obstacle !== undefined) return false;
-    const { rate, lanes = [] } = (await this.#share.rehearsed(this.#run.signal)) ?? {};
-    this.#rateOfFirstLane = lanes.includes(this.#share.options.lane?.index ?? 1) ? rate : undefined;
+    const { rate, lanes } = (await this.#share.rehearsed(this.#run.signal)) ?? {};
+    this.stormLanes = lanes;
+    this.#rateOfFirstLane = lanes?.includes(this.#share.options.lane?.index ?? 1) ? rate : undefined;
     return this.#rateOfFirstLane !== undefined;
   }
 

@@ -12,7 +12,7 @@ export interface Load extends UnderLoad {
   readonly concurrency: number | undefined;
   /** Throws a `Halt` if what was learned leaves its nemeses nothing to do. */
   onLearned(context: AttemptContext): void;
-  /** Once the first lane has had its steady load: the lanes that make storms. Absent: it alone does. */
+  /** Once the first lane has rehearsed: the lanes that make storms. Absent: it alone does. */
   readonly stormLanes?: readonly number[] | undefined;
   /** Is asked in a further lane. It may be a copy without its methods. */
   rehearsalOfFirstLane?(): Promise<Rehearsal | undefined>;

@@ -38,8 +38,9 @@ export async function* tryLoad(lane: Lane, trial: string): Task {
  */
 export async function outlastTrials({ instances, recorder }: Lane): Promise<void> {
   const { settler, signal } = (await instances.open()).instance.system;
-  const fromMs = maxOf([0, ...entriesOf(recorder.log, 'observed').map(({ hasTimersFromMs = 0 }) => hasTimersFromMs)]);
-  await recorder.timesheet.during('horizon', () => settler.outlastTimers(nsOf(fromMs), signal));
+  const fromMs = entriesOf(recorder.log, 'observed').flatMap(({ hasTimersFromMs }) => hasTimersFromMs ?? []);
+  if (fromMs.length === 0) return;
+  await recorder.timesheet.during('horizon', () => settler.outlastTimers(nsOf(maxOf(fromMs)), signal));
 }
 
 /** Tells of what the customers of a load could not be judged by. */
