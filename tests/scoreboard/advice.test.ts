@@ -25,8 +25,8 @@ function buggyOf(name: string, recording: Recording, real: readonly string[] = [
 const isOfStorm = (recording: Recording): boolean => recording.unreplayed?.['storms'] === 'invalid';
 
 /**
- * No trial reaches these bugs, so their recordings have no harm that an `ignore` could hide. The board counts them as
- * wrong, and docs/project/scoreboard.md says what the plan lacks.
+ * No recorded trial reaches these bugs, so they have no harm that an `ignore` could hide. The board counts them as
+ * wrong, and docs/project/scoreboard.md says what the recordings lack.
  */
 const unreached = ['clevis-253--bug'];
 
