@@ -198,7 +198,8 @@ function factsIn(
   const { sent, held, point, until } = scene;
   const found = takeoverIn(scene, lease);
   const { fate, by } = fateOf(held, sent, aftermath?.hasChanged) ?? { fate: 'unknown' };
-  const overwritten = found?.how === 'took over' ? [...(aftermath?.overwritten ?? [])] : [];
+  // A successor that is held has written no result yet.
+  const overwritten = found?.how === 'took over' && !scene.rival ? [...(aftermath?.overwritten ?? [])] : [];
   // A lease that no claim explains is that of a leader.
   const hadClaim =
     isClaimed(point) || electionIn(scene) !== undefined || lease?.heldBy === 'store' || lease?.endedBy !== undefined;

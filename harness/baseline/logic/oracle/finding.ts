@@ -43,6 +43,8 @@ export interface Observation extends Circumstances {
   readonly judgedBy?: 'effects' | 'check';
   /** The same: another node has taken over from a paused one. That harm has a cause and a fix of its own. */
   readonly isOfTakeover?: true;
+  /** And the customer was still there when the paused node went on. */
+  readonly hasOutwaitedPause?: true;
   /** How many webhooks a run without faults gets. */
   readonly webhooks?: number;
   readonly readBack?: ReadsBack;

@@ -23,9 +23,9 @@ export function underLoad(assessed: Assessment, seen: Observation, { states }: B
  * A takeover only delays the work. So a customer who has waited for it, and whose next read is refused, may have been
  * left with what the stale node has made. One who has polled in vain has had no such read before.
  */
-function hasLostResult({ isOfTakeover, steps }: Observation): boolean {
+function hasLostResult({ hasOutwaitedPause, steps }: Observation): boolean {
   const [before, last] = steps.slice(-2);
-  if (!isOfTakeover || before === undefined || last === undefined) return false;
+  if (!hasOutwaitedPause || before === undefined || last === undefined) return false;
   return isRead(before.name) && before.outcome === 'ok' && isRead(last.name) && isRefusal(last);
 }
 

@@ -215,7 +215,8 @@ it.each([
   },
 );
 
-it('knows the harm of a pause whichever node writes first', () => {
+it('knows the harm of a pause also with the stale write first, but not the other way round', () => {
   const paused = (suffix: string) => doubling([trialOf('pause-leader', `UPDATE jobs${suffix}`, { endings: ['a'] })]);
   expect(recorded(paused('')).mark(paused(staleFirstSuffix)).endings[0]?.knownBecause).toBe('');
+  expect(recorded(paused(staleFirstSuffix)).mark(paused('')).endings[0]?.knownBecause).toBeUndefined();
 });

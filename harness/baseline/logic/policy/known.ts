@@ -40,9 +40,11 @@ export const entrySchema = z.strictObject({
 });
 type Entry = Readonly<z.infer<typeof entrySchema>>;
 
-/** Also without the order of a stale write, which the files of earlier versions lack. */
-const withoutNumbers = (trial: string): string =>
-  withOneNameForScripts(trial.replace(/ #\d+/g, '').replace(staleFirstSuffix, ''));
+const withoutNumbers = (trial: string): string => withOneNameForScripts(trial.replace(/ #\d+/g, ''));
+/**
+ * A write without any check does its harm in either order. But a check that fails only if it comes first can be lost.
+ */
+const withoutOrder = (trial: string): string => trial.replace(staleFirstSuffix, '');
 const journeyOf = (trial: string): string => trial.split(':', 1).join();
 /** Without the kind of failure: `place: api>db UPDATE users`. */
 const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
@@ -92,8 +94,8 @@ export class KnownEndings {
     // Any pause shows a leader that doesn't step down, and chance decides which comes first.
     if (ending.checker !== undefined || ending.kind === 'deposed')
       return this.#entries.find(({ id }) => id === ending.id);
-    const own =
-      this.#entryNaming(ending, trial) ?? this.#entryNaming(ending, withoutActions(withoutDecline(trial)), isAnyTrial);
+    const plain = withoutActions(withoutDecline(withoutOrder(trial)));
+    const own = this.#entryNaming(ending, trial) ?? this.#entryNaming(ending, plain, isAnyTrial);
     // Under load, chance decides which second faults are planned. The first is known to do this harm by itself.
     const [first = trial] = trial.split(' + ');
     const ofFirst = own === undefined && first !== trial ? this.#entryNaming(ending, first) : undefined;

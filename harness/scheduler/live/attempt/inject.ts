@@ -39,6 +39,8 @@ export interface Injected {
     readonly facts: TakeoverFacts;
     readonly changes: readonly Change[];
     readonly leased: readonly string[];
+    /** See `Observation`. */
+    readonly hasOutwaitedPause?: boolean;
   };
   /** The pause that a control would have to repeat. */
   readonly paused?: Disturbance;

@@ -128,6 +128,7 @@ export function seenIn(
     ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
     ...(overwritten && { overwritten }),
     ...(takeover && context.load && { isOfTakeover: true }),
+    ...(takeover?.hasOutwaitedPause && context.load && { hasOutwaitedPause: true }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: [...rolesThat('died'), ...instance.lifeless],

@@ -1,7 +1,7 @@
 /**
  * A restart policy hides a service that ends by itself, and during the trials nearly every moment is close to a fault.
  * So one that ends at every tenth order, or every minute, would pass for a victim of the faults. A control tells them
- * apart: without faults, the system gets at least as many customers and as much time as each kind of crash has needed.
+ * apart: without faults, the system gets at least as many customers and as much time as the crash of any trial needs.
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { groupBy } from '../../../../core/util/group-by.ts';
@@ -21,10 +21,9 @@ const lifeMsMax = 90_000;
 /** The first may end a node that is old too. The second meets its replacement. */
 const repetitionsMax = 2;
 
-/** Of each kind, the one that came soonest. Without a stack, only its trial tells a crash from another. */
+/** Of each trial, the one that came soonest. A later crash of another trial may have the same stack, and no fault. */
 function soonestIn(log: Log): readonly Entry<'crashed'>[] {
-  const kindOf = ({ crash, trial }: Entry<'crashed'>, at: number): string =>
-    crash.stack.length > 0 ? crash.id : `${crash.id} ${trial ?? at}`;
+  const kindOf = ({ crash, trial }: Entry<'crashed'>, at: number): string => `${crash.id} ${trial ?? at}`;
   const kinds = groupBy([...entriesOf(log, 'crashed').entries()], ([at, one]) => kindOf(one, at));
   return [...kinds.values()].flatMap((same) => same.map(([, one]) => one).sort((a, b) => a.lifeMs - b.lifeMs)[0] ?? []);
 }

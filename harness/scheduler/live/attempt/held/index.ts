@@ -88,7 +88,7 @@ export class HeldWork {
     const isNew = (state: string): boolean => !this.#madeDue.has(state) && this.#madeDue.add(state).size > 0;
     const messages = ofBrokers.filter((one) => one.due !== 'now' && isNew(stateOf(one)));
     const inStores = waiting.filter((job) => !ofBrokers.some((one) => rowOf(one) === rowOf(job)));
-    const wasPutOff = inStores.length > 0 && (await this.#locks.hurry(inStores, await this.#newKeys()));
+    const wasPutOff = inStores.length > 0 && (await this.#hurryWithLocks(inStores));
     const jobs = inStores.filter((job) => isNew(rowOf(job)));
     const count = await instance.system.state.age(messages.map(({ table, key }) => ({ table, key, isJob: true })));
     const isDue = (jobs.length > 0 && (await makeDue(this.#context, jobs, changes))) || count > 0 || wasPutOff;
@@ -149,6 +149,12 @@ export class HeldWork {
   async #ofBrokers(): Promise<readonly Held[]> {
     const all = (await this.#context.instance.system.state.held?.()) ?? [];
     return all.filter((one) => !this.#earlier.has(rowOf(one)) && !this.#context.usualDelays.has(one));
+  }
+
+  async #hurryWithLocks(jobs: readonly Change[]): Promise<boolean> {
+    const { clock, signal } = this.#context.instance.system;
+    await this.#locks.watch(jobs, await this.#newKeys(), (ms) => clock.sleep(ms, signal));
+    return this.#locks.hurry(jobs, await this.#newKeys());
   }
 
   /** A worker may leave a message for later until a lock has expired. Hurrying would only use up its deliveries. */

@@ -42,3 +42,14 @@ it("leaves the keys of a queue's library alone", async () => {
   const heartbeat = { ...lock, table: 'redis/asynq:servers:*' };
   expect(await hurried([[heartbeat], [heartbeat]])).toEqual(['', '']);
 });
+
+it('takes the first wait of a job from its lock too, and from each other new key', async () => {
+  const [aged, slept]: [RowToAge[], number[]] = [[], []];
+  const usual = { ...lock, table: 'redis/mutex:*', key: '0 mutex:7' };
+  const state = { age: async (rows: readonly RowToAge[]) => aged.push(...rows) };
+  const locks = new Locks(state as never, [{ ...usual, key: '0 mutex:6' }]);
+  const [jobs, keys] = [[jobIn('redis/retry')], [lock, usual]];
+  for (const _ of [1, 2]) await locks.watch(jobs, keys, async (ms) => void slept.push(ms));
+  await locks.hurry(jobs, keys);
+  expect([slept, aged.map(({ key }) => key)]).toEqual([[2000], ['job', lock.key, usual.key]]);
+});

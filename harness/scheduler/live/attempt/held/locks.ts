@@ -23,19 +23,31 @@ export class Locks {
   }
 
   /**
-   * `keys`: those that are new now. Makes the jobs due that one of the last call may have put off, and resolves with
-   * whether there were any.
+   * Resolves once it is known whether a key beside these jobs is renewed. Otherwise their first wait would be skipped
+   * without the lock's.
+   */
+  async watch(
+    jobs: readonly Change[],
+    keys: readonly ExpiringKey[],
+    sleep: (ms: number) => Promise<void>,
+  ): Promise<void> {
+    const unknown = ofApplication(keys).filter((key) => !this.#known.some((one) => rowOf(one) === rowOf(key)));
+    this.#known = [...this.#known, ...unknown];
+    if (jobs.some((job) => this.#mayPutOff(unknown, job))) await sleep(2 * jitterMs);
+  }
+
+  /**
+   * `keys`: those that are new now. Makes the jobs due that a key which it has seen before may have put off, and
+   * resolves with whether there were any.
    */
   async hurry(jobs: readonly Change[], keys: readonly ExpiringKey[]): Promise<boolean> {
-    const now = keys.filter(
-      (key) =>
-        !this.#usualTables.has(key.table) && !libraryOfRow({ ...key, kind: 'cache', is: 'added', cells: new Map() }),
-    );
+    const now = ofApplication(keys);
     const laterOf = (key: ExpiringKey): ExpiringKey | undefined => now.find((one) => rowOf(one) === rowOf(key));
     const locks = this.#known.filter((key) => (laterOf(key) ?? key).endsMs < key.endsMs + jitterMs);
-    const putOff = jobs.filter((job) => !isDeadJob(job) && locks.some((key) => storeOf(key) === storeOf(job)));
+    const putOff = jobs.filter((job) => this.#mayPutOff(locks, job));
     const rows = [
       ...putOff.map(({ table, key }) => ({ table, key, isJob: true }) as const),
+      // Also those of a usual table, since an earlier trial may have left its lock there.
       ...locks.map(({ table, key }) => ({ table, key, keepsPace: true }) as const),
     ];
     const isDue = putOff.length > 0 && (await this.#state.age(rows)) > 0;
@@ -43,4 +55,11 @@ export class Locks {
     this.#known = [...now, ...locks.filter((key) => !isDue && laterOf(key) === undefined)];
     return isDue;
   }
+
+  #mayPutOff(keys: readonly ExpiringKey[], job: Change): boolean {
+    return !isDeadJob(job) && keys.some((key) => !this.#usualTables.has(key.table) && storeOf(key) === storeOf(job));
+  }
 }
+
+const ofApplication = (keys: readonly ExpiringKey[]): readonly ExpiringKey[] =>
+  keys.filter((key) => !libraryOfRow({ ...key, kind: 'cache', is: 'added', cells: new Map() }));

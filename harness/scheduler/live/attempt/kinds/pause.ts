@@ -36,7 +36,7 @@ export const pause: AttemptKind = {
 async function visitWithPause(context: AttemptContext, attempt: Attempt): Promise<Injected> {
   const { instance, changeLog, load } = context;
   const { learned, trial, retries } = attempt;
-  const { nodes, settler, inject } = instance.system;
+  const { nodes, settler, inject, clock } = instance.system;
   const planned = load?.pauseOf(trial?.name ?? '') ?? pauseOfExploration(context, attempt);
   instance.seams.begin();
   if (planned === undefined || inject === undefined)
@@ -68,7 +68,8 @@ async function visitWithPause(context: AttemptContext, attempt: Attempt): Promis
     },
     asSeen,
   );
-  const [visit, record] = await Promise.all([instance.visit(learned.name, { retries }), ended])
+  const visiting = instance.visit(learned.name, { retries }).then((visit) => ({ visit, leftAt: clock.now() }));
+  const [{ visit, leftAt }, record] = await Promise.all([visiting, ended])
     .finally(heal)
     .finally(load ? undefined : leases.writes.stop);
   settler.activity.markChanged();
@@ -92,6 +93,7 @@ async function visitWithPause(context: AttemptContext, attempt: Attempt): Promis
         facts,
         changes: withNames(changes, visit.ids).map((change) => ({ ...change, by })),
         leased: tablesOf(changes.filter((change) => after?.rows.has(rowOf(change)))),
+        hasOutwaitedPause: leftAt > facts.resumedAt,
       },
     }),
     ...defined({ overwritten: facts.staleWrite.overwritten, besides: besidesPause(facts) }),
