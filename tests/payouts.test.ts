@@ -38,6 +38,21 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a pipeline without a target',
     expect(efficacy?.summary).toMatch(/UPDATE orders, which came just before its successor's, was applied/);
   });
 
+  it('pays twice only with the stale write first, if its check also lets the latest claim pass', async () => {
+    const directory = copyOfPayouts();
+    const worker = path.join(directory, 'worker.mjs');
+    const mistaken = readFileSync(worker, 'utf8')
+      .replace('id, cart, cents', 'id, cents, leased_until::text as lease')
+      .replace('where id = $1', () => 'where id = $1 and (not paid or leased_until = $2)')
+      .replace('markPaid, [order.id]', 'markPaid, [order.id, order.lease]');
+    writeFileSync(worker, mistaken);
+    const flags = '--nemesis pause-leader --skip COMMIT --skip BEGIN --rate 3 --time 5 --horizon 3s';
+    const { runDirectory } = await reportOf(flags, directory);
+    const findings = readFileSync(path.resolve(directory, runDirectory, 'findings.md'), 'utf8');
+    expect(findings).toMatch(/woken just before its successor .* is there twice/);
+    expect(findings).toContain('Confirmed, under 1 fault');
+  });
+
   it('stores an order twice when the plan loses the response to that write', async () => {
     const report = await reportOf('--nemesis all --only closed*INSERT --rate 3 --time 5 --horizon 1s');
     const { effects, efficacy } = report.checkers;
