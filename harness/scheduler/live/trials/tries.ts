@@ -37,6 +37,10 @@ export class Tries {
   /** The first lane makes these even if another has, so that its report can show each kind of fault. */
   readonly #examples: ReadonlySet<string>;
   readonly #pairs = new Pairs();
+  /**
+   * A try of these has lacked its second request. In the next, that may still come, late and for the earlier customer.
+   */
+  readonly #rare = new Set<string>();
   /** The schedules of races in which an actor got a 5xx, without harm. */
   #harmlessErrors = 0;
 
@@ -105,7 +109,8 @@ export class Tries {
       const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
       if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
-      if (!due.mayRepeat && hasMissedCompensation(attempt, outcome))
+      if (hasMissedCompensation(attempt, outcome)) this.#rare.add(due.trial);
+      if (!due.mayRepeat && outcome.missed !== undefined && this.#rare.has(due.trial))
         leaveOut({ status: 'not reached', isRequired: false, why: 'its first fault only rarely causes that request' });
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
