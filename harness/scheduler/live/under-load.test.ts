@@ -59,6 +59,23 @@ describe('a sound shop', () => {
     expect(run.verdict, run.summary).toBe('valid');
   });
 
+  it.each([
+    ['UPDATE jobs', true],
+    ['UPDATE procrastinate_workers', false],
+  ])('that has sent %s only while it was learned needs that trial: %s', async (name, mustHit) => {
+    const rare = `order: lost-request api>db ${name}`;
+    const load = simulatedLoad({ groupSize: 1, seed: 1 });
+    const plan: typeof load.plan = (context, rehearsal) => {
+      const seams = context.journeys.flatMap((one) => one.seams);
+      const write = seams.find(({ to, record }) => to === 'db' && record?.effect === 'applied');
+      Object.assign(context.journeys[0] ?? {}, { seams: [...seams, { ...write, name, request: name }] });
+      return load.plan(context, rehearsal).filter((one) => [lostCharge, rare].includes(one.name));
+    };
+    const run = await exploreSimulated(plainShop, { load: { ...load, plan } });
+    const { status, isRequired = true } = run.trials.find((one) => one.name === rare) ?? {};
+    expect([status, isRequired]).toEqual(['not reached', mustHit]);
+  });
+
   it('is never invalid, whatever it is built from', () => {
     const load = fc.record({
       groupSize: fc.integer({ min: 1, max: 6 }),

@@ -11,6 +11,7 @@ import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
 import { makeAmongSuspects } from './suspects.ts';
+import { provesUnsteady } from './unsteady-seams.ts';
 
 const ofAnotherLane: Fact<'untried'>['as'] = {
   status: 'skipped',
@@ -37,10 +38,8 @@ export class Tries {
   /** The first lane makes these even if another has, so that its report can show each kind of fault. */
   readonly #examples: ReadonlySet<string>;
   readonly #pairs = new Pairs();
-  /**
-   * A try of these has lacked its second request. In the next, that may still come, late and for the earlier customer.
-   */
-  readonly #rare = new Set<string>();
+  /** By trial: why a try has lacked its request. In the next one, that may come late, for the earlier customer. */
+  readonly #rare = new Map<string, string>();
   /** The schedules of races in which an actor got a 5xx, without harm. */
   #harmlessErrors = 0;
 
@@ -109,14 +108,25 @@ export class Tries {
       const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
       if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
-      if (hasMissedCompensation(attempt, outcome)) this.#rare.add(due.trial);
-      if (!due.mayRepeat && outcome.missed !== undefined && this.#rare.has(due.trial))
-        leaveOut({ status: 'not reached', isRequired: false, why: 'its first fault only rarely causes that request' });
+      const why = this.#rare.get(due.trial) ?? (await this.#whyRare(attempt, outcome));
+      if (why !== undefined) this.#rare.set(due.trial, why);
+      if (why !== undefined && outcome.missed !== undefined && !due.mayRepeat)
+        leaveOut({ status: 'not reached', isRequired: false, why });
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
       yield 'reset';
       leaveOut({ status: 'not reached', why: error.message, isRequired: false });
     }
+  }
+
+  async #whyRare(attempt: TrialAttempt, outcome: Outcome): Promise<string | undefined> {
+    if (hasMissedCompensation(attempt, outcome)) return 'its first fault only rarely causes that request';
+    const { load, instances } = this.#lane;
+    const [only, second] = attempt.trial.planned;
+    if (load === undefined || outcome.missed === undefined || only === undefined || second !== undefined)
+      return undefined;
+    const isUnsteady = provesUnsteady(attempt.learned, only.seam, outcome.seams, await instances.open());
+    return isUnsteady ? 'only some runs without faults have that request' : undefined;
   }
 
   /** Another lane has begun this storm. That lane may also have died, so the wait has a limit. */

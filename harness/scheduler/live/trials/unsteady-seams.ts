@@ -54,6 +54,25 @@ export function questionsOnUnsteadyWrites(
   }));
 }
 
+/**
+ * A trial whose fault has missed is a further run without faults. If it lacks its seam, learning has met that only by
+ * chance, as it does a queue's heartbeat on a slow machine. That counts only if nothing that it lacks is a question.
+ */
+export function provesUnsteady(
+  learned: Learned,
+  seam: SeenSeam,
+  sent: readonly SeenSeam[],
+  context: AttemptContext,
+): boolean {
+  const names = new Set(sent.map(seamName));
+  const unsteady = learned.seams.filter((one) => !names.has(seamName(one)));
+  const seams = learned.seams.filter((one) => !unsteady.includes(one));
+  return (
+    unsteady.some((one) => seamName(one) === seamName(seam)) &&
+    questionsOnUnsteadyWrites({ ...learned, seams, unsteady }, context, () => true).length === 0
+  );
+}
+
 /** Without its occurrence. */
 const nameOf = ({ from, to, name }: SeenSeam): string => seamName({ from, to, request: name });
 
