@@ -37,14 +37,15 @@ const usualLeast = { ms: 6000, rounds: 4 };
  */
 export function usualLoadOf(
   { plan, config }: Pick<Run, 'plan' | 'config'>,
-  journeys: readonly Pick<Learned, 'runMs'>[],
+  journeys: readonly Pick<Learned, 'seams'>[],
   { backgroundMs, isFurtherLane }: { readonly backgroundMs: number; readonly isFurtherLane: boolean },
 ): { readonly warmUpMs: number; readonly cleanMs: number } {
   const { warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs, faults } = plan;
   if (faults.length === 0) return { warmUpMs, cleanMs: cleanBeforeMs + faultsMs + cleanAfterMs };
   if (!config.isTimeOpen) return { warmUpMs, cleanMs: cleanBeforeMs };
+  const lastRequestMs = maxOf([0, ...journeys.flatMap(({ seams }) => seams.map(({ atMs }) => atMs))]);
   return {
-    warmUpMs: isFurtherLane ? warmUpMs : Math.min(warmUpMs, maxOf(journeys.map(({ runMs }) => runMs))),
+    warmUpMs: isFurtherLane ? warmUpMs : Math.min(warmUpMs, lastRequestMs),
     cleanMs: Math.min(cleanBeforeMs, Math.max(usualLeast.ms, usualLeast.rounds * backgroundMs)),
   };
 }
