@@ -206,11 +206,22 @@ export class Activity {
     return false;
   }
 
+  /**
+   * The idle system is watched for one horizon. So the response to a poll that blocks for longer was never learned, and
+   * would count as work each time. If it does bring work, that shows in its ids or in the requests that follow.
+   */
+  #isPollThatRanOut(record: TrafficRecord): boolean {
+    const { journeys, returned, messages, purpose, outcome, effect, receivedAt, endedAt } = record;
+    const isBlank = (journeys ?? returned ?? messages) === undefined && purpose === 'work' && effect === 'unknown';
+    const isLong = outcome === 'completed' && endedAt - receivedAt > this.#options.horizonMs * 1e6;
+    return isBlank && isLong && this.background.mayInclude(record);
+  }
+
   #add(record: TrafficRecord): void {
     if (this.#learnsOwnReads) this.background.addOwn(record);
     this.background.add(record);
     if (this.#groups.add(record)) this.markChanged();
-    const isWork = !this.background.includes(record);
+    const isWork = !this.background.includes(record) && !this.#isPollThatRanOut(record);
     this.#unfinished.add(record, isWork);
     if (!isWork) return;
     if (isChange(record) || record.effect === undefined) this.#writtenAt = record.endedAt;

@@ -169,3 +169,17 @@ it.each([
   await wait();
   expect(wait.activity.ongoing.kind).toBe(kind);
 });
+
+it.each([
+  ['has run out after more than a horizon', {}, false],
+  ['has ended sooner', { receivedAt: 6e9 }, true],
+  ["has brought a customer's job", { returned: ['c1'] }, true],
+  ['has written something', { effect: 'applied' }, true],
+  ['the idle system never sends', { name: 'Export' }, true],
+])('takes a blocking request that %s for a change or not', async (_, more, isChange) => {
+  const poll = { name: 'PollTasks', effect: 'unknown' } as const;
+  const wait = await watching({ 50: { ...poll, receivedAt: 0, ...more } as Sent }, {});
+  wait.activity.background.addRare([{ ...poll, edge: { from: 'api', to: 'db' }, protocol: 'postgres' } as never]);
+  await wait({}, 100);
+  expect(wait.activity.changedAt > 0).toBe(isChange);
+});
