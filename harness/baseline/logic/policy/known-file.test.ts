@@ -220,3 +220,28 @@ it('knows the harm of a pause also with the stale write first, but not the other
   expect(recorded(paused('')).mark(paused(staleFirstSuffix)).endings[0]?.knownBecause).toBe('');
   expect(recorded(paused(staleFirstSuffix)).mark(paused('')).endings[0]?.knownBecause).toBeUndefined();
 });
+
+it.each([
+  ['a loss in a storm', 'lost', ['a'], ''],
+  ['a loss that a trial causes alone', 'lost', [], undefined],
+  ['a double in a storm', 'doubled', ['a'], undefined],
+] as const)('holds an excused loss against %s', (_, kind, byChance, because) => {
+  const underLoad = { isUnderLoad: true } as const;
+  const excuses = [{ id: 'pending-retry', kind: 'lost', because: '' }] as const;
+  const { mark } = recorded(doubling([lost('POST /charges')], { kind: 'review', excuses }, underLoad));
+  expect(mark(doubling([lost('POST /charges', { byChance })], { kind }, underLoad)).endings[0]?.knownBecause).toBe(
+    because,
+  );
+});
+
+it.each([
+  ['work that is retried in vain', { busy: { kind: 'work' } }, { isUnderLoad: true }, ''],
+  ['an outage', { laterCustomers: 'no answer' }, { isUnderLoad: true }, undefined],
+  ['work that an exploration saw retried in vain', { busy: { kind: 'work' } }, {}, undefined],
+] as const)('holds a loss against %s, both ways', (_, seen, rest, because) => {
+  const [loss, stuck] = (['lost', 'stuck'] as const).map((kind) =>
+    doubling([lost('POST /charges')], { kind, seen, with: [], without: ['shipments'] }, rest),
+  );
+  expect(recorded(loss).mark(stuck as Exploration).endings[0]?.knownBecause).toBe(because);
+  expect(recorded(stuck).mark(loss as Exploration).endings[0]?.knownBecause).toBe(because);
+});

@@ -25,6 +25,8 @@ import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts'
 export const entrySchema = z.strictObject({
   what: z.string().optional(),
   kind: z.enum(Object.keys(endingKinds)),
+  /** Under load, of endings that are only to review: what they would have been without their excuses. */
+  'may-be': z.array(z.enum(Object.keys(endingKinds))).optional(),
   trials: z.array(z.string().regex(/^[\w-]+: /, 'expected the name of a trial')).min(1),
   tables: z.array(z.string()),
   /** Files of version 0.2.0 lack them. */
@@ -71,6 +73,18 @@ function isByChance(ending: Ending, trial: string, { isUnderLoad, trials }: Expl
   const own = trials.filter(({ name, endings }) => withoutNumbers(name) === trial && endings.includes(id));
   return !isConfirmed || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
 }
+
+/**
+ * Work that is retried in vain is stuck while its retries go on, and lost once they pause for a horizon. With a growing
+ * back-off, the speed of the machine decides which comes first. So under load both are recorded as the loss.
+ */
+function kindUnderLoad(ending: Ending): Ending['kind'] {
+  const isOutage = ending.seen === undefined || 'laterCustomers' in ending.seen;
+  return ending.kind === 'stuck' && !isOutage && ending.without.length > 0 ? 'lost' : ending.kind;
+}
+
+const isOfKind = (entry: Entry, ending: Ending): boolean =>
+  entry.kind === ending.kind || (entry['under-load'] === true && entry.kind === kindUnderLoad(ending));
 
 export class KnownEndings {
   readonly #file: string;
@@ -126,9 +140,10 @@ export class KnownEndings {
       (columns.length > 0 || id === ending.id || what === ending.summary) &&
       (!ending.isOfTakeover || trials.some((name) => name.includes(': pause-leader')));
     const fits = (entry: Entry): boolean => hasPlace(entry) || (isAnyTrial && mayHaveHarm(entry));
-    const fitting = this.#entries
-      .filter(({ kind, checker }) => checker === undefined && (kind === ending.kind || !isHarm))
-      .filter(fits);
+    // Among many customers, chance also decides whether an excuse applies, such as that a job still waits.
+    const hasKind = (entry: Entry): boolean =>
+      isOfKind(entry, ending) || !isHarm || (isAnyTrial && entry['may-be']?.includes(ending.kind) === true);
+    const fitting = this.#entries.filter((entry) => entry.checker === undefined && hasKind(entry) && fits(entry));
     const covers = (entry: Entry, column: string): boolean =>
       (entry.columns?.includes(column) ?? coversByTable(entry, column, ending)) &&
       fits({ ...entry, trials: entry['only-at']?.[column] ?? entry.trials });
@@ -174,7 +189,8 @@ export class KnownEndings {
       (one) => verdictOfEnding(one) !== 'valid' && one.knownBecause === undefined,
     );
     const entries = byFinding(open, exploration).map((endings): Entry => {
-      const { summary: what, kind, checker, id } = endings[0] as Ending;
+      const first = endings[0] as Ending;
+      const { summary: what, checker, id } = first;
       const allOf = (own: (ending: Ending) => string[]): string[] => [...new Set(endings.flatMap(own))];
       const [columns, trials] = [allOf(columnsIn), allOf((ending) => trialsOf(ending, exploration))];
       const onlyAt = columns
@@ -183,9 +199,11 @@ export class KnownEndings {
             [column, allOf((one) => (columnsIn(one).includes(column) ? trialsOf(one, exploration) : []))] as const,
         )
         .filter(([, own]) => own.length < trials.length);
+      const excused = allOf(({ excuses = [] }) => excuses.map((excuse) => excuse.kind));
       return {
         what,
-        kind,
+        kind: exploration.isUnderLoad ? kindUnderLoad(first) : first.kind,
+        ...(exploration.isUnderLoad && excused.length > 0 && { 'may-be': excused }),
         trials,
         tables: allOf(tablesIn),
         columns,
@@ -249,11 +267,11 @@ function isGone(entry: Entry, exploration: Exploration): boolean {
     ending.id === entry.id ||
     own.some((trial) => trial.endings.includes(ending.id)) ||
     (names.some((name) => journeyOf(name) === ending.journey) &&
-      ending.kind === kind &&
+      isOfKind(entry, ending) &&
       tables.length > 0 &&
       tables.every((table) => tablesIn(ending).includes(table)));
   const recurs = endings.some(
-    (one) => verdictOfEnding(one) !== 'valid' && (one.kind === kind || !isHarm) && isAlike(one),
+    (one) => verdictOfEnding(one) !== 'valid' && (isOfKind(entry, one) || !isHarm) && isAlike(one),
   );
   const wasLearned = names.every((name) => journeys.some((journey) => journey.name === journeyOf(name)));
   const tried = own.filter(({ leftOutBy }) => leftOutBy !== 'reduction');
