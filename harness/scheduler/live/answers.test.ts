@@ -122,6 +122,17 @@ describe('a loss that comes right later', () => {
     expect([found.verdict, found.endings]).toMatchObject(['invalid', [{ kind: 'lost' }]]);
   });
 
+  it.each([
+    ['has been seen before', ['order: lost-response api>pay.example POST /charges']],
+    ['is seen only afterwards', []],
+  ])('is not taken for a loss that looks the same and lasts, if slow recovery %s', async (_, earlier) => {
+    const shop = { ...plainShop, handOver: 'timer', retryMs: 8000, horizonMs: 12_000, givesUpAt: 503 } as const;
+    const lasting = 'order: error api>pay.example POST /charges';
+    const found = await exploreSimulated(shop, { only: [...earlier, lasting, 'error-429'] });
+    const blamed = found.trials.filter(({ endings }) => endings.length > 0).map(({ name }) => name);
+    expect([found.verdict, blamed]).toEqual(['invalid', [lasting]]);
+  });
+
   it('is accounted for, if it was shown meanwhile', async () => {
     const shop = { ...plainShop, handOver: 'timer', startMs: 50, latencyMs: 1, retryMs: 4300 } as const;
     const found = await exploreSimulated(shop, { only: ['order: error api>pay.example POST /charges'] });

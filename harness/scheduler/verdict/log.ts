@@ -159,6 +159,8 @@ interface Kinds {
     readonly example?: Harm['example'];
     /** No timer can put its ending right. */
     readonly isFinal?: true;
+    /** Its ending was not given a horizon, since the same had lasted for one before. */
+    readonly isHurried?: true;
     /** It ended as soon as it looked right, so a service may still have timers for it. */
     readonly hasTimersFromMs?: number;
   };

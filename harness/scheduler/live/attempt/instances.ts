@@ -72,6 +72,7 @@ export class Instances {
   /** What the readers have left out, and why. */
   readonly #leftUnread = new Map<string, string>();
   readonly #lasting = new Set<string>();
+  readonly #recovery = { isSlow: false };
   /** See `AttemptContext`. */
   readonly watched = new Set<string>();
   /** The nodes that have ended without a fault. */
@@ -132,6 +133,7 @@ export class Instances {
       masks,
       orders,
       lasting: this.#lasting,
+      recovery: this.#recovery,
       watched: this.watched,
       heldChecks: new Map(),
     };

@@ -52,9 +52,11 @@ export class Settling {
     const wait = settler.beginWait();
     const endsAfterVisit = ends.length;
     this.#isGlance = this.#attempt.mode === undefined && !settler.activity.background.pollers.isEmpty;
+    let awaited: string | undefined;
     for (;;) {
       const busy = await this.#untilQuiet(wait, Math.max(endsAfterVisit, this.#settledEnds));
       const state = await this.#read(visited, wait, busy);
+      if (awaited !== undefined && awaited !== state.finding?.id) this.#context.recovery.isSlow = true;
       const look = this.#lookOf(state);
       if (look.mayFeedPollers) this.#isGlance = false;
       let next = nextStep(look);
@@ -71,11 +73,14 @@ export class Settling {
       const mayHurry =
         next === 'wait' && this.#wasMadeDue && state.calmMs >= noteAfterMs + this.#attempt.learned.pauseMs;
       if (mayHurry && (await this.#makeDue(this.#inStores(state)))) wait.markProgress();
+      const isLongCalm = state.calmMs > noteAfterMs + this.#attempt.learned.pauseMs;
+      awaited = next === 'wait' && isLongCalm && !this.#hasMoved ? state.finding?.id : undefined;
       if (next === 'wait') await this.#pause(wait, state);
       if (next !== 'lasted') continue;
       if (state.finding !== undefined) this.#context.lasting.add(state.finding.id);
       const final = await this.#withHeldWork(visited, state, wait);
-      if (final) return this.#end(visited, final, look.isHorizonOver);
+      const isHurried = !look.isHorizonOver && state.finding !== undefined;
+      if (final) return { ...this.#end(visited, final, look.isHorizonOver), ...(isHurried && { isHurried }) };
       wait.markProgress();
     }
   }
@@ -168,12 +173,13 @@ export class Settling {
   }
 
   #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {
-    const { instance, lasting, watched } = this.#context;
+    const { instance, lasting, recovery, watched } = this.#context;
     const { learned, mode, watchMs = 0 } = this.#attempt;
     const differs = finding !== undefined || compared.with.length + compared.without.length + suspects.length > 0;
     // Fault-free work pauses too. Until such a pause is over, the state may be a passing one.
     const isPauseOver = calmMs >= learned.pauseMs;
     const isLeftAlone = mode === 'left alone';
+    const mayHurry = !isLeftAlone && !this.#hasMoved && !recovery.isSlow && isPauseOver;
     return {
       finding,
       calmMs,
@@ -184,7 +190,7 @@ export class Settling {
       isWatched: mode === 'watched' && !watched.has(watchKey(this.#attempt, finding)),
       mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && !isPauseOver,
       mayAge: this.#ageings < ageingsMax && isPauseOver,
-      isKnownToLast: !isLeftAlone && !this.#hasMoved && finding !== undefined && lasting.has(finding.id) && isPauseOver,
+      isKnownToLast: mayHurry && finding !== undefined && lasting.has(finding.id),
       isHorizonOver: isLeftAlone ? msOf(instance.system.clock.now() - this.#before.at) > watchMs : isHorizonOver,
     };
   }
@@ -198,7 +204,7 @@ export class Settling {
     const maySettle = mayTryAgain(seen, state) || waitingJobsIn(this.#context, this.#attempt, state.changes).length > 0;
     const isCalm = calmMs > Math.max(noteAfterMs, learned.pauseMs);
     if (finding && trial && !isUnjudged && !maySettle && isCalm && !(await this.#held.isAnyInBrokers()))
-      recorder.sight(finding, trial);
+      recorder.sight(finding, trial, true);
     await recorder.timesheet.during('horizon', () => wait.pause());
     instance.system.signal.throwIfAborted();
   }

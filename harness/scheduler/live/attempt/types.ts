@@ -80,6 +80,8 @@ export interface Outcome extends Injected, Assessed {
   readonly isEarly?: true;
   /** The ending has stayed for a whole horizon, without ageing. */
   readonly wasWatched: boolean;
+  /** Its ending was not given a horizon, since the same has lasted for one before. */
+  readonly isHurried?: true;
   /** `finding` also has what reading back has shown. */
   readonly findingInStores: JudgedEnding | undefined;
   /** Absent: nothing was read back, or it shows nothing that the stores don't. */
@@ -124,8 +126,10 @@ export interface AttemptContext extends LearningContext {
   /** Both are there once the journeys are learned. */
   readonly oracle: Oracle;
   readonly journeys: readonly Learned[];
-  /** Ids of endings that have stayed for a horizon. They are not waited for again. */
+  /** Ids of endings that have stayed for a horizon. They are not waited for again, unless recovery is slow. */
   readonly lasting: Set<string>;
+  /** Slow: a state has moved on by itself after a long calm. What lasts after one fault may then pass after another. */
+  readonly recovery: { isSlow: boolean };
   /** The queues whose held work has not come in the longest wait. All lanes share them. */
   readonly outwaited: { has(queue: string): boolean; add(queue: string): void };
   readonly usualDelays: UsualDelays;

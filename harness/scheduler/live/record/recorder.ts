@@ -77,14 +77,17 @@ export class Recorder {
     this.#announced.add(name);
   }
 
-  /** Shows a new ending. Returns how long after the first trial it was first shown. */
-  sight(finding: JudgedEnding, trial: PlannedTrial): number {
+  /**
+   * Shows a new ending. Returns how long after the first trial it was first shown. `isEarly`: its horizon still runs.
+   */
+  sight(finding: JudgedEnding, trial: PlannedTrial, isEarly = false): number {
     if (finding.ruling?.is === 'accepted') return 0;
     const earlier = entriesOf(this.#log, 'sighted').find(({ id }) => id === finding.id);
     if (earlier === undefined) {
       const text = `when ${trial.failures.map(({ inWords }) => inWords).join(', and ')}, ${finding.summary}`;
       this.add({ is: 'sighted', id: finding.id, text });
-      this.#options.noteFinding(`${breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far'}: ${text}`);
+      const label = breaksPromise(finding) ? 'found, unconfirmed' : 'to review, so far';
+      this.#options.noteFinding(`${label}: ${text}${isEarly && !finding.isFinal ? '; it may still come right' : ''}`);
     }
     return (earlier?.atMs ?? this.nowMs) - (entriesOf(this.#log, 'planned')[0]?.atMs ?? 0);
   }

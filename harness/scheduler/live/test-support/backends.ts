@@ -81,7 +81,9 @@ export function createBackends(time: Time, network: Network, nodes: Nodes, tampe
     process
       .during(() => time.within(timeOutMs, network.send(Object.assign(request, { from: process.node }))))
       .then((got) =>
-        got?.status === 200 ? (got.value as Value) : Promise.reject(new Error(`${request.name} failed`)),
+        got?.status === 200
+          ? (got.value as Value)
+          : Promise.reject(new Error(`${request.name} failed`, { cause: got?.status })),
       );
   const at = <Value>(to: string, protocol: string, serve: () => Response<Value>) => ({
     to,

@@ -118,6 +118,8 @@ export interface Blueprint {
   readonly debitsWrongly?: true;
   /** Of a timer: it tries three times, which is enough for any single failure. */
   readonly givesUp?: true;
+  /** Of a timer: it gives up when the provider responds with this status, and tries again after any other failure. */
+  readonly givesUpAt?: number;
   /** Once an effect has failed, all later ones do, until a restart. Orders are still stored. */
   readonly losesItsClient?: true;
   /** Each of those orders then gets a row in `retries`. */
@@ -128,6 +130,8 @@ export interface Blueprint {
   readonly route?: string;
   /** Takes the place of the shop's services. */
   readonly race?: { readonly name: RaceName; readonly isRepaired: boolean };
+  /** Default: 4 s. */
+  readonly horizonMs?: number;
   readonly latencyMs: number;
   readonly startMs: number;
 }

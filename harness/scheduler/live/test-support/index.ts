@@ -87,7 +87,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
   const progress = (): readonly string[] => progressOf(recorder, options, 1);
   const { recorder, explore } = wireExploration({
     options: { ...options, failFast, clock },
-    horizonMs,
+    horizonMs: shop.horizonMs ?? horizonMs,
     done,
     rulings,
     lessons,

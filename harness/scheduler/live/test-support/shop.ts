@@ -318,7 +318,12 @@ export class Service {
   }
 
   async #untilDone(work: () => Promise<void>): Promise<void> {
-    await work().catch(() => this.#process.sleep(this.#shop.retryMs ?? 1500).then(() => this.#untilDone(work)));
+    const { retryMs = 1500, givesUpAt } = this.#shop;
+    await work().catch(async ({ cause }: Error) => {
+      if (givesUpAt !== undefined && cause === givesUpAt) return;
+      await this.#process.sleep(retryMs);
+      await this.#untilDone(work);
+    });
   }
 
   #every(periodMs: number, work: () => Promise<unknown>): void {

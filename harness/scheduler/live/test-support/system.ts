@@ -92,7 +92,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     ...clock,
     plane,
     roleOf,
-    horizonMs,
+    horizonMs: shop.horizonMs ?? horizonMs,
     declared: [],
     pendingWork: async () => pendingWork(),
   });
@@ -100,7 +100,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   const settler = new Settler({
     clock,
     activity,
-    horizonMs,
+    horizonMs: shop.horizonMs ?? horizonMs,
     stalls: { totalNs: () => 0 },
     async startNodes(after) {
       const remarks = createRemarks(() => undefined);

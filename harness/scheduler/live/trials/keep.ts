@@ -62,6 +62,7 @@ export async function recordEnding(lane: Lane, attempt: TrialAttempt, outcome: O
     ...(outcome.excuses && { excuses: outcome.excuses }),
     ...(finding && { ending: await endingOf(lane, finding, attempt, outcome) }),
     ...(finding?.isFinal && { isFinal: true }),
+    ...(outcome.isHurried && { isHurried: true }),
     ...(mayHaveTimers && { hasTimersFromMs: endedMs }),
   });
 }

@@ -11,6 +11,7 @@ import { readLateChanges, type Task, watchKey } from '../attempt/index.ts';
 import { controlled } from './controls.ts';
 import { recordEnding } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
+import { makeAndProbe } from './suspects.ts';
 
 /** A sweeper may come a little later the second time. */
 const margin = 1.5;
@@ -18,6 +19,7 @@ const margin = 1.5;
 /** Repeats one attempt. The others with its ending that changed within the same time are taken to be like it. */
 export async function* checkRepair(lane: Lane, first: Standing, afterMs: number): Task {
   const { instances, recorder } = lane;
+  if (first.isHurried && (yield* passesWithPatience(lane, first))) return;
   const { instance, oracle } = await instances.open();
   const { horizonMs } = instance.system.settler;
   const attempt = attemptOf(lane, first);
@@ -39,6 +41,15 @@ export async function* checkRepair(lane: Lane, first: Standing, afterMs: number)
   const asRepaired = { ...outcome, finding: repaired, suspects: [] };
   for (const one of withdrawn)
     await recordEnding(lane, attemptOf(lane, one), { ...asRepaired, number: one.attempt, beganMs: one.beganMs });
+}
+
+/** Its state may only have looked like an ending that lasts. Then that ending is withdrawn from this trial. */
+async function* passesWithPatience(lane: Lane, first: Standing): Task<boolean> {
+  (await lane.instances.open()).recovery.isSlow = true;
+  const { finding, missed, mistake } = yield* makeAndProbe(lane, attemptOf(lane, first));
+  const hasPassed = (finding ?? missed ?? mistake) === undefined;
+  if (hasPassed) lane.recorder.add({ is: 'withdrawn', attempts: [first.attempt] });
+  return hasPassed;
 }
 
 /** Gives the last ending some time, and reads what has changed. */
