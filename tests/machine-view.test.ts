@@ -9,6 +9,8 @@ import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../drivers/index.ts';
+import { runIdVariable } from '../drivers/process-table.ts';
+import { serverFinder } from '../drivers/view/socket-table.ts';
 import { deep } from './test-support/cases.ts';
 import { hasOwnNetworksAnd } from './test-support/own-networks.ts';
 import { isRoot, main, nobody, usersIf } from './test-support/users.ts';
@@ -158,3 +160,28 @@ it.runIf(isPossible)('hides the socket of a server in a container, which knows i
   const { api } = await start(projectWith({}), []);
   expect(await api('connect', `${shared}/socket`)).toBe('ECONNREFUSED');
 });
+
+it.runIf(isPossible)(
+  'finds the server of a container in every search, and that of another run only in a whole one',
+  async () => {
+    const folder = folderIn('/var/tmp');
+    const serve = "net.createServer((s) => s.end('here')).listen(process.argv[1])";
+    for (const [name, env] of Object.entries({ container: {}, node: { [runIdVariable]: 'another' } })) {
+      const words = [
+        ...(isRoot ? [] : ['--map-root-user']),
+        '--net',
+        process.execPath,
+        '-e',
+        serve,
+        `${folder}/${name}`,
+      ];
+      const server = spawn('unshare', words, { env: { ...process.env, ...env } });
+      onTestFinished(() => void server.kill());
+      await expect.poll(() => text(connect(`${folder}/${name}`)), patience).toBe('here');
+    }
+    const find = serverFinder();
+    const namesOf = async (isQuick: boolean) =>
+      (await find([], isQuick)).flatMap(({ name }) => (name.startsWith(folder) ? path.basename(name) : [])).sort();
+    expect([await namesOf(true), await namesOf(false)]).toEqual([['container'], ['container', 'node']]);
+  },
+);

@@ -45,8 +45,8 @@ export async function coverSockets({ namespace, insiders, mayReach, remark }: Co
     return seen.dev === original?.dev && seen.ino === original.ino;
   };
 
-  const cover = async (): Promise<void> => {
-    const servers = await findServers(insiders());
+  const cover = async (isQuick: boolean): Promise<void> => {
+    const servers = await findServers(insiders(), isQuick);
     const exposed = await those(new Set([...mounted, ...servers.flatMap(({ paths }) => paths)]), isExposed);
     if (exposed.length === 0) return;
     // A server may still be listed under a path that a node has taken since.
@@ -72,20 +72,20 @@ export async function coverSockets({ namespace, insiders, mayReach, remark }: Co
   let latest = Promise.resolve();
   let timer: NodeJS.Timeout | undefined;
   let isClosed = false;
-  const renew = (): Promise<void> => {
+  const renew = (isQuick = false): Promise<void> => {
     latest = latest.then(async () => {
       clearTimeout(timer);
       if (isClosed) return;
-      await cover().catch((error: unknown) =>
+      await cover(isQuick).catch((error: unknown) =>
         remark(`nodes may reach this machine's Unix sockets: ${messageOf(error)}`),
       );
-      timer = setTimeout(() => void renew(), renewEveryMs).unref();
+      timer = setTimeout(() => void renew(true), renewEveryMs).unref();
     });
     return latest;
   };
   await renew();
   return {
-    renew,
+    renew: () => renew(),
     close() {
       isClosed = true;
       return renew();

@@ -7,6 +7,7 @@ import { readdir, readFile, readlink, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { groupBy } from '../../core/util/group-by.ts';
 import { real } from '../../core/util/paths.ts';
+import { runIdVariable } from '../process-table.ts';
 import { type Mount, parseMounts, translate } from './mount-table.ts';
 
 export interface Listed {
@@ -52,14 +53,23 @@ export async function socketsOf(pids: readonly number[]): Promise<ReadonlySet<st
   return new Set(paths.flat());
 }
 
+/** A network that a run has made for a node is held by a process with the id of that run. */
+const isOfAnyRun = async (pid: number): Promise<boolean> =>
+  `\0${await read(pid, 'environ')}`.includes(`\0${runIdVariable}=`);
+
+type FindServers = (own: readonly number[], isQuick?: boolean) => Promise<readonly ServerSocket[]>;
+
 /**
  * Returns a function that lists the servers in all networks but those of the processes `own`. It is called often, so it
- * looks closely only at new processes and new sockets.
+ * looks closely only at new processes and new sockets. A quick search leaves out the nodes of other runs: every lane
+ * would read the tables of every other, which took half of the CPU time of a waiting harness.
  */
-export function serverFinder(): (own: readonly number[]) => Promise<readonly ServerSocket[]> {
+export function serverFinder(): FindServers {
   let networks = new Map<number, number | undefined>();
   let known = new Map<string, ServerSocket>();
-  return async (own) => {
+  /** By the first process of a network. */
+  let ofNodes = new Map<number, boolean>();
+  return async (own, isQuick = false) => {
     const pids = (await readdir('/proc')).map(Number).filter(Number.isInteger);
     pids.sort((a, b) => a - b);
     networks = new Map(
@@ -67,9 +77,13 @@ export function serverFinder(): (own: readonly number[]) => Promise<readonly Ser
     );
     const ofRun = await Promise.all(own.map(networkOf));
     const groups = [...groupBy(pids, (pid) => networks.get(pid))];
+    ofNodes = new Map([...ofNodes].filter(([pid]) => networks.has(pid)));
     const found = new Map<string, ServerSocket>();
     for (const [index, [network, members]] of groups.entries()) {
       if (network === undefined || ofRun.includes(network)) continue;
+      const [first = 0] = members;
+      if (index > 0 && !ofNodes.has(first)) ofNodes.set(first, await isOfAnyRun(first));
+      if (isQuick && ofNodes.get(first)) continue;
       let locate: Locate | undefined;
       for (const { inode, name, serves } of await tableOf(network, members)) {
         if (!serves) continue;
