@@ -252,3 +252,18 @@ it('confirms no outage again that is known, and waits it out only once', async (
   expect(entriesOf(known.log, 'checked').filter(({ check }) => check.is === 'confirmation')).toEqual([]);
   expect(msOf(known)).toBeLessThan(0.7 * msOf(fresh));
 });
+
+it('waits a horizon for the work of a customer who has failed, only if it may wait in a queue that is not read', async () => {
+  const waitedMs = async (stores: readonly string[]): Promise<number> => {
+    const { log } = await exploreSimulated(
+      { ...plainShop, handOver: 'outbox', noise: ['claim'], hasRetry: false },
+      {
+        only: ['order: lost-response client>api POST /orders'],
+        system: (system) => ({ ...system, state: { ...system.state, stores } }),
+      },
+    );
+    return entriesOf(log, 'tried')[0]?.ms ?? Number.NaN;
+  };
+  expect(await waitedMs(['db', 'broker'])).toBeLessThan(horizonMs);
+  expect(await waitedMs(['broker'])).toBeGreaterThan(horizonMs);
+});

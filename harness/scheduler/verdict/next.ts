@@ -3,9 +3,10 @@
  * checks of what they may have missed. `live/trials/explorer.ts` does what this says, and appends what it saw.
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { type Times, timeIn } from './budget.ts';
 import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
-import { changedAfterTheirEnd, endingsIn, mayBeRepaired, standingIn } from './endings.ts';
+import { changedAfterTheirEnd, endingsIn, mayBeRepaired, type Standing, standingIn } from './endings.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
 import {
   attemptIn,
@@ -56,10 +57,9 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   if (begun !== undefined) return tryOf(begun, trials);
   const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
   const standing = policy.isKnown ? standingIn(lane) : [];
-  const news = endings.filter(
-    (ending) =>
-      !policy.isKnown || standing.some((one) => one.ending.id === ending.id && !policy.isKnown?.(ending, one.trial)),
-  );
+  const isNewAt = ({ id, isConfirmed }: Ending, { ending, trial }: Standing): boolean =>
+    ending.id === id && !policy.isKnown?.({ ...ending, ...defined({ isConfirmed }) }, trial);
+  const news = endings.filter((ending) => !policy.isKnown || standing.some((one) => isNewAt(ending, one)));
   const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
   const end = entriesOf(lane, 'end of trials').at(-1);
   if (end === undefined) {

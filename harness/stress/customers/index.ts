@@ -54,7 +54,7 @@ export async function openCustomers(
     ...shared,
     options: {
       ...{ ...options, ...shared.options, ...times.options },
-      ...{ failFast: config.failFast, clock, status, isKnown: known.has },
+      ...{ failFast: config.failFast, clock, status, isKnown: known.hasUnderLoad },
       // A recheck asks whether a finding is still there, and so takes nothing for known.
       ...(wishes.recheck === undefined && { isKnownAt: known.hasAnyAt }),
     },

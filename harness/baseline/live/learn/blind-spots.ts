@@ -20,6 +20,13 @@ const isReadOnLink = ({ record, view }: SeenSeam): boolean =>
   record?.protocol === 'smtp' ||
   (view?.protocol === 'http1' && (isSignedForS3(view) || record?.published !== undefined || view.purpose === 'ack'));
 
+/** Its workers poll a service whose state is not read, such as a workflow engine. So work may wait there unseen. */
+export const hasUnreadQueue = ({ seams }: Learned, instance: LearningContext['instance']): boolean =>
+  seams.some(
+    ({ isPoll, isLock, to }) =>
+      isPoll && !isLock && instance.nodesOf(to) > 0 && !instance.system.state.stores.includes(to),
+  );
+
 export async function describeBlindSpots(
   journeys: readonly Learned[],
   { instance, rulings, masks }: LearningContext,

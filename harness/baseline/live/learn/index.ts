@@ -1,7 +1,7 @@
 /** Learns the baseline of each journey from runs without faults. */
 
 export { type Learned, pauseMsOf } from './baseline.ts';
-export { describeBlindSpots, describeUnread } from './blind-spots.ts';
+export { describeBlindSpots, describeUnread, hasUnreadQueue } from './blind-spots.ts';
 export { type CleanRun, type LearningContext, problemOf } from './clean-run.ts';
 export { journeyOf } from './describe.ts';
 export { Lateness } from './lateness.ts';

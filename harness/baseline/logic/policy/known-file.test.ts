@@ -245,3 +245,20 @@ it.each([
   expect(recorded(loss).mark(stuck as Exploration).endings[0]?.knownBecause).toBe(because);
   expect(recorded(stuck).mark(loss as Exploration).endings[0]?.knownBecause).toBe(because);
 });
+
+it.each([
+  ['a storm', { customers: 3 }, true],
+  ['a trial whose ending has not come again', { isConfirmed: false }, true],
+  ['a trial that causes it alone', {}, false],
+])('knows during a run, as it does in the end, a harm in %s at a further place', (_, seen, isKnown) => {
+  const underLoad = { isUnderLoad: true } as const;
+  const { file, mark } = recorded(doubling([lost('POST /charges')], {}, underLoad));
+  const later = doubling(
+    [lost('POST /refunds', 'customers' in seen ? { byChance: ['a'] } : {})],
+    seen as never,
+    underLoad,
+  );
+  const ending = later.endings[0] as Ending;
+  expect(readKnown(file).hasUnderLoad(ending, ending.trial)).toBe(isKnown);
+  expect(mark(later).endings[0]?.knownBecause !== undefined).toBe(isKnown);
+});

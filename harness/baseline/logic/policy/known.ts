@@ -100,6 +100,10 @@ export class KnownEndings {
   /** Does this trial end in a way that is known? */
   readonly has = (ending: Ending, trial: string): boolean => this.#entryOf(ending, trial) !== undefined;
 
+  /** It must agree with `mark`: a run leaves checks out once it has a new finding, and can't pass without them. */
+  readonly hasUnderLoad = (ending: Ending, trial: string): boolean =>
+    this.#entryOf(ending, trial, ending.customers !== undefined || ending.isConfirmed === false) !== undefined;
+
   /** Has this trial had any such ending? */
   readonly hasAnyAt = (trial: string): boolean =>
     this.#entries.some(({ trials }) => trials.map(withoutNumbers).includes(withoutNumbers(trial)));

@@ -20,7 +20,10 @@ export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'
   readonly hasMistake: boolean;
   /** The attempt is watched for the whole horizon, whatever the state is. */
   readonly isWatched: boolean;
-  /** The customer has stopped early, and fault-free work pauses for longer than the system has been calm. */
+  /**
+   * The customer has stopped early. Fault-free work pauses for longer than the system has been calm, or it may
+   * wait in a queue that is not read.
+   */
   readonly mayHaveLateWork: boolean;
   readonly mayAge: boolean;
   /** The same ending has outlasted a horizon in an earlier attempt. */

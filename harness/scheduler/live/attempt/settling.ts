@@ -1,6 +1,6 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { isOpen, mayTryAgain, sweepOf, tablesOf } from '../../../baseline/index.ts';
+import { hasUnreadQueue, isOpen, mayTryAgain, sweepOf, tablesOf } from '../../../baseline/index.ts';
 import type { Busy } from '../../../load/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
 import type { Ageing } from './ageing.ts';
@@ -174,10 +174,11 @@ export class Settling {
 
   #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {
     const { instance, lasting, recovery, watched } = this.#context;
-    const { learned, mode, watchMs = 0 } = this.#attempt;
+    const { learned, trial, mode, watchMs = 0 } = this.#attempt;
     const differs = finding !== undefined || compared.with.length + compared.without.length + suspects.length > 0;
     // Fault-free work pauses too. Until such a pause is over, the state may be a passing one.
     const isPauseOver = calmMs >= learned.pauseMs;
+    const mayWaitUnseen = trial !== undefined && hasUnreadQueue(learned, instance);
     const isLeftAlone = mode === 'left alone';
     const mayHurry = !isLeftAlone && !this.#hasMoved && !recovery.isSlow && isPauseOver;
     return {
@@ -188,7 +189,7 @@ export class Settling {
       hasMistake: mistake !== undefined,
       mayFeedPollers: this.#isGlance && (this.#ageing.hasAged || differs),
       isWatched: mode === 'watched' && !watched.has(watchKey(this.#attempt, finding)),
-      mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && !isPauseOver,
+      mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && (!isPauseOver || mayWaitUnseen),
       mayAge: this.#ageings < ageingsMax && isPauseOver,
       isKnownToLast: mayHurry && finding !== undefined && lasting.has(finding.id),
       isHorizonOver: isLeftAlone ? msOf(instance.system.clock.now() - this.#before.at) > watchMs : isHorizonOver,
