@@ -6,6 +6,7 @@ import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { refuseImpossible } from '../../baseline/logic/plan/selection.ts';
+import { lateChangesIn } from '../verdict/late-changes.ts';
 import { rejudge } from '../verdict/rejudge.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
@@ -130,7 +131,7 @@ describe('a loss that comes right later', () => {
     const lasting = 'order: error api>pay.example POST /charges';
     const found = await exploreSimulated(shop, { only: [...earlier, lasting, 'error-429'] });
     const blamed = found.trials.filter(({ endings }) => endings.length > 0).map(({ name }) => name);
-    expect([found.verdict, blamed]).toEqual(['invalid', [lasting]]);
+    expect([found.verdict, blamed, lateChangesIn(found.log).toRepeat]).toEqual(['invalid', [lasting], []]);
   });
 
   it('is accounted for, if it was shown meanwhile', async () => {

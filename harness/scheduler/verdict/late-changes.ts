@@ -3,6 +3,7 @@
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
+import { parseLine } from '../../baseline/index.ts';
 import { repairedTrialsIn, standingIn } from './endings.ts';
 import {
   type AttemptOfTrial,
@@ -61,18 +62,33 @@ function distinctIn(lane: Log): readonly Entry<'late'>[] {
 
 /**
  * An ending may say that work is missing, and waits for a retry. That this work comes is no news, and whether it does
- * so within the horizon is chance. If it comes twice, the second time counts.
+ * so within the horizon is chance. The same holds if a hurried ending was withdrawn, because its trial has passed with
+ * more patience. If the work comes twice, the second time counts.
  */
 function withoutExpected(lane: Log): readonly Entry<'late'>[] {
+  const standing = standingIn(lane);
+  const waiting = standing.filter(
+    ({ ending }) => ending.ruling === undefined && ending.excuses?.some(({ id }) => waits.includes(id)),
+  );
+  const withdrawn = entriesOf(lane, 'observed').filter((one) => one.isHurried && !standing.some((own) => own === one));
   const missing = new Map(
-    standingIn(lane)
-      .filter(({ ending }) => ending.ruling === undefined && ending.excuses?.some(({ id }) => waits.includes(id)))
-      .map(({ attempt, ending }) => [attempt, ending.without.map((line) => line.replace(/\$[a-z\d]+/gi, '*'))]),
+    [...waiting, ...withdrawn].map(({ attempt, ending }) => [
+      attempt,
+      ending?.without.map((line) => line.replace(/\$[a-z\d]+/gi, '*')),
+    ]),
   );
   return entriesOf(lane, 'late').filter(({ owner, change }) => {
     const lines = missing.get(owner?.attempt ?? -1) ?? [];
-    return !lines.includes(change) || lines.splice(lines.indexOf(change), 1).length === 0;
+    const at = lines.findIndex((line) => line === change || completes(change, line));
+    return at === -1 || lines.splice(at, 1).length === 0;
   });
+}
+
+/** Does this update give a row the values of the one that was missing? */
+function completes(change: string, missing: string): boolean {
+  const [{ table, is, cells }, row] = [parseLine(change), parseLine(missing)];
+  const fits = [...cells].every(([column, value]) => row.cells.get(column) === value);
+  return is === 'changed' && row.is === 'added' && table === row.table && fits;
 }
 
 function remarkOn({ change, name, table, isOutside, journey, owner }: Entry<'late'>): LateChanges['remarks'][number] {

@@ -262,3 +262,18 @@ it.each([
   expect(readKnown(file).hasUnderLoad(ending, ending.trial)).toBe(isKnown);
   expect(mark(later).endings[0]?.knownBecause !== undefined).toBe(isKnown);
 });
+
+it.each([
+  ['lost-requests worker>api POST /status', 'kill-caller api>db UPDATE orders', {}, ''],
+  ['retry-storm fail api', 'kill-callee worker>api POST /status', {}, ''],
+  ['retry-storm fail api', 'kill-caller worker>api POST /status', {}, undefined],
+  ['lost-request worker>api POST /status', 'kill-caller api>db UPDATE orders', {}, undefined],
+  ['retry-storm fail api', 'kill-caller api>db UPDATE orders', { harm: 'money' }, undefined],
+] as const)('holds a loss under %s against one under %s, with %j', (known, later, more, because) => {
+  const loss = (name: string) => {
+    const trial = lost('', { name: `order: ${name}` });
+    const ending = { kind: 'lost', harm: 'record', with: [], without: ['shipments'], ...more } as never;
+    return doubling([trial], ending, { isUnderLoad: true });
+  };
+  expect(recorded(loss(known)).mark(loss(later)).endings[0]?.knownBecause).toBe(because);
+});

@@ -21,6 +21,7 @@ import { groupBy } from '../../../../core/util/group-by.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
+import { isOutageOf } from './known-outages.ts';
 
 export const entrySchema = z.strictObject({
   what: z.string().optional(),
@@ -136,6 +137,10 @@ export class KnownEndings {
         .includes(withoutNumbers(entry.columns ? trial : trial.replace(/^[^:]+/, withoutPart)));
     const hasRequest = (entry: Entry): boolean =>
       entry.trials.map(requestOf).includes(requestOf(trial)) ||
+      isOutageOf(
+        entry.trials.filter((name) => journeyOf(name) === journeyOf(trial)),
+        trial,
+      ) ||
       // Version 0.2.0 did not record the further requests that led to a known ending.
       (entry.columns === undefined && entry.trials.map(journeyOf).includes(withoutPart(ending.journey)));
     const hasPlace = columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest;
