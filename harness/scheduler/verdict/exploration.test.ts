@@ -59,3 +59,18 @@ it.each([
   ];
   expect(explorationOf(log as Log).questions?.map((one) => one.name)).toEqual(questions);
 });
+
+it.each([
+  ['is withdrawn after a repetition without it', ['suspect 1', 'clean 2', 'withdrawn 1'], undefined],
+  ['has a repetition without it', ['suspect 1', 'clean 2'], ['locks']],
+  ['is withdrawn, and not repeated', ['suspect 1', 'withdrawn 1'], ['locks']],
+  ['is only judged again', ['suspect 1', 'clean 2', 'withdrawn 1', 'suspect 1'], ['locks']],
+])('asks about what an attempt has left, or not, if that %s', (_, steps, expected) => {
+  const entries = steps.map((step): Entry => {
+    const attempt = Number(step.at(-1));
+    if (step.startsWith('withdrawn')) return { is: 'withdrawn', atMs: 0, attempts: [attempt] };
+    const suspects = step.startsWith('suspect') ? ['locks'] : [];
+    return { is: 'observed', atMs: 0, beganMs: 0, trial: name, retries: false, attempt, suspects };
+  });
+  expect(explorationOf([...laneWith({ isRequired: true }), ...entries]).trials[0]?.suspects).toEqual(expected);
+});

@@ -40,6 +40,15 @@ export function trialsIn(lane: Log): readonly TrialState[] {
   const observedOf = byTrial(entriesOf(lane, 'observed'));
   const standingOf = byTrial(standingIn(lane));
   const crashesOf = byTrial(entriesOf(lane, 'crashed'));
+  const withdrawn = new Set<number>();
+  for (const entry of lane) {
+    if (entry.is === 'withdrawn') for (const attempt of entry.attempts) withdrawn.add(attempt);
+    // It was only judged again.
+    if (entry.is === 'observed') withdrawn.delete(entry.attempt);
+  }
+  // What a withdrawn attempt has left may be the work of another, or a passing state. Its repetition counts instead.
+  const isReplaced = ({ attempt }: Entry<'observed'>, ofTrial: readonly Entry<'observed'>[]): boolean =>
+    withdrawn.has(attempt) && ofTrial.some((one) => one.attempt > attempt && !withdrawn.has(one.attempt));
   const held = new Map(entriesOf(lane, 'began')[0]?.held.map((trial) => [trial.name, trial]));
   const bookkeeping = entriesOf(lane, 'bookkeeping').flatMap(({ names }) => names);
   const isCompared = (name: string): boolean => !bookkeeping.some((one) => `${name}.`.startsWith(`${one}.`));
@@ -51,7 +60,8 @@ export function trialsIn(lane: Log): readonly TrialState[] {
     const { suspects: _, ...planned } = held.get(name) ?? plan.trial;
     const isChosen = planned.status === 'skipped' && planned.why === undefined;
     const progress = isChosen ? progressOf(tries, plan.doubt) : {};
-    const suspects = untried ? [] : distinct(observedOf(name).flatMap((one) => one.suspects)).filter(isCompared);
+    const counted = observedOf(name).filter((one) => !isReplaced(one, observedOf(name)));
+    const suspects = untried ? [] : distinct(counted.flatMap((one) => one.suspects)).filter(isCompared);
     const byChance = distinct(
       standingOf(name).flatMap(({ ending }) => (ending.customers === undefined ? [] : ending.id)),
     );

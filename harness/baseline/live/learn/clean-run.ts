@@ -100,13 +100,13 @@ const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no a
  * The warm-up. `isHurried`: others have shown that the system stays quiet. `watchedAfterMs`: the next run sends nothing
  * for so long, and the caller would notice work of this one in that time.
  */
-export function runCold(
+export async function runCold(
   context: LearningContext,
   name: string,
   lateness?: Lateness,
   { isHurried = false, watchedAfterMs = 0 } = {},
 ): Promise<CleanRun> {
-  return runAndCleanUp({ ...context, name, mode: 'cold', lateness }, async (run) => {
+  const warmUp = await runAndCleanUp({ ...context, name, mode: 'cold', lateness }, async (run) => {
     const visit = await visitUntilAnswered(run);
     await awaitWork(run, visit);
     const calmMs = isHurried ? learningCalmMs.warm : learningCalmMs.cold;
@@ -118,6 +118,8 @@ export function runCold(
     run.instance.system.state.sqlite?.searchAgain();
     return { visit, wentOn, wentOnUnseen: !areSameState(early, await ownRows()) && !wentOn };
   });
+  context.changeLog.noise.learnCached(warmUp.changes);
+  return warmUp;
 }
 
 /** At the customer's own pace. While `awaits` holds, the run goes on, for a horizon at most. */

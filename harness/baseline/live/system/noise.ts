@@ -21,6 +21,8 @@ export const columnOf = memoized((path): string => path.replace(/(?<=\.)\d+(?=\.
 /** Without the words that have digits, such as a pid or a port. */
 const formOf = ({ table, cells }: Change): string => `${table} ${[...cells].join(' ').replace(/[^\s,]*\d\S*/g, '*')}`;
 
+const entryOf = (change: Change): string => `${rowOf(change)}\n${JSON.stringify([...change.cells])}`;
+
 type IdleLessons = Collections<'reasons' | 'cells' | 'columns' | 'tables' | 'rows' | 'forms'>;
 
 export class Noise {
@@ -36,6 +38,7 @@ export class Noise {
   readonly bookkeeping = new Set<string>();
   /** The tables in which rows with a stack trace were left out. */
   readonly errorLogs = new Set<string>();
+  readonly #cached = new Set<string>();
   readonly #known = {
     reasons: this.reasons,
     /** By row and column. */
@@ -48,6 +51,17 @@ export class Noise {
     /** The same for rows of one form only, as a start adds them. */
     forms: new Set<string>(),
   };
+
+  /** Give it the changes of a warm-up. */
+  learnCached(changes: readonly Change[]): void {
+    for (const change of changes)
+      if (change.kind === 'cache' && change.is === 'added') this.#cached.add(entryOf(change));
+  }
+
+  /** A key that a warm-up has left has expired, and is back with the same value. Only a long run sees that. */
+  isRefill(change: Change): boolean {
+    return change.is === 'added' && this.#cached.has(entryOf(change));
+  }
 
   /** What changes even when idle, as plain data. */
   get lessons(): IdleLessons {

@@ -48,6 +48,8 @@ export async function readChanges(
   const late: LateChange<Attempt>[] = [];
   const lateSuspects: string[] = [];
   for (const change of await changeLog.read(visit.ids)) {
+    // An exploration has races, in which an old value that comes back is a stale cache.
+    if (context.load && changeLog.noise.isRefill(change)) continue;
     // In a second try, its own rows have an owner already.
     const owner = [changeLog.ownerOf(change)].find((one) => one !== attempt);
     const effects = owner === undefined ? [] : masks.effectsOf([change]);
