@@ -163,19 +163,18 @@ export class Value {
 
   /**
    * Adds the names of the fields, and of theirs, to a hash in the manner of FNV-1a. The length of an array is a value,
-   * so its indexes don't count, and equal neighbours count once.
+   * so its indexes don't count, and equal neighbours count once. Nor does the order of a document's fields count, since
+   * Go's driver sends those of a map in another each time.
    */
   hashNames(seed: number, depth = 5): number {
-    let hash = seed;
-    let previous = 0;
+    const parts: number[] = [];
     for (const field of depth === 0 ? [] : this.firstFields(32)) {
       let own = 0;
       if (!this.isArray) for (let at = field.#from + 1; at < field.#at; at += 1) own = mix(own, this.#bytes[at] ?? 0);
       own = field.hashNames(own, depth - 1);
-      if (own !== previous) hash = mix(hash, own);
-      previous = own;
+      if (own !== (parts.at(-1) ?? 0)) parts.push(own);
     }
-    return hash;
+    return (this.isArray ? parts : parts.sort((a, b) => a - b)).reduce(mix, seed);
   }
 }
 

@@ -111,12 +111,18 @@ it('says that a connection is compressed', () => {
   expect(parts.at(-1)).toMatchObject({ isOpaque: true, dark: 'compression' });
 });
 
-it('gives statements one shape if they differ only in values', () => {
-  const filters = [{ a: 1 }, { a: 'x' }, { b: 1 }, { a: { $in: [1] } }, { a: { $in: [1, 2] } }];
+it('gives statements one shape if they differ only in values, or in the order of fields', () => {
+  const filters = [
+    ...[{ a: 1 }, { a: 'x' }, { b: 1 }, { a: { $in: [1] } }, { a: { $in: [1, 2] } }],
+    ...[
+      { a: 1, b: { c: 1, d: 1 } },
+      { b: { d: 1, c: 1 }, a: 1 },
+    ],
+  ];
   const shapes = read(talk(...filters.map((filter) => [{ find: 'orders', filter }, { ok: 1 }] as const))).map(
     ({ head }) => head.shape,
   );
-  expect(shapes.map((shape) => shapes.indexOf(shape))).toEqual([0, 0, 2, 3, 3]);
+  expect(shapes.map((shape) => shapes.indexOf(shape))).toEqual([0, 0, 2, 3, 3, 5, 5]);
 });
 
 it.each([
