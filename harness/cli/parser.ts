@@ -30,6 +30,8 @@ export function createParser(commands: readonly CommandDescription[], choose: (p
       'parse-numbers': false,
     })
     .help(false)
+    // It lays its own help out all the same, and to wrap that takes a tenth of a second.
+    .wrap(null)
     .version(false)
     .exitProcess(false)
     .showHelpOnFail(false)

@@ -11,15 +11,17 @@ const usableShare = 0.8;
 const idleShareLeast = 0.15;
 /** A lane wins only a part of the idle time. */
 const returnLeast = 2;
-/** A lane that starts beside the runs of the baseline must not slow them down. */
-const coresOfStart = 0.9;
+/** A start mostly does one thing after the other, and waits in between. */
+const coresOfStart = 0.6;
 /**
  * The load is sampled again and again, and a lane is never taken back. So each lull would add one, as when a trial
  * waits for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
  */
 const averagedMs = 60_000;
-/** For the usual horizon, learning only watches. Many lanes may start then if their starts fit into that time. */
+/** For the usual horizon, learning only watches. Many lanes may start then, but not beside the runs that follow. */
 const idleWhileLearningMs = 25_000;
+/** A lane's trials need about so much of what the first runs did, which had cold caches and no horizon. */
+const shareOfFirstRuns = 0.55;
 /** What a lane's own harness needs to start. */
 const harnessCoreMs = 1000;
 
@@ -32,6 +34,8 @@ export interface Load {
   /** With the first, and with those that are starting. */
   readonly lanes: number;
   readonly isLearning: boolean;
+  /** Since the first runs of the journeys. */
+  readonly watchedMs: number;
   /** How long the start would have taken on one core, and how long it may take. */
   readonly bootCoreMs: number;
   readonly readyWithinMs: number;
@@ -50,12 +54,11 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
   const { cores, busyCores, lanes, isLearning, bootCoreMs, readyWithinMs, freeBytes, usedBytes, startMs, leftMs } =
     load;
   const idleCores = Math.max(0, cores - busyCores);
-  // The lanes that wait for the baseline show no load yet, so their share of the idle cores is reserved.
-  const unreservedCores = idleCores - (lanes - 1) * Math.min(coresOfStart, load.busyCoresOfOne / 2);
   const whileLearning = Math.min(
-    lanes + unreservedCores / coresOfStart,
-    Math.max(2 * cores, (cores * idleWhileLearningMs) / (bootCoreMs + harnessCoreMs)),
-    (1.5 * cores) / load.busyCoresOfOne,
+    lanes + idleCores / coresOfStart,
+    load.watchedMs + startMs < idleWhileLearningMs ? lanes + cores : 2 * cores,
+    // The lanes that wait for the baseline show no load yet.
+    cores / (shareOfFirstRuns * load.busyCoresOfOne),
   );
   // A start costs CPU time, which the idle time that is left must pay back.
   const worthwhile = lanes + (idleCores * leftMs) / lanes / (returnLeast * load.startCoreMs);
@@ -129,6 +132,7 @@ export class Room {
       cores: coresAt(now),
       busyCores: Math.max(busyCoresIn(this.#watched.at(-1) ?? started, now), busyCoresIn(longAgo, now) - ofStarts),
       busyCoresOfOne: busyCoresIn(started, alone),
+      watchedMs: now.at - alone.at,
       bootCoreMs,
       freeBytes: alone.freeBytes,
       // A browser has ended by then, and a lane has a harness of its own.

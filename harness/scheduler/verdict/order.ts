@@ -22,34 +22,46 @@ export function examplesIn(lane: Log): readonly string[] {
   return firstRound.flatMap((sort) => due.find((one) => one.sort === sort)?.trial.name ?? []);
 }
 
+const expectedMsOf = (trials: readonly TrialState[], ofStorms: boolean): number =>
+  sum(trials.flatMap(({ sort, expectedMs = 0 }) => ((sort === 'storm') === ofStorms ? expectedMs : [])));
+
 /**
  * A storm must wait a horizon after a loss or a pause. So if the storms are much of the work, those two examples come
  * last.
  */
-function firstRoundOf(trials: readonly TrialState[], { hasCompany }: Place): readonly Sort[] {
-  const msOf = (isStorm: boolean): number =>
-    sum(trials.flatMap(({ sort, expectedMs = 0 }) => ((sort === 'storm') === isStorm ? expectedMs : [])));
-  return hasCompany && 2 * msOf(true) > msOf(false) ? ['kill', 'storm'] : firstRound;
-}
+const firstRoundOf = (trials: readonly TrialState[], { hasCompany }: Place): readonly Sort[] =>
+  hasCompany && 2 * expectedMsOf(trials, true) > expectedMsOf(trials, false) ? ['kill', 'storm'] : firstRound;
 
-/** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
-function preferenceOf(log: Log, { lane, hasCompany }: Place): readonly Sort[] {
-  if (lane === 1) return hasCompany ? ['storm', 'kill', 'loss', 'pause'] : ['loss', 'pause', 'storm', 'kill'];
-  // Further lanes begin at different kinds. Those with a storm come to theirs too late to count.
-  const withStorms = entriesOf(log, 'storm lanes')[0]?.lanes.filter((one) => one > 1 && one < lane) ?? [];
-  const ofFurther: readonly (readonly Sort[])[] = [
+/** Without its storms, and in one lane. */
+const shortPlanMs = 120_000;
+
+/** Further lanes begin at different kinds. The pauses of a job stay in one lane, so a short plan begins with those. */
+const ofFurtherLanes: Readonly<Record<'long' | 'short', readonly (readonly Sort[])[]>> = {
+  long: [
     ['loss', 'pause', 'kill'],
     ['kill', 'pause', 'loss'],
     ['pause', 'loss', 'kill'],
-  ];
-  return ['storm', ...(ofFurther[(lane - 2 - withStorms.length) % ofFurther.length] ?? [])];
+  ],
+  short: [
+    ['pause', 'loss', 'kill'],
+    ['kill', 'loss', 'pause'],
+  ],
+};
+
+/** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
+function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompany }: Place): readonly Sort[] {
+  if (lane === 1) return hasCompany ? ['storm', 'kill', 'loss', 'pause'] : ['loss', 'pause', 'storm', 'kill'];
+  // Those with a storm come to their kind too late to count.
+  const withStorms = entriesOf(log, 'storm lanes')[0]?.lanes.filter((one) => one > 1 && one < lane) ?? [];
+  const orders = ofFurtherLanes[expectedMsOf(trials, false) < shortPlanMs ? 'short' : 'long'];
+  return ['storm', ...(orders[(lane - 2 - withStorms.length) % orders.length] ?? [])];
 }
 
 export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
   const outages = new Set(likelyOutagesIn(lane, trials));
   const inDoubt = inDoubtIn(lane);
   const begun = new Set(trials.flatMap(({ sort, tries }) => (tries.length > 0 ? [sort] : [])));
-  const preference = preferenceOf(lane, place);
+  const preference = preferenceOf(lane, trials, place);
   const round = place.lane === 1 ? firstRoundOf(trials, place).filter((sort) => !begun.has(sort)) : [];
   return sortedByRanks(trials, (state) => {
     const { sort = 'loss', isUrgent, trial } = state;

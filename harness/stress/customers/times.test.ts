@@ -8,13 +8,13 @@ it.each([
   ['quick polls', {}, 200, [700, 6000]],
   ['a poll every two seconds', {}, 2000, [700, 8000]],
   ['a request that comes too rarely to tell', {}, Number.POSITIVE_INFINITY, [700, 10_000]],
-  ['a further lane', { lane: 2 }, 200, [2000, 6000]],
   ['--time', { config: {} }, 200, [2000, 10_000]],
   ['no faults', { plan: { ...plan, faults: [] } }, 200, [2000, 50_000]],
 ])('measures the usual load for as long as it takes with %s', (_, run, backgroundMs, expected) => {
-  const { warmUpMs, cleanMs } = usualLoadOf({ plan, config: { isTimeOpen: true }, ...run } as never, journeys, {
+  const { warmUpMs, cleanMs } = usualLoadOf(
+    { plan, config: { isTimeOpen: true }, ...run } as never,
+    journeys,
     backgroundMs,
-    isFurtherLane: 'lane' in run,
-  });
+  );
   expect([warmUpMs, cleanMs]).toEqual(expected);
 });

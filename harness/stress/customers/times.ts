@@ -32,20 +32,20 @@ const usualLeast = { ms: 6000, rounds: 4 };
 
 /**
  * How long customers come before the first fault. Without `--time` that is only as long as the system needs: the
- * rehearsal has warmed it up, so the first customers must only be through. A further lane may have had none.
- * `backgroundMs`: the system's slowest period.
+ * runs without faults have warmed it up, so the first customers must only be through. `backgroundMs`: the system's
+ * slowest period.
  */
 export function usualLoadOf(
   { plan, config }: Pick<Run, 'plan' | 'config'>,
   journeys: readonly Pick<Learned, 'seams'>[],
-  { backgroundMs, isFurtherLane }: { readonly backgroundMs: number; readonly isFurtherLane: boolean },
+  backgroundMs: number,
 ): { readonly warmUpMs: number; readonly cleanMs: number } {
   const { warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs, faults } = plan;
   if (faults.length === 0) return { warmUpMs, cleanMs: cleanBeforeMs + faultsMs + cleanAfterMs };
   if (!config.isTimeOpen) return { warmUpMs, cleanMs: cleanBeforeMs };
   const lastRequestMs = maxOf([0, ...journeys.flatMap(({ seams }) => seams.map(({ atMs }) => atMs))]);
   return {
-    warmUpMs: isFurtherLane ? warmUpMs : Math.min(warmUpMs, lastRequestMs),
+    warmUpMs: Math.min(warmUpMs, lastRequestMs),
     cleanMs: Math.min(cleanBeforeMs, Math.max(usualLeast.ms, usualLeast.rounds * backgroundMs)),
   };
 }

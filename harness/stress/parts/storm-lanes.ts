@@ -31,7 +31,7 @@ interface Setting {
 const coresOfLoad = 2;
 
 export function stormLanesFor({ rate, comfortableRate, cores, storms, hasOtherTrials }: Setting): StormLanes {
-  const isLight = comfortableRate >= 2 * rate;
+  const isLight = comfortableRate >= 1.5 * rate;
   // Each measures its usual load first, which is in vain if no storm is left for it.
   const count = Math.max(1, isLight ? storms : Math.min(storms, Math.floor(cores / coresOfLoad)));
   // The second lane begins its trials at once, so that the first finding doesn't wait for a steady load.
