@@ -53,7 +53,7 @@ export interface Trial {
   readonly leftOutBy?: 'flag' | 'shard' | 'sample' | 'reduction' | 'change';
   /** Ids of its endings that were not expected. A customer who gives up and one who retries may have different ones. */
   readonly endings: readonly string[];
-  /** Under load: those of `endings` that only customers had at whom the fault was not aimed. */
+  /** Under load: those of `endings` that only bystanders had, or that its own repetition has lacked. */
   readonly byChance?: readonly string[];
   /** Tables and columns that differed, and are suspected to be bookkeeping. Each is a question. */
   readonly suspects?: readonly string[];

@@ -8,7 +8,14 @@ import { next } from '../verdict/next.ts';
 import { heldIn } from '../verdict/resume.ts';
 import { claimAfter } from './record/index.ts';
 import { type Blueprint, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';
-import { type Explored, exploredIn, exploreSimulated, madeIn, type Simulation } from './test-support/index.ts';
+import {
+  type Explored,
+  exploredIn,
+  exploreSimulated,
+  lostCharge,
+  madeIn,
+  type Simulation,
+} from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
 
 const test = (shop: Blueprint, more: Simulation = {}, groupSize = 6): Promise<Explored> =>
@@ -165,6 +172,54 @@ it('lets the last customers come while the last horizon passes, and waits for th
   ].map((one) => one?.atMs ?? Number.NaN) as [number, number, number];
   expect(end - lastFault).toBeGreaterThan(horizonMs);
   expect(end - lastCustomers).toBeLessThan(horizonMs);
+});
+
+describe('the last horizon beside other lanes', () => {
+  const afterLastFault = ({ log }: Explored) =>
+    (checksOf(log, 'horizon').at(-1)?.atMs ?? Number.NaN) - (entriesOf(log, 'tried').at(-1)?.atMs ?? 0);
+
+  it('is not waited for twice if those have taken the kills meanwhile', async () => {
+    let hasWaited = false;
+    const isTaken = (what: string) => hasWaited && what.includes(': kill-');
+    const load = simulatedLoad({ groupSize: 1, seed: 1 });
+    const whyUnhealthy = async () => {
+      hasWaited = true;
+      return undefined;
+    };
+    const run = await exploreSimulated(
+      { ...plainShop, horizonMs: 20_000 },
+      {
+        lane: { index: 2, of: 2 },
+        isTaken,
+        claim: (what) => !isTaken(what),
+        load: { ...load, whyUnhealthy },
+      },
+    );
+    expect(madeIn(run).filter((name) => name.includes(': kill-'))).toEqual([]);
+    expect(checksOf(run.log, 'as before').length).toBeGreaterThan(1);
+    expect(afterLastFault(run)).toBeGreaterThan(20_000);
+    expect(afterLastFault(run)).toBeLessThan(30_000);
+  });
+
+  it('is left to another lane for an example, once that has made it too', async () => {
+    const load = simulatedLoad({ groupSize: 1, seed: 1, stormAt: 'pay.example' });
+    const plan: typeof load.plan = (...given) =>
+      load.plan(...given).filter((one) => one.load === 'storm' || one.name === lostCharge);
+    const others = { count: 4, haveFound: false, started: () => undefined, offer: () => undefined };
+    const runWith = (...taken: readonly string[]) =>
+      exploreSimulated(
+        { ...plainShop, horizonMs: 20_000 },
+        { load: { ...load, plan }, others, isTaken: (what) => taken.includes(what) },
+      );
+    const [claimed, made] = [await runWith(lostCharge), await runWith(lostCharge, claimAfter(lostCharge, true))];
+    expect(entriesOf(made.log, 'tried').map(({ trial }) => trial)).toEqual(['order: retry-storm', lostCharge]);
+    expect(afterLastFault(claimed)).toBeGreaterThan(20_000);
+    expect(afterLastFault(made)).toBeLessThan(afterLastFault(claimed));
+    const isHeld = (log: Log) => heldIn(log).some(({ name }) => name === lostCharge);
+    const horizon = checksOf(made.log, 'horizon').at(-1);
+    const sooner = made.log.map((one) => (one === horizon ? { ...one, atMs: one.atMs - 5000 } : one));
+    expect([isHeld(claimed.log), isHeld(sooner)]).toEqual([true, false]);
+  });
 });
 
 it('estimates the rest within a factor of two, once each kind of fault has run', async () => {

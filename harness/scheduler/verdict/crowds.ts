@@ -4,6 +4,7 @@
  */
 import { type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { standingIn } from './endings.ts';
+import { type IsKnown, knowingChance } from './known-harms.ts';
 import { type Check, checksOf, type Entry, entriesOf, type Harm, type Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
@@ -53,16 +54,15 @@ export function groupAround(name: string, lane: Log, trials: readonly TrialState
 export const sortOf = ({ harmed, kind }: Pick<Ending, 'harmed' | 'kind'>): string =>
   harmed === undefined || kind === 'stuck' ? kind : `${harmed.is} ${harmed.table}`;
 
-type IsKnown = (ending: Ending, trial: string) => boolean;
-
 /** Those of this crowd that no finding stands for. */
 export function unexplainedIn(lane: Log, crowd: number, isKnown?: IsKnown): readonly Harm[] {
   const standing = standingIn(lane);
   const { harms = [], inDoubt = [] } = entriesOf(lane, 'crowded')[crowd] ?? {};
+  const isOld = isKnown && knowingChance(lane, isKnown);
   const isExplained = ({ ending: harm }: Harm): boolean =>
     standing.some(({ ending, trial }) => {
       // A finding that doesn't fail the run must not hide another bug with the same harm.
-      const isSettled = ending.ruling?.is === 'accepted' || (isKnown?.(ending, trial) && !inDoubt.includes(trial));
+      const isSettled = ending.ruling?.is === 'accepted' || (isOld?.(ending, trial) && !inDoubt.includes(trial));
       return ending.id === harm.id || (!isSettled && standsFor(ending, harm));
     });
   // Alone, the harness has waited longer for such a trial, or has judged it by more.

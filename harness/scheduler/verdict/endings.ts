@@ -45,7 +45,7 @@ function confirmationsIn(lane: Log, standing: readonly Standing[]): ReadonlyMap<
   for (const { check, again, isElsewhere } of checksOf(lane, 'confirmation')) {
     const first = 'of' in check ? attemptAt(check.of.attempt) : undefined;
     const second = attemptAt(again);
-    if (first === undefined || isElsewhere) continue;
+    if (first === undefined || isElsewhere || ('isOfTrial' in check && again === undefined)) continue;
     results.set(first.attempt, first.ending.id === second?.ending.id);
     // Three charges may come again as four. That ending has been watched too, and is the second of this trial.
     if (second && breaksPromise(first.ending) && breaksPromise(second.ending)) results.set(second.attempt, true);

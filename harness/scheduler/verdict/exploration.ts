@@ -146,22 +146,33 @@ function joinedScope(learned: readonly Entry<'learned'>[]): Pick<Exploration, 't
   };
 }
 
+/** The first lane makes some trials that another has made too. */
+function seenInAny(same: readonly Trial[]): Pick<Trial, 'endings' | 'byChance' | 'suspects'> {
+  const endings = [...new Set(same.flatMap((one) => one.endings))];
+  const suspects = [...new Set(same.flatMap((one) => one.suspects ?? []))];
+  const byChance = endings.filter((id) => same.every((one) => !one.endings.includes(id) || one.byChance?.includes(id)));
+  return { endings, ...(suspects.length > 0 && { suspects }), ...(byChance.length > 0 && { byChance }) };
+}
+
 /** A trial that no lane or shard has run keeps the whole from being valid. */
 function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): readonly Trial[] {
   const chosen = withPartsOfNames(choice, all);
   return [...groupBy(all, ({ name }) => name).values()].map((same): Trial => {
     // Each has learned for itself, so they may differ in what is due. The stricter one is right.
-    const { leftOutBy, ...one } =
-      same.find(({ tries }) => tries > 0) ??
-      same.find(({ isRequired }) => isRequired) ??
-      same.find((trial) => trial.leftOutBy !== 'shard' && trial.leftOutBy !== 'reduction') ??
-      same.find((trial) => trial.leftOutBy === 'shard') ??
-      (same[0] as Trial);
+    const {
+      leftOutBy,
+      byChance: _,
+      ...one
+    } = same.find(({ tries }) => tries > 0) ??
+    same.find(({ isRequired }) => isRequired) ??
+    same.find((trial) => trial.leftOutBy !== 'shard' && trial.leftOutBy !== 'reduction') ??
+    same.find((trial) => trial.leftOutBy === 'shard') ??
+    (same[0] as Trial);
     const isOrphan =
       leftOutBy === 'shard' && (!one.isOptional || one.isOfChange) && leftOutByName(one, chosen) === undefined;
     return {
       ...one,
-      endings: [...new Set(same.flatMap(({ endings }) => endings))],
+      ...seenInAny(same),
       ...(isOrphan
         ? { isRequired: true, why: 'the shard or lane that it belongs to did not run it' }
         : defined({ leftOutBy })),

@@ -117,11 +117,20 @@ export function cutTimersIn(lane: Log): readonly AttemptOfTrial[] {
 
 /**
  * Under load, the last customers come while the last horizon passes. It counts from the moment by which one of each
- * journey has been served since the last fault. `undefined`: there is no such moment.
+ * journey has been served since the last fault. `undefined`: there is no such moment. `isWatchedElsewhere`:
+ * another lane has made this trial too.
  */
-export function servedAfterFaultsMs(lane: Log, journeys: readonly string[]): number | undefined {
+export function servedAfterFaultsMs(
+  lane: Log,
+  journeys: readonly string[],
+  isWatchedElsewhere: (trial: string) => boolean,
+): number | undefined {
   const hasFault = (entry: Entry): boolean =>
-    entry.is === 'crowded' ? entry.purpose !== 'control' : entry.is === 'attempted' && entry.trial !== undefined;
+    entry.is === 'crowded'
+      ? entry.purpose !== 'control'
+      : entry.is === 'attempted' &&
+        entry.trial !== undefined &&
+        !(entry.purpose === 'trial' && isWatchedElsewhere(entry.trial));
   const since = lane.slice(lane.findLastIndex((entry) => hasFault(entry) || entry.is === 'timers ended') + 1);
   const served = [
     ...entriesOf(since, 'attempted').flatMap(({ customer }) => customer ?? []),

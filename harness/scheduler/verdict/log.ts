@@ -71,7 +71,9 @@ export type Check =
   /** Unless it is the last or only an interim one, kills follow. */
   | { readonly is: 'as before'; readonly isLast: boolean; readonly isInterim?: true }
   | { readonly is: 'crowd repeat'; readonly crowd: number }
-  | { readonly is: 'cut timers' | 'late change' | 'race control' | 'confirmation'; readonly of: AttemptOfTrial }
+  | { readonly is: 'cut timers' | 'late change' | 'race control'; readonly of: AttemptOfTrial }
+  /** `isOfTrial`: the question is whether this trial causes the ending. See `known-harms.ts`. */
+  | { readonly is: 'confirmation'; readonly of: AttemptOfTrial; readonly isOfTrial?: true }
   | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
 
 interface Kinds {

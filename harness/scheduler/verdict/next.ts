@@ -7,6 +7,7 @@ import { defined } from '../../../core/util/defined.ts';
 import { type Times, timeIn } from './budget.ts';
 import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, type Standing, standingIn } from './endings.ts';
+import { type IsKnown, knowingChance, toConfirmAtTrial } from './known-harms.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
 import {
   attemptIn,
@@ -32,7 +33,7 @@ export interface Policy extends Times {
   /** Under load. Absent: it is the only lane. */
   readonly place?: Place;
   /** Such an ending doesn't fail the run, so it ends nothing early. */
-  readonly isKnown?: ((ending: Ending, trial: string) => boolean) | undefined;
+  readonly isKnown?: IsKnown | undefined;
 }
 
 export interface DueTry extends NextTry {
@@ -55,13 +56,12 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   const trials = trialsIn(lane);
   const begun = trials.find(({ tries, nextTry }) => tries.length > 0 && nextTry !== undefined);
   if (begun !== undefined) return tryOf(begun, trials);
-  const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
-  const standing = policy.isKnown ? standingIn(lane) : [];
-  const isNewAt = ({ id, isConfirmed }: Ending, { ending, trial }: Standing): boolean =>
-    ending.id === id && !policy.isKnown?.({ ...ending, ...defined({ isConfirmed }) }, trial);
-  const news = endings.filter((ending) => !policy.isKnown || standing.some((one) => isNewAt(ending, one)));
-  const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
   const end = entriesOf(lane, 'end of trials').at(-1);
+  const atTrial = end?.isLast ? undefined : toConfirmAtTrial(lane, policy.isKnown);
+  if (atTrial !== undefined) return atTrial;
+  const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
+  const news = policy.isKnown ? newAmong(endings, lane, policy.isKnown) : endings;
+  const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
   if (end === undefined) {
     const why = policy.failFast ? 'stopped by --fail-fast' : 'the gate has a finding, and its time is over';
     if (failFast && (isInvalid || policy.isInvalidElsewhere)) return { is: 'end of trials', why, isLast: true };
@@ -88,6 +88,13 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     (isInvalid ? undefined : lateChange(lane)) ??
     afterLastFault(lane)
   );
+}
+
+function newAmong(endings: readonly Ending[], lane: Log, isKnown: IsKnown): readonly Ending[] {
+  const [standing, isOld] = [standingIn(lane), knowingChance(lane, isKnown)];
+  const isNewAt = ({ id, isConfirmed }: Ending, { ending, trial }: Standing): boolean =>
+    ending.id === id && !isOld({ ...ending, ...defined({ isConfirmed }) }, trial);
+  return endings.filter((ending) => standing.some((one) => isNewAt(ending, one)));
 }
 
 /** Is work left that `valid` needs? `next` leaves it out while an ending breaks a promise, which may not last. */

@@ -59,7 +59,9 @@ function watchedUntilMs(lane: Log): number {
   const isClean = checksOf(lane, 'horizon').length > 0 && !lane.some(({ is }) => is === 'doubt');
   const hasControl = isClean && checksOf(lane, 'crash control').length > 0;
   const trouble = lane.findIndex(({ is }) => is === 'late' || (is === 'crashed' && !hasControl));
-  if (isClean && trouble === -1) return checksOf(lane, 'horizon').at(-1)?.atMs ?? 0;
+  // Under load, the first lane may have left the wait for an example to another.
+  const lastMs = isUnderLoad(lane) ? horizonMsIn(lane) - 1 : 0;
+  if (isClean && trouble === -1) return (checksOf(lane, 'horizon').at(-1)?.atMs ?? 0) - lastMs;
   const last = entriesOf(trouble === -1 ? lane : lane.slice(0, trouble), 'tried').at(-1);
   return (last?.atMs ?? 0) - horizonMsIn(lane);
 }

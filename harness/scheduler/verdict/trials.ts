@@ -3,6 +3,7 @@ import { sumOfSpent, type Trial, wouldBeInvalid } from '../../../core/evidence/e
 import { groupBy } from '../../../core/util/group-by.ts';
 import { sample } from '../../baseline/index.ts';
 import { standingIn } from './endings.ts';
+import { byChanceIn } from './known-harms.ts';
 import { type Entry, entriesOf, type Log, type Planned } from './log.ts';
 
 export interface NextTry {
@@ -40,6 +41,7 @@ export function trialsIn(lane: Log): readonly TrialState[] {
   const observedOf = byTrial(entriesOf(lane, 'observed'));
   const standingOf = byTrial(standingIn(lane));
   const crashesOf = byTrial(entriesOf(lane, 'crashed'));
+  const byChanceAt = byChanceIn(lane);
   const withdrawn = new Set<number>();
   for (const entry of lane) {
     if (entry.is === 'withdrawn') for (const attempt of entry.attempts) withdrawn.add(attempt);
@@ -62,9 +64,8 @@ export function trialsIn(lane: Log): readonly TrialState[] {
     const progress = isChosen ? progressOf(tries, plan.doubt) : {};
     const counted = observedOf(name).filter((one) => !isReplaced(one, observedOf(name)));
     const suspects = untried ? [] : distinct(counted.flatMap((one) => one.suspects)).filter(isCompared);
-    const byChance = distinct(
-      standingOf(name).flatMap(({ ending }) => (ending.customers === undefined ? [] : ending.id)),
-    );
+    const ofCrowds = standingOf(name).flatMap(({ ending }) => (ending.customers === undefined ? [] : ending.id));
+    const byChance = distinct([...ofCrowds, ...byChanceAt(name)]);
     const crashes = distinct(crashesOf(name).map(({ crash }) => crash.id));
     const excuses = distinct(observedOf(name).flatMap((one) => one.excuses ?? []));
     const trial: Trial = {

@@ -135,12 +135,11 @@ export class KnownEndings {
       entry.trials
         .map(withoutNumbers)
         .includes(withoutNumbers(entry.columns ? trial : trial.replace(/^[^:]+/, withoutPart)));
+    const trialsOfOutage = ({ kind, trials, 'under-load': isUnderLoad }: Entry): readonly string[] =>
+      isUnderLoad && kind !== 'doubled' ? trials.filter((name) => journeyOf(name) === journeyOf(trial)) : [];
     const hasRequest = (entry: Entry): boolean =>
       entry.trials.map(requestOf).includes(requestOf(trial)) ||
-      isOutageOf(
-        entry.trials.filter((name) => journeyOf(name) === journeyOf(trial)),
-        trial,
-      ) ||
+      isOutageOf(trialsOfOutage(entry), trial) ||
       // Version 0.2.0 did not record the further requests that led to a known ending.
       (entry.columns === undefined && entry.trials.map(journeyOf).includes(withoutPart(ending.journey)));
     const hasPlace = columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest;

@@ -4,11 +4,13 @@ import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { anyJourneyId, isOutside, type LateChange, linesOf } from '../../../baseline/index.ts';
 import type { Attempt, AttemptContext } from './types.ts';
 
-export function recordLate({ masks, recorder }: AttemptContext, all: readonly LateChange<Attempt | undefined>[]): void {
+export function recordLate(context: AttemptContext, all: readonly LateChange<Attempt | undefined>[]): void {
+  const { masks, recorder, recovery } = context;
   for (const { change, owner, at } of all) {
     const [line] = linesOf(masks.effectsOf([change]));
     // The orders of a double click stop in the middle of a journey, which a sweeper may well tidy up.
     if (line === undefined || owner?.isUnfinished || owner?.schedule?.race.repeated !== undefined) continue;
+    recovery.isSlow ||= owner?.wasHurried === true;
     const { table, cells } = change;
     const attempt = owner?.trial && {
       trial: owner.trial.name,

@@ -18,7 +18,7 @@ const ageingsMax = 3;
 const restartsMax = 3;
 
 /** One look at the stores, and what the oracle says of it. */
-type State = Reading & Assessed & Waited & Pick<Outcome, 'mistake' | 'hadCompany'>;
+type State = Reading & Assessed & Waited & Pick<Outcome, 'mistake' | 'hadCompany' | 'isHurried'>;
 
 export class Settling {
   readonly #context: AttemptContext;
@@ -80,7 +80,7 @@ export class Settling {
       if (state.finding !== undefined) this.#context.lasting.add(state.finding.id);
       const final = await this.#withHeldWork(visited, state, wait);
       const isHurried = !look.isHorizonOver && state.finding !== undefined;
-      if (final) return { ...this.#end(visited, final, look.isHorizonOver), ...(isHurried && { isHurried }) };
+      if (final) return this.#end(visited, { ...final, ...(isHurried && { isHurried }) }, look.isHorizonOver);
       wait.markProgress();
     }
   }
@@ -217,7 +217,7 @@ export class Settling {
     // From now on, a change of these rows is late, and belongs to this attempt.
     const isUnfinished =
       this.#attempt.purpose === 'probe' && (state.compared.told !== 'success' || isOpen(state.finding));
-    const owner = isUnfinished ? { ...this.#attempt, isUnfinished } : this.#attempt;
+    const owner = { ...this.#attempt, isUnfinished, wasHurried: state.isHurried === true };
     changeLog.close({ owner, changes: state.changes, ids: visited.visit.ids });
     return {
       ...(state.finding === undefined && missedIfExpected !== undefined && { missed: missedIfExpected }),

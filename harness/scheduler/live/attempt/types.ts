@@ -52,6 +52,8 @@ export interface Attempt {
   readonly isUnjudged?: boolean;
   /** It was not served as usual, so the rest of its work may come at any time. That is no late effect of a fault. */
   readonly isUnfinished?: boolean;
+  /** Once it has ended. See `Outcome`. */
+  readonly wasHurried?: boolean;
   /** Once it has begun. */
   readonly number?: number;
 }

@@ -129,8 +129,11 @@ export function seenFrom(first: Log, log: Log, beganAfterMs: number): Log {
 /** The soak belongs to the first lane, whose report has the load graph. */
 export const soakClaim = 'soak';
 
-/** A further lane claims one of these once it has made a storm. Unless that has passed, the first lane makes it too. */
-export const claimAfter = (storm: string, hasPassed: boolean): string => `${hasPassed ? 'passed' : 'left'} ${storm}`;
+/**
+ * A further lane claims one of these once it has made a trial. Unless a storm has passed, the first lane makes it too.
+ * And unless one of its examples has, it waits for the late effects of that.
+ */
+export const claimAfter = (trial: string, hasPassed: boolean): string => `${hasPassed ? 'passed' : 'left'} ${trial}`;
 
 /** The schedules of a race go together, because they share what is learned of it. */
 export function claimOf({ name, journey, schedule, load, series }: PlannedTrial): string {

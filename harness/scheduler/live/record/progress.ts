@@ -60,13 +60,15 @@ export function resultAfter(entry: Entry, log: Log): string | undefined {
 /** `undefined`: this entry has confirmed no finding. */
 export function confirmedBy(entry: Entry, log: Log, isKnown?: KnownEndings['has']): string | undefined {
   if (entry.is !== 'checked' || entry.check.is !== 'confirmation') return undefined;
-  const { attempt } = entry.check.of;
-  const id = standingIn(log).find((one) => one.attempt === attempt)?.ending.id;
+  const { of, isOfTrial } = entry.check;
+  const id = standingIn(log).find((one) => one.attempt === of.attempt)?.ending.id;
   const { endings, trials } = explorationOf(log);
   const ending = endings.find((one) => one.id === id && verdictOfEnding(one) === 'invalid');
-  const failures = trials.find(({ name }) => name === ending?.trial)?.failures.map(({ inWords }) => inWords) ?? [];
-  const how = ending && isKnown?.(ending, ending.trial) ? 'known, and still there' : 'found, confirmed';
-  return ending && `${how}: when ${failures.join(', and ')}, ${ending.summary}`;
+  const trial = trials.find(({ name }) => name === (isOfTrial ? of.trial : ending?.trial));
+  if (ending === undefined || (isOfTrial && trial?.byChance?.includes(ending.id))) return undefined;
+  const failures = trial?.failures.map(({ inWords }) => inWords) ?? [];
+  const how = !isOfTrial && isKnown?.(ending, ending.trial) ? 'known, and still there' : 'found, confirmed';
+  return `${how}: when ${failures.join(', and ')}, ${ending.summary}`;
 }
 
 /** To write a report takes a moment, so it is done for each confirmation, and otherwise once in this time. */

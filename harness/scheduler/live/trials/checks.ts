@@ -32,7 +32,8 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
     recorder.add({ is: 'checked', check, ...result, spentMs: recorder.timesheet.take() });
   // A repetition would be blamed for what another trial has broken, and its reset would hide that trial's outage.
   if ('of' in check && (yield* probeUnprobed(lane))) return;
-  if (check.is === 'confirmation' && options.claim?.(`confirm ${standing(check.of.attempt).ending.id}`) === false)
+  const isShared = check.is === 'confirmation' && !check.isOfTrial;
+  if (isShared && options.claim?.(`confirm ${standing(check.of.attempt).ending.id}`) === false)
     return record({ isElsewhere: true });
   options.status?.(phaseOf[check.is]);
   switch (check.is) {

@@ -2,6 +2,7 @@
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { servedAfterFaultsMs } from '../../verdict/index.ts';
 import { type AttemptContext, readLateChanges, recordLateEnds, type Task } from '../attempt/index.ts';
+import { claimAfter } from '../record/index.ts';
 import { controlled } from './controls.ts';
 import type { Lane } from './lane.ts';
 import { makeAndProbe, probeSuspects } from './suspects.ts';
@@ -17,6 +18,7 @@ export async function* awaitHorizon(lane: Lane): Task {
     servedAfterFaultsMs(
       recorder.log,
       journeys.map(({ name }) => name),
+      (trial) => lane.options.isTaken?.(claimAfter(trial, true)) === true,
     ) ?? recorder.nowMs,
   );
   await recorder.timesheet.during('horizon', () => settler.outlastTimers(since, signal));

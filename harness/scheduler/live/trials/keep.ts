@@ -14,6 +14,8 @@ import type { Lane } from './lane.ts';
 export const isDisturbed = ({ finding, late, wasHeldTooLong }: Outcome): boolean =>
   finding !== undefined && (late.length > 0 || (wasHeldTooLong === true && finding.kind === 'review'));
 
+export const confirmedByKnownFile = { isConfirmed: true, confirmedBy: 'the known file has it too' } as const;
+
 /** Under load. A recheck asks whether it is fixed, and so takes nothing for known. */
 export const isKnownOutage = ({ options }: Lane, finding: JudgedEnding | undefined, trial: string): boolean =>
   finding?.kind === 'stuck' &&
@@ -77,7 +79,7 @@ async function endingOf(lane: Lane, finding: JudgedEnding, attempt: TrialAttempt
     retries,
     foundAfterMs,
     ...defined({ besides: outcome.besides }),
-    ...(isKnownOutage(lane, finding, trial.name) && { isConfirmed: true, confirmedBy: 'the known file has it too' }),
+    ...(isKnownOutage(lane, finding, trial.name) && confirmedByKnownFile),
   };
   // A story takes time to read, so only the first trial with an ending gets one.
   const same = standingIn(lane.recorder.log).filter((one) => one.ending.id === finding.id);

@@ -108,6 +108,8 @@ export class Tries {
       const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
       if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
+      const hasPassed = (outcome.missed ?? outcome.mistake ?? outcome.finding) === undefined;
+      if (load && options.lane && hasPassed) options.claim?.(claimAfter(due.trial, true));
       const why = this.#rare.get(due.trial) ?? (await this.#whyRare(attempt, outcome));
       if (why !== undefined) this.#rare.set(due.trial, why);
       if (why !== undefined && outcome.missed !== undefined && !due.mayRepeat)

@@ -153,7 +153,8 @@ export class CrowdSettling {
         wait.markProgress();
         continue;
       }
-      const isKnown = !this.#hasMoved && open.length > 0 && open.every(({ finding }) => lasting.has(finding?.id ?? ''));
+      const isPatient = this.#hasMoved || this.#context.recovery.isSlow;
+      const isKnown = !isPatient && open.length > 0 && open.every(({ finding }) => lasting.has(finding?.id ?? ''));
       const isOver = mayComeRight ? isHorizonOver || (isKnown && this.#attempt.purpose === 'group') : true;
       if ((mayComeRight ? isCalm : !isTorn && busy === undefined) && isOver) return seen;
       if (!hasAdvanced && (isOverdue || calmMs > patienceMsOf(settler.horizonMs))) return this.#withWorkLeft();

@@ -3,13 +3,18 @@ import { isOpen } from '../../../../baseline/index.ts';
 import type { Check } from '../../../verdict/index.ts';
 import type { CrowdAttempt, Task } from '../../attempt/index.ts';
 import type { Lane } from '../lane.ts';
+import { probeSuspects } from '../suspects.ts';
 import { makeAndLook, recordCrowd } from './harms.ts';
 import { outlastTrials, remarkOn } from './loads.ts';
 
 export async function* checkAsBefore(lane: Lane, { isLast, isInterim }: Extract<Check, { is: 'as before' }>): Task {
   const { instances, recorder, load, rehearsed } = lane;
-  // The kills that follow would end the timers of earlier faults.
-  if (!isLast && !isInterim) await outlastTrials(lane);
+  if (!isLast && !isInterim) {
+    // Other lanes may take all kills meanwhile. Then this wait is the last one, which must follow a served customer.
+    if (lane.options.isTaken !== undefined) yield* probeSuspects(lane, instances.journeys);
+    // The kills that follow would end the timers of earlier faults.
+    await outlastTrials(lane);
+  }
   if (load === undefined || rehearsed === undefined || rehearsed.obstacle?.hasFixtures) return;
   // Customers may be well, but an orchestrator would send none to such a node.
   await instances.open();

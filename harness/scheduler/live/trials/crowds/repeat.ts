@@ -6,6 +6,7 @@ import assert from 'node:assert';
 import { type Ending, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
 import { type Entry, entriesOf, type Harm, sortOf, unexplainedIn, unrepeatedIn } from '../../../verdict/index.ts';
 import { type CrowdAttempt, groupWith, type Task } from '../../attempt/index.ts';
+import { confirmedByKnownFile } from '../keep.ts';
 import { attemptOf, type Lane } from '../lane.ts';
 import { makeAndLook, recordCrowd, recordHarm, recordWithoutFaults, unplaced } from './harms.ts';
 
@@ -18,7 +19,7 @@ const halvingsMax = 3;
 export async function* repeatCrowd(lane: Lane, number: number): Task {
   const { log } = lane.recorder;
   const first = entriesOf(log, 'crowded')[number] ?? assert.fail(`there was a crowd ${number}`);
-  const all = unexplainedIn(log, number, lane.options.isKnown);
+  const all = unexplainedIn(log, number, lane.options.isKnown).filter((harm) => !recordIfKnown(lane, first, harm));
   // Customers who have come after the faults can't be repeated without all of those.
   const grave = all.filter(({ ending }) => wouldBeInvalid(ending) && first.purpose !== 'control');
   let again: readonly Harm[] = [];
@@ -35,6 +36,20 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
     if (withoutFaults.includes(harm)) await recordWithoutFaults(lane, harm);
     else if (confirmed.includes(harm)) record(lane, first, needed, harm, { ...proof, ...company });
     else record(lane, first, first.faults, harm, seenOnce(first, harm));
+}
+
+/**
+ * Returns whether it is. Among many customers a harm is known whichever fault came before it, so no repeat could make
+ * it fail the run. A recheck takes nothing for known.
+ */
+function recordIfKnown(lane: Lane, first: Entry<'crowded'>, harm: Harm): boolean {
+  const { isKnown, isKnownAt } = lane.options;
+  const { customers: _, ...alone } = harm.ending;
+  const { trial } = alone;
+  if (first.purpose !== 'storm' || isKnownAt === undefined || !isKnown?.(harm.ending, trial)) return false;
+  const isConfirmed = wouldBeInvalid(alone) && isKnownAt(trial) && isKnown({ ...alone, isConfirmed: true }, trial);
+  record(lane, first, first.faults, harm, isConfirmed ? confirmedByKnownFile : seenOnce(first, harm));
+  return true;
 }
 
 /** For a run that ends early. The trials of a group's harms are still due alone, so those say nothing yet. */
