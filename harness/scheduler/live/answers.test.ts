@@ -134,6 +134,18 @@ describe('a loss that comes right later', () => {
     expect([found.verdict, blamed, lateChangesIn(found.log).toRepeat]).toEqual(['invalid', [lasting], []]);
   });
 
+  it('gets its horizon from the moment at which a hurried ending has moved on', async () => {
+    const shop = { ...plainShop, handOver: 'timer', retryMs: 6000, horizonMs: 12_000, givesUpAt: 503 } as const;
+    const only = ['error', 'error-429'].map((failure) => `: ${failure} api>pay.example POST /charges`);
+    const { log } = await exploreSimulated(shop, { only, source: { journeys: ['order', 'gift'] } });
+    const hurried = log.flatMap((one) => (one.is === 'observed' && one.isHurried ? one : []));
+    const movedOn = log.find(
+      (one) => one.is === 'late' && hurried.some(({ attempt }) => one.owner?.attempt === attempt),
+    );
+    expect(movedOn).toBeDefined();
+    expect(hurried.filter(({ atMs }) => atMs >= (movedOn?.atMs ?? 0))).toEqual([]);
+  });
+
   it('is accounted for, if it was shown meanwhile', async () => {
     const shop = { ...plainShop, handOver: 'timer', startMs: 50, latencyMs: 1, retryMs: 4300 } as const;
     const found = await exploreSimulated(shop, { only: ['order: error api>pay.example POST /charges'] });

@@ -222,6 +222,13 @@ describe('the last horizon beside other lanes', () => {
   });
 });
 
+it('stops with --fail-fast at a double that comes late, before the other trials are made', async () => {
+  const shop = { ...plainShop, mistake: 'late retry' } as const;
+  const [whole, stopped] = [await test(shop, {}, 1), await test(shop, { failFast: true }, 1)];
+  expect([whole.verdict, stopped.verdict, stopped.endings[0]?.kind]).toEqual(['invalid', 'invalid', 'doubled']);
+  expect(madeIn(stopped).length).toBeLessThan(madeIn(whole).length);
+});
+
 it('estimates the rest within a factor of two, once each kind of fault has run', async () => {
   const { log } = await test(plainShop);
   const at = log.findIndex((one, end) => one.is === 'tried' && estimateIn(log.slice(0, end + 1)).isMeasured);

@@ -50,6 +50,15 @@ export function lateChangesIn(lane: Log): LateChanges {
   };
 }
 
+/** The first attempt that has looked right, and whose data have changed since. It needn't wait for the last trial. */
+export function spoiltLaterIn(lane: Log): AttemptOfTrial | undefined {
+  const withEndings = entriesOf(lane, 'observed').flatMap(({ attempt, ending }) => (ending ? attempt : []));
+  const repeated = checkedIn(lane, 'late change');
+  return distinctIn(lane)
+    .flatMap(({ owner }) => owner ?? [])
+    .find((owner) => !withEndings.includes(owner.attempt) && !repeated.some((one) => isRepetitionOf(one, owner)));
+}
+
 /** By what has changed. A change that also comes without faults counts as that. */
 function distinctIn(lane: Log): readonly Entry<'late'>[] {
   const repaired = repairedTrialsIn(lane);

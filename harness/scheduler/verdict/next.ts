@@ -8,7 +8,7 @@ import { type Times, timeIn } from './budget.ts';
 import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
 import { changedAfterTheirEnd, endingsIn, mayBeRepaired, type Standing, standingIn } from './endings.ts';
 import { type IsKnown, knowingChance, toConfirmAtTrial } from './known-harms.ts';
-import { cutTimersIn, lateChangesIn, mayRepeat } from './late-changes.ts';
+import { cutTimersIn, lateChangesIn, mayRepeat, spoiltLaterIn } from './late-changes.ts';
 import {
   attemptIn,
   type Check,
@@ -68,6 +68,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     // So a user who stops the run early has confirmed findings.
     const confirmation = toConfirm(lane, trials, endings);
     if (confirmation !== undefined) return confirmation;
+    const spoilt = failFast && isUnderLoad(lane) ? spoiltLaterIn(lane) : undefined;
+    if (spoilt !== undefined) return { is: 'late change', of: attemptIn(spoilt) };
     return isUnderLoad(lane)
       ? underLoad(lane, trials, policy)
       : amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
