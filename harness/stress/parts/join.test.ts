@@ -80,6 +80,20 @@ it.each(['lane', 'shard'] as const)('is unknown if each %s has left a trial to t
   expect(verdict).toMatchObject({ verdict: 'unknown', summary: expect.stringContaining('did not run it') });
 });
 
+it.each([
+  ['worker', 'valid'],
+  ['mailer', 'unknown'],
+])(
+  'with a pause of %s that no shard has taken, and another of worker that one has made, is %s',
+  async (role, expected) => {
+    const pauses = [
+      entry('order: pause-leader worker>db UPDATE jobs', 'hit'),
+      entry(`order: pause-leader ${role}>db UPDATE jobs (stale write first)`, 'left out', 'shard'),
+    ].map((one) => ({ ...one, nemesis: 'pause-leader' }));
+    expect((await joined({ entries: [entry('b', 'hit'), ...pauses] }, 'shard')).verdict.verdict).toBe(expected);
+  },
+);
+
 it('leaves the trials of other shards open when the lanes of one are joined', async () => {
   const { verdict, evidence } = await joined({ entries: [entry('b', 'left out', 'shard')] }, 'lane', 'shard');
   expect([verdict.verdict, evidence.coverage?.entries[1]?.elsewhere]).toEqual(['valid', 'shard']);

@@ -89,17 +89,32 @@ function joinSchedules(file: string, parts: readonly Part[]): void {
 const states: readonly CoverageEntry['state'][] = ['hit', 'not hit', 'does not apply', 'left out'];
 const rankOf = ({ state, elsewhere }: CoverageEntry): number => states.indexOf(state) + Number(elsewhere !== undefined);
 
+/**
+ * Where a job begins and ends depends on timing, so shards may differ in its pauses. But one shard has all pauses of a
+ * service, and its plan for them is as good as that of a single run.
+ */
+const pausedIn = ({ name, nemesis }: CoverageEntry): string | undefined =>
+  nemesis === 'pause-leader' ? /: pause-leader ([^\s>]+)>/.exec(name)?.[1] : undefined;
+
 function joinedCoverage(own: Coverage, parts: readonly Part[], whole: CoverageEntry['elsewhere']): Coverage {
   // A further lane has had no load, and so takes storms for impossible.
   const isOfLoad = ({ name, nemesis, state }: CoverageEntry): boolean =>
     name === nemesis && state === 'does not apply' && own.entries.some((one) => one.nemesis === nemesis);
   const others = parts.flatMap(({ entries }) => entries).filter((entry) => !isOfLoad(entry));
   const all = groupBy([...own.entries, ...others], ({ name }) => name);
+  const paused = new Set([...own.entries, ...others].filter(({ state }) => state === 'hit').map(pausedIn));
   const entries = [...all.values()].map((same): CoverageEntry => {
     const best = same.toSorted((a, b) => rankOf(a) - rankOf(b))[0] as CoverageEntry;
     const { elsewhere, ...entry } = best;
     const isOrphan = elsewhere === 'lane' || (elsewhere !== undefined && whole === 'shard');
-    return isOrphan ? { ...entry, state: 'not hit', why: `the ${elsewhere} that it belongs to did not run it` } : best;
+    if (!isOrphan) return best;
+    return elsewhere === 'shard' && pausedIn(best) !== undefined && paused.has(pausedIn(best))
+      ? {
+          ...entry,
+          state: 'does not apply',
+          why: 'the shard that pauses that service has seen its jobs take another course',
+        }
+      : { ...entry, state: 'not hit', why: `the ${elsewhere} that it belongs to did not run it` };
   });
   return { ...own, entries, faultsOfParts: [...(own.faultsOfParts ?? []), ...parts.flatMap(({ faults }) => faults)] };
 }
