@@ -180,7 +180,8 @@ class Lanes implements OtherLanes {
       if (this.#lanes.some(({ process }) => process.isClosed)) continue;
       const leftMs = work === checked ? work.leftMs() : 0;
       const load = room.loadOf(work.runsMs, work.isGuess ? this.count - 1 : 0);
-      const fit = lanesThatFit({ ...load, readyWithinMs, lanes: this.count, isLearning: work.isGuess, leftMs });
+      const learning = { isLearning: work.isGuess, watchMs: work.watchMs?.() ?? 0 };
+      const fit = lanesThatFit({ ...load, ...learning, readyWithinMs, lanes: this.count, leftMs });
       if (!work.isGuess) this.#whyNoRoom ??= fit.why;
       if (fit.lanes > 1 && this.#lanes.length === 0)
         this.#first.note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');

@@ -8,7 +8,7 @@ const waiting = {
   busyCoresOfOne: 0.5,
   lanes: 1,
   isLearning: false,
-  watchedMs: 0,
+  watchMs: 0,
   bootCoreMs: 10_000,
   readyWithinMs: 90_000,
   freeBytes: 8e9,
@@ -17,6 +17,7 @@ const waiting = {
   startCoreMs: 15_000,
   leftMs: 600_000,
 };
+const watching = { isLearning: true, busyCores: 0.1, bootCoreMs: 3000, startMs: 7000 };
 
 it.each([
   ['a system that mostly waits', {}, 3],
@@ -27,9 +28,9 @@ it.each([
   ['a first lane that is learning', { isLearning: true }, 3],
   ['another that is starting meanwhile', { isLearning: true, lanes: 2, busyCores: 1.5 }, 2],
   ['lanes that wait for the baseline', { isLearning: true, lanes: 4, busyCores: 0.1 }, 4],
-  ['the same with a quick start', { isLearning: true, lanes: 4, busyCores: 0.1, startMs: 7000 }, 6],
-  ['the same too late', { isLearning: true, lanes: 4, busyCores: 0.1, startMs: 7000, watchedMs: 20_000 }, 4],
-  ['enough of them to fill the cores', { isLearning: true, lanes: 6, busyCores: 0.1, startMs: 7000 }, 7],
+  ['quick starts beside a watch', { ...watching, watchMs: 10_000 }, 4],
+  ['a longer watch', { ...watching, watchMs: 20_000 }, 7],
+  ['one that ends before a start would', { ...watching, lanes: 4, watchMs: 6000 }, 4],
   ['a core that another program uses', { isLearning: true, lanes: 2, busyCores: 1, busyCoresOfOne: 1.4 }, 2],
   ['waiting lanes with a browser', { isLearning: true, lanes: 2, busyCores: 0.1, busyCoresOfOne: 1.7 }, 2],
   ['starts that would time out side by side', { bootCoreMs: 50_000 }, 2],

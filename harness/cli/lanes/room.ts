@@ -18,12 +18,10 @@ const coresOfStart = 0.6;
  * waits for a horizon or another program pauses. Cores count as idle only if they also were on average over this time.
  */
 const averagedMs = 60_000;
-/** For the usual horizon, learning only watches. Many lanes may start then, but not beside the runs that follow. */
-const idleWhileLearningMs = 25_000;
 /** A lane's trials need about so much of what the first runs did, which had cold caches and no horizon. */
 const shareOfFirstRuns = 0.55;
 /** What a lane's own harness needs to start. */
-const harnessCoreMs = 1000;
+const harnessCoreMs = 2000;
 
 /** Cores count all that the machine has used, also for other programs. */
 export interface Load {
@@ -34,8 +32,8 @@ export interface Load {
   /** With the first, and with those that are starting. */
   readonly lanes: number;
   readonly isLearning: boolean;
-  /** Since the first runs of the journeys. */
-  readonly watchedMs: number;
+  /** For so long, learning will only watch. */
+  readonly watchMs: number;
   /** How long the start would have taken on one core, and how long it may take. */
   readonly bootCoreMs: number;
   readonly readyWithinMs: number;
@@ -54,22 +52,21 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
   const { cores, busyCores, lanes, isLearning, bootCoreMs, readyWithinMs, freeBytes, usedBytes, startMs, leftMs } =
     load;
   const idleCores = Math.max(0, cores - busyCores);
-  const whileLearning = Math.min(
-    lanes + idleCores / coresOfStart,
-    load.watchedMs + startMs < idleWhileLearningMs ? lanes + cores : 2 * cores,
-    // The lanes that wait for the baseline show no load yet.
-    cores / (shareOfFirstRuns * load.busyCoresOfOne),
-  );
+  const besideRuns = Math.min(lanes + idleCores / coresOfStart, lanes + cores, 2 * cores);
+  // These must be ready before the runs go on. A slowed rehearsal would lower the rate of all storms.
+  const besideWatch = startMs < load.watchMs ? lanes + (idleCores * load.watchMs) / (bootCoreMs + harnessCoreMs) : 0;
+  // The lanes that wait for the baseline show no load yet.
+  const whileLearning = Math.min(Math.max(besideRuns, besideWatch), cores / (shareOfFirstRuns * load.busyCoresOfOne));
   // A start costs CPU time, which the idle time that is left must pay back.
   const worthwhile = lanes + (idleCores * leftMs) / lanes / (returnLeast * load.startCoreMs);
   const filling = idleCores < idleShareLeast * cores ? lanes : Math.ceil((lanes * cores) / busyCores);
-  const duringTrials = Math.min(filling, worthwhile, lanes + Math.ceil(idleCores));
+  const duringTrials = Math.min(filling, worthwhile, lanes + Math.ceil(idleCores), lanes + cores);
   const limits: readonly (readonly [number, string])[] = [
     [leftMs < workLeastMs ? 1 : leftMs / startMs, 'the trials are over before another would have started'],
     [1 + (usableShare * freeBytes) / usedBytes, 'there is not enough memory for another copy of the system'],
     // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
     [(usableShare * cores * readyWithinMs) / bootCoreMs, 'two copies of the system would not be ready in time'],
-    [Math.min(isLearning ? whileLearning : duringTrials, lanes + cores, lanesMaxOf(cores)), 'the cores are busy'],
+    [Math.min(isLearning ? whileLearning : duringTrials, lanesMaxOf(cores)), 'the cores are busy'],
   ];
   const [fitting = 1, why = ''] = limits.toSorted(([a], [b]) => Math.floor(a) - Math.floor(b))[0] ?? [];
   return { lanes: Math.max(lanes, Math.floor(fitting)), why };
@@ -121,7 +118,7 @@ export class Room {
    * `runsMs`: what a further lane does between its start and its first trial. `waiting`: so many have started, and wait
    * for the baseline. What their starts have cost doesn't last, so it is left out of the average.
    */
-  loadOf(runsMs: number, waiting = 0): Omit<Load, 'lanes' | 'isLearning' | 'leftMs' | 'readyWithinMs'> {
+  loadOf(runsMs: number, waiting = 0): Omit<Load, 'lanes' | 'isLearning' | 'watchMs' | 'leftMs' | 'readyWithinMs'> {
     const [now, before, started, alone = started] = [this.#now(), this.#before, this.#started, this.#watched[0]];
     const longAgo = this.#watched.findLast(({ at }) => now.at - at >= averagedMs) ?? started;
     const bootMs = started.at - before.at;
@@ -132,7 +129,6 @@ export class Room {
       cores: coresAt(now),
       busyCores: Math.max(busyCoresIn(this.#watched.at(-1) ?? started, now), busyCoresIn(longAgo, now) - ofStarts),
       busyCoresOfOne: busyCoresIn(started, alone),
-      watchedMs: now.at - alone.at,
       bootCoreMs,
       freeBytes: alone.freeBytes,
       // A browser has ended by then, and a lane has a harness of its own.

@@ -50,7 +50,10 @@ const ofFurtherLanes: Readonly<Record<'long' | 'short', readonly (readonly Sort[
 
 /** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
 function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompany }: Place): readonly Sort[] {
-  if (lane === 1) return hasCompany ? ['storm', 'kill', 'loss', 'pause'] : ['loss', 'pause', 'storm', 'kill'];
+  if (lane === 1 && !hasCompany) return ['loss', 'pause', 'storm', 'kill'];
+  // While it makes its example of a pause, the others may take the last losses. Then it needn't wait for those.
+  const hasPaused = trials.some(({ sort, tries }) => sort === 'pause' && tries.length > 0);
+  if (lane === 1) return ['storm', 'kill', hasPaused ? 'loss' : 'pause', hasPaused ? 'pause' : 'loss'];
   // Those with a storm come to their kind too late to count.
   const withStorms = entriesOf(log, 'storm lanes')[0]?.lanes.filter((one) => one > 1 && one < lane) ?? [];
   const orders = ofFurtherLanes[expectedMsOf(trials, false) < shortPlanMs ? 'short' : 'long'];

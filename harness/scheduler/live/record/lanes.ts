@@ -57,6 +57,8 @@ export interface Work {
   readonly isEarly?: boolean;
   /** How long the trials that are left would take in one lane. */
   leftMs(): number;
+  /** For how much longer the first lane only watches for background jobs. */
+  watchMs?(): number;
   /** How long a lane needs to check the baselines on its own copy. */
   readonly runsMs: number;
   /** Why copies of the system would share state, as a clause. */

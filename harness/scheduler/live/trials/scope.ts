@@ -1,5 +1,6 @@
 /** What the flags mean for learning, and what its first runs mean for further lanes. */
 import { maxOf } from '../../../../core/util/extremes.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { RunningSystem, Scope } from '../../../baseline/index.ts';
 import { isNamed, type SeenSeam, trialsAt, withoutPart } from '../../../baseline/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
@@ -38,10 +39,13 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
         );
       });
       const leftMs = [...new Map(times).values()].reduce((sum, ms) => sum + ms, 0);
+      const { clock } = instance.system;
+      const watchedFrom = clock.now();
       others?.offer({
         isGuess: true,
         isEarly,
         leftMs: () => Math.min(leftMs, options.budgetMs ?? leftMs),
+        watchMs: () => (isEarly ? 0 : pace.horizonMs - msOf(clock.now() - watchedFrom)),
         runsMs: 2 * maxOf(journeys.map(({ seams }) => runMsOf(seams))),
         obstacle: obstacleToLanes(instance.system),
       });
