@@ -201,6 +201,14 @@ describe('the last horizon beside other lanes', () => {
     expect(afterLastFault(run)).toBeLessThan(30_000);
   });
 
+  it.each([1, 6])('is announced by a further lane for each trial that has passed, in groups of %i', async (size) => {
+    const claimed: string[] = [];
+    const run = await test(plainShop, { lane: { index: 2, of: 2 }, claim: (what) => claimed.push(what) > 0 }, size);
+    const singles = madeIn(run).filter((name) => !name.includes('retry-storm'));
+    expect(singles).toContain(lostCharge);
+    expect(singles.filter((name) => !claimed.includes(claimAfter(name, true)))).toEqual([]);
+  });
+
   it('is left to another lane for an example, once that has made it too', async () => {
     const load = simulatedLoad({ groupSize: 1, seed: 1, stormAt: 'pay.example' });
     const plan: typeof load.plan = (...given) =>

@@ -75,7 +75,15 @@ export class Tries {
   }
 
   async *screen(due: DueGroup): Task {
-    if (this.#claimsAll(due.trials)) yield* screen(this.#lane, due);
+    if (!this.#claimsAll(due.trials)) return;
+    yield* screen(this.#lane, due);
+    for (const { trial } of entriesOf(this.#lane.recorder.log, 'tried'))
+      if (due.trials.includes(trial)) this.#tellPassed(trial);
+  }
+
+  #tellPassed(trial: string): void {
+    const { load, options } = this.#lane;
+    if (load && options.lane) options.claim?.(claimAfter(trial, true));
   }
 
   async *make(due: DueTry): Task {
@@ -108,8 +116,7 @@ export class Tries {
       const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
       if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
-      const hasPassed = (outcome.missed ?? outcome.mistake ?? outcome.finding) === undefined;
-      if (load && options.lane && hasPassed) options.claim?.(claimAfter(due.trial, true));
+      if ((outcome.missed ?? outcome.mistake ?? outcome.finding) === undefined) this.#tellPassed(due.trial);
       const why = this.#rare.get(due.trial) ?? (await this.#whyRare(attempt, outcome));
       if (why !== undefined) this.#rare.set(due.trial, why);
       if (why !== undefined && outcome.missed !== undefined && !due.mayRepeat)
