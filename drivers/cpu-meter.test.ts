@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { startCpuMeter } from './cpu-meter.ts';
+import { followProcesses, startCpuMeter } from './cpu-meter.ts';
 import { runIdVariable, statFieldsOf } from './process-table.ts';
 
 const spin = 'while [ $SECONDS -lt 60 ]; do :; done';
@@ -12,7 +12,9 @@ describe.runIf(process.platform === 'linux')('the CPU meter', () => {
 
   it("counts a node's daemon for its own run, and against any other", async () => {
     const runId = randomUUID();
-    const [own, other] = [runId, randomUUID()].map((id) => startCpuMeter({ runId: id, inContainers: false }));
+    const [own, other] = [runId, randomUUID()].map((id) =>
+      startCpuMeter(followProcesses({ runId: id, inContainers: false })),
+    );
     const env = { ...process.env, [runIdVariable]: runId };
     const pid = Number(execFileSync('bash', ['-c', `(${spin}) >/dev/null 2>&1 & echo $!`], { env }));
     onTestFinished(() => void process.kill(pid));
@@ -25,7 +27,7 @@ describe.runIf(process.platform === 'linux')('the CPU meter', () => {
     onTestFinished(() => {
       for (const child of children) child.kill();
     });
-    const measure = startCpuMeter({ runId: randomUUID(), inContainers: false });
+    const measure = startCpuMeter(followProcesses({ runId: randomUUID(), inContainers: false }));
     await expect.poll(() => measure().waited, { interval: 200 }).toBeGreaterThan(0.4);
   });
 });

@@ -16,9 +16,10 @@ interface Counters {
   readonly waitedNs: ReadonlyMap<string, number>;
 }
 
-/** Each call of the result measures the time since the call before. */
-export function startCpuMeter(run: RunProcesses): () => Pick<CpuSample, 'others' | 'steal' | 'waited'> {
-  const ownProcesses = followProcesses(run);
+/** Each call of the result measures the time since the call before. `ownProcesses`: see `followProcesses`. */
+export function startCpuMeter(
+  ownProcesses: () => readonly number[],
+): () => Pick<CpuSample, 'others' | 'steal' | 'waited'> {
   let last = readCounters(ownProcesses());
   return () => {
     const [before, after] = [last, readCounters(ownProcesses())];
@@ -38,8 +39,8 @@ function share(part: number, whole: number): number {
   return whole > 0 ? Number(Math.min(1, Math.max(0, part / whole)).toFixed(2)) : 0;
 }
 
-/** Lists the harness, its nodes and their descendants. Each process is examined once. */
-function followProcesses({ runId, inContainers }: RunProcesses): () => readonly number[] {
+/** Lists the harness, its nodes and their descendants. Each process is examined once, so meters should share it. */
+export function followProcesses({ runId, inContainers }: RunProcesses): () => readonly number[] {
   const ownGroup = readIfThere('/proc/self/cgroup');
   const isContainer = (pid: number): boolean => {
     const group = readIfThere(`/proc/${pid}/cgroup`) ?? '';

@@ -29,7 +29,7 @@ export type {
 } from '../core/contracts/driver.ts';
 export { freePorts } from '../core/util/ports.ts';
 export { openCallers } from './callers.ts';
-export { startCpuMeter } from './cpu-meter.ts';
+export { followProcesses, startCpuMeter } from './cpu-meter.ts';
 export type { DriverKind, DriverOptions } from './driver-kind.ts';
 export { type Guardian, startGuardian } from './guardian.ts';
 export { type Journal, type JournalEntry, openJournal } from './journal.ts';

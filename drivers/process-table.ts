@@ -6,7 +6,7 @@
  * does.
  */
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
 import { promisify } from 'node:util';
 
 /**
@@ -110,15 +110,25 @@ function bootId(): string {
   return knownBootId;
 }
 
+/** `readFileSync` allocates anew for each file without a size, which takes longer than reading one of /proc. */
+const scratch = Buffer.allocUnsafeSlow(65_536);
+
 /**
  * Returns `undefined` for a process that has just exited, and for files of other users' processes, which we may not
  * read.
  */
 export function readIfThere(file: string): string | undefined {
+  let descriptor: number | undefined;
   try {
-    return readFileSync(file, 'latin1');
+    descriptor = openSync(file, 'r');
+    let text = '';
+    for (let length = readSync(descriptor, scratch); length > 0; length = readSync(descriptor, scratch))
+      text += scratch.toString('latin1', 0, length);
+    return text;
   } catch {
     return undefined;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
   }
 }
 

@@ -5,7 +5,7 @@ import { longestDurationMs } from '../../config/index.ts';
 import { mixOf, runClients, sumOfStats, until } from '../../load/index.ts';
 import { type Run, withTwinsAsReplicas } from '../../run/index.ts';
 import type { Crowd, Rehearsal } from '../../scheduler/index.ts';
-import { LinkMeter, measure, needsSteadyLoad } from '../drive/index.ts';
+import { LinkMeter, measure, needsSteadyLoad, watchCpu } from '../drive/index.ts';
 import type { Copy } from './copies.ts';
 import { History } from './history.ts';
 
@@ -20,10 +20,11 @@ export class Arrivals {
   readonly #meter: LinkMeter;
   readonly #history = new History();
   readonly #servedAt = new Map<string, number>();
+  #copy: Run;
   #pace = { rate: 1, concurrency: undefined as number | undefined };
 
   constructor({ run, deployment }: Copy, journeys: readonly Learned[]) {
-    this.#run = run;
+    this.#run = this.#copy = run;
     this.#journeys = journeys;
     this.#meter = new LinkMeter(
       withTwinsAsReplicas(run, deployment.nodes),
@@ -34,6 +35,7 @@ export class Arrivals {
 
   /** The load graph and the history go on with this copy. */
   follow({ run, instance }: Copy): void {
+    this.#copy = run;
     measure(run, this.#meter);
     if (run.config.command !== undefined) this.#history.follow(run, instance.names.steady);
   }
@@ -50,6 +52,8 @@ export class Arrivals {
     const { config, seen, observer } = this.#run;
     const hasStorms = needsSteadyLoad(this.#run) && obstacle === undefined;
     const rate = config.rate ?? ofFirstLane ?? (hasStorms ? Math.min(comfortable, stormRateMax) : comfortable);
+    // A lane without a steady load never comes here, and needs no such samples.
+    if (needsSteadyLoad(this.#run)) watchCpu(this.#copy);
     this.#pace = { rate, concurrency: obstacle ? 1 : config.concurrency };
     if (config.rate === undefined) {
       seen.fitted = { ratePerSecond: rate, addedMs: 0, isServed: true };

@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import type { CpuSample } from '../../../core/evidence/index.ts';
-import { startCpuMeter } from '../../../drivers/index.ts';
+import { followProcesses, startCpuMeter } from '../../../drivers/index.ts';
 import type { Run } from '../../run/index.ts';
 
 /** Writes to `run.seen.cpu`, for the checkers. A second call does nothing. */
@@ -19,14 +19,16 @@ export function watchCpuUnderLoad(run: Run): void {
   run.seen.cpuUnderLoad = sampleCpu(run, 5000, run.seen.cpuUnderLoad);
 }
 
+/** By copy. */
+const followed = new WeakMap<Run, () => readonly number[]>();
+
 /** The result grows until this copy is stopped. */
-function sampleCpu(
-  { runId, config, clock, stalls, atEnd }: Run,
-  intervalMs: number,
-  earlier: readonly CpuSample[] = [],
-): readonly CpuSample[] {
+function sampleCpu(run: Run, intervalMs: number, earlier: readonly CpuSample[] = []): readonly CpuSample[] {
+  const { runId, config, clock, stalls, atEnd } = run;
   const samples = [...earlier];
-  const measure = startCpuMeter({ runId, inContainers: config.driver === 'docker' });
+  const ownProcesses = followed.get(run) ?? followProcesses({ runId, inContainers: config.driver === 'docker' });
+  followed.set(run, ownProcesses);
+  const measure = startCpuMeter(ownProcesses);
   let [from, stalledBeforeNs] = [clock.now(), stalls.totalNs()];
   const interval = setInterval(() => {
     const [to, stalledNs] = [clock.now(), stalls.totalNs()];

@@ -39,7 +39,7 @@ import { LinkMeter } from './link-meter.ts';
 import { overtime } from './overtime.ts';
 import { sampleProxies } from './sampler/index.ts';
 
-export { LinkMeter };
+export { LinkMeter, watchCpu };
 
 /** For operations that keep their own deadlines and records. */
 export type OwnClients = Pick<RunClientsOptions, 'client' | 'recorder' | 'opDeadlineMs'> & {
@@ -61,6 +61,7 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
   const isSteady = needsSteadyLoad(run);
   const meter = new LinkMeter(withTwinsAsReplicas(run, deployment.nodes));
   measure(run, meter);
+  if (isSteady) watchCpu(run);
   const loading = new AbortController();
   const endLoad = (): void => loading.abort(new Error('the load has ended'));
   signal.addEventListener('abort', endLoad, { once: true });
@@ -134,7 +135,6 @@ export async function load(run: Run, deployment: Deployment, own?: OwnClients, b
 /** Counts the requests on the links of this copy, and samples its signals and the CPU, until it is stopped. */
 export function measure(run: Run, meter: LinkMeter): void {
   watchCpuUnderLoad(run);
-  if (needsSteadyLoad(run)) watchCpu(run);
   run.atEnd(run.links.onTraffic((record) => meter.add(record)));
   run.seen.traffic = { load: () => meter.load, usual: () => usualSecondsOf(run.windows.all), roleOf: meter.roleOf };
   sampleProxies(run, meter);
