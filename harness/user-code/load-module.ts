@@ -1,8 +1,14 @@
 /** Loads a user's TypeScript or JavaScript file and returns its default export. */
+import path from 'node:path';
 import { types } from 'node:util';
 
 /** By the name that a file imports, the URL of a module. Unlike a module, a URL can be passed to a worker thread. */
 export type PackageModules = Readonly<Record<string, string>>;
+
+/** Among the runs. Each target that the harness writes for a command has a folder in it. */
+export const generatedTargets = '.targets';
+
+const isGenerated = (file: string): boolean => path.basename(path.join(file, '..', '..')) === generatedTargets;
 
 /** Rejects with the error that the file throws. */
 export async function loadDefaultExport(file: string, modules: PackageModules): Promise<unknown> {
@@ -21,7 +27,8 @@ async function load(file: string, modules: PackageModules): Promise<unknown> {
   const virtualModules: Record<string, unknown> = {};
   for (const [name, url] of Object.entries(modules)) virtualModules[name] = await import(url);
   const jiti = createJiti(import.meta.url, {
-    fsCache: false,
+    // Each lane would load the compiler for it. Nothing is written beside a user's own file.
+    fsCache: isGenerated(file) && path.dirname(file),
     moduleCache: false,
     interopDefault: false,
     virtualModules,

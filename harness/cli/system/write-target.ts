@@ -13,6 +13,7 @@ import {
   providerAt,
   surveyProject,
 } from '../../targets/index.ts';
+import { generatedTargets } from '../../user-code/index.ts';
 import { adviceToStart, composeFileOf, findApplication } from '../find-application.ts';
 import { type TargetParts, targetText } from '../init/target-text.ts';
 import { withStripeWebhook } from './stripe-webhook.ts';
@@ -60,7 +61,7 @@ export function writeTarget(
   const text = targetText({ ...parts, name, outside, isForCommand: true });
   // A run loads its target many times, so another run with other flags must not overwrite it.
   const digest = createHash('sha256').update(text).digest('hex').slice(0, 8);
-  const file = path.resolve(directory, runsDirectory, '.targets', `.${digest}`, `${name}.ts`);
+  const file = path.resolve(directory, runsDirectory, generatedTargets, `.${digest}`, `${name}.ts`);
   const runs = path.resolve(directory, runsDirectory);
   const isNew = !existsSync(runs);
   mkdirSync(path.dirname(file), { recursive: true });

@@ -28,10 +28,12 @@ export function watchClosedPorts(options: DeployOptions): ClosedPorts {
     // A service with a protocol is a server that the harness has set up.
     const isOwnService = lives.has(role) && mainPortOf(target.ports?.[role])?.protocol === undefined;
     if (!isOwnService || !ends.isBeforeLoad || !('prepare' in driver)) return false;
-    const other = otherPortOf(options, node, port);
-    if (other !== undefined && moved.has(name)) return true;
     const since = closedSince.get(name) ?? now();
     closedSince.set(name, since);
+    // Most ports open before then, and the kernel takes milliseconds to list those of a node.
+    if (msOf(now() - since) <= Math.min(toolPatienceMs, patienceShare * healthyMs)) return false;
+    const other = otherPortOf(options, node, port);
+    if (other !== undefined && moved.has(name)) return true;
     // If it listens at a port that it doesn't list, the compose file is wrong, and the failed start says so.
     if (other === undefined && (role === target.clientRole || openPortOf(options, name) !== undefined)) return false;
     const isForTools = (other === undefined ? listedPortsOf(options, role) : [port]).every(isToolPort);
