@@ -53,6 +53,7 @@ describe('a known loss at a further trial', () => {
     const { endings, byChance } = run.trials.find(({ name }) => name === further) ?? {};
     expect(endings).toHaveLength(1);
     expect([run.verdict, news, byChance, isCutShort(run.log)]).toEqual(['invalid', [], endings, false]);
+    expect(run.notices).toContainEqual(expect.stringContaining(`${further} had the known finding ${endings} once`));
   });
 
   it('is by chance in the whole only if it is in each lane that has it', async () => {

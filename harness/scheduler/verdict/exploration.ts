@@ -17,6 +17,7 @@ import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { groupBy } from '../../../core/util/group-by.ts';
 import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../../baseline/index.ts';
 import { changedAfterTheirEnd, endingsIn } from './endings.ts';
+import { noticesOnChance } from './known-harms.ts';
 import { lateChangesIn } from './late-changes.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
 import { withLoggedSites } from './logged-sites.ts';
@@ -53,6 +54,7 @@ export function explorationOf(log: Log): Exploration {
   const states = lanes.map(trialsIn);
   const joined = entriesOf(log, 'joined').at(-1);
   const trials = lanes.flatMap((lane, at) => (states[at] ?? []).flatMap((one) => asStored(one, lane, isInvalid)));
+  const stored = joined === undefined ? trials : joinedTrials(trials, joined);
   const remarks = [...log, ...late.flatMap((one) => one.remarks)];
   const textsOf = (kind: 'doubt' | 'notice'): readonly string[] =>
     remarks.flatMap((one) => (one.is === kind ? one.text : []));
@@ -81,10 +83,10 @@ export function explorationOf(log: Log): Exploration {
     masks: [...new Set(learned.flatMap(({ masks }) => masks))].sort(),
     notCompared: firstOfEachName(entriesOf(log, 'closed').flatMap(({ notCompared = [] }) => notCompared)),
     failures: [...failureKinds, ...raceKinds].map(({ name, inWords }) => ({ name, description: inWords(ends) })),
-    trials: joined === undefined ? trials : joinedTrials(trials, joined),
+    trials: stored,
     endings,
     doubts: [...new Set(doubts)],
-    notices: withLongestOfEach(textsOf('notice')),
+    notices: [...withLongestOfEach(textsOf('notice')), ...noticesOnChance(stored)],
     questions: firstOfEachName(
       remarks.flatMap((one) =>
         one.is === 'question' ? { name: one.name, text: one.text, ...(one.lateIn && { lateIn: one.lateIn }) } : [],

@@ -3,7 +3,7 @@
  * trial causes it. But its attempt may have been hurried, or have met the late work of another. So it is repeated, also
  * if another trial has confirmed the harm.
  */
-import { type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { type Ending, type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { type Standing, standingIn } from './endings.ts';
 import { attemptIn, type Check, entriesOf, isUnderLoad, type Log } from './log.ts';
 
@@ -27,6 +27,12 @@ export function byChanceIn(lane: Log): (trial: string) => readonly string[] {
   const once = repeatedAtTrialIn(lane).filter(({ hasRecurred }) => !hasRecurred);
   return (name) => once.flatMap(({ trial, ending }) => (trial === name ? ending.id : []));
 }
+
+/** It may also be a further bug that strikes only at times, so the user must hear of it. */
+export const noticesOnChance = (trials: readonly Trial[]): readonly string[] =>
+  trials.flatMap(({ name, byChance = [] }) =>
+    byChance.map((id) => `${name} had the known finding ${id} once, but not in its repeat, so it doesn't count as new`),
+  );
 
 /** What a trial has had only by chance is known wherever it comes. */
 export function knowingChance(lane: Log, isKnown: IsKnown): IsKnown {

@@ -48,7 +48,8 @@ function recordIfKnown(lane: Lane, first: Entry<'crowded'>, harm: Harm): boolean
   const { trial } = alone;
   if (first.purpose !== 'storm' || isKnownAt === undefined || !isKnown?.(harm.ending, trial)) return false;
   const isConfirmed = wouldBeInvalid(alone) && isKnownAt(trial) && isKnown({ ...alone, isConfirmed: true }, trial);
-  record(lane, first, first.faults, harm, isConfirmed ? confirmedByKnownFile : seenOnce(first, harm));
+  const unrepeated = { ...seenOnce(first, harm), confirmedBy: 'the storm was not repeated, since this harm is known' };
+  record(lane, first, first.faults, harm, isConfirmed ? confirmedByKnownFile : unrepeated);
   return true;
 }
 
