@@ -5,14 +5,14 @@
  * Lanes are *asked for* with `--lanes`, and start as early as they can. Otherwise they are *spare*, and are added while
  * the machine has room (`room.ts`). An *obstacle* is a reason why copies would disturb each other (`one-lane.ts`).
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deferred } from '../../../core/util/deferred.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { runLimits } from '../../run/index.ts';
+import { runFiles, runLimits } from '../../run/index.ts';
 import {
   type FirstLane,
   type OtherLane,
@@ -181,7 +181,8 @@ class Lanes implements OtherLanes {
       const leftMs = work === checked ? work.leftMs() : 0;
       const load = room.loadOf(work.runsMs, work.isGuess ? this.count - 1 : 0);
       const learning = { isLearning: work.isGuess, watchMs: work.watchMs?.() ?? 0 };
-      const fit = lanesThatFit({ ...load, ...learning, readyWithinMs, lanes: this.count, leftMs });
+      const stalled = work.isGuess ? 0 : this.#lanes.filter(isOnlyWaiting).length;
+      const fit = lanesThatFit({ ...load, ...learning, readyWithinMs, lanes: this.count, stalled, leftMs });
       if (!work.isGuess) this.#whyNoRoom ??= fit.why;
       if (fit.lanes > 1 && this.#lanes.length === 0)
         this.#first.note('cores are idle, so further copies of the system start as lanes; --lanes sets their number');
@@ -293,6 +294,13 @@ class Lanes implements OtherLanes {
 
 const hasLoad = ({ process }: Lane): boolean =>
   process.messages.findLast(({ is }) => is === 'loading' || is === 'loaded')?.is === 'loading';
+
+/** Its journal gets an entry after each attempt. */
+function isOnlyWaiting(lane: Lane): boolean {
+  const { mtimeMs = Date.now() } = statSync(path.join(lane.run, runFiles.attempts), { throwIfNoEntry: false }) ?? {};
+  const hasPlanned = lane.process.messages.some(({ is }) => is === 'planned');
+  return hasPlanned && !hasLoad(lane) && Date.now() - mtimeMs > restWithinMs.task;
+}
 
 /** One that is over ends by itself, and would take a signal for an interruption. */
 function stop(lanes: readonly Lane[]): void {

@@ -3,7 +3,9 @@ import { freemem } from 'node:os';
 import { type CpuLimit, cpuLimits } from './cpu-limits.ts';
 
 /** Trials mostly wait, and seldom at the same time, so it takes several to fill a core. */
-export const lanesMaxOf = (cores: number): number => Math.min(32, 4 * cores);
+const lanesOfCore = 4;
+/** With as many again that only wait, as for a reaper. Those cost nothing but memory. */
+export const lanesMaxOf = (cores: number): number => Math.min(32, 2 * lanesOfCore * cores);
 /** Shorter trials aren't worth a word about lanes. */
 export const workLeastMs = 30_000;
 const usableShare = 0.8;
@@ -31,6 +33,8 @@ export interface Load {
   readonly busyCoresOfOne: number;
   /** With the first, and with those that are starting. */
   readonly lanes: number;
+  /** Those of them that have long been in one trial. */
+  readonly stalled: number;
   readonly isLearning: boolean;
   /** For so long, learning will only watch. */
   readonly watchMs: number;
@@ -66,7 +70,7 @@ export function lanesThatFit(load: Load): { readonly lanes: number; readonly why
     [1 + (usableShare * freeBytes) / usedBytes, 'there is not enough memory for another copy of the system'],
     // Starts may fill the machine, since they only get slower. But the kills of all lanes come at the same time.
     [(usableShare * cores * readyWithinMs) / bootCoreMs, 'two copies of the system would not be ready in time'],
-    [Math.min(isLearning ? whileLearning : duringTrials, lanesMaxOf(cores)), 'the cores are busy'],
+    [Math.min(isLearning ? whileLearning : duringTrials, lanesOfCore * cores + load.stalled), 'the cores are busy'],
   ];
   const [fitting = 1, why = ''] = limits.toSorted(([a], [b]) => Math.floor(a) - Math.floor(b))[0] ?? [];
   return { lanes: Math.max(lanes, Math.floor(fitting)), why };
@@ -118,7 +122,10 @@ export class Room {
    * `runsMs`: what a further lane does between its start and its first trial. `waiting`: so many have started, and wait
    * for the baseline. What their starts have cost doesn't last, so it is left out of the average.
    */
-  loadOf(runsMs: number, waiting = 0): Omit<Load, 'lanes' | 'isLearning' | 'watchMs' | 'leftMs' | 'readyWithinMs'> {
+  loadOf(
+    runsMs: number,
+    waiting = 0,
+  ): Omit<Load, 'lanes' | 'stalled' | 'isLearning' | 'watchMs' | 'leftMs' | 'readyWithinMs'> {
     const [now, before, started, alone = started] = [this.#now(), this.#before, this.#started, this.#watched[0]];
     const longAgo = this.#watched.findLast(({ at }) => now.at - at >= averagedMs) ?? started;
     const bootMs = started.at - before.at;
