@@ -104,6 +104,30 @@ describe('a further lane', () => {
     expect(groupsIn(second)).toContain('loss');
   });
 
+  it.each([
+    ['at once', plainShop],
+    ['on a timer', { ...plainShop, handOver: 'timer' }],
+  ] as const)('sends its first customer while the first lane learns, if the work is done %s', async (_, shop) => {
+    const lessons = sharedLessons();
+    const [load, only] = [alone(), ['lost-request api>db INSERT orders']];
+    await exploreSimulated(shop, { lessons, load, only });
+    const events: string[] = [];
+    const system: Simulation['system'] = (simulated) => ({
+      ...simulated,
+      visit: (...given) => simulated.visit(...given).finally(() => events.push('customer')),
+    });
+    const find = () => lessons.find().finally(() => events.push('lessons'));
+    const awaited = { find, isAwaited: () => true, keep: () => void events.push('learned') };
+    const { verdict } = await exploreSimulated(shop, {
+      lessons: awaited,
+      lane: { index: 2, of: 2 },
+      load,
+      only,
+      system,
+    });
+    expect([verdict, ...events.slice(0, 4)]).toEqual(['valid', 'customer', 'lessons', 'customer', 'learned']);
+  });
+
   it('rehearses by itself after any other', async () => {
     expect((await afterFirstLane({ isClean: false })).hasRehearsed).toBe(true);
   });
@@ -122,6 +146,15 @@ describe('a lane that has made no trial yet', () => {
     const [planned, [storm]] = [entriesOf(log, 'planned')[0], entriesOf(log, 'observed')];
     expect(planned?.atMs).toBeLessThan(horizonMs);
     expect(storm?.beganMs).toBeLessThan(horizonMs);
+  });
+
+  it('makes the kills of a short plan before its storm', async () => {
+    const only = ['retry-storm', 'kill-callee client>api POST /orders', 'lost-request api>db INSERT orders'];
+    const { log } = await exploreSimulated(plainShop, {
+      ...{ lane: { index: 3, of: 3 }, only },
+      load: { ...load(), screensStorms: async () => true, before: async () => undefined },
+    });
+    expect(entriesOf(log, 'tried').map(({ trial }) => trial)).toEqual([1, 0, 2].map((at) => `order: ${only[at]}`));
   });
 
   it.each([

@@ -54,9 +54,12 @@ function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompan
   // While it makes its example of a pause, the others may take the last losses. Then it needn't wait for those.
   const hasPaused = trials.some(({ sort, tries }) => sort === 'pause' && tries.length > 0);
   if (lane === 1) return ['storm', 'kill', hasPaused ? 'loss' : 'pause', hasPaused ? 'pause' : 'loss'];
+  const isShort = expectedMsOf(trials, false) < shortPlanMs;
+  // A kill after a storm would have to wait for a check that the system is as before.
+  if (isShort && trials.some(({ sort }) => sort === 'storm')) return ['kill', 'storm', 'loss', 'pause'];
   // Those with a storm come to their kind too late to count.
   const withStorms = entriesOf(log, 'storm lanes')[0]?.lanes.filter((one) => one > 1 && one < lane) ?? [];
-  const orders = ofFurtherLanes[expectedMsOf(trials, false) < shortPlanMs ? 'short' : 'long'];
+  const orders = ofFurtherLanes[isShort ? 'short' : 'long'];
   return ['storm', ...(orders[(lane - 2 - withStorms.length) % orders.length] ?? [])];
 }
 

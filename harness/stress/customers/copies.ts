@@ -41,6 +41,9 @@ export class Copies {
       startedAt: run.openedAt,
       close: async () => ({ remarks: [], leftovers: [] }),
     });
+    // It takes its lines from the first lane, or gives up. Until then, the hooks would keep asking whether they are
+    // wanted.
+    if (options.lane?.isSpare) await instance.system.lines?.end();
     const { config } = run;
     // Journeys in code have a dry run for that.
     if (config.attach && config.command) await mendPools(instance, config, this.#source.journeys);

@@ -8,7 +8,9 @@ it.each([
   ['the same on eight', { cores: 8 }, [1, 3, 4, 5]],
   ['a plan of storms alone', { cores: 4, hasOtherTrials: false }, [1, 2]],
   ['a light load', { comfortableRate: 5 }, [1, 3, 4, 5, 6]],
-  ['the same with one callee', { comfortableRate: 5, storms: 2 }, [1, 3]],
+  ['one that is a little lighter', { comfortableRate: 1.4 }, [1, 3, 4]],
+  ['a rate above the comfortable one', { rate: 2.5 }, [1]],
+  ['a light load with one callee', { comfortableRate: 5, storms: 2 }, [1, 3]],
 ])('chooses the lanes that make storms for %s', (_, setting, first) => {
   expect(stormLanesFor({ ...heavy, ...setting }).lanes.slice(0, 5)).toEqual(first);
 });

@@ -29,11 +29,15 @@ interface Setting {
 
 /** A comfortable load may take about so many. */
 const coresOfLoad = 2;
+/** If so many times its rate is comfortable, a load is so light that all storms can be made at once. */
+const lightFrom = 1.5;
 
 export function stormLanesFor({ rate, comfortableRate, cores, storms, hasOtherTrials }: Setting): StormLanes {
-  const isLight = comfortableRate >= 1.5 * rate;
+  // A slightly slower rehearsal must not leave all storms to one lane.
+  const lightness = Math.min(1, Math.max(0, (comfortableRate / rate - 1) / (lightFrom - 1))) || 0;
   // Each measures its usual load first, which is in vain if no storm is left for it.
-  const count = Math.max(1, isLight ? storms : Math.min(storms, Math.floor(cores / coresOfLoad)));
+  const least = Math.max(1, Math.min(storms, Math.floor(cores / coresOfLoad)));
+  const count = Math.max(1, Math.floor(least + lightness * (storms - least)));
   // The second lane begins its trials at once, so that the first finding doesn't wait for a steady load.
   const all = Array.from({ length: count + 1 }, (_, at) => at + 1).filter((lane) => lane !== 2 || !hasOtherTrials);
   return { rate, lanes: all.slice(0, count) };

@@ -96,18 +96,39 @@ export const adviceOnOverlap = ({ hasOverlap }: Visit): string =>
 
 const isTimedOut = ({ outcome, status }: ToldStep): boolean => outcome === 'no answer' && status === undefined;
 
+interface WarmUp {
+  /** Others have shown that the system stays quiet. */
+  readonly isHurried?: boolean;
+  /** The next run sends nothing for so long, and the caller would notice work of this one in that time. */
+  readonly watchedAfterMs?: number;
+  /** Of `visitEarly`. */
+  readonly early?: Visit | undefined;
+}
+
 /**
- * The warm-up. `isHurried`: others have shown that the system stays quiet. `watchedAfterMs`: the next run sends nothing
- * for so long, and the caller would notice work of this one in that time.
+ * The customer of a warm-up, whose work `runCold` awaits later. The first customer costs most of the CPU time, so a
+ * lane sends it while it waits for its lessons. Resolves with `undefined` if the warm-up could not be left open.
  */
+export async function visitEarly(context: LearningContext, name: string): Promise<Visit | undefined> {
+  context.instance.names.run = 'warm-up';
+  const early = await visitUntilAnswered({ ...context, name, mode: 'cold', lateness: undefined });
+  // A command that waits to clean up would give up, and further parts are further journeys.
+  if ((early.cleanUp ?? early.isSurvey ?? early.laterParts) === undefined) return early;
+  await runCold(context, name, undefined, { early });
+  return undefined;
+}
+
+/** The warm-up. */
 export async function runCold(
   context: LearningContext,
   name: string,
   lateness?: Lateness,
-  { isHurried = false, watchedAfterMs = 0 } = {},
+  { isHurried = false, watchedAfterMs = 0, early: first }: WarmUp = {},
 ): Promise<CleanRun> {
+  // After a survey, the journey runs again.
+  const made = first ? [first] : [];
   const warmUp = await runAndCleanUp({ ...context, name, mode: 'cold', lateness }, async (run) => {
-    const visit = await visitUntilAnswered(run);
+    const visit = made.pop() ?? (await visitUntilAnswered(run));
     await awaitWork(run, visit);
     const calmMs = isHurried ? learningCalmMs.warm : learningCalmMs.cold;
     const ownRows = async (): Promise<readonly Change[]> =>

@@ -2,7 +2,7 @@
 
 export { type Learned, pauseMsOf } from './baseline.ts';
 export { describeBlindSpots, describeUnread, hasUnreadQueue } from './blind-spots.ts';
-export { type CleanRun, type LearningContext, problemOf } from './clean-run.ts';
+export { type CleanRun, type LearningContext, problemOf, visitEarly } from './clean-run.ts';
 export { journeyOf } from './describe.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';

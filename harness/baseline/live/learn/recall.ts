@@ -4,6 +4,8 @@
  * since a changed `catch` block leaves all of that as it was.
  */
 import { minus, type ReadBack, type SeenSeam, seamName } from '../../logic/index.ts';
+import type { LineFinder } from '../lines/index.ts';
+import type { Visit } from '../sources/index.ts';
 import type { Learned } from './baseline.ts';
 import { type CleanRun, type LearningContext, runCold, runPlain } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
@@ -19,6 +21,8 @@ export interface Recalled {
   readonly from?: string;
   /** See `lane` of the options. */
   readonly isSpare?: boolean;
+  /** The warm-up of the only journey has begun with it. */
+  readonly early?: Visit | undefined;
 }
 
 /** The second customer of an instance may still fill a cache, or open a connection. */
@@ -36,28 +40,38 @@ export async function recall(context: LearningContext, recalled: Recalled): Prom
     instance.system.settler.activity.background.adopt(lessons.background),
   ];
   const journeys = await agreeing(context, recalled).catch((error: unknown) => recoverFrom(context, error));
-  // The code may have moved, although it does the same.
-  if (typeof journeys !== 'string')
-    return learningOf(lessons, (await instance.system.lines?.locate(journeys)) ?? journeys);
-  for (const one of undo) one();
-  return journeys;
+  if (typeof journeys === 'string') {
+    for (const one of undo) one();
+    return journeys;
+  }
+  const located = (await finderOf(context, recalled)?.locate(journeys)) ?? journeys;
+  // Further lanes take their lines from these.
+  const ofJourneys = lessons.journeys.map((one, at) => ({
+    ...one,
+    learned: { ...one.learned, seams: located[at]?.seams ?? [] },
+  }));
+  return learningOf({ ...lessons, journeys: ofJourneys }, located);
 }
 
+/** Since an earlier exploration, the code may have moved, although it does the same. All lanes have the same lines. */
+const finderOf = ({ instance }: LearningContext, { from }: Recalled): LineFinder | undefined =>
+  from === undefined ? undefined : instance.system.lines;
+
 async function agreeing(context: LearningContext, recalled: Recalled): Promise<readonly Learned[] | string> {
-  const { lessons, isSpare } = recalled;
+  const { lessons, isSpare, early } = recalled;
   for (const { learned } of lessons.journeys) context.progress?.expect(learned.name, 2);
-  for (const name of lessons.racing.keys()) await runCold(context, name);
+  for (const name of lessons.racing.keys()) await runCold(context, name, undefined, { early });
   const journeys: Learned[] = [];
   for (const lesson of lessons.journeys) {
     const { name } = lesson.learned;
     const lateness = Lateness.of(lesson.lateness, context.masks);
-    const warmUp = await runCold(context, name, lateness, { isHurried: lateness.goesOnAfterQuiet === false });
+    const warmUp = await runCold(context, name, lateness, { isHurried: lateness.goesOnAfterQuiet === false, early });
     // A count that is flushed on a timer is not compared, so nothing else waits for its write.
     const awaits = (): boolean => goneFrom(context.instance.seams.seen, lesson) !== undefined;
     let learned: Learned | string = '';
     for (let left = runsMax; left > 0 && typeof learned === 'string'; left -= 1) {
       const plain = (): Promise<CleanRun> => runPlain(context, name, lateness, awaits);
-      const lines = left === runsMax ? context.instance.system.lines : undefined;
+      const lines = left === runsMax ? finderOf(context, recalled) : undefined;
       const run = await (lines?.watch(context.instance, name, plain) ?? plain());
       learned =
         (isSpare ? slownessOf(lesson, run) : undefined) ??

@@ -23,6 +23,7 @@ import {
   type Scope,
   sideWorkIn,
   Unrepeatable,
+  visitEarly,
   Withdrawal,
   withoutReset,
 } from '../../../baseline/index.ts';
@@ -199,8 +200,11 @@ export class Instances {
 
   async #recallOrLearn(context: LearningContext): Promise<Learning> {
     const { lessons: store, recorder, source } = this.options;
+    // Of several journeys, the first lane may drop some, and nothing would then wait for their late work.
+    const [only, second] = context.isForLoad && store?.isAwaited?.() && !source.suite ? source.journeys : [];
+    const early = only !== undefined && second === undefined ? await visitEarly(context, only) : undefined;
     const found = await store?.find();
-    const recalled = found && (await recall(context, found));
+    const recalled = found && (await recall(context, { ...found, early }));
     const from = found?.from ?? 'the first lane';
     if (typeof recalled === 'string' && found?.isSpare) throw new Withdrawal(recalled);
     if (typeof recalled === 'string') recorder.notice(`all was learned again, since unlike in ${from}, ${recalled}`);

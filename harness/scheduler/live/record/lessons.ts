@@ -25,6 +25,8 @@ interface Kept {
 }
 
 export interface LessonStore {
+  /** Is the first lane still learning? */
+  isAwaited?(): boolean;
   find(): Promise<(Recalled & Kept) | undefined>;
   keep(lessons: Lessons, singles?: Singles): void;
 }
@@ -56,6 +58,8 @@ export function lessonStoreOf({ options, directory, shaping, signal, earlier }: 
     return undefined;
   }
   return {
+    isAwaited: () =>
+      options.claims !== undefined && !existsSync(path.join(path.dirname(options.claims), runFiles.lessons)),
     find: async () => (options.claims === undefined ? ofEarlierRun() : ofFirstLane(options.claims)),
     keep: (lessons, singles) => postFile(path.join(directory, runFiles.lessons), serialize({ key, lessons, singles })),
   };
