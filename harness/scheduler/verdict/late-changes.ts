@@ -1,6 +1,7 @@
 /**
  * A trial ends once its state looks right. This says what follows from a change, or the end of a service, after that.
  */
+import type { CustomerRecord } from '../../../core/evidence/effects.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { parseLine } from '../../baseline/index.ts';
@@ -139,9 +140,13 @@ export function servedAfterFaultsMs(
       ? entry.purpose !== 'control'
       : entry.is === 'attempted' &&
         entry.trial !== undefined &&
+        // Such an entry only names a trial of the crowd before it.
+        entry.purpose !== 'crowd' &&
         !(entry.purpose === 'trial' && isWatchedElsewhere(entry.trial));
-  const since = lane.slice(lane.findLastIndex((entry) => hasFault(entry) || entry.is === 'timers ended') + 1);
+  const lastAt = lane.findLastIndex((entry) => hasFault(entry) || entry.is === 'timers ended');
+  const since = lane.slice(lastAt + 1);
   const served = [
+    ...probesOfCrowd(lane, lastAt),
     ...entriesOf(since, 'attempted').flatMap(({ customer }) => customer ?? []),
     ...entriesOf(since, 'crowded').flatMap(({ customers }) => customers),
   ].filter(({ outcome }) => outcome === 'served');
@@ -149,6 +154,16 @@ export function servedAfterFaultsMs(
     minOf(served.flatMap(({ journey, to, lastWriteAt = to }) => (journey === name ? Math.max(to, lastWriteAt) : [])));
   const latest = maxOf(journeys.map(firstOf));
   return Number.isFinite(latest) ? msOf(latest) : undefined;
+}
+
+/** If this entry is a crowd: the single customers who came after all its work. The log has those before the crowd. */
+function probesOfCrowd(lane: Log, at: number): readonly CustomerRecord[] {
+  const crowd = lane[at];
+  if (crowd?.is !== 'crowded') return [];
+  const endedAt = maxOf(crowd.customers.map(({ to, lastWriteAt = to }) => Math.max(to, lastWriteAt)));
+  const before = lane.slice(0, at);
+  const last = before.slice(before.findLastIndex((one) => one.is !== 'attempted' || one.purpose !== 'probe') + 1);
+  return entriesOf(last, 'attempted').flatMap(({ customer }) => (customer && customer.from > endedAt ? customer : []));
 }
 
 const repetitionsMax = 3;

@@ -68,10 +68,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     // So a user who stops the run early has confirmed findings.
     const confirmation = toConfirm(lane, trials, endings);
     if (confirmation !== undefined) return confirmation;
-    const spoilt = failFast && isUnderLoad(lane) ? spoiltLaterIn(lane) : undefined;
-    if (spoilt !== undefined) return { is: 'late change', of: attemptIn(spoilt) };
     return isUnderLoad(lane)
-      ? underLoad(lane, trials, policy)
+      ? underLoad(lane, trials, { ...policy, failFast })
       : amongTrials(lane, withNewsFirst(trials, endings, policy), policy);
   }
   if (end.isLast || !hasTried(lane) || (failFast && isInvalid)) return undefined;
@@ -160,7 +158,9 @@ function underLoad(lane: Log, trials: readonly TrialState[], policy: Policy): Du
   const waitMsOf = ({ sort }: TrialState): number => (sort === 'loss' || sort === 'pause' ? 0 : Math.max(0, timersMs));
   const due = amongTrials(lane, ordered, { ...policy, waitMsOf });
   if (due.is !== 'try') return due;
-  if (kills.has(due.trial) && isCheckDue) return { is: 'as before', isLast: false };
+  const changed = policy.failFast ? spoiltLaterIn(lane) : undefined;
+  if (kills.has((changed ?? due).trial) && isCheckDue) return { is: 'as before', isLast: false };
+  if (changed !== undefined) return { is: 'late change', of: attemptIn(changed) };
   return interimCheck(lane) ?? groupAround(due.trial, lane, ordered) ?? due;
 }
 

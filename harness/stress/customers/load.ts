@@ -120,8 +120,7 @@ export class CustomerLoad implements Load {
     const { journeys = [] } = this.#learned ?? {};
     this.stormLanes = this.storms.shareOut(rehearsal, this.#arrivals.rate, journeys);
     const { background } = instance.system.settler.activity;
-    const isFirst = this.#share.options.lane === undefined;
-    const { warmUpMs, cleanMs } = usualLoadOf(this.#run, journeys, background.slowestMs, isFirst);
+    const { warmUpMs, cleanMs } = usualLoadOf(this.#run, journeys, background.slowestMs);
     const pick = (await prepareToLearn(run, deployment, background))();
     await this.#arrivals.during(crowd, async () => {
       enter('warm-up');

@@ -18,7 +18,3 @@ it.each([
   );
   expect([warmUpMs, cleanMs]).toEqual(expected);
 });
-
-it('needs only some rounds of the pollers in a lane whose signals are not judged', () => {
-  expect(usualLoadOf({ plan, config: { isTimeOpen: true } } as never, journeys, 200, false).cleanMs).toBe(800);
-});

@@ -33,13 +33,12 @@ const usualLeast = { ms: 6000, rounds: 4 };
 /**
  * How long customers come before the first fault. Without `--time` that is only as long as the system needs: the
  * runs without faults have warmed it up, so the first customers must only be through. `backgroundMs`: the system's
- * slowest period. `hasSignals`: only those of the first lane are judged.
+ * slowest period.
  */
 export function usualLoadOf(
   { plan, config }: Pick<Run, 'plan' | 'config'>,
   journeys: readonly Pick<Learned, 'seams'>[],
   backgroundMs: number,
-  hasSignals = true,
 ): { readonly warmUpMs: number; readonly cleanMs: number } {
   const { warmUpMs, cleanBeforeMs, faultsMs, cleanAfterMs, faults } = plan;
   if (faults.length === 0) return { warmUpMs, cleanMs: cleanBeforeMs + faultsMs + cleanAfterMs };
@@ -47,6 +46,6 @@ export function usualLoadOf(
   const lastRequestMs = maxOf([0, ...journeys.flatMap(({ seams }) => seams.map(({ atMs }) => atMs))]);
   return {
     warmUpMs: Math.min(warmUpMs, lastRequestMs),
-    cleanMs: Math.min(cleanBeforeMs, Math.max(hasSignals ? usualLeast.ms : 0, usualLeast.rounds * backgroundMs)),
+    cleanMs: Math.min(cleanBeforeMs, Math.max(usualLeast.ms, usualLeast.rounds * backgroundMs)),
   };
 }

@@ -101,21 +101,14 @@ interface WarmUp {
   readonly isHurried?: boolean;
   /** The next run sends nothing for so long, and the caller would notice work of this one in that time. */
   readonly watchedAfterMs?: number;
-  /** Of `visitEarly`. */
+  /** Of `visitCold`. */
   readonly early?: Visit | undefined;
 }
 
-/**
- * The customer of a warm-up, whose work `runCold` awaits later. The first customer costs most of the CPU time, so a
- * lane sends it while it waits for its lessons. Resolves with `undefined` if the warm-up could not be left open.
- */
-export async function visitEarly(context: LearningContext, name: string): Promise<Visit | undefined> {
+/** The customer of a warm-up, whose work `runCold` awaits later. */
+export function visitCold(context: LearningContext, name: string): Promise<Visit> {
   context.instance.names.run = 'warm-up';
-  const early = await visitUntilAnswered({ ...context, name, mode: 'cold', lateness: undefined });
-  // A command that waits to clean up would give up, and further parts are further journeys.
-  if ((early.cleanUp ?? early.isSurvey ?? early.laterParts) === undefined) return early;
-  await runCold(context, name, undefined, { early });
-  return undefined;
+  return visitUntilAnswered({ ...context, name, mode: 'cold', lateness: undefined });
 }
 
 /** The warm-up. */

@@ -2,14 +2,14 @@
 
 export { type Learned, pauseMsOf } from './baseline.ts';
 export { describeBlindSpots, describeUnread, hasUnreadQueue } from './blind-spots.ts';
-export { type CleanRun, type LearningContext, problemOf, visitEarly } from './clean-run.ts';
+export { type CleanRun, type LearningContext, problemOf } from './clean-run.ts';
 export { journeyOf } from './describe.ts';
 export { Lateness } from './lateness.ts';
 export type { Learning, Lessons } from './learn.ts';
 export { notComparedIn } from './not-compared.ts';
 export { LearningProgress } from './progress.ts';
 export { namesOf } from './read-effects.ts';
-export { type Recalled, recall } from './recall.ts';
+export { type Recalled, recall, visitEarly } from './recall.ts';
 export { forgetLastRun } from './recovery.ts';
 export type { Scope } from './scope.ts';
 export { type Disturbance, learnSideEffects, mayBeSideEffect } from './side-effects.ts';

@@ -7,7 +7,7 @@ import { minus, type ReadBack, type SeenSeam, seamName } from '../../logic/index
 import type { LineFinder } from '../lines/index.ts';
 import type { Visit } from '../sources/index.ts';
 import type { Learned } from './baseline.ts';
-import { type CleanRun, type LearningContext, runCold, runPlain } from './clean-run.ts';
+import { type CleanRun, type LearningContext, runCold, runPlain, visitCold } from './clean-run.ts';
 import { Lateness } from './lateness.ts';
 import { type Learning, type Lesson, type Lessons, learningOf } from './learn.ts';
 import { changesBy } from './read-effects.ts';
@@ -27,6 +27,18 @@ export interface Recalled {
 
 /** The second customer of an instance may still fill a cache, or open a connection. */
 const runsMax = 3;
+
+/**
+ * The first customer costs the most CPU time, so a lane sends it while it waits for its lessons. Resolves with
+ * `undefined` if that warm-up could not be left open. `recall` then makes another, and tells of any failure.
+ */
+export async function visitEarly(context: LearningContext, name: string): Promise<Visit | undefined> {
+  const early = await visitCold(context, name);
+  // A command that waits to clean up would give up, and further parts are further journeys.
+  if ((early.cleanUp ?? early.isSurvey ?? early.laterParts) === undefined) return early;
+  await runCold(context, name, undefined, { early }).catch((error: unknown) => recoverFrom(context, error));
+  return undefined;
+}
 
 /** Resolves with what differs if the system is another one now. Then nothing of the lessons is left in the context. */
 export async function recall(context: LearningContext, recalled: Recalled): Promise<Learning | string> {

@@ -25,7 +25,7 @@ interface Kept {
 }
 
 export interface LessonStore {
-  /** Is the first lane still learning? */
+  /** Is the first lane still learning? A lane that was asked for says no, since an obstacle may yet stop it. */
   isAwaited?(): boolean;
   find(): Promise<(Recalled & Kept) | undefined>;
   keep(lessons: Lessons, singles?: Singles): void;
@@ -59,7 +59,7 @@ export function lessonStoreOf({ options, directory, shaping, signal, earlier }: 
   }
   return {
     isAwaited: () =>
-      options.claims !== undefined && !existsSync(path.join(path.dirname(options.claims), runFiles.lessons)),
+      options.lane?.isSpare === true && !existsSync(path.join(options.claims ?? '', '..', runFiles.lessons)),
     find: async () => (options.claims === undefined ? ofEarlierRun() : ofFirstLane(options.claims)),
     keep: (lessons, singles) => postFile(path.join(directory, runFiles.lessons), serialize({ key, lessons, singles })),
   };

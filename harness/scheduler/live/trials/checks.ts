@@ -3,7 +3,7 @@ import { type Check, type Fact, type Standing, standingIn } from '../../verdict/
 import type { Task } from '../attempt/index.ts';
 import { confirm } from './confirm.ts';
 import { controlCrashes } from './crashes.ts';
-import { checkAsBefore, repeatCrowd } from './crowds/index.ts';
+import { checkAsBefore, outlastTrials, repeatCrowd } from './crowds/index.ts';
 import { awaitHorizon } from './horizon.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
@@ -46,6 +46,8 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
     case 'confirmation':
       return record(yield* confirm(lane, standing(check.of.attempt)));
     case 'late change': {
+      // With --fail-fast it comes among the trials, whose late work would count as its own.
+      if (lane.load !== undefined) await outlastTrials(lane);
       const outcome = yield* makeAndProbe(lane, { ...attemptOf(lane, check.of), mode: 'watched' });
       return record({ again: outcome.number });
     }

@@ -2,7 +2,7 @@
 export { checkAsBefore } from './as-before.ts';
 export { screen } from './groups.ts';
 export { unplaced } from './harms.ts';
-export { tryLoad } from './loads.ts';
+export { outlastTrials, tryLoad } from './loads.ts';
 export { rehearseAndPlan } from './rehearsal.ts';
 export { recordUnrepeated, repeatCrowd } from './repeat.ts';
 export { questionsOnVariation } from './variation.ts';
