@@ -235,7 +235,10 @@ it('stops with --fail-fast at a double that comes late, before the other trials 
   const [whole, stopped] = [await test(shop, {}, 1), await test(shop, { failFast: true }, 1)];
   expect([whole.verdict, stopped.verdict, stopped.endings[0]?.kind]).toEqual(['invalid', 'invalid', 'doubled']);
   expect(madeIn(stopped).length).toBeLessThan(madeIn(whole).length);
-  // The timers of the trials before it must not fire in its repetition.
+});
+
+it('repeats a late double only once the timers of the trials before it have fired', async () => {
+  const stopped = await test({ ...plainShop, mistake: 'late retry' }, { failFast: true, only: ['lost-'] }, 1);
   const { again } = checksOf(stopped.log, 'late change')[0] ?? {};
   const observed = entriesOf(stopped.log, 'observed');
   const timersMs = observed.flatMap(({ attempt, hasTimersFromMs = 0 }) => (attempt === again ? [] : hasTimersFromMs));
