@@ -91,6 +91,7 @@ describe('a known loss in a storm', () => {
     const known = knownFrom(await test(shop, storm));
     const run = await test(shop, storm, gateOf(known));
     expect([run.verdict, newIn(run, known), repeatsIn(run)]).toEqual(['invalid', [], 0]);
+    expect(run.notices.join()).not.toContain('its repeat');
     expect(repeatsIn(await test(shop, storm, { isKnown: known.hasUnderLoad }))).toBe(2);
   });
 

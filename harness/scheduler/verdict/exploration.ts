@@ -86,7 +86,7 @@ export function explorationOf(log: Log): Exploration {
     trials: stored,
     endings,
     doubts: [...new Set(doubts)],
-    notices: [...withLongestOfEach(textsOf('notice')), ...noticesOnChance(stored)],
+    notices: [...withLongestOfEach(textsOf('notice')), ...noticesOnChance(lanes, stored)],
     questions: firstOfEachName(
       remarks.flatMap((one) =>
         one.is === 'question' ? { name: one.name, text: one.text, ...(one.lateIn && { lateIn: one.lateIn }) } : [],

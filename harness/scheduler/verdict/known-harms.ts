@@ -29,10 +29,15 @@ export function byChanceIn(lane: Log): (trial: string) => readonly string[] {
 }
 
 /** It may also be a further bug that strikes only at times, so the user must hear of it. */
-export const noticesOnChance = (trials: readonly Trial[]): readonly string[] =>
-  trials.flatMap(({ name, byChance = [] }) =>
-    byChance.map((id) => `${name} had the known finding ${id} once, but not in its repeat, so it doesn't count as new`),
+export function noticesOnChance(lanes: readonly Log[], trials: readonly Trial[]): readonly string[] {
+  const once = lanes.flatMap(repeatedAtTrialIn).filter(({ hasRecurred }) => !hasRecurred);
+  // In another lane, it may have recurred.
+  return once.flatMap(({ trial, ending: { id } }) =>
+    trials.some(({ name, byChance }) => name === trial && byChance?.includes(id))
+      ? `${trial} had the known finding ${id} once, but not in its repeat, so it doesn't count as new`
+      : [],
   );
+}
 
 /** What a trial has had only by chance is known wherever it comes. */
 export function knowingChance(lane: Log, isKnown: IsKnown): IsKnown {
