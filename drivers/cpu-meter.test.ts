@@ -22,6 +22,22 @@ describe.runIf(process.platform === 'linux')('the CPU meter', () => {
     expect(own?.().others).toBeLessThan(other?.().others ?? 0);
   });
 
+  it("tells its own nodes from those of another lane, and from the machine's", async () => {
+    const runId = randomUUID();
+    const children = [runId, randomUUID()].map((id) =>
+      spawn('sleep', ['60'], { env: { ...process.env, [runIdVariable]: id } }),
+    );
+    onTestFinished(() => {
+      for (const child of children) child.kill();
+    });
+    const found = followProcesses({ runId, inContainers: false })();
+    expect([...children, { pid: 1 }].map(({ pid = 0 }) => found.get(pid))).toEqual([
+      'own',
+      'of another lane',
+      'foreign',
+    ]);
+  });
+
   it('sees children wait that have too few CPUs', async () => {
     const children = Array.from({ length: 2 * availableParallelism() }, () => spawn('bash', ['-c', spin]));
     onTestFinished(() => {

@@ -1,13 +1,17 @@
 /** Tells the CPU time of a run from that of the rest of the machine, by /proc. Without /proc, every share is 0. */
 import { readdirSync } from 'node:fs';
 import type { CpuSample } from '../core/evidence/index.ts';
-import { procIds, procView, readIfThere, statFieldsOf } from './process-table.ts';
+import { isOfAnyRun, procIds, procView, readIfThere, statFieldsOf } from './process-table.ts';
 
 export interface RunProcesses {
   readonly runId: string;
   /** The nodes are containers. They may lack the run's id, so every container counts as a part of the run. */
   readonly inContainers: boolean;
 }
+
+/** A node of another lane is no outside load. But its waits say nothing about this copy, and take long to read. */
+type Relation = 'own' | 'of another lane' | 'foreign';
+type Processes = ReadonlyMap<number, Relation>;
 
 interface Counters {
   readonly atNs: number;
@@ -17,9 +21,7 @@ interface Counters {
 }
 
 /** Each call of the result measures the time since the call before. `ownProcesses`: see `followProcesses`. */
-export function startCpuMeter(
-  ownProcesses: () => readonly number[],
-): () => Pick<CpuSample, 'others' | 'steal' | 'waited'> {
+export function startCpuMeter(ownProcesses: () => Processes): () => Pick<CpuSample, 'others' | 'steal' | 'waited'> {
   let last = readCounters(ownProcesses());
   return () => {
     const [before, after] = [last, readCounters(ownProcesses())];
@@ -39,26 +41,31 @@ function share(part: number, whole: number): number {
   return whole > 0 ? Number(Math.min(1, Math.max(0, part / whole)).toFixed(2)) : 0;
 }
 
-/** Lists the harness, its nodes and their descendants. Each process is examined once, so meters should share it. */
-export function followProcesses({ runId, inContainers }: RunProcesses): () => readonly number[] {
+/** Finds the harness, its nodes and their descendants. Each process is examined once, so meters should share it. */
+export function followProcesses({ runId, inContainers }: RunProcesses): () => Processes {
   const ownGroup = readIfThere('/proc/self/cgroup');
   const isContainer = (pid: number): boolean => {
     const group = readIfThere(`/proc/${pid}/cgroup`) ?? '';
     return group !== ownGroup && /docker|libpod/.test(group);
   };
-  let known = new Map<number, boolean>([[process.pid, true]]);
-  const isOwn = (pid: number): boolean => known.get(pid) ?? examine(pid);
-  const examine = (pid: number): boolean => {
+  let known = new Map<number, Relation>([[process.pid, 'own']]);
+  const relationOf = (pid: number): Relation => known.get(pid) ?? examine(pid);
+  const examine = (pid: number): Relation => {
     const view = procView(pid);
-    return view !== undefined && (isOwn(view.parent) || view.belongsTo(runId) || (inContainers && isContainer(pid)));
+    if (view === undefined) return 'foreign';
+    const ofParent = relationOf(view.parent);
+    if (ofParent === 'foreign') return view.belongsTo(runId) || (inContainers && isContainer(pid)) ? 'own' : 'foreign';
+    return ofParent === 'own' && isOfAnyRun(pid) && !view.belongsTo(runId) ? 'of another lane' : ofParent;
   };
   return () => {
-    known = new Map(procIds().map((pid) => [pid, isOwn(pid)]));
-    return [...known.keys()].filter(isOwn);
+    known = new Map(procIds().map((pid) => [pid, relationOf(pid)]));
+    return known;
   };
 }
 
-function readCounters(pids: readonly number[]): Counters {
+function readCounters(processes: Processes): Counters {
+  const pids = [...processes].flatMap(([pid, relation]) => (relation === 'foreign' ? [] : pid));
+  const threads = pids.filter((pid) => processes.get(pid) === 'own').flatMap(threadsOf);
   const sum = (fields: readonly string[]): number => fields.reduce((total, field) => total + Number(field), 0);
   // proc(5): user, nice, system, idle, iowait, irq, softirq, steal. Interrupts may be the run's own traffic.
   const cpus = allowedCpus();
@@ -69,7 +76,7 @@ function readCounters(pids: readonly number[]): Counters {
     atNs: performance.now() * 1e6,
     ticks: { all: columns(0, 8), used: columns(0, 3), steal: columns(7, 8), own },
     waitedNs: new Map(
-      pids.flatMap(threadsOf).map((thread) => [thread, Number(readIfThere(`${thread}/schedstat`)?.split(' ')[1] ?? 0)]),
+      threads.map((thread) => [thread, Number(readIfThere(`${thread}/schedstat`)?.split(' ')[1] ?? 0)]),
     ),
   };
 }

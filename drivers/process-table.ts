@@ -97,6 +97,9 @@ export function procView(pid: number): ProcessView | undefined {
   };
 }
 
+export const isOfAnyRun = (pid: number): boolean =>
+  `\0${readIfThere(`/proc/${pid}/environ`)}`.includes(`\0${runIdVariable}=`);
+
 function isMarked(words: readonly string[], runId: string, node: string | undefined): boolean {
   return (
     words.includes(`${runIdVariable}=${runId}`) && (node === undefined || words.includes(`${nodeVariable}=${node}`))

@@ -180,8 +180,10 @@ it.runIf(isPossible)(
       await expect.poll(() => text(connect(`${folder}/${name}`)), patience).toBe('here');
     }
     const find = serverFinder();
-    const namesOf = async (isQuick: boolean) =>
-      (await find([], isQuick)).flatMap(({ name }) => (name.startsWith(folder) ? path.basename(name) : [])).sort();
-    expect([await namesOf(true), await namesOf(false)]).toEqual([['container'], ['container', 'node']]);
+    const namesOf = (isQuick: boolean) =>
+      find([], isQuick)
+        .flatMap(({ name }) => (name.startsWith(folder) ? path.basename(name) : []))
+        .sort();
+    expect([namesOf(true), namesOf(false)]).toEqual([['container'], ['container', 'node']]);
   },
 );

@@ -12,8 +12,8 @@ import { promisify } from 'node:util';
 import { type Encoder, GzipEncoder, plain } from './encoding.ts';
 import { uncompressed } from './text-file.ts';
 
-/** The longest time before a line is written to the file. */
-const flushIntervalMs = 50;
+/** The longest time before a line is written to the file. Many small writes cost much CPU time. */
+const flushIntervalMs = 250;
 /**
  * When more text than this waits in memory, it is written at once. In UTF-16 units, which are almost the same as bytes
  * for JSON.

@@ -34,7 +34,7 @@ async function those<Item>(items: Iterable<Item>, holds: (item: Item) => Promise
 export async function coverSockets({ namespace, insiders, mayReach, remark }: CoverOptions): Promise<Covers> {
   const findServers = serverFinder();
   // If the harness runs in a container, the server behind a mounted socket is in no table that it can read.
-  const mounted = (await mountsOf(process.pid)).flatMap(({ root, point }) => (root === '/' ? [] : [point]));
+  const mounted = mountsOf(process.pid).flatMap(({ root, point }) => (root === '/' ? [] : [point]));
   const failed = new Set<string>();
 
   /** Through an overlay, a socket is another inode, on which no server listens. */
@@ -46,11 +46,11 @@ export async function coverSockets({ namespace, insiders, mayReach, remark }: Co
   };
 
   const cover = async (isQuick: boolean): Promise<void> => {
-    const servers = await findServers(insiders(), isQuick);
+    const servers = findServers(insiders(), isQuick);
     const exposed = await those(new Set([...mounted, ...servers.flatMap(({ paths }) => paths)]), isExposed);
     if (exposed.length === 0) return;
     // A server may still be listed under a path that a node has taken since.
-    const own = await socketsOf(insiders());
+    const own = socketsOf(insiders());
     for (const file of exposed.filter((one) => !own.has(one))) {
       await namespace.run('mount --no-mtab --bind /dev/null "$1"', [file]).catch(async (error: unknown) => {
         if (!(await isExposed(file))) return;
@@ -61,7 +61,7 @@ export async function coverSockets({ namespace, insiders, mayReach, remark }: Co
   };
 
   const lost = await those(
-    (await findServers(insiders())).filter(({ name, isOfMachine }) => isOfMachine && !path.isAbsolute(name)),
+    findServers(insiders()).filter(({ name, isOfMachine }) => isOfMachine && !path.isAbsolute(name)),
     async ({ paths }) => (await those(paths, async (file) => (await statOf(file))?.isSocket() === true)).length === 0,
   );
   if (lost.length > 0)

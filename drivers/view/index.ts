@@ -63,9 +63,7 @@ export async function openView(options: ViewOptions): Promise<View> {
     .flatMap((folder) => nextFoldersIn(folder))
     .flatMap((folder) => [`${folder}/dev`, `${folder}/cache`])
     .filter((folder) => !asIs.some((one) => isWithin(folder, one)));
-  const around = isPrivate
-    ? surroundingsOf([process.cwd(), ...writable], await mountsOf(process.pid))
-    : [process.cwd()];
+  const around = isPrivate ? surroundingsOf([process.cwd(), ...writable], mountsOf(process.pid)) : [process.cwd()];
   const places = [
     ...placed('read-only', isPrivate && !asIs.includes('/') ? ['/'] : []),
     ...placed('socketless', [real(runFolder)]),

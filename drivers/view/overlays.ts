@@ -75,7 +75,7 @@ export async function mountOverlays(
   layers: string,
   runs: readonly string[],
 ): Promise<void> {
-  const mounts = await mountsOf(process.pid);
+  const mounts = mountsOf(process.pid);
   const points = mounts.map(({ point }) => point);
   const isSealed = places.some(({ kind }) => kind === 'read-only');
   const mounted = effective(places).filter(({ kind }) => kind !== 'read-only');

@@ -3,11 +3,11 @@
  * namespace, under the name that the server gave to `bind`. For a server in a container, that is a path in the
  * container. Abstract sockets need no care: they belong to one network namespace.
  */
-import { readdir, readFile, readlink, stat } from 'node:fs/promises';
+import { readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { groupBy } from '../../core/util/group-by.ts';
 import { real } from '../../core/util/paths.ts';
-import { runIdVariable } from '../process-table.ts';
+import { isOfAnyRun, procIds, readIfThere } from '../process-table.ts';
 import { type Mount, parseMounts, translate } from './mount-table.ts';
 
 export interface Listed {
@@ -32,32 +32,36 @@ export function parseSockets(table: string): readonly Listed[] {
   );
 }
 
+/** /proc never waits for a disk, and handing a read to another thread would cost more than the read. */
+const read = (pid: number, file: string): string =>
+  Buffer.from(readIfThere(`/proc/${pid}/${file}`) ?? '', 'latin1').toString();
+
 /** Processes end at any time, and some files of other users are closed. */
-const read = (pid: number, file: string): Promise<string> => readFile(`/proc/${pid}/${file}`, 'utf8').catch(() => '');
-
-/** Identifies a network namespace. Unlike `ns/net`, everybody may ask for it. */
-const networkOf = async (pid: number): Promise<number | undefined> =>
-  (await stat(`/proc/${pid}/net/unix`).catch(() => undefined))?.ino;
-
-export const mountsOf = async (pid: number): Promise<readonly Mount[]> => parseMounts(await read(pid, 'mountinfo'));
-
-/** The paths of the sockets that were bound in the networks of these processes. */
-export async function socketsOf(pids: readonly number[]): Promise<ReadonlySet<string>> {
-  const ours = await mountsOf(process.pid);
-  const paths = await Promise.all(
-    pids.map(async (pid) => {
-      const [table, theirs] = await Promise.all([read(pid, 'net/unix'), mountsOf(pid)]);
-      return parseSockets(table).flatMap(({ name }) => translate(real(name), theirs, ours));
-    }),
-  );
-  return new Set(paths.flat());
+function ifThere<Value>(ask: () => Value): Value | undefined {
+  try {
+    return ask();
+  } catch {
+    return undefined;
+  }
 }
 
-/** A network that a run has made for a node is held by a process with the id of that run. */
-const isOfAnyRun = async (pid: number): Promise<boolean> =>
-  `\0${await read(pid, 'environ')}`.includes(`\0${runIdVariable}=`);
+/** Identifies a network namespace. Unlike `ns/net`, everybody may ask for it. */
+const networkOf = (pid: number): number | undefined => ifThere(() => statSync(`/proc/${pid}/net/unix`).ino);
 
-type FindServers = (own: readonly number[], isQuick?: boolean) => Promise<readonly ServerSocket[]>;
+export const mountsOf = (pid: number): readonly Mount[] => parseMounts(read(pid, 'mountinfo'));
+
+/** The paths of the sockets that were bound in the networks of these processes. */
+export function socketsOf(pids: readonly number[]): ReadonlySet<string> {
+  const ours = mountsOf(process.pid);
+  return new Set(
+    pids.flatMap((pid) => {
+      const theirs = mountsOf(pid);
+      return parseSockets(read(pid, 'net/unix')).flatMap(({ name }) => translate(real(name), theirs, ours));
+    }),
+  );
+}
+
+type FindServers = (own: readonly number[], isQuick?: boolean) => readonly ServerSocket[];
 
 /**
  * Returns a function that lists the servers in all networks but those of the processes `own`. It is called often, so it
@@ -69,26 +73,24 @@ export function serverFinder(): FindServers {
   let known = new Map<string, ServerSocket>();
   /** By the first process of a network. */
   let ofNodes = new Map<number, boolean>();
-  return async (own, isQuick = false) => {
-    const pids = (await readdir('/proc')).map(Number).filter(Number.isInteger);
-    pids.sort((a, b) => a - b);
-    networks = new Map(
-      await Promise.all(pids.map(async (pid) => [pid, networks.get(pid) ?? (await networkOf(pid))] as const)),
-    );
-    const ofRun = await Promise.all(own.map(networkOf));
+  return (own, isQuick = false) => {
+    const pids = procIds().toSorted((a, b) => a - b);
+    networks = new Map(pids.map((pid) => [pid, networks.get(pid) ?? networkOf(pid)]));
+    const ofRun = own.map(networkOf);
     const groups = [...groupBy(pids, (pid) => networks.get(pid))];
     ofNodes = new Map([...ofNodes].filter(([pid]) => networks.has(pid)));
     const found = new Map<string, ServerSocket>();
     for (const [index, [network, members]] of groups.entries()) {
       if (network === undefined || ofRun.includes(network)) continue;
       const [first = 0] = members;
-      if (index > 0 && !ofNodes.has(first)) ofNodes.set(first, await isOfAnyRun(first));
+      // A network that a run has made for a node is held by a process with the id of that run.
+      if (index > 0 && !ofNodes.has(first)) ofNodes.set(first, isOfAnyRun(first));
       if (isQuick && ofNodes.get(first)) continue;
       let locate: Locate | undefined;
-      for (const { inode, name, serves } of await tableOf(network, members)) {
+      for (const { inode, name, serves } of tableOf(network, members)) {
         if (!serves) continue;
         const key = `${inode} ${name}`;
-        if (!known.has(key)) locate ??= await locatorFor(members);
+        if (!known.has(key)) locate ??= locatorFor(members);
         found.set(key, known.get(key) ?? { name, paths: locate?.(name) ?? [], isOfMachine: index === 0 });
       }
     }
@@ -98,10 +100,10 @@ export function serverFinder(): FindServers {
 }
 
 /** A process may have ended since it was first seen, or have moved to another network. */
-async function tableOf(network: number, members: readonly number[]): Promise<readonly Listed[]> {
+function tableOf(network: number, members: readonly number[]): readonly Listed[] {
   for (const pid of members) {
-    const table = await read(pid, 'net/unix');
-    if (table !== '' && (await networkOf(pid)) === network) return parseSockets(table);
+    const table = read(pid, 'net/unix');
+    if (table !== '' && networkOf(pid) === network) return parseSockets(table);
   }
   return [];
 }
@@ -109,13 +111,13 @@ async function tableOf(network: number, members: readonly number[]): Promise<rea
 type Locate = (name: string) => readonly string[];
 
 /** The table doesn't say which process has a socket, so this tries the mounts and the working directory of each. */
-async function locatorFor(pids: readonly number[]): Promise<Locate> {
+function locatorFor(pids: readonly number[]): Locate {
   const [tables, directories] = [new Set<string>(), new Set([process.cwd()])];
   for (const pid of pids) {
-    tables.add(await read(pid, 'mountinfo'));
-    directories.add(await readlink(`/proc/${pid}/cwd`).catch(() => '/'));
+    tables.add(read(pid, 'mountinfo'));
+    directories.add(ifThere(() => readlinkSync(`/proc/${pid}/cwd`)) ?? '/');
   }
-  const [ours, theirs] = [await mountsOf(process.pid), [...tables].map(parseMounts)];
+  const [ours, theirs] = [mountsOf(process.pid), [...tables].map(parseMounts)];
   return (name) => {
     const given = new Set([...directories].map((directory) => path.resolve(directory, name)));
     const files = [...new Set([...given].flatMap((file) => [file, real(file)]))];
