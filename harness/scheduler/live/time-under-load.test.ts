@@ -130,6 +130,7 @@ describe('a storm in a further lane', () => {
 
   it.each([
     ['passed', 'made', true],
+    ['known', 'made', true],
     ['failed', 'made', false],
     ['undecided', 'skipped', false],
   ] as const)('that has %s is %s', async (screening, status, isCleared) => {
@@ -330,6 +331,46 @@ it('confirms no outage again that is known, and waits it out only once', async (
   expect([known.verdict, brokenBy(known)]).toEqual(['invalid', brokenBy(fresh)]);
   expect(entriesOf(known.log, 'checked').filter(({ check }) => check.is === 'confirmation')).toEqual([]);
   expect(msOf(known)).toBeLessThan(0.7 * msOf(fresh));
+});
+
+describe('a known outage', () => {
+  const shop = { ...plainShop, mistake: 'broken for good' } as const;
+  const known = { isKnown: () => true, isKnownAt: () => true };
+  const probesIn = ({ log }: Explored) =>
+    entriesOf(log, 'attempted').filter(({ purpose }) => purpose === 'probe').length;
+  const loadOf = (part: string, hasLasted = false) => {
+    const load = simulatedLoad({ groupSize: 1, seed: 1, stormAt: 'pay.example' });
+    const plan: typeof load.plan = (...given) => load.plan(...given).filter(({ name }) => name.includes(part));
+    const play: typeof load.play = async (...given) =>
+      (await load.play(...given)).map((one) => ({ ...one, hasLasted }));
+    return { ...load, recoverWithinMs: 60_000, plan, play };
+  };
+
+  it('is not waited out if another lane has done so', async () => {
+    const claimed: string[] = [];
+    const first = await exploreSimulated(shop, {
+      ...known,
+      load: loadOf('lost-request'),
+      claim: (what) => claimed.push(what) > 0,
+    });
+    const isTaken = (what: string) => what.startsWith('outage ') && claimed.includes(what);
+    const second = await exploreSimulated(shop, { ...known, load: loadOf('lost-request'), isTaken });
+    expect([second.verdict, brokenBy(second)]).toEqual(['invalid', brokenBy(first)]);
+    expect(probesIn(first) - probesIn(second)).toBeGreaterThan(10);
+  });
+
+  it('is not waited out after a storm that has done so, but a new one is', async () => {
+    const [waited, hurried, fresh] = [
+      await exploreSimulated(shop, { ...known, load: loadOf('retry-storm') }),
+      await exploreSimulated(shop, { ...known, load: loadOf('retry-storm', true) }),
+      await exploreSimulated(shop, { load: loadOf('retry-storm', true) }),
+    ];
+    const outagesIn = ({ endings }: Explored) => endings.filter(({ kind }) => kind === 'stuck').map(({ id }) => id);
+    expect(outagesIn(waited)).toHaveLength(1);
+    expect([outagesIn(hurried), outagesIn(fresh)]).toEqual([outagesIn(waited), outagesIn(waited)]);
+    expect(probesIn(waited) - probesIn(hurried)).toBeGreaterThan(10);
+    expect(probesIn(fresh)).toBeGreaterThan(probesIn(waited));
+  });
 });
 
 it('waits a horizon for the work of a customer who has failed, only if it may wait in a queue that is not read', async () => {

@@ -34,7 +34,9 @@ export async function openCustomers(
   const horizonMs = statedHorizonMs(run) ?? defaults.horizonMs;
   const times = timesOf(run, horizonMs, wishes.beganAt);
   const copies = new Copies({ run, deployment }, source, share);
-  const load = new CustomerLoad(run, copies, share, times);
+  // A recheck asks whether a finding is still there, and so takes nothing for known.
+  const isRecheck = wishes.recheck !== undefined;
+  const load = new CustomerLoad(run, copies, share, times, (one) => !isRecheck && known.hasViolation(one));
   const commandFor = (trial: string): string => {
     const step = load.stepOf(trial);
     const { shard: _, changed: __, ...whole } = withRelativePaths(config);
@@ -55,8 +57,7 @@ export async function openCustomers(
     options: {
       ...{ ...options, ...shared.options, ...times.options },
       ...{ failFast: config.failFast, clock, status, isKnown: known.hasUnderLoad },
-      // A recheck asks whether a finding is still there, and so takes nothing for known.
-      ...(wishes.recheck === undefined && { isKnownAt: known.hasAnyAt }),
+      ...(!isRecheck && { isKnownAt: known.hasAnyAt }),
     },
     ...{ horizonMs, rulings, source, load },
     canReset: config.attach === undefined,

@@ -1,5 +1,4 @@
 /** Writes the journal of a run, and tells at once what an entry means for the user and the other lanes. */
-import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { KnownEndings } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import {
@@ -49,7 +48,7 @@ export function followJournal(
     if (result?.verdict === 'invalid') journal([{ is: 'refuted', atMs, trial }]);
     if (trial !== load.soak && (result?.verdict ?? 'valid') === 'valid')
       journal([{ is: 'proven', atMs, trial, faults, ...(result && { results: { storms: result } }) }]);
-    const news = violations.filter(({ id, checker }) => !known.has({ id, checker } as Ending, ''));
+    const news = violations.filter((one) => !known.hasViolation(one));
     for (const { summary } of news) share.tell({ is: 'confirmed', text: `found, confirmed: ${summary}` });
     if (news.length > 0 && config.failFast) share.stop('a storm is a finding (--fail-fast)');
     if (isMeasured) return;

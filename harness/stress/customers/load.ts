@@ -1,7 +1,8 @@
 /** The plan of one run and its loads, as the scheduler asks for them. */
 
 import { whyUnproven } from '../../../core/evidence/faults.ts';
-import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { type FaultRecord, factsOf } from '../../../core/evidence/index.ts';
+import { storm } from '../../../core/evidence/storm.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
@@ -24,7 +25,7 @@ import type { Share } from '../parts/index.ts';
 import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps, type Setting } from '../plan/index.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
-import { type Played, Storms } from './storms.ts';
+import { type IsKnown, type Played, Storms } from './storms.ts';
 import { type Times, usualLoadOf } from './times.ts';
 
 /** With less left of `--time`, no random fault would fit into a soak. */
@@ -62,7 +63,7 @@ export class CustomerLoad implements Load {
   /** Only a further lane that screens storms has it. */
   #rateOfFirstLane: number | undefined;
 
-  constructor(run: Run, copies: Copies, share: Share, times: Times) {
+  constructor(run: Run, copies: Copies, share: Share, times: Times, isKnown: IsKnown) {
     const { recoverWithinMs = defaults.recoverWithinMs, budgetMs = 0, concurrency } = run.config;
     this.recoverWithinMs = recoverWithinMs;
     // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
@@ -73,7 +74,7 @@ export class CustomerLoad implements Load {
     this.#copies = copies;
     this.#share = share;
     this.#times = times;
-    this.storms = new Storms(run, copies, share);
+    this.storms = new Storms(run, copies, share, isKnown);
     this.#compensations = new Compensations(run);
     this.#scheduled = run.plan.faults;
   }
@@ -294,6 +295,7 @@ export class CustomerLoad implements Load {
       name: step?.name ?? record.nemesis,
       failure: step?.trial?.failures[0] ?? unplaced(record.nemesis, inWords(record)),
       missed: whyUnproven(record),
+      hasLasted: factsOf(record, storm)?.hasRecovered === false,
     }));
   }
 

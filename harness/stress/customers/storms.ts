@@ -10,7 +10,7 @@ import type { Learned } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { Rehearsal } from '../../scheduler/index.ts';
 import type { Step } from '../coverage/index.ts';
-import { isAmplified, judgeStorm, needsMoreLoad } from '../findings/index.ts';
+import { isAmplified, judgeStorm, needsMoreLoad, type Violation } from '../findings/index.ts';
 import type { Injected } from '../inject/index.ts';
 import { type Share, stormLanesFor } from '../parts/index.ts';
 import type { Copies } from './copies.ts';
@@ -27,7 +27,8 @@ interface Stage {
 }
 
 type Judged = Awaited<ReturnType<typeof judgeStorm>>;
-type Screening = 'passed' | 'failed' | 'undecided';
+export type IsKnown = (violation: Violation) => boolean;
+type Screening = 'passed' | 'known' | 'failed' | 'undecided';
 
 /** For a storm with too few requests. */
 const raise = { factor: 3, timesMax: 9 };
@@ -36,14 +37,16 @@ export class Storms {
   readonly #run: Run;
   readonly #copies: Copies;
   readonly #share: Share;
+  readonly #isKnown: IsKnown;
   /** Also of those that were made again. */
   readonly #ids: string[] = [];
   readonly #latest = new Map<string, { readonly judged: Judged; readonly screening: Screening }>();
 
-  constructor(run: Run, copies: Copies, share: Share) {
+  constructor(run: Run, copies: Copies, share: Share, isKnown: IsKnown) {
     this.#run = run;
     this.#copies = copies;
     this.#share = share;
+    this.#isKnown = isKnown;
   }
 
   /** Tells the other lanes which of them make storms, and returns those. */
@@ -97,7 +100,7 @@ export class Storms {
       times > 1 && stage.addCustomers(failing, times - 1),
     ]);
     const judged = await judgeStorm(this.#copies.current.run, made.records);
-    this.#latest.set(trial, { judged, screening: screeningOf(made, judged) });
+    this.#latest.set(trial, { judged, screening: screeningOf(made, judged, this.#isKnown) });
     // A further lane would do so while the first wants the cores for itself.
     const mayRaise =
       !this.#share.options.lane && config.rate === undefined && times < raise.timesMax && !signal.aborted;
@@ -116,9 +119,11 @@ export class Storms {
   }
 }
 
-/** A busy machine never excuses amplification, and a second storm might only meet an open breaker. */
-function screeningOf({ records }: Played, judged: Judged): Screening {
-  if (judged !== undefined && isAmplified(judged.result)) return 'failed';
+export function screeningOf({ records }: Played, judged: Judged, isKnown: IsKnown): Screening {
+  const { result, violations = [] } = judged ?? {};
+  if (result && violations.length > 0 && violations.every(isKnown) && !needsMoreLoad(result)) return 'known';
+  // A busy machine never excuses amplification, and a second storm might only meet an open breaker.
+  if (result && isAmplified(result)) return 'failed';
   const hasHit = records.length > 0 && records.every((record) => whyUnproven(record) === undefined);
-  return hasHit && (judged?.result.verdict ?? 'valid') === 'valid' ? 'passed' : 'undecided';
+  return hasHit && (result?.verdict ?? 'valid') === 'valid' ? 'passed' : 'undecided';
 }

@@ -20,7 +20,7 @@ export function watchCpuUnderLoad(run: Run): void {
 }
 
 /** By copy. */
-const followed = new WeakMap<Run, () => readonly number[]>();
+const followed = new WeakMap<Run, ReturnType<typeof followProcesses>>();
 
 /** The result grows until this copy is stopped. */
 function sampleCpu(run: Run, intervalMs: number, earlier: readonly CpuSample[] = []): readonly CpuSample[] {

@@ -105,6 +105,9 @@ export class KnownEndings {
   readonly hasUnderLoad = (ending: Ending, trial: string): boolean =>
     this.#entryOf(ending, trial, ending.customers !== undefined || ending.isConfirmed === false) !== undefined;
 
+  /** What a checker such as `storms` finds is known whichever fault has shown it. */
+  readonly hasViolation = ({ id }: Pick<Ending, 'id'>): boolean => this.#entries.some((entry) => entry.id === id);
+
   /** Has this trial had any such ending? */
   readonly hasAnyAt = (trial: string): boolean =>
     this.#entries.some(({ trials }) => trials.map(withoutNumbers).includes(withoutNumbers(trial)));

@@ -14,6 +14,7 @@ export {
   claim,
   claimAfter,
   claimOf,
+  claimOfOutage,
   type FirstLane,
   folderOfLane,
   isTaken,

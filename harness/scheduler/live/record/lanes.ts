@@ -132,10 +132,13 @@ export function seenFrom(first: Log, log: Log, beganAfterMs: number): Log {
 export const soakClaim = 'soak';
 
 /**
- * A further lane claims one of these once it has made a trial. Unless a storm has passed, the first lane makes it too.
- * And unless one of its examples has, it waits for the late effects of that.
+ * A further lane claims one of these once it has made a trial. Unless a storm has passed, or has only known findings,
+ * the first lane makes it too. And unless one of its examples has passed, it waits for the late effects of that.
  */
 export const claimAfter = (trial: string, hasPassed: boolean): string => `${hasPassed ? 'passed' : 'left'} ${trial}`;
+
+/** A lane claims this once it has waited a known outage out. */
+export const claimOfOutage = (id: string): string => `outage ${id}`;
 
 /** The schedules of a race go together, because they share what is learned of it. */
 export function claimOf({ name, journey, schedule, load, series }: PlannedTrial): string {

@@ -20,9 +20,9 @@ export interface Load extends UnderLoad {
   screensStorms?(rehearsal: Rehearsal): Promise<boolean>;
   /**
    * In a further lane: what its storm has shown. A busy machine may be to blame for an `undecided` one, so that counts
-   * for nothing.
+   * for nothing. A `known` one has only findings that the known file has too.
    */
-  screeningOf?(storm: string): 'passed' | 'failed' | 'undecided' | undefined;
+  screeningOf?(storm: string): 'passed' | 'known' | 'failed' | 'undecided' | undefined;
   /** Customers without faults, before the trials and after them. */
   before(crowd: Crowd, rehearsal: Rehearsal): Promise<void>;
   after(crowd: Crowd): Promise<void>;

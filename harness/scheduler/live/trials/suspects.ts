@@ -8,6 +8,7 @@ import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { endsNode, isOpen, type Learned } from '../../../baseline/index.ts';
 import { likelyOutagesIn, standingIn } from '../../verdict/index.ts';
 import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
+import { claimOfOutage } from '../record/index.ts';
 import { learnTokens } from './bookkeeping.ts';
 import { controlled, customersToMendPools } from './controls.ts';
 import { isDisturbed, isKnownOutage, keep, resetAfter } from './keep.ts';
@@ -27,7 +28,9 @@ export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayR
   const outcome = yield* controlled(lane, attempt);
   const isProbed = needsProbe(lane, attempt, outcome) && !instances.needsResetAfter(outcome);
   const isHasty = isProbed && likelyOutagesIn(recorder.log).some(({ trial }) => trial.name === attempt.trial.name);
-  const stuck = isProbed ? yield* probe(lane, attempt.learned, outcome, isHasty, attempt.trial.name) : undefined;
+  const stuck = isProbed
+    ? yield* probe(lane, attempt.learned, outcome, { isHasty, trial: attempt.trial.name })
+    : undefined;
   // The run that has recorded it has shown that this trial causes it alone.
   if (stuck && isKnownOutage(lane, stuck.finding, attempt.trial.name) && !lane.suspects.some((one) => one.unprobed))
     return yield* keep(lane, attempt, stuck);
@@ -51,7 +54,9 @@ export async function* makeAmongSuspects(lane: Lane, attempt: TrialAttempt, mayR
 /** The same with a probe in any case, so that the ending is certainly this attempt's. */
 export async function* makeAndProbe(lane: Lane, attempt: TrialAttempt, isHasty = false): Task<Outcome> {
   const first = yield* controlled(lane, { ...attempt, purpose: 'repetition' });
-  const stuck = lane.instances.needsResetAfter(first) ? undefined : yield* probe(lane, attempt.learned, first, isHasty);
+  const stuck = lane.instances.needsResetAfter(first)
+    ? undefined
+    : yield* probe(lane, attempt.learned, first, { isHasty });
   if (stuck?.laterDifference !== undefined)
     lane.recorder.doubt(
       `after ${attempt.trial.name}, ${stuck.laterDifference}; if that comes without a fault too, ignore it in the accept file`,
@@ -101,16 +106,21 @@ function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, comp
   return (isNew && (wouldBeInvalid(finding) || !canReset)) || waiting >= (canReset ? unprobedMax : 1);
 }
 
-/**
- * Returns `undefined` if the next customer is served as usual, and otherwise `before` with that as its ending.
- * `isHasty`: such an outage has been waited out before. One that is also known for `trial` isn't waited for at all.
- */
+export interface Patience {
+  /** A fault on the same link has caused an outage, which has been waited out. */
+  readonly isHasty?: boolean;
+  /** A run waits out an outage that is known for this trial only once, to see whether it is still there. */
+  readonly trial?: string;
+  /** The fault itself has waited for the system to recover, in vain. */
+  readonly isWaitedOut?: boolean;
+}
+
+/** Returns `undefined` if the next customer is served as usual, and otherwise `before` with that as its ending. */
 export async function* probe(
   lane: Lane,
   learned: Learned,
   before: Outcome,
-  isHasty = false,
-  trial = '',
+  { isHasty = false, trial = '', isWaitedOut = false }: Patience = {},
 ): Task<Outcome | undefined> {
   const { instance, oracle } = await lane.instances.open();
   const { clock, signal, settler } = instance.system;
@@ -123,7 +133,7 @@ export async function* probe(
   const outageBy = ({ finding, compared }: Outcome): Outcome['finding'] =>
     oracle.assess({ ...before.seen, laterCustomers: finding?.summary ?? compared.steps.at(-1) ?? 'no answer' }).finding;
   const isOld = (outage: Outcome['finding']): boolean =>
-    isKnownOutage(lane, outage, trial) && standingIn(lane.recorder.log).some(({ ending }) => ending.id === outage?.id);
+    isKnownOutage(lane, outage, trial) && (isWaitedOut || hasLasted(lane, outage?.id ?? ''));
   const goesOn = (made: number): boolean =>
     made < customersToMendPools || (clock.now() <= until && !isOld(outageBy(last)));
   for (let made = 1; !isServed(last) && goesOn(made); made += 1) {
@@ -140,11 +150,14 @@ export async function* probe(
     return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
   // A race in which neither succeeds has been played all the same.
   const { missed: _, ...played } = before;
-  return {
-    ...(before.seen.race?.told.includes(null) === false ? played : before),
-    finding: outageBy(last),
-  };
+  const outage = outageBy(last);
+  if (isKnownOutage(lane, outage, trial)) lane.options.claim?.(claimOfOutage(outage?.id ?? ''));
+  return { ...(before.seen.race?.told.includes(null) === false ? played : before), finding: outage };
 }
+
+/** Has any lane waited this outage out? */
+const hasLasted = ({ recorder, options }: Lane, id: string): boolean =>
+  standingIn(recorder.log).some(({ ending }) => ending.id === id) || options.isTaken?.(claimOfOutage(id)) === true;
 
 /** The system no longer serves customers. Returns whether one of the suspects has an ending when it is made alone. */
 export async function* findCulprit(lane: Lane, except?: TrialAttempt): Task<boolean> {

@@ -102,7 +102,7 @@ export class Tries {
     if (planner.planned.get(due.trial)?.load !== undefined) {
       yield* tryLoad(this.#lane, due.trial);
       const result = load?.screeningOf?.(due.trial);
-      if (result !== undefined) options.claim?.(claimAfter(due.trial, result === 'passed'));
+      if (result !== undefined) options.claim?.(claimAfter(due.trial, result === 'passed' || result === 'known'));
       return result === 'undecided' ? leaveOut(ofAnotherLane) : undefined;
     }
     const beganMs = recorder.nowMs;

@@ -26,6 +26,8 @@ export interface PlayedFault {
   readonly missed?: string | undefined;
   /** Its customer came too late for a shared kill or pause, or to another node. Another group may do better. */
   readonly isPassedOver?: boolean;
+  /** It has waited for the system to recover, in vain. */
+  readonly hasLasted?: boolean;
 }
 
 export interface CrowdOutcome {

@@ -34,7 +34,7 @@ import {
 import { learnTokens } from '../bookkeeping.ts';
 import type { Lane } from '../lane.ts';
 import { withoutFaults } from '../noise-controls.ts';
-import { isServed, probe, probeSuspects } from '../suspects.ts';
+import { isServed, type Patience, probe, probeSuspects } from '../suspects.ts';
 
 export interface Crowded extends Omit<CrowdOutcome, 'judge'> {
   readonly look: CrowdLook;
@@ -58,7 +58,9 @@ export async function* makeAndLook(lane: Lane, attempt: CrowdAttempt, trial: str
   const { strays } = outcome.judge().observed;
   for (const { node } of outcome.ends) await learnSideEffects(context, { does: 'kill', node }, strays);
   await readLateChanges(context);
-  const outage = attempt.hasFaults ? yield* outageAfter(lane, strays) : undefined;
+  const patience =
+    attempt.purpose === 'storm' ? { trial, isWaitedOut: outcome.faults.some((one) => one.hasLasted) } : {};
+  const outage = attempt.hasFaults ? yield* outageAfter(lane, strays, patience) : undefined;
   const lookAgain: Crowded['lookAgain'] = async () => {
     const look = outcome.judge();
     return { look, harms: await harmsIn(lane, outcome, look, trial, outage) };
@@ -67,17 +69,20 @@ export async function* makeAndLook(lane: Lane, attempt: CrowdAttempt, trial: str
 }
 
 /** `strays`: what the crowd has changed that no customer explains. A fence is among those after a takeover. */
-async function* outageAfter(lane: Lane, strays: CrowdLook['observed']['strays']): Task<JudgedEnding | undefined> {
+async function* outageAfter(
+  lane: Lane,
+  strays: CrowdLook['observed']['strays'],
+  patience: Patience,
+): Task<JudgedEnding | undefined> {
   for (const learned of lane.instances.journeys) {
     const first = yield* withoutFaults(lane, learned, 'probe');
     const hasLearned = await learnTokens(lane, learned, first, strays);
     // A check of all customers would fail for every later one too.
     if (first.finding?.hasFailedCheck && first.compared.told === 'success') return first.finding;
-    const stuck = isServed(first) && !hasLearned ? undefined : yield* probe(lane, learned, first);
-    if (stuck === undefined) continue;
-    const { laterCustomers } = stuck.finding?.seen ?? {};
-    const { oracle } = await lane.instances.open();
-    return laterCustomers ? oracle.assess({ ...usualOf(learned, first.seen), laterCustomers }).finding : stuck.finding;
+    if (isServed(first) && !hasLearned) continue;
+    // The outage belongs to no customer of the crowd.
+    const stuck = yield* probe(lane, learned, { ...first, seen: usualOf(learned, first.seen) }, patience);
+    if (stuck !== undefined) return stuck.finding;
   }
   return undefined;
 }
