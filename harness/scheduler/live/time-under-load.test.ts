@@ -145,6 +145,25 @@ describe('a storm in a further lane', () => {
     expect(claimed.includes(claimAfter(storm, true))).toBe(isCleared);
   });
 
+  it('is made again on a fresh copy, if the first lane has it undecided and its system stays down', async () => {
+    const load = simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' });
+    let played = 0;
+    const run = await exploreSimulated(
+      { ...plainShop, mistake: 'broken for good' },
+      {
+        load: {
+          ...load,
+          plan: (...given) => load.plan(...given).filter(({ name }) => name === storm),
+          play: (...given) => load.play(...given).finally(() => played++),
+          screeningOf: () => (played === 1 ? 'undecided' : undefined),
+        },
+      },
+    );
+    const steps = run.log.flatMap((one) => (one.is === 'tried' || one.is === 'timers ended' ? one.is : []));
+    expect(steps.slice(0, 3)).toEqual(['tried', 'timers ended', 'tried']);
+    expect([run.verdict, run.trials.find(({ name }) => name === storm)?.status]).toEqual(['invalid', 'made']);
+  });
+
   it.each([
     ['has passed there', [claimAfter(`${storm} 2`, true)], 1],
     ['has not passed there', [claimAfter(`${storm} 2`, false)], 2],

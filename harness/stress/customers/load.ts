@@ -51,6 +51,8 @@ export class CustomerLoad implements Load {
   readonly #share: Share;
   readonly #times: Times;
   #steps = new Map<string, Step>();
+  /** The faults of all storms and the soak, with those of earlier tries. */
+  readonly #made: PlannedFault[] = [];
   readonly #pauses = new Pauses();
   readonly #compensations: Compensations;
   #rehearsal: Rehearsal | undefined;
@@ -275,7 +277,7 @@ export class CustomerLoad implements Load {
     };
     const made = await (first !== undefined && again !== undefined
       ? this.#inject(crowd, {
-          timed: first.made.filter(({ id }) => again.includes(id)),
+          timed: this.#made.filter(({ id }) => again.includes(id)),
           faultsMs: first.ms,
           isRepeat: true,
         })
@@ -289,6 +291,7 @@ export class CustomerLoad implements Load {
     if (again === undefined) {
       if (this.screeningOf(trial) !== 'undecided') seen.faults = [...seen.faults, ...made.records];
       this.played.set(trial, made);
+      this.#made.push(...made.made);
     }
     return made.records.map((record) => ({
       id: record.id,

@@ -1,6 +1,7 @@
 /**
  * The storms of one lane. Their verdict must not depend on what other lanes do with the cores. So a further lane only
- * screens them, and the first makes each that has not passed, if need be while the others rest.
+ * screens them, and the first makes each that has not passed, if need be while the others rest. One whose findings
+ * are all known is not repeated, since no repeat could make it fail the run.
  */
 import { availableParallelism } from 'node:os';
 import { whyUnproven } from '../../../core/evidence/faults.ts';
@@ -10,7 +11,7 @@ import type { Learned } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import type { Rehearsal } from '../../scheduler/index.ts';
 import type { Step } from '../coverage/index.ts';
-import { isAmplified, judgeStorm, needsMoreLoad, type Violation } from '../findings/index.ts';
+import { isAmplified, type JudgedStorm, judgeStorm, needsMoreLoad, type Violation } from '../findings/index.ts';
 import type { Injected } from '../inject/index.ts';
 import { type Share, stormLanesFor } from '../parts/index.ts';
 import type { Copies } from './copies.ts';
@@ -26,7 +27,7 @@ interface Stage {
   addCustomers(work: () => Promise<void>, times: number): Promise<void>;
 }
 
-type Judged = Awaited<ReturnType<typeof judgeStorm>>;
+type Judged = JudgedStorm | undefined;
 export type IsKnown = (violation: Violation) => boolean;
 type Screening = 'passed' | 'known' | 'failed' | 'undecided';
 
@@ -41,6 +42,8 @@ export class Storms {
   /** Also of those that were made again. */
   readonly #ids: string[] = [];
   readonly #latest = new Map<string, { readonly judged: Judged; readonly screening: Screening }>();
+  /** That is a try of its own, since the first may have left a copy that must be replaced. */
+  readonly #dueAlone = new Set<string>();
 
   constructor(run: Run, copies: Copies, share: Share, isKnown: IsKnown) {
     this.#run = run;
@@ -73,22 +76,25 @@ export class Storms {
     return this.#latest.get(trial)?.judged;
   }
 
-  /** `undefined` in the first lane, whose storms count in any case. */
+  /** `undefined` if it counts in any case: the first lane has made it, and no other lane can be blamed. */
   screeningOf(trial: string): Screening | undefined {
-    return this.#share.options.lane && this.#latest.get(trial)?.screening;
+    const { screening } = this.#latest.get(trial) ?? {};
+    return this.#share.options.lane || this.#dueAlone.has(trial) ? screening : undefined;
   }
 
   async make(trial: string, step: Step, stage: Stage): Promise<Played> {
     const { others } = this.#share;
-    const { signal, observer } = this.#run;
+    const once = (): Promise<Played> => this.#once(trial, step, stage);
+    if (this.#dueAlone.delete(trial) && others !== undefined) return others.whileResting(once);
     const before = others?.count ?? 1;
-    const made = await this.#once(trial, step, stage);
+    const made = await once();
     const hadCompany = Math.max(before, others?.count ?? 1) > 1;
-    const { result } = this.judgementOf(trial) ?? {};
-    const isFinal = result === undefined || this.#latest.get(trial)?.screening !== 'undecided';
-    if (isFinal || others === undefined || !hadCompany || signal.aborted) return made;
-    observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
-    return others.whileResting(() => this.#once(trial, step, stage));
+    const { judged, screening } = this.#latest.get(trial) ?? {};
+    if (hadCompany && judged !== undefined && screening === 'undecided') {
+      this.#dueAlone.add(trial);
+      this.#run.observer.note(`${step.name} has not passed beside other lanes, so it is made again while those rest`);
+    }
+    return made;
   }
 
   async #once(trial: string, step: Step, stage: Stage, times = 1): Promise<Played> {
@@ -120,8 +126,8 @@ export class Storms {
 }
 
 export function screeningOf({ records }: Played, judged: Judged, isKnown: IsKnown): Screening {
-  const { result, violations = [] } = judged ?? {};
-  if (result && violations.length > 0 && violations.every(isKnown) && !needsMoreLoad(result)) return 'known';
+  const { result, violations = [], hasDoubts } = judged ?? {};
+  if (violations.length > 0 && violations.every(isKnown) && !hasDoubts) return 'known';
   // A busy machine never excuses amplification, and a second storm might only meet an open breaker.
   if (result && isAmplified(result)) return 'failed';
   const hasHit = records.length > 0 && records.every((record) => whyUnproven(record) === undefined);

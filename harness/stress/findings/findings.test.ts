@@ -2,7 +2,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { composeVerdict } from '../../../checkers/index.ts';
-import { linkOf, stormOver } from '../../../checkers/test-support/link-storm.ts';
+import { linkOf, phases, stormOver } from '../../../checkers/test-support/link-storm.ts';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
 import { noEvidence, type RunEvidence } from '../../../core/evidence/run.ts';
@@ -25,7 +25,7 @@ import {
   writeReports,
 } from '../../run/index.ts';
 import { judgeLoad, type LoadRecording } from '../verdict/index.ts';
-import { narrowedTo, StoredLoad, withFindings } from './index.ts';
+import { idOfStorm, type JudgedStorm, judgeStorm, narrowedTo, StoredLoad, withFindings } from './index.ts';
 
 const io = { stdout() {}, stderr() {}, colour: false } as unknown as RunIo;
 const checkers = registry.checkers.filter(({ name }) => ['effects', 'storms', 'log-pattern'].includes(name));
@@ -36,6 +36,13 @@ interface Load extends Purchase {
   readonly recording?: Partial<LoadRecording>;
   readonly isBystander?: true;
   readonly once?: Purchase;
+  /** Its storm was made in a further lane. */
+  readonly ofLane?: Load;
+}
+
+async function judgedAtOnce({ evidence }: Load): Promise<JudgedStorm> {
+  const seen = { nodes: [], traffic: { load: () => evidence?.linkLoad } };
+  return (await judgeStorm({ seen, config: {} } as never, evidence?.faults ?? [])) as JudgedStorm;
 }
 
 function team() {
@@ -62,7 +69,15 @@ function team() {
       ...load.evidence,
       effects: judgeLoad(recording, readRulings(acceptFile), acceptFile),
     };
-    const verdict = await composeVerdict(given, checkers, checkLimits);
+    const ofLane = load.ofLane && (await judgedAtOnce(load.ofLane));
+    const asJoined = ofLane && {
+      ...ofLane.result,
+      evidence: ofLane.result.evidence.map((one) => ({ ...one, data: { ending: 'of that lane' } })),
+    };
+    const joined = checkers.map((one) =>
+      asJoined && one.name === 'storms' ? { ...one, applies: () => true, check: () => asJoined } : one,
+    );
+    const verdict = await composeVerdict(given, joined, checkLimits);
     const clock = startRunClock();
     const directory = createRunDirectory(folder.path, config.name, clock.startedAtIso);
     const run = { config, registry, secrets, clock, directory, seen: { leftovers: [] }, remarks: { all: [] } };
@@ -70,7 +85,7 @@ function team() {
     const {
       evidence,
       judgement: { exitCode },
-    } = await withFindings(run as never, given, { verdict, thresholds: [], exitCode: -1 }, recheck);
+    } = await withFindings(run as never, given, { verdict, thresholds: [], exitCode: -1 }, recheck, ofLane?.violations);
     writeFileSync(path.join(directory, runFiles.history), '');
     const summary = { ...identify(run), stats: countOperations([], 0, 0), thresholds: [], remarks: [], exitCode };
     await writeReports(run, { verdict, evidence, run: summary }, io, []);
@@ -126,6 +141,15 @@ describe('after --record-known', () => {
     ['a storm whose other link is the worst now', 0, storm(16, 12), storm(12, 16)],
     ['a new link behind the known one', 1, storm(16, 1), storm(16, 12)],
     ['a known storm with a doubtful recovery', 2, storm(16, 1), storm(16, 1, { hasRecovered: false })],
+    ['a known storm in a further lane', 0, storm(16, 1), { ...storm(1, 1), ofLane: storm(16, 1) }],
+    ['a known storm in the only lane with storms', 0, storm(16, 1), { ofLane: storm(16, 1) }],
+    ['a new storm in a further lane', 1, storm(16, 1), { ...storm(1, 1), ofLane: storm(16, 12) }],
+    [
+      'a doubt beside the known storm of a further lane',
+      2,
+      storm(16, 1),
+      { ...storm(1, 1, { hasRecovered: false }), ofLane: storm(16, 1) },
+    ],
     ['a panic of another node of the role', 0, printed('api-1'), printed('api-2')],
     ['a panic of another role', 1, printed('api-1'), printed('db-1')],
     ['another forbidden line', 1, printed('api-1'), printed('api-1', 'corrupted data')],
@@ -146,6 +170,19 @@ describe('after --record-known', () => {
     const all = [judged, (await test({ fault: 'kill' })).judged, readKnown(knownFileOf(acceptFile)).mark(explored)];
     expect(all.map(({ known }) => known?.gone.length)).toEqual([1, 0, 0]);
   });
+});
+
+it.each([storm(16, 1), storm(1, 1, { hasRecovered: false, served: phases(4, 0, 0) })])(
+  'gives the violation of a storm the id of its ending, also without the faults of its lane',
+  async (load) => {
+    const { result, violations } = await judgedAtOnce(load);
+    expect(violations.map(({ id }) => id)).toEqual([idOfStorm(result.evidence[0]?.data ?? {})]);
+  },
+);
+
+it('sees the doubt that the violation of a storm hides', async () => {
+  const all = await Promise.all([storm(16, 1), storm(16, 1, { hasRecovered: false })].map(judgedAtOnce));
+  expect(all.map(({ hasDoubts }) => hasDoubts)).toEqual([false, true]);
 });
 
 describe('--rejudge', () => {

@@ -16,7 +16,9 @@ import { rechecked } from './recheck.ts';
 export { effectsIn, inPart, type NamedFaults } from './effects.ts';
 export { marked, verdictOfNew } from './known.ts';
 export {
+  idOfStorm,
   isAmplified,
+  type JudgedStorm,
   judgeStorm,
   needsMoreLoad,
   storedViolationsIn,

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { logPattern } from '../../../checkers/log-pattern/index.ts';
 import { storms } from '../../../checkers/storms/index.ts';
 import type { Ending, Exploration, Trial } from '../../../core/evidence/exploration.ts';
-import { type FaultRecord, factsOf, type RunEvidence } from '../../../core/evidence/index.ts';
+import { type FaultRecord, factsOf, isFault, type RunEvidence } from '../../../core/evidence/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { storm } from '../../../core/evidence/storm.ts';
 import type { CheckResult, RunVerdict } from '../../../core/history/index.ts';
@@ -25,8 +25,17 @@ const anyFault = 'any fault';
 const idOf = (...parts: readonly unknown[]): string =>
   createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 10);
 
-const dataIn = ({ evidence }: CheckResult): readonly Readonly<Record<string, unknown>>[] =>
-  evidence.flatMap(({ kind, data = {} }) => (kind === 'violation' ? [data] : []));
+type Data = Readonly<Record<string, unknown>>;
+
+/** A violation of another lane or shard only names its ending, which that part has made already. */
+const dataIn = ({ evidence }: CheckResult): readonly Data[] =>
+  evidence.flatMap(({ kind, data }) => (kind === 'violation' && data?.['clause'] !== undefined ? [data] : []));
+
+/**
+ * The id of the ending for a violation of `storms`. Which link is the busiest during an outage varies from run to run.
+ */
+export const idOfStorm = ({ clause, from, to, callee }: Data): string =>
+  clause === 'amplified' ? idOf(clause, from, to) : idOf(clause, callee);
 
 export const isAmplified = (ofStorms: CheckResult): boolean =>
   dataIn(ofStorms).some(({ clause }) => clause === 'amplified');
@@ -45,16 +54,25 @@ export async function violationsIn(
   ];
 }
 
+export interface JudgedStorm {
+  readonly result: CheckResult;
+  readonly violations: readonly Violation[];
+  /** It would not pass even if all its violations were known. */
+  readonly hasDoubts: boolean;
+}
+
 /** As soon as these faults are over. `undefined`: the run doesn't ask that checker. */
 export async function judgeStorm(
   { seen, config }: Run,
   faults: readonly FaultRecord[],
-): Promise<{ readonly result: CheckResult; readonly violations: readonly Violation[] } | undefined> {
+): Promise<JudgedStorm | undefined> {
   const { nodes, traffic, cpu } = seen;
   const evidence = { ...noEvidence, workload: '', faults, nodes, ...defined({ linkLoad: traffic?.load(), cpu }) };
   if (config.checkers?.includes(storms.name) === false) return undefined;
   const result = await storms.check(evidence, checkLimits);
-  return { result, violations: await violationsIn(evidence, { checkers: { [storms.name]: result } }) };
+  const violations = await violationsIn(evidence, { checkers: { [storms.name]: result } });
+  const rest = await withoutViolations(storms.name, result, evidence);
+  return { result, violations, hasDoubts: rest.verdict !== 'valid' || needsMoreLoad(result) };
 }
 
 /** Those of a run that is judged again. The accept file has no say in them. */
@@ -65,19 +83,18 @@ export const storedViolationsIn = ({ endings, trials }: Exploration): readonly V
   });
 
 /** The checker names only the worst link of a storm. A known link must not hide the next, so it is asked again. */
-async function stormsIn(evidence: RunEvidence, found: ReturnType<typeof dataIn>): Promise<readonly Violation[]> {
+async function stormsIn(evidence: RunEvidence, found: readonly Data[]): Promise<readonly Violation[]> {
+  if (found.length === 0) return [];
   const { linkLoad, faults, effects } = evidence;
   assert(linkLoad, 'a judged storm has the load of its links');
   const recorded = (effects?.recording as NamedFaults | undefined)?.faults ?? [];
   const own = found.map(({ clause, fault, from, to }): Violation => {
     const { name: cause = anyFault, command = '' } = recorded.find(({ id }) => id === fault) ?? {};
     const [callee] = faults.flatMap((one) => (one.id === fault ? [factsOf(one, storm)?.callee] : []));
-    const common = { checker: storms.name, cause, command };
-    if (clause === 'amplified')
-      return { ...common, id: idOf(clause, from, to), summary: `retries amplify the load on ${from} → ${to}` };
-    // Which link is the busiest during an outage varies from run to run.
+    const common = { id: idOfStorm({ clause, from, to, callee }), checker: storms.name, cause, command };
+    if (clause === 'amplified') return { ...common, summary: `retries amplify the load on ${from} → ${to}` };
     const harm = clause === 'metastable' ? 'retries keep the system down' : "the system doesn't recover";
-    return { ...common, id: idOf(clause, callee), summary: `${harm} after an outage of ${callee}` };
+    return { ...common, summary: `${harm} after an outage of ${callee}` };
   });
   const links = linkLoad.links.filter(
     (link) => !found.some(({ clause, from, to }) => clause === 'amplified' && link.from === from && link.to === to),
@@ -144,7 +161,9 @@ export async function withoutViolations(
   result: CheckResult,
   evidence: RunEvidence,
 ): Promise<CheckResult> {
-  if (checker !== storms.name) return { ...result, verdict: 'valid' };
+  // Other lanes may have made all the storms.
+  if (checker !== storms.name || !evidence.faults.some((one) => isFault(one, storm)))
+    return { ...result, verdict: 'valid' };
   const faults = evidence.faults.map((one) =>
     dataIn(result).some(({ fault }) => fault === one.id)
       ? { ...one, facts: { ...one.facts, max: Number.MAX_SAFE_INTEGER } }

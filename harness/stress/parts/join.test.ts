@@ -145,3 +145,10 @@ it('names the storms of all parts in one sentence, with the worst link of any', 
   const { verdict } = await joined(other, 'lane', 'lane', [], { storms: passed('rates', 2) });
   expect(verdict.checkers['storms']?.summary).toMatch(/^With rates, db failing .* 4 times .*\(api → db;/);
 });
+
+it("keeps what the first part has measured of its storm, beside another part's violation", async () => {
+  const evidence = [{ kind: 'context', summary: 'passed', data: { to: 'rates' } }] as const;
+  const other = { verdict: saying({ storms: result('invalid') }) };
+  const { verdict } = await joined(other, 'lane', 'lane', [], { storms: { ...result('valid'), evidence } });
+  expect(verdict.checkers['storms']).toMatchObject({ verdict: 'invalid', evidence });
+});

@@ -12,7 +12,7 @@ import { groupBy } from '../../../core/util/group-by.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { checkLimits, mindingMistakes, runFiles } from '../../run/index.ts';
 import { entriesOf, explorationOf, type Log, openJournalOfLoad } from '../../scheduler/index.ts';
-import { effectsIn, type NamedFaults, storedViolationsIn, type Violation } from '../findings/index.ts';
+import { effectsIn, idOfStorm, type NamedFaults, storedViolationsIn, type Violation } from '../findings/index.ts';
 import { logOfPart, type Part } from './part.ts';
 
 export interface Base {
@@ -138,7 +138,9 @@ function resultsOf({ name: part, verdict, effects }: Part): Results {
   return Object.fromEntries(
     own.map(([name, { violations: _, ...result }]) => {
       // Positions and times are those of another history.
-      const evidence = result.evidence.map(({ operations, traffic, data, ...rest }) => rest);
+      const evidence = result.evidence.map(({ operations, traffic, data = {}, ...rest }) =>
+        name === storms.name && rest.kind === 'violation' ? { ...rest, data: { ending: idOfStorm(data) } } : rest,
+      );
       return [
         name,
         { ...result, evidence, summary: result.verdict === 'valid' ? result.summary : `In ${part}: ${result.summary}` },
@@ -165,7 +167,11 @@ async function joinedVerdict(
     if (own === undefined || (name !== 'signals' && gravityOf(result) > gravityOf(own))) results[name] = result;
   }
   const shown = results[storms.name];
+  const ofFirst = verdict.checkers[storms.name];
   if (shown?.verdict === 'valid' && ofStorms.length > 1) results[storms.name] = allPassed(shown, ofStorms);
+  // The report draws its storm from what the first part has measured.
+  else if (shown && ofFirst && shown !== ofFirst)
+    results[storms.name] = { ...shown, evidence: [...shown.evidence, ...ofFirst.evidence] };
   const settled = Object.entries(results).map(([name, result]): Checker => {
     const isOfRun = name === 'course' || checkers.find((one) => one.name === name)?.subject === 'run';
     return { name, question: result.question, ...(isOfRun && { subject: 'run' }), check: () => result };

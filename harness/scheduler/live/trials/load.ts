@@ -19,8 +19,8 @@ export interface Load extends UnderLoad {
   /** Is asked in a further lane. If not, it has no steady load. */
   screensStorms?(rehearsal: Rehearsal): Promise<boolean>;
   /**
-   * In a further lane: what its storm has shown. A busy machine may be to blame for an `undecided` one, so that counts
-   * for nothing. A `known` one has only findings that the known file has too.
+   * What a storm beside other lanes has shown. A busy machine may be to blame for an `undecided` one, so the first lane
+   * makes that again. A `known` one has only findings that the known file has too.
    */
   screeningOf?(storm: string): 'passed' | 'known' | 'failed' | 'undecided' | undefined;
   /** Customers without faults, before the trials and after them. */

@@ -101,7 +101,7 @@ export class Tries {
     }
     if (planner.planned.get(due.trial)?.load !== undefined) {
       yield* tryLoad(this.#lane, due.trial);
-      const result = load?.screeningOf?.(due.trial);
+      const result = options.lane && load?.screeningOf?.(due.trial);
       if (result !== undefined) options.claim?.(claimAfter(due.trial, result === 'passed' || result === 'known'));
       return result === 'undecided' ? leaveOut(ofAnotherLane) : undefined;
     }

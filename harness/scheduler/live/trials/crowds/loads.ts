@@ -25,11 +25,18 @@ export async function* tryLoad(lane: Lane, trial: string): Task {
     if (missed === undefined) recordAsMade(lane, { name: `${journey}: ${name}`, journey, failures: [failure] });
   for (const harm of accepted) recordHarm(lane, harm);
   const suspects = [...new Set([...look.customers, ...look.ofAll].flatMap((one) => one.suspects))];
-  const hits = faults.flatMap(({ id, missed }) => (missed === undefined ? id : []));
+  const isDueAgain = lane.options.lane === undefined && load.screeningOf?.(trial) === 'undecided';
+  const hits = faults.flatMap(({ id, missed }) => (missed === undefined && !isDueAgain ? id : []));
   const seen = look.customers[0]?.seen ?? { journey, steps: [], effects: [] };
   recordAttempt(lane, trial, seen, { beganMs, suspects }, hits);
   // The faults of a soak have proofs of their own, which a checker asks for.
-  recordTry(lane, trial, recorder.nowMs - beganMs, purpose === 'storm' ? faults[0]?.missed : undefined);
+  const missed = purpose === 'storm' ? faults[0]?.missed : undefined;
+  recordTry(
+    lane,
+    trial,
+    recorder.nowMs - beganMs,
+    missed ?? (isDueAgain ? 'it has run only beside other lanes' : undefined),
+  );
   if (!crowded.isWell) yield 'reset';
 }
 
