@@ -1,6 +1,6 @@
 /** One plan in several runs of the real command: lanes, shards, a budget, a crash, and a gate. */
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync, realpathSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { copyOfPayouts } from './test-support/examples.ts';
@@ -76,6 +76,24 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () =
     const broken = await run(copyOfPayouts(), storms);
     const { checkers } = JSON.parse(readFileSync(path.join(broken.directory, 'verdict.json'), 'utf8'));
     expect([broken.code, checkers.storms.summary]).toEqual([1, expect.not.stringContaining('In lane')]);
+  });
+
+  it('repeats a new outage on a fresh copy, and no storm whose outage is known', { timeout: 900_000 }, async () => {
+    const directory = repaired();
+    const api = path.join(directory, 'api.mjs');
+    const broken = readFileSync(api, 'utf8')
+      .replace('serve(async (request) => {', "let isBroken = false;\n$&\n  if (isBroken) throw new Error('broken');")
+      .replace('await retry(() => save(cart, cents))', '$&.catch((error) => { isBroken = true; throw error; })');
+    writeFileSync(api, broken);
+    const flags = '--horizon 2s --recover-within 6s --lanes 3 --rate 1.5 --json';
+    const storms = `test --nemesis retry-storm:how=fail ${flags} -- sh order.sh`;
+    const first = await run(directory, storms);
+    const { checkers } = JSON.parse(readFileSync(path.join(first.directory, 'verdict.json'), 'utf8'));
+    expect([first.code, checkers.efficacy.verdict]).toEqual([1, 'valid']);
+    await startHarness(directory, 'test --record-known').finished;
+    const gate = await run(directory, storms);
+    const ofDb = gate.entries.find(({ name }) => name.endsWith(' db'));
+    expect([gate.code, ofDb?.faults.length]).toEqual([0, 1]);
   });
 
   it('kills a lane that hangs when the budget is used up', async () => {
