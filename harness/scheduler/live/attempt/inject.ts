@@ -58,6 +58,13 @@ interface Progress {
   hasNotGivenUp?: true;
 }
 
+/** For the second fault of a trial. */
+interface AfterFirst {
+  readonly age?: (() => Promise<unknown>) | undefined;
+  /** The first still fails every try. Its caller may be silent for long, and then send the request after all. */
+  isFirstOn?(): boolean;
+}
+
 const endless = Number.POSITIVE_INFINITY;
 /** A back-off doubles its pause, and adds jitter. */
 const backOffGrowthMax = 3;
@@ -76,13 +83,17 @@ export async function visitUnderFailures(
   seams.begin();
   const owners = failures.some(({ nemesis }) => nemesis?.isById) ? new Owners(instance) : undefined;
   const faults: string[] = [];
+  let isFirstOn = failures[0]?.kind.endsWithRetries === true;
   const healed = failures.map((planned, at) => {
     const { kind, nemesis } = planned;
     const aim = (nemesis?.isById && owners?.aimAt(planned, learned)) || occurrencesAt(planned, seams, roleOf);
     const covers: typeof aim.covers = (edge) => aim.covers(edge) && nemesis?.covers(edge) !== false;
     const armed = system.arm(kind.failure as Failure, { ...aim, covers }, nemesis?.name);
     faults.push(armed.id);
-    return awaitFault(system, armed, planned, pauseMs, progress, at > 0 ? age : undefined);
+    if (at > 0) return awaitFault(system, armed, planned, pauseMs, progress, { age, isFirstOn: () => isFirstOn });
+    return awaitFault(system, armed, planned, pauseMs, progress).finally(() => {
+      isFirstOn = false;
+    });
   });
   const onNoAnswer = (): void => {
     progress.hadNoAnswer = true;
@@ -116,9 +127,9 @@ export async function awaitFault(
   planned: PlannedFailure,
   pauseMs: number,
   progress: Progress,
-  age?: () => Promise<unknown>,
+  afterFirst: AfterFirst = {},
 ): Promise<string | undefined> {
-  await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, age);
+  await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, afterFirst);
   if (fault.hits > 0) await letLast(system, fault, planned, progress);
   return whyUnproven(await heal());
 }
@@ -129,7 +140,7 @@ async function awaitHit(
   usualMs: number,
   pauseMs: number,
   progress: Progress,
-  age: (() => Promise<unknown>) | undefined,
+  { age, isFirstOn }: AfterFirst,
 ): Promise<void> {
   const isWaiting = (): boolean => fault.hits === 0 && !fault.isHealed && !signal.aborted;
   await settler.waitWhile(() => isWaiting() && !progress.hasEnded, endless, signal);
@@ -138,6 +149,7 @@ async function awaitHit(
     await settler.waitWhile(isWaiting, requestWaitMs.beforeAgeing + pauseMs, signal);
     if (isWaiting()) await age();
   }
+  if (isFirstOn?.()) await settler.waitWhile(() => isWaiting() && isFirstOn(), endless, signal);
   await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(usualMs), pauseMs), signal);
   // A circuit breaker that an earlier trial has opened delays the request, and the work stays pending meanwhile.
   const isPending = async (): Promise<boolean> => (await settler.activity.untilQuiet(0, signal)) !== undefined;
