@@ -6,7 +6,7 @@ import { findingsOf } from '../../../core/evidence/findings/index.ts';
 import { readRulings } from '../../baseline/logic/oracle/judge.ts';
 import { entriesOf } from '../verdict/index.ts';
 import type { Tamper } from './test-support/backends.ts';
-import { type Blueprint, correctShops, type Mistake, plainShop } from './test-support/blueprints.ts';
+import { type Blueprint, correctShops, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, lostCharge, type Simulation } from './test-support/index.ts';
 import { type SimulatedLoad, simulatedLoad } from './test-support/load.ts';
 
@@ -136,6 +136,49 @@ it('is not valid if a customer is harmed after the faults, although later ones a
   const tamper: Tamper = ([name, write], rows) => (name === 'INSERT invoices' && left-- > 0) || write(rows);
   const run = await exploreSimulated({ ...plainShop, effect: 'invoice', tamper }, { load: { ...load, after } });
   expect(run).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'lost', trial: 'order: after the faults' }] });
+});
+
+describe.each(['before', 'after'] as const)('a customer of the crowd %s the faults, whose job is put off', (when) => {
+  /** Its invoice is written three horizons late. `isHeld`: a broker says that it still has the message. */
+  function withLateInvoice(isHeld: boolean) {
+    const retry = { left: 0, isWaiting: false, sleep: async (_ms: number) => {} };
+    const load = simulatedLoad({ groupSize: 6, seed: 1 });
+    const come = (...given: Parameters<typeof load.before>) => {
+      retry.left = 1;
+      return load[when](...given);
+    };
+    const tamper: Tamper = ([name, write], rows) => {
+      if (name !== 'INSERT invoices' || retry.left-- <= 0) return write(rows);
+      retry.isWaiting = true;
+      void retry.sleep(3 * horizonMs).then(() => {
+        write(rows);
+        retry.isWaiting = false;
+      });
+      return true;
+    };
+    const system: Simulation['system'] = (simulated) => {
+      retry.sleep = (ms) => simulated.clock.sleep(ms);
+      const message = { table: 'broker/invoices', key: 'm', due: 'later' } as const;
+      return {
+        ...simulated,
+        state: { ...simulated.state, held: async () => (isHeld && retry.isWaiting ? [message] : []) },
+      };
+    };
+    const only = ['lost-request api>db INSERT orders'];
+    return exploreSimulated(
+      { ...plainShop, effect: 'invoice', tamper },
+      { load: { ...load, [when]: come }, system, only },
+    );
+  }
+
+  it('is waited for while a queue holds that job', async () => {
+    expect(await withLateInvoice(true)).toMatchObject({ verdict: 'valid', endings: [] });
+  });
+
+  it('is harmed if none does', async () => {
+    const { verdict, endings } = await withLateInvoice(false);
+    expect([verdict, endings.length > 0]).toEqual(['unknown', true]);
+  });
 });
 
 describe('a harm that no trial has alone', () => {

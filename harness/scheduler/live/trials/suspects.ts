@@ -133,7 +133,7 @@ export async function* probe(
   const outageBy = ({ finding, compared }: Outcome): Outcome['finding'] =>
     oracle.assess({ ...before.seen, laterCustomers: finding?.summary ?? compared.steps.at(-1) ?? 'no answer' }).finding;
   const isOld = (outage: Outcome['finding']): boolean =>
-    isKnownOutage(lane, outage, trial) && (isWaitedOut || hasLasted(lane, outage?.id ?? ''));
+    isKnownOutage(lane, outage, trial) && (isWaitedOut || isWaitedOutInAnyLane(lane, outage?.id ?? ''));
   const goesOn = (made: number): boolean =>
     made < customersToMendPools || (clock.now() <= until && !isOld(outageBy(last)));
   for (let made = 1; !isServed(last) && goesOn(made); made += 1) {
@@ -155,8 +155,7 @@ export async function* probe(
   return { ...(before.seen.race?.told.includes(null) === false ? played : before), finding: outage };
 }
 
-/** Has any lane waited this outage out? */
-const hasLasted = ({ recorder, options }: Lane, id: string): boolean =>
+const isWaitedOutInAnyLane = ({ recorder, options }: Lane, id: string): boolean =>
   standingIn(recorder.log).some(({ ending }) => ending.id === id) || options.isTaken?.(claimOfOutage(id)) === true;
 
 /** The system no longer serves customers. Returns whether one of the suspects has an ending when it is made alone. */

@@ -30,6 +30,8 @@ const ageingsMax = 3;
 const isUnfinished = ({ finding }: Assessed): boolean =>
   isOpen(finding) && !['doubled', 'died', 'crashed'].includes(finding.kind);
 
+const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
+
 export class CrowdSettling {
   /** When the work ended that the looks have seen. Housekeeping may have gone on. */
   changedAt = 0;
@@ -74,7 +76,8 @@ export class CrowdSettling {
     const { hasFaults } = this.#attempt;
     const pauseMs = maxOf(journeys.map((journey) => journey.pauseMs));
     let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
-    while (hasFaults && (await this.#hasHeldWorkMoved(look))) {
+    // Customers who meet can put each other's jobs off without any fault, as at a lock.
+    while ((hasFaults || isAnyUnfinished(look)) && (await this.#hasHeldWorkMoved(look))) {
       instance.system.settler.activity.markChanged();
       look = await this.#settle(0, pauseMs);
     }
@@ -86,8 +89,7 @@ export class CrowdSettling {
   async #hasHeldWorkMoved(look: CrowdLook): Promise<boolean> {
     if (this.#attempt.purpose === 'group' && this.#atWork.size > 0) return false;
     const inStores = this.#inStores(look);
-    if (inStores.waiting.length === 0 && ![...look.customers, ...look.ofAll].some(isUnfinished))
-      return this.#held.outwaitRetries();
+    if (inStores.waiting.length === 0 && !isAnyUnfinished(look)) return this.#held.outwaitRetries();
     const after = (await this.#held.makeDue(inStores))
       ? 'moved'
       : await this.#held.outwait(inStores, async () => this.#inStores(await this.#look()));

@@ -58,11 +58,10 @@ export class HeldWork {
 
   /** Call it before the first customer of an attempt. */
   static async begin(context: AttemptContext, faults: Faults): Promise<HeldWork> {
-    const hasFaults = faults !== 'none';
     const { state } = context.instance.system;
     const held = (await state.held?.()) ?? [];
-    context.usualDelays.learn(held, hasFaults);
-    const keys = (hasFaults && (await state.expiring?.())) || [];
+    context.usualDelays.learn(held, faults !== 'none');
+    const keys = (await state.expiring?.()) ?? [];
     return new HeldWork(
       context,
       faults,
