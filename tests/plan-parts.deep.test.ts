@@ -96,6 +96,22 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () =
     expect([gate.code, ofDb?.faults.length]).toEqual([0, 1]);
   });
 
+  it('has a finding, which can be known, and no doubt besides for a worker that dies in a storm', async () => {
+    const directory = repaired();
+    for (const [name, text, instead] of [
+      ['worker.mjs', 'console.error', '() => process.exit(1)'],
+      ['compose.yaml', 'unless-stopped', '"no"'],
+    ] as const) {
+      const file = path.join(directory, name);
+      writeFileSync(file, readFileSync(file, 'utf8').replace(text, instead));
+    }
+    const flags = '--horizon 2s --recover-within 4s --lanes 1 --json';
+    const { stdout } = await run(directory, `test --nemesis retry-storm:to=db:how=fail ${flags} -- sh order.sh`);
+    const { effects, course } = JSON.parse(stdout).checkers;
+    expect(effects.summary).toContain('worker ends, and has no restart policy');
+    expect(course?.verdict ?? 'valid', course?.summary).toBe('valid');
+  });
+
   it('kills a lane that hangs when the budget is used up', async () => {
     const directory = repaired();
     const { finished } = startHarness(directory, test('--lanes 2 --budget 2m'));

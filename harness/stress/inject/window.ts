@@ -32,6 +32,8 @@ interface FaultWindow extends Partial<Turns> {
   readonly calibration?: Calibration | undefined;
   /** Its faults have been made once, and are neither multiplied nor drawn again. */
   readonly isRepeat?: true;
+  /** Has a node died for which the caller will have a finding? That can be known or accepted, and a doubt can't. */
+  readonly hasJudgedDeath?: () => boolean;
 }
 
 export interface Injected extends InTurn {
@@ -78,7 +80,9 @@ export async function injectFaults(
     hasTimeFor: (fault) => isRepeat || nowMs() + usualMsOf(run, fault) <= faultsMs + plan.cleanAfterMs,
     limitsOf: (fault) => limitsOf(run, usualMsOf(run, fault) * unusualFactor + unusualMs + patienceMsOf(fault)),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
-    onUnhealthy: (fault, reason) => run.doubt(`after ${fault} was healed, ${reason}`),
+    onUnhealthy(fault, reason) {
+      if (!window.hasJudgedDeath?.()) run.doubt(`after ${fault} was healed, ${reason}`);
+    },
     active: run.activeFaults,
     signal,
   };
