@@ -1,6 +1,6 @@
 /** `harness test` through the real scheduler, on a simulated shop. */
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
 import { readRulings } from '../../baseline/logic/oracle/judge.ts';
@@ -138,19 +138,20 @@ it('is not valid if a customer is harmed after the faults, although later ones a
   expect(run).toMatchObject({ verdict: 'unknown', endings: [{ kind: 'lost', trial: 'order: after the faults' }] });
 });
 
-describe.each(['before', 'after'] as const)('a customer of the crowd %s the faults, whose job is put off', (when) => {
-  /** Its invoice is written three horizons late. `isHeld`: a broker says that it still has the message. */
-  function withLateInvoice(isHeld: boolean) {
+describe('a customer without faults whose job is put off', () => {
+  /** The first after this call of the load gets its invoice late. `isHeld`: a broker says that it has the message. */
+  async function withLateInvoice(when: 'onLearned' | 'before' | 'after', isHeld: boolean, lateMs = 3 * horizonMs) {
     const retry = { left: 0, isWaiting: false, sleep: async (_ms: number) => {} };
     const load = simulatedLoad({ groupSize: 6, seed: 1 });
-    const come = (...given: Parameters<typeof load.before>) => {
+    const plan = vi.fn(load.plan);
+    const come = (...given: unknown[]) => {
       retry.left = 1;
-      return load[when](...given);
+      return Reflect.apply(load[when], load, given);
     };
     const tamper: Tamper = ([name, write], rows) => {
       if (name !== 'INSERT invoices' || retry.left-- <= 0) return write(rows);
       retry.isWaiting = true;
-      void retry.sleep(3 * horizonMs).then(() => {
+      void retry.sleep(lateMs).then(() => {
         write(rows);
         retry.isWaiting = false;
       });
@@ -159,25 +160,33 @@ describe.each(['before', 'after'] as const)('a customer of the crowd %s the faul
     const system: Simulation['system'] = (simulated) => {
       retry.sleep = (ms) => simulated.clock.sleep(ms);
       const message = { table: 'broker/invoices', key: 'm', due: 'later' } as const;
-      return {
-        ...simulated,
-        state: { ...simulated.state, held: async () => (isHeld && retry.isWaiting ? [message] : []) },
-      };
+      const held = async () => (isHeld && retry.isWaiting ? [message] : []);
+      return { ...simulated, state: { ...simulated.state, held } };
     };
-    const only = ['lost-request api>db INSERT orders'];
-    return exploreSimulated(
+    const run = await exploreSimulated(
       { ...plainShop, effect: 'invoice', tamper },
-      { load: { ...load, [when]: come }, system, only },
+      { load: { ...load, plan, [when]: come }, system, only: ['lost-request api>db INSERT orders'] },
     );
+    return { ...run, rehearsal: plan.mock.calls[0]?.[1] };
   }
 
-  it('is waited for while a queue holds that job', async () => {
-    expect(await withLateInvoice(true)).toMatchObject({ verdict: 'valid', endings: [] });
+  it.each(['before', 'after'] as const)('is waited for %s the faults, while a queue holds that job', async (when) => {
+    expect(await withLateInvoice(when, true)).toMatchObject({ verdict: 'valid', endings: [] });
   });
 
-  it('is harmed if none does', async () => {
-    const { verdict, endings } = await withLateInvoice(false);
+  it.each(['before', 'after'] as const)('is harmed %s the faults if none does', async (when) => {
+    const { verdict, endings } = await withLateInvoice(when, false);
     expect([verdict, endings.length > 0]).toEqual(['unknown', true]);
+  });
+
+  it("doesn't lower the rate by its wait in the rehearsal", async () => {
+    const { rehearsal } = await withLateInvoice('onLearned', true, 0);
+    const later = await withLateInvoice('onLearned', true);
+    expect([later.verdict, later.rehearsal?.size, later.rehearsal?.ratePerSecond]).toEqual([
+      'valid',
+      6,
+      rehearsal?.ratePerSecond,
+    ]);
   });
 });
 

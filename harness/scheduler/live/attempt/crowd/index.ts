@@ -53,5 +53,5 @@ export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Pr
       return [key, owner];
     }),
   );
-  return { ...played, crowd, owners, beganMs, workedMs: msOf(settling.changedAt), ends: ends.slice(earlierEnds) };
+  return { ...played, crowd, owners, beganMs, workedMs: msOf(settling.workedAt), ends: ends.slice(earlierEnds) };
 }

@@ -33,8 +33,9 @@ const isUnfinished = ({ finding }: Assessed): boolean =>
 const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
 
 export class CrowdSettling {
-  /** When the work ended that the looks have seen. Housekeeping may have gone on. */
-  changedAt = 0;
+  /** When the work ended that the looks have seen. Housekeeping may have gone on, and so may what a queue had put off. */
+  workedAt = 0;
+  #changedAt = 0;
   readonly #context: AttemptContext;
   readonly #crowding: Crowding;
   readonly #attempt: CrowdAttempt;
@@ -76,6 +77,7 @@ export class CrowdSettling {
     const { hasFaults } = this.#attempt;
     const pauseMs = maxOf(journeys.map((journey) => journey.pauseMs));
     let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
+    this.workedAt = this.#changedAt;
     // Customers who meet can put each other's jobs off without any fault, as at a lock.
     while ((hasFaults || isAnyUnfinished(look)) && (await this.#hasHeldWorkMoved(look))) {
       instance.system.settler.activity.markChanged();
@@ -139,7 +141,7 @@ export class CrowdSettling {
       const lookedAt = clock.now();
       const { seen, isTorn, isHorizonOver, isOverdue, calmMs } = await wait.look(() => this.#look());
       const hasAdvanced = advance.isSeenIn(seen);
-      if (isFirst || hasAdvanced) this.changedAt = isFirst ? settler.activity.changedAt : lookedAt;
+      if (isFirst || hasAdvanced) this.#changedAt = isFirst ? settler.activity.changedAt : lookedAt;
       if (hasAdvanced) wait.markProgress();
       const open = [...seen.customers, ...seen.ofAll].filter(isUnfinished);
       const mayComeRight = open.length > 0 || seen.observed.strays.some(({ is }) => is === 'added');
