@@ -139,9 +139,12 @@ it('is not valid if a customer is harmed after the faults, although later ones a
 });
 
 describe('a customer without faults whose job is put off', () => {
-  /** The first after this call of the load gets its invoice late. `isHeld`: a broker says that it has the message. */
-  async function withLateInvoice(when: 'onLearned' | 'before' | 'after', isHeld: boolean, lateMs = 3 * horizonMs) {
-    const retry = { left: 0, isWaiting: false, sleep: async (_ms: number) => {} };
+  /**
+   * The first after this call of the load gets its invoice late, once after each of `latesMs`. `isHeld`: a broker says
+   * that it has those messages.
+   */
+  async function withLateInvoice(when: 'onLearned' | 'before' | 'after', isHeld: boolean, latesMs = [3 * horizonMs]) {
+    const retry = { left: 0, waiting: new Set<number>(), sleep: async (_ms: number) => {} };
     const load = simulatedLoad({ groupSize: 6, seed: 1 });
     const plan = vi.fn(load.plan);
     const come = (...given: unknown[]) => {
@@ -150,17 +153,21 @@ describe('a customer without faults whose job is put off', () => {
     };
     const tamper: Tamper = ([name, write], rows) => {
       if (name !== 'INSERT invoices' || retry.left-- <= 0) return write(rows);
-      retry.isWaiting = true;
-      void retry.sleep(lateMs).then(() => {
-        write(rows);
-        retry.isWaiting = false;
-      });
+      for (const lateMs of latesMs) {
+        retry.waiting.add(lateMs);
+        void retry.sleep(lateMs).then(() => {
+          const invoice: typeof rows = new Map();
+          write(invoice);
+          for (const [key, row] of invoice) rows.set(rows.has(key) ? `${key}-again` : key, row);
+          retry.waiting.delete(lateMs);
+        });
+      }
       return true;
     };
     const system: Simulation['system'] = (simulated) => {
       retry.sleep = (ms) => simulated.clock.sleep(ms);
-      const message = { table: 'broker/invoices', key: 'm', due: 'later' } as const;
-      const held = async () => (isHeld && retry.isWaiting ? [message] : []);
+      const messageOf = (lateMs: number) => ({ table: 'broker/invoices', key: `${lateMs}`, due: 'later' }) as const;
+      const held = async () => (isHeld ? [...retry.waiting].map(messageOf) : []);
       return { ...simulated, state: { ...simulated.state, held } };
     };
     const run = await exploreSimulated(
@@ -179,8 +186,13 @@ describe('a customer without faults whose job is put off', () => {
     expect([verdict, endings.length > 0]).toEqual(['unknown', true]);
   });
 
+  it('is harmed by a second retry that comes after the first has done the work', async () => {
+    const { verdict, endings } = await withLateInvoice('after', true, [3 * horizonMs, 4.5 * horizonMs]);
+    expect([verdict, endings.map(({ kind }) => kind)]).toEqual(['unknown', ['doubled']]);
+  });
+
   it("doesn't lower the rate by its wait in the rehearsal", async () => {
-    const { rehearsal } = await withLateInvoice('onLearned', true, 0);
+    const { rehearsal } = await withLateInvoice('onLearned', true, [0]);
     const later = await withLateInvoice('onLearned', true);
     expect([later.verdict, later.rehearsal?.size, later.rehearsal?.ratePerSecond]).toEqual([
       'valid',
@@ -207,6 +219,19 @@ describe('a harm that no trial has alone', () => {
         .map(({ purpose }) => purpose)
         .slice(-2),
     ).toEqual(['repetition', 'twin']);
+  });
+
+  it.each(['repetition', 'twin'])('tells of a node that dies only in its %s', async (purpose) => {
+    const load = simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' });
+    const play: typeof load.play = async (trial, crowd, again) => {
+      const faults = await load.play(trial, crowd, again);
+      const { ends, clock } = crowd.instance.system;
+      if (again?.length === (purpose === 'twin' ? 0 : 1))
+        (ends as object[]).push({ node: 'api-1', how: 'died', exit: '1', at: clock.now() });
+      return faults;
+    };
+    const run = await exploreSimulated({ ...plainShop, handOver: 'timer', givesUp: true }, { load: { ...load, play } });
+    expect(run.endings.map(({ summary }) => summary)).toContainEqual(expect.stringContaining('no restart policy'));
   });
 
   it('is no finding of a fault if the stock has only run out', async () => {

@@ -305,11 +305,11 @@ export class CustomerLoad implements Load {
   #inject(crowd: Crowd, window: Parameters<typeof injectFaults>[2]): Promise<Played> {
     const { run, deployment, instance } = this.#copies.current;
     const { clock, signal } = run;
-    const hasJudgedDeath = (): boolean => instance.crashes.some(({ how }) => how === 'died');
+    const hasNodeDied = (): boolean => instance.crashes.some(({ how }) => how === 'died');
     const beganAt = clock.now();
     this.#share.tell({ is: 'loading' });
     const playing = this.#arrivals.during(crowd, async () => {
-      const made = await injectFaults(run, deployment, { ...window, hasJudgedDeath }, signal);
+      const made = await injectFaults(run, deployment, { ...window, hasNodeDied }, signal);
       const ms = msOf(clock.now() - beganAt);
       // After an interruption, the run must still know what was injected.
       await clock.sleep(window.faultsMs - ms, signal).catch(() => undefined);

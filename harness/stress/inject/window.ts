@@ -32,8 +32,8 @@ interface FaultWindow extends Partial<Turns> {
   readonly calibration?: Calibration | undefined;
   /** Its faults have been made once, and are neither multiplied nor drawn again. */
   readonly isRepeat?: true;
-  /** Has a node died for which the caller will have a finding? That can be known or accepted, and a doubt can't. */
-  readonly hasJudgedDeath?: () => boolean;
+  /** The caller has a finding for such a node. That can be known or accepted, and a doubt about its health can't. */
+  readonly hasNodeDied?: () => boolean;
 }
 
 export interface Injected extends InTurn {
@@ -81,7 +81,7 @@ export async function injectFaults(
     limitsOf: (fault) => limitsOf(run, usualMsOf(run, fault) * unusualFactor + unusualMs + patienceMsOf(fault)),
     healthy: (stop) => deployment.healthy(stop, limits.healthyMs),
     onUnhealthy(fault, reason) {
-      if (!window.hasJudgedDeath?.()) run.doubt(`after ${fault} was healed, ${reason}`);
+      if (!window.hasNodeDied?.()) run.doubt(`after ${fault} was healed, ${reason}`);
     },
     active: run.activeFaults,
     signal,

@@ -129,9 +129,8 @@ export class Settling {
     return { ...state, ...oracle.assess(now), seen: now, ...(now !== seen && { hadCompany: true }) };
   }
 
-  /** Without a fault, work that needs this would be a finding. */
   async #makeDue(inStores: InStores): Promise<boolean> {
-    const isDue = this.#attempt.trial !== undefined && (await this.#held.makeDue(inStores));
+    const isDue = await this.#held.makeDue(inStores);
     this.#wasMadeDue ||= isDue;
     this.#hasMoved ||= isDue;
     return isDue;

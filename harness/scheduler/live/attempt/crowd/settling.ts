@@ -33,7 +33,7 @@ const isUnfinished = ({ finding }: Assessed): boolean =>
 const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
 
 export class CrowdSettling {
-  /** When the work ended that the looks have seen. Housekeeping may have gone on, and so may what a queue had put off. */
+  /** When the work ended that the looks have seen, without housekeeping and what a queue held beyond the horizon. */
   workedAt = 0;
   #changedAt = 0;
   readonly #context: AttemptContext;
@@ -79,7 +79,7 @@ export class CrowdSettling {
     let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
     this.workedAt = this.#changedAt;
     // Customers who meet can put each other's jobs off without any fault, as at a lock.
-    while ((hasFaults || isAnyUnfinished(look)) && (await this.#hasHeldWorkMoved(look))) {
+    while ((hasFaults || this.#hasMoved || isAnyUnfinished(look)) && (await this.#hasHeldWorkMoved(look))) {
       instance.system.settler.activity.markChanged();
       look = await this.#settle(0, pauseMs);
     }

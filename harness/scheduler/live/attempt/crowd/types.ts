@@ -34,7 +34,7 @@ export interface CrowdOutcome {
   readonly crowd: Crowd;
   readonly faults: readonly PlayedFault[];
   readonly beganMs: number;
-  /** When its customers had ended, and when their work had. */
+  /** When its customers had ended, and when their work had, except what a queue held beyond the horizon. */
   readonly playedMs: number;
   readonly workedMs: number;
   readonly ends: readonly NodeEnd[];

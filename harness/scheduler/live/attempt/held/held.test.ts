@@ -53,6 +53,15 @@ it('calls a message held that outlasts the wait, and waits for its queue only on
   expect(await (await attempt(between(0, 999), { outwaited })).outwait()).toEqual([{ isHeld: true }, 0]);
 });
 
+it('makes nothing due without a fault, so a vain wait there spares none after a fault', async () => {
+  const outwaited = new Set<string>();
+  const withFaults = (faults: string) => attempt(between(0, 999), { outwaited, faults });
+  const { work, aged, outwait } = await withFaults('none');
+  expect([await work.makeDue(nothing), aged, await outwait()]).toEqual([false, [], [{ isHeld: true }, 60]]);
+  expect(await (await withFaults('none')).outwait()).toEqual([{ isHeld: true }, 0]);
+  expect(await (await withFaults('screened')).outwait()).toEqual([{ isHeld: true }, 60]);
+});
+
 it.each([
   ['is due and not taken', between(0, 999, { ...message, due: 'now' })],
   ['an earlier customer has left', between(-1, 999)],

@@ -2,7 +2,8 @@
  * Work that a queue still holds is neither lost nor done, so an ending that looks wrong must wait for it. Brokers are
  * asked (`held` of their readers), and `in-rows.ts` finds the jobs of queues that live in a store.
  *
- * 1. What can be made due is, since real leases last minutes or hours.
+ * 1. After a fault, what can be made due is, since real leases last minutes or hours. Without one, work that needs
+ *    this is a finding.
  * 2. What a broker will deliver by its own clock is waited for. Under load, so is a reaper.
  * 3. What is due and not taken is lost. What comes again and again is stuck.
  *
@@ -58,10 +59,11 @@ export class HeldWork {
 
   /** Call it before the first customer of an attempt. */
   static async begin(context: AttemptContext, faults: Faults): Promise<HeldWork> {
+    const hasFaults = faults !== 'none';
     const { state } = context.instance.system;
     const held = (await state.held?.()) ?? [];
-    context.usualDelays.learn(held, faults !== 'none');
-    const keys = (await state.expiring?.()) ?? [];
+    context.usualDelays.learn(held, hasFaults);
+    const keys = (hasFaults && (await state.expiring?.())) || [];
     return new HeldWork(
       context,
       faults,
@@ -80,7 +82,7 @@ export class HeldWork {
   /** Resolves with whether any has become due. Each is made so once for each of its deliveries. */
   async makeDue({ changes, waiting }: InStores): Promise<boolean> {
     const { ages, instance } = this.#context;
-    if (!ages || this.#rounds >= roundsMax) return false;
+    if (!ages || this.#faults === 'none' || this.#rounds >= roundsMax) return false;
     const ofBrokers = await this.#ofBrokers();
     if (ofBrokers.some(this.#isCircling) || (this.#rounds > 0 && ofBrokers.length > 0 && (await this.#mayBeLocked())))
       return false;
@@ -124,9 +126,10 @@ export class HeldWork {
     const awaited = retries.filter((one) => this.#isAwaited(one));
     if (awaited.length > 0 && (await this.#moves(awaited, () => this.#ofBrokers()))) return true;
     const names = new Set(retries.map(({ table }) => `${table}/delayed`));
+    const cause = this.#faults === 'none' ? 'a customer' : 'a fault';
     const questions = [...names].map((name) => ({
       name,
-      text: `a fault has left a message in ${name}, and what it will do was not seen; shorten its delay`,
+      text: `${cause} has left a message in ${name}, and what it will do was not seen; shorten its delay`,
     }));
     this.#context.recorder.ask(questions.filter(({ name }) => !this.#context.rulings.isIgnored(name)));
     return false;
@@ -179,7 +182,12 @@ export class HeldWork {
     if (msOf(now - (this.#firstWaitAt ?? now)) > 2 * this.#limitMs) return false;
     const mayCome =
       one.due === 'later' || (one.due === 'by a reaper' && this.#waitedForReapersMs < (load?.reaperMs ?? 0));
-    return mayCome && !outwaited.has(`${one.due} ${one.table}`);
+    return mayCome && !outwaited.has(this.#waitFor(one));
+  }
+
+  /** Without faults nothing is made due, so a wait that was in vain there says nothing about one after a fault. */
+  #waitFor({ due, table }: Held): string {
+    return `${due} ${table}${this.#faults === 'none' ? ' without faults' : ''}`;
   }
 
   /** A queue that has outlasted one wait, in any lane, gets no other. */
@@ -205,7 +213,7 @@ export class HeldWork {
     }
     if (needsReaper) this.#waitedForReapersMs += msOf(clock.now() - beganAt);
     if (hasMoved) return true;
-    for (const { due, table } of awaited) outwaited.add(`${due} ${table}`);
+    for (const one of awaited) outwaited.add(this.#waitFor(one));
     recorder.notice(
       needsReaper
         ? `no reaper has freed the claim in ${queues} within ${limit}; if yours is slower, set --budget above twice its period`

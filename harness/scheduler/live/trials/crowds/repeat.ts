@@ -98,12 +98,19 @@ async function* recurringWith(
   // A twin is waited for and probed just as long, or it would show less.
   const crowded = yield* makeAndLook(lane, { ...attempt, purpose, hasFaults: true }, trial);
   recordCrowd(lane, purpose, crowded);
+  // Nothing else would tell of a node that has died only here.
+  for (const harm of crowded.harms.filter((one) => isNewDeath(one, first)))
+    if (purpose === 'twin') await recordWithoutFaults(lane, harm);
+    else record(lane, first, faults, harm, seenOnce(first, harm));
   if (!crowded.isWell) yield 'reset';
   const sorts = crowded.harms.flatMap(({ ending }) =>
     purpose === 'twin' || wouldBeInvalid(ending) ? sortOf(ending) : [],
   );
   return harms.filter(({ ending }) => sorts.includes(sortOf(ending)));
 }
+
+const isNewDeath = ({ ending }: Harm, { harms }: Entry<'crowded'>): boolean =>
+  ending.kind === 'died' && !harms.some((one) => one.ending.id === ending.id);
 
 async function* halved(lane: Lane, first: Entry<'crowded'>, harms: readonly Harm[]): Task<Faults> {
   let { faults } = first;
