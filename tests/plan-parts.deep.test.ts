@@ -112,6 +112,18 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'git'))('a plan in parts', () =
     expect(course?.verdict ?? 'valid', course?.summary).toBe('valid');
   });
 
+  it('blames the faults for a crash that comes again, although the worker is slow to exit', async () => {
+    const directory = repaired();
+    const file = path.join(directory, 'worker.mjs');
+    const slowExit = '(error) => sleep(7000, console.error(error)).then(() => process.exit(1))';
+    writeFileSync(file, readFileSync(file, 'utf8').replace('console.error', slowExit));
+    const flags = '--nemesis lost-request:from=worker --horizon 10s --lanes 1 --json';
+    const { stdout } = await run(directory, `test ${flags} -- sh order.sh`);
+    const { course } = JSON.parse(stdout).checkers;
+    expect(stdout).toContain('worker exits');
+    expect(course?.verdict ?? 'valid', course?.summary).toBe('valid');
+  });
+
   it('kills a lane that hangs when the budget is used up', async () => {
     const directory = repaired();
     const { finished } = startHarness(directory, test('--lanes 2 --budget 2m'));

@@ -11,8 +11,7 @@ export interface Remark {
   /**
    * What it is about, for code that must know. Decisions never read `text`. `node-died`: a node has ended by itself,
    * and no restart policy starts it again. `node-silent`: one counted as ready without a sign of life.
-   * `node-restarted`: one has ended
-   * without a fault, and runs again. `stopped`: the run was interrupted.
+   * `node-restarted`: one has ended without a fault, and runs again. `stopped`: the run was interrupted.
    */
   readonly kind?: 'node-died' | 'node-restarted' | 'node-silent' | 'stopped';
   readonly node?: string;
@@ -31,6 +30,8 @@ export interface Remark {
 export interface Remarks {
   /** Ignores a remark whose text was added before. */
   add(remark: Remark): void;
+  /** For those that the run has since found to be wrong. */
+  withdraw(isWrong: (remark: Remark) => boolean): void;
   readonly all: readonly Remark[];
 }
 
@@ -41,6 +42,9 @@ export function createRemarks(onAdded: (remark: Remark) => void): Remarks {
       if (all.some(({ text }) => text === remark.text)) return;
       all.push(remark);
       onAdded(remark);
+    },
+    withdraw(isWrong) {
+      for (const remark of all.filter(isWrong)) all.splice(all.indexOf(remark), 1);
     },
     all,
   };

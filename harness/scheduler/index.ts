@@ -6,6 +6,7 @@ export * from './live/index.ts';
 export {
   canRejudge,
   type Entry,
+  crashedByFaultsIn,
   entriesOf,
   estimateIn,
   explorationOf,

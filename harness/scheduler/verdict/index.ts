@@ -1,5 +1,6 @@
 /** The log of an exploration, and the pure functions that read it: what is due, and what was found. */
 
+export { crashedByFaultsIn } from './crashes.ts';
 export { type DueGroup, likelyOutagesIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
 export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';

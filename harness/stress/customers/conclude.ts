@@ -5,6 +5,7 @@ import { messageOf } from '../../../core/util/message-of.ts';
 import { tablesOf } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
 import {
+  crashedByFaultsIn,
   entriesOf,
   explorationOf,
   groupOf,
@@ -37,6 +38,9 @@ export function conclude(
   const starts = instances.starts > 1 ? [`the system was started ${instances.starts} times`] : [];
   for (const text of notices) remarks.add({ text, preventsValid: false });
   for (const text of starts) remarks.add({ text, preventsValid: false, isAside: true });
+  // On a busy machine, a process may take so long to exit that its end seems to have no fault.
+  const victims = crashedByFaultsIn(log);
+  remarks.withdraw(({ kind, node = '' }) => kind === 'node-restarted' && victims.includes(node));
   if (!log.some(({ is }) => is === 'crowded' || is === 'attempted')) return doubts;
   if (unread !== '') remarks.add({ text: `not compared: ${unread}`, preventsValid: false, isAside: true });
 
