@@ -43,6 +43,16 @@ describe('the end of a run in the terminal', () => {
     ]);
   });
 
+  it.each([
+    ['this lane', ['worker ended by itself']],
+    ['a further lane', []],
+  ])('puts a remark of %s first if it keeps the run from being valid', (_, own) => {
+    const course = smallResult({ verdict: 'unknown', summary: 'worker ended by itself.' });
+    const remarks = [...Array.from({ length: 9 }, (_, number) => `notice ${number}`), ...own];
+    const text = end(smallInput({ shop: lost, course }, { evidence: { history }, run: { remarks } }));
+    expect(text.match(/(?<=^ {2}\? ).*/gm)?.slice(0, 2)).toEqual(['Worker ended by itself.', 'Notice 0.']);
+  });
+
   it('says what was violated, when, and during which fault; then the verdict, the report and the command', () => {
     const text = end(
       smallInput(

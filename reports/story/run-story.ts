@@ -102,7 +102,7 @@ function doubtsOf(input: ReportInput): readonly string[] {
   const baseline = hasRemark ? undefined : unservedBeforeFaults(evidence);
   const { asides = [] } = run;
   const weighty = run.remarks.filter((remark) => remark !== run.busyMachine && !asides.includes(remark));
-  const remarks = [...weighty, ...asides].map(remarkSentence);
+  const remarks = [...decisiveFirst(weighty, input), ...asides].map(remarkSentence);
   // Without a final state or a baseline several checkers can't decide. The reason must come before these consequences.
   const isCause = (remark: string): boolean => /^(?:The final reads failed|Before the first fault)/.test(remark);
   return [
@@ -114,6 +114,16 @@ function doubtsOf(input: ReportInput): readonly string[] {
       : [`${baseline} of operations failed before the first fault, so when customers noticed is unknown.`]),
     ...remarks.filter((remark) => !isCause(remark)),
   ];
+}
+
+/** The terminal has room for a few remarks only, and the exit code may depend on one of them. */
+function decisiveFirst(remarks: readonly string[], { verdict, run }: ReportInput): readonly string[] {
+  const { course } = verdict.checkers;
+  if (course?.verdict !== 'unknown') return remarks;
+  const isDecisive = (remark: string): boolean => course.summary.includes(remark);
+  // The remarks of a further lane or shard are in the checker's result alone.
+  if (!run.remarks.some(isDecisive)) return [course.summary, ...remarks];
+  return [...remarks.filter(isDecisive), ...remarks.filter((remark) => !isDecisive(remark))];
 }
 
 function remarkSentence(remark: string): string {
