@@ -4,7 +4,7 @@
  * connections that it accepts, so this takes over their handles.
  */
 import { readSync, writeSync } from 'node:fs';
-import { type OnReadOpts, Socket } from 'node:net';
+import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
 import { Duplex } from 'node:stream';
 
 const bufferBytes = 64 * 1024;
@@ -54,7 +54,7 @@ export class LinkSocket extends Socket {
       autoDestroy: true,
       decodeStrings: false,
     };
-    super(options);
+    super(options as SocketConstructorOpts);
     this.#next = next;
   }
 
@@ -117,13 +117,21 @@ export class LinkSocket extends Socket {
   }
 
   /**
-   * Node.js reports a reset that comes right after data as an orderly end, because libuv then doesn't read again.
-   * Clients treat the two differently, so one more read tells them apart.
+   * Node.js may report a reset that comes right after data as an orderly end, if libuv doesn't read again. Clients
+   * treat the two differently, so one more read tells them apart.
    */
   override push(bytes: Buffer | null): boolean {
     if (bytes !== null) return super.push(bytes);
     this.#reset ??= this.#readToEnd();
     return this.#reset === undefined && super.push(null);
+  }
+
+  /** Where Node.js does report the reset, it would drop the bytes before it that haven't been read yet. */
+  override destroy(error?: NodeJS.ErrnoException): this {
+    const isReset = error?.code === 'ECONNRESET' && error.syscall === 'read';
+    if (!isReset || this.readableLength === 0 || this.#reset !== undefined) return super.destroy(error);
+    this.#reset = error;
+    return this;
   }
 
   /** Node.js can't reset a socket whose end is still being sent: it would stay open for ever. */
