@@ -54,7 +54,7 @@ export default defineConfig({
     sequence: { sequencer: SlowestFirst },
     reporters: ['default', new SummaryReporter()],
     // Each start of Vitest would compile a thousand files again.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     projects: [
       {
         name: 'unit',

@@ -48,7 +48,7 @@ interface Figures {
 
 const scratch = mkdtempSync(path.join(tmpdir(), 'seamproof-drive-'));
 const program = path.join(scratch, 'store');
-execFileSync('cc', ['-O2', '-o', program, path.join(import.meta.dirname, '../../bench/drive/store.c')]);
+execFileSync('cc', ['-std=gnu23', '-O2', '-o', program, path.join(import.meta.dirname, '../../bench/drive/store.c')]);
 const store = spawn(program, { stdio: ['ignore', 'pipe', 'inherit'] });
 try {
   const [port] = (await once(createInterface(store.stdout), 'line')) as [string];

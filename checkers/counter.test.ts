@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkCounter, counter } from './counter.ts';
 import { type CallRecord, clausesOf, evidenceOf, historyOf } from './test-support/evidence.ts';
@@ -74,7 +74,7 @@ describe('counter', () => {
     expect(judge(add(2e9, 1), add(1, 10), read(2e9, 50)).verdict).toBe('invalid');
   });
 
-  it('accepts every read of a correct counter', () => {
+  it('accepts every read of a correct counter', async () => {
     const steps = fc.array(
       fc.record({ amount: fc.integer({ min: -5, max: 5 }), at: fc.nat(100), takes: fc.nat(30), lands: fc.nat(30) }),
       {
@@ -82,7 +82,7 @@ describe('counter', () => {
       },
     );
     const looks = fc.array(fc.record({ at: fc.nat(100), takes: fc.nat(30), looks: fc.nat(30) }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, looks, (additions, reads) => {
         const landed = additions.map(({ amount, at, takes, lands }) => ({ amount, at: at + Math.min(lands, takes) }));
         const calls = [

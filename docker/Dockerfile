@@ -1,6 +1,6 @@
 # The image for nodes. `harness test --driver docker` and docker/compose.yaml build it.
-# Any base image with Node.js 20.19 or newer works. The programs that faults need are added if the base lacks them.
-ARG BASE=node:22-bookworm-slim
+# Any base image with Node.js 26 or newer works. The programs that faults need are added if the base lacks them.
+ARG BASE=node:26-bookworm-slim
 FROM ${BASE}
 # The base image may have set another user, who couldn't install packages.
 USER root

@@ -12,7 +12,7 @@ x-node: &node
     context: ..
     dockerfile: docker/Dockerfile
     args:
-      BASE: ${SEAMPROOF_DOCKER_BASE:-node:22-bookworm-slim}
+      BASE: ${SEAMPROOF_DOCKER_BASE:-node:26-bookworm-slim}
       FILES: dist/target-pipeline/bundle.cjs
   networks: [pipeline]
   restart: unless-stopped

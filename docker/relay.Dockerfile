@@ -1,6 +1,6 @@
 # The image in which relays run, beside the services of a compose project, and the agents in pods of Kubernetes.
 # It needs only `node`, `nft`, `ip`, `ss` and, for pods, `perl`, which every Debian has.
-ARG BASE=node:22-bookworm-slim
+ARG BASE=node:26-bookworm-slim
 FROM ${BASE}
 USER root
 RUN if ! command -v nft >/dev/null || ! command -v ip >/dev/null; then \

@@ -47,7 +47,7 @@ export async function openCallers(
     const leaders = await Promise.all(nodes.map(pidOf));
     let isOfRun = false;
     // Puma and Chromium overwrite their environment, so their parents are asked too.
-    for (let pid = owner; pid !== process.pid; ) {
+    for (let pid = owner; pid !== process.pid;) {
       if (pid !== undefined && pid <= 1) return { is: isOfRun ? 'harness' : 'stranger' };
       const view = pid === undefined ? undefined : await table.view(pid);
       if (view === undefined) return { is: 'unknown' };

@@ -31,7 +31,7 @@ export class Outsiders {
     const all = (await this.#table.all()).filter(({ state }) => state !== 'dead');
     const { pid: group } = this.#identity;
     const found = new Set(all.filter((view) => view.group === group || this.#isKnown(view)).map(({ pid }) => pid));
-    for (let before = -1; before < found.size; ) {
+    for (let before = -1; before < found.size;) {
       before = found.size;
       for (const view of all)
         if (!found.has(view.pid) && (found.has(view.parent) || this.#isMarked(view))) found.add(view.pid);

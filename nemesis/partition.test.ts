@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { delay } from '../proxy/protocols/http1/link/test-support/index.ts';
 import { bridge, type Cut, halves, isolate, ring } from './cuts.ts';
@@ -36,8 +36,8 @@ describe('a cut', () => {
     expect(cut({ from: 'order-2', to: 'order-1' })).toBe('response');
   });
 
-  test('in halves leaves a majority of the replicas on one side, for all random numbers', () => {
-    fc.assert(
+  test('in halves leaves a majority of the replicas on one side, for all random numbers', async () => {
+    await fc.assert(
       fc.property(randomNumbers, (values) => {
         const { cut } = halves(cluster, false, randomFrom(values));
         const seen = otherNodes.map((node) => reachable(cut, node).length);
@@ -48,8 +48,8 @@ describe('a cut', () => {
     );
   });
 
-  test('in a ring leaves every node a majority of the replicas, but not all nodes the same one', () => {
-    fc.assert(
+  test('in a ring leaves every node a majority of the replicas, but not all nodes the same one', async () => {
+    await fc.assert(
       fc.property(randomNumbers, (values) => {
         const { cut } = ring(cluster, false, randomFrom(values));
         const views = otherNodes.map((node) => reachable(cut, node));
@@ -59,8 +59,8 @@ describe('a cut', () => {
     );
   });
 
-  test('with a bridge leaves one replica that all nodes reach, and two sides that do not reach each other', () => {
-    fc.assert(
+  test('with a bridge leaves one replica that all nodes reach, and two sides that do not reach each other', async () => {
+    await fc.assert(
       fc.property(randomNumbers, (values) => {
         const { cut } = bridge(cluster, false, randomFrom(values));
         const bridges = replicas.filter((replica) => cluster.nodes.every((node) => reaches(cut, node, replica)));

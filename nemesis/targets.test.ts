@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseNodes, draw, targetOptions } from './targets.ts';
 import { createWorld, type WorldOptions } from './test-support/index.ts';
@@ -68,8 +68,8 @@ describe('targets', () => {
     await expect(choose('one', 'broker')).rejects.toThrow('f: role=broker is neither');
   });
 
-  test('are drawn without repetition, at most as many as there are, and the same for the same random numbers', () => {
-    fc.assert(
+  test('are drawn without repetition, at most as many as there are, and the same for the same random numbers', async () => {
+    await fc.assert(
       fc.property(
         fc.uniqueArray(fc.string(), { maxLength: 9 }),
         fc.nat(12),

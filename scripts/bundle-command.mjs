@@ -64,7 +64,7 @@ const options = (root) => ({
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node20.19',
+  target: 'node26',
   packages: 'external',
   alias: { zod: shippedZod },
   legalComments: 'none',

@@ -41,7 +41,7 @@ export async function bundleForHosts(root) {
       bundle: true,
       platform: 'node',
       format: 'cjs',
-      target: 'node20.19',
+      target: 'node26',
       legalComments: 'none',
       logLevel: 'warning',
       plugins: [plainRequire],

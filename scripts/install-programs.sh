@@ -92,7 +92,7 @@ if [ "$(id -u)" -ne 0 ] || ! has_one_of apt-get; then
 fi
 umask 022
 has_one_of micromamba ||
-  echo "Debian 12 lacks Go 1.22 and Docker's compose plugin. Install them, or micromamba, with which CI gets them itself."
+  echo "Debian 12 lacks Go 1.27 and Docker's compose plugin. Install them, or micromamba, with which CI gets them itself."
 
 if [ "${1:-}" != deep ]; then
   # shellcheck disable=SC2046 # several packages are several words

@@ -33,7 +33,7 @@ function fill(text, first, rest) {
 function wrapParagraphs(lines, prefix) {
   const result = [];
   let fenced = false;
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const line = lines[at];
     const isFence = /^\s*```/.test(line);
     if (isFence) fenced = !fenced;

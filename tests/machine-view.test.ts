@@ -71,7 +71,9 @@ async function start(project: string, as: readonly string[]) {
     return (await harness).all.replace(/\s+/g, ' ');
   };
   onTestFinished(async () => void (await stop()));
-  await expect.poll(() => harness.exitCode !== null || output.includes('warm-up'), patience).toBe(true);
+  await expect
+    .poll(() => harness.nodeChildProcess.exitCode !== null || output.includes('warm-up'), patience)
+    .toBe(true);
   expect(output).toContain('warm-up');
   const ask = async (verb: string, file = '', peer = ''): Promise<string> =>
     (await fetch(`http://127.0.0.1:${port}/do/${verb}?path=${encodeURIComponent(file)}${peer}`)).text();

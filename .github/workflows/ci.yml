@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 60
     # The tests install Debian's packages, create network namespaces, and start a container engine of their own.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5

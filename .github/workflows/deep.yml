@@ -16,7 +16,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: npm ci
       - id: list
         run: echo "names=$(node scripts/test-deep.mjs --names)" >> "$GITHUB_OUTPUT"
@@ -30,7 +30,7 @@ jobs:
         name: ${{ fromJSON(needs.parts.outputs.names) }}
     # The tests install Debian's packages, make network namespaces, and start a container engine of their own.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5

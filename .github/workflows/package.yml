@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     env:
       CI_REQUIRE_ALL: "1"

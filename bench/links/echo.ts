@@ -32,7 +32,7 @@ export async function measureEcho(stage: Stage, isWanted: (row: string) => boole
   const wanted = rows.filter(([name]) => isWanted(name));
   if (wanted.length === 0) return table;
   const program = path.join(stage.directory(), 'load');
-  execFileSync('cc', ['-O2', '-pthread', '-o', program, path.join(import.meta.dirname, 'load.c')]);
+  execFileSync('cc', ['-std=gnu23', '-O2', '-pthread', '-o', program, path.join(import.meta.dirname, 'load.c')]);
   const [echoPort = 0] = await freePorts(1);
   await stage.start(program, ['serve', echoPort]).nextLine();
   const ways = await stage.waysTo(echoPort, { bytes: 'bytes', requests: 'redis' });

@@ -35,7 +35,15 @@ export async function measureRelay(stage: Stage, isWanted: (row: string) => bool
   if (engine === undefined) return {};
   const directory = stage.directory();
   const program = path.join(directory, 'load');
-  execFileSync('cc', ['-O2', '-static', '-pthread', '-o', program, path.join(import.meta.dirname, 'load.c')]);
+  execFileSync('cc', [
+    '-std=gnu23',
+    '-O2',
+    '-static',
+    '-pthread',
+    '-o',
+    program,
+    path.join(import.meta.dirname, 'load.c'),
+  ]);
   const image = await ensureRelayImage(engine, { note: console.warn });
   const service = { image, volumes: [`${program}:/load:ro`], stop_signal: 'SIGKILL' };
   const echo = { ...service, command: ['/load', 'serve', `${port}`], environment: { LOAD_HOST: '0.0.0.0' } };

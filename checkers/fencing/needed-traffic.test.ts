@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { simulate } from '../test-support/simulated-replicas.ts';
 import { simulation } from '../test-support/simulations.ts';
 import { checkFencing } from './index.ts';
 import { neededTraffic } from './needed-traffic.ts';
 
-it('leaves out prepare requests, and the checker says the same as with all of them', () => {
+it('leaves out prepare requests, and the checker says the same as with all of them', async () => {
   let leftOut = 0;
   let violations = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(new Set<number>(), new Set([0])).chain(simulation), (run) => {
       const simulated = simulate(run);
       // Both make a replica store a token, and write nothing.

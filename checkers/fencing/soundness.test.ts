@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareVersions, type ReplicaCell } from '../../core/evidence/fencing.ts';
 import { clausesOf, evidenceOf, ledgerOf, trafficOf } from '../test-support/evidence.ts';
@@ -7,10 +7,10 @@ import { simulation } from '../test-support/simulations.ts';
 import { checkFencing } from './index.ts';
 
 describe('fencing on simulated replicas', () => {
-  it('never reports replicas that fence correctly, whatever the network and restarts do', () => {
+  it('never reports replicas that fence correctly, whatever the network and restarts do', async () => {
     let staleArrivals = 0;
     let violations: readonly string[] = [];
-    fc.assert(
+    await fc.assert(
       fc.property(simulation(new Set()), (run) => {
         const result = checkFencing(simulate(run));
         staleArrivals += result.examined['staleArrivals'] ?? 0;
@@ -22,8 +22,8 @@ describe('fencing on simulated replicas', () => {
     expect(staleArrivals).toBeGreaterThan(50);
   });
 
-  it('never reports replicas that fence correctly when only some of the requests were observed', () => {
-    fc.assert(
+  it('never reports replicas that fence correctly when only some of the requests were observed', async () => {
+    await fc.assert(
       fc.property(simulation(new Set()), fc.integer({ min: 2, max: 4 }), (run, seenShare) => {
         const evidence = simulate(run);
         const traffic = evidence.traffic.filter((_, position) => position % seenShare === 0);
@@ -33,9 +33,9 @@ describe('fencing on simulated replicas', () => {
     );
   });
 
-  it('reports a replica that does not fence whenever it was seen to accept a stale write', () => {
+  it('reports a replica that does not fence whenever it was seen to accept a stale write', async () => {
     let found = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(simulation(new Set([0])), (run) => {
         const evidence = simulate(run);
         const seen = evidence.traffic.some(
@@ -66,8 +66,8 @@ describe('fencing, final reads through every possible read quorum', () => {
       ? [[]]
       : items.flatMap((item, at) => subsets(items.slice(at + 1), size - 1).map((rest) => [item, ...rest]));
 
-  it('reports a hidden acknowledged write if, and only if, the newest value in some read quorum has a lower token', () => {
-    fc.assert(
+  it('reports a hidden acknowledged write if, and only if, the newest value in some read quorum has a lower token', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 3, max: 6 }).chain((replicas) =>
           fc.record({

@@ -5,11 +5,7 @@ import type { PhenomenonName } from './phenomena.ts';
 type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
 /** `-process`: the order of a client is part of the cycle. `-realtime`: real time is. */
 export type AnomalyName =
-  | PhenomenonName
-  | CycleName
-  | `${CycleName}-${'process' | 'realtime'}`
-  | 'write-conflict'
-  | 'stale-read';
+  PhenomenonName | CycleName | `${CycleName}-${'process' | 'realtime'}` | 'write-conflict' | 'stale-read';
 
 const plain: Readonly<Record<CycleName | PhenomenonName | 'write-conflict' | 'stale-read', string>> = {
   G0: 'dirty write',

@@ -52,8 +52,7 @@ export const promises: Readonly<Record<Level, string>> = {
 
 /** `unknown` always has a reason. */
 export type LevelState =
-  | { readonly state: 'holds' | 'broken' }
-  | { readonly state: 'unknown'; readonly reason: string };
+  { readonly state: 'holds' | 'broken' } | { readonly state: 'unknown'; readonly reason: string };
 export type Findings = Readonly<Record<Level, LevelState>>;
 
 /** Collects what is known about single levels, and what follows from it for the others. */

@@ -143,7 +143,7 @@ export class OrderSearch {
     trail: number[],
     limits: SearchLimits,
   ): boolean {
-    for (let changed = true; changed; ) {
+    for (let changed = true; changed;) {
       changed = false;
       for (let at = from; at < to; at++) {
         if (decided[at] === 1) continue;
@@ -168,7 +168,7 @@ export class OrderSearch {
    * cycle has two of them. Edges with the same end stand together.
    */
   #isAddable(pairs: readonly number[]): boolean {
-    for (let at = 0; at < pairs.length; ) {
+    for (let at = 0; at < pairs.length;) {
       const to = pairs[at + 1] as number;
       let farthest = -1;
       let end = at;

@@ -160,7 +160,7 @@ function readAtomic(history: WeakHistory, chains: Chains, add: Add): void {
     }
 
     function addOfClient(read: number): void {
-      for (let before = previous[reader] as number; before >= 0; ) {
+      for (let before = previous[reader] as number; before >= 0;) {
         const chain = chains.chain[before] as number;
         const writer = chains.latestWriter(readKey[read] as number, chain, chains.position[before] as number);
         if (writer >= 0) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation } from '../../core/history/index.ts';
 import { cases } from '../../tests/test-support/cases.ts';
@@ -32,8 +32,8 @@ const reindexed = (operations: readonly Operation[]): Operation[] =>
   operations.map((operation, index) => ({ ...operation, index }));
 
 describe('the verdict', () => {
-  it('does not depend on the process numbers', () => {
-    fc.assert(
+  it('does not depend on the process numbers', async () => {
+    await fc.assert(
       fc.property(histories, (operations) => {
         const renamed = operations.map((operation) => ({
           ...operation,
@@ -45,8 +45,8 @@ describe('the verdict', () => {
     );
   });
 
-  it('does not depend on the unit of time or on the start time', () => {
-    fc.assert(
+  it('does not depend on the unit of time or on the start time', async () => {
+    await fc.assert(
       fc.property(
         histories,
         fc.integer({ min: 1, max: 1000 }),
@@ -61,10 +61,10 @@ describe('the verdict', () => {
     );
   });
 
-  it('stays the same if each value is replaced by another one, and different values stay different', () => {
+  it('stays the same if each value is replaced by another one, and different values stay different', async () => {
     const rename = (value: unknown): unknown =>
       Array.isArray(value) ? value.map(rename) : { value: `значение ${String(value)}` };
-    fc.assert(
+    await fc.assert(
       fc.property(histories, (operations) => {
         const renamed = operations.map((operation) => {
           const isReadInvocation = operation.type === 'invoke' && operation.f === 'read';
@@ -82,8 +82,8 @@ describe('the verdict', () => {
     );
   });
 
-  it('on a merged history of two keys follows from the verdicts on each key', () => {
-    fc.assert(
+  it('on a merged history of two keys follows from the verdicts on each key', async () => {
+    await fc.assert(
       fc.property(fc.tuple(histories, histories), ([a, b]) => {
         const keyed = [a, b].flatMap((operations, key) =>
           operations.map((operation) => ({
@@ -103,8 +103,8 @@ describe('the verdict', () => {
     );
   });
 
-  it('stays valid if one completion is removed, which makes the outcome unknown', () => {
-    fc.assert(
+  it('stays valid if one completion is removed, which makes the outcome unknown', async () => {
+    await fc.assert(
       fc.property(histories, fc.nat(), (operations, choice) => {
         fc.pre(verdict(operations) === 'valid');
         const completions = operations.filter((operation) => operation.type === 'ok');
@@ -123,8 +123,8 @@ describe('the verdict', () => {
     );
   });
 
-  it('stays invalid if more operations follow', () => {
-    fc.assert(
+  it('stays invalid if more operations follow', async () => {
+    await fc.assert(
       fc.property(histories, histories, (operations, more) => {
         fc.pre(verdict(operations) === 'invalid');
         // One unit later: operations at the same time would be concurrent.
@@ -144,9 +144,9 @@ describe('the verdict', () => {
 describe('a correct object', () => {
   it.each(Object.keys(models) as ModelName[])(
     'that is a %s never gets the verdict invalid, even with many concurrent operations',
-    (name) => {
+    async (name) => {
       const model = models[name] as Model<unknown>;
-      fc.assert(
+      await fc.assert(
         fc.property(fc.integer({ min: 1, max: 1 << 30 }), (seed) => {
           const random = randomFrom(seed);
           const shape = {

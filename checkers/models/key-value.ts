@@ -65,7 +65,7 @@ function seenBy(calls: readonly Call[]): (value: Value) => Value {
   return (value) => {
     if (value === UNSEEN) return UNSEEN;
     let low = 0;
-    for (let high = results.length; low < high; ) {
+    for (let high = results.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((results[middle] as string) < value) low = middle + 1;
       else high = middle;

@@ -57,8 +57,7 @@ export type GrowingAction =
 
 /** An operation described as an action on a counter. */
 export type CountingAction =
-  | { readonly kind: 'add'; readonly amount: number }
-  | { readonly kind: 'read'; readonly total: number };
+  { readonly kind: 'add'; readonly amount: number } | { readonly kind: 'read'; readonly total: number };
 
 /**
  * An operation described by the registers (*cells*) that it accesses, each with the value. It reads first and then

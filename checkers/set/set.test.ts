@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type CallRecord, clausesOf, evidenceOf, historyOf } from '../test-support/evidence.ts';
 import { checkSet, set } from './index.ts';
@@ -102,12 +102,12 @@ describe('set', () => {
     expect(set.applies?.(evidence([add(1, 10), { ...read([], 20), result: 1 }]))).toBe(false);
   });
 
-  it('finds the same lost elements as a comparison of every element with every read', () => {
+  it('finds the same lost elements as a comparison of every element with every read', async () => {
     const plan = fc.array(fc.record({ from: fc.nat(40), takes: fc.nat(10), shows: fc.subarray([0, 1, 2, 3]) }), {
       minLength: 1,
       maxLength: 8,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(plan, fc.array(fc.nat(40), { minLength: 4, maxLength: 4 }), (reads, addedAt) => {
         const calls = [
           ...addedAt.map((from, value) => add(value, from)),

@@ -40,7 +40,7 @@ const holdsLargeNumber = /\d{16}/;
 
 function quoteLargeNumbers(text: string): string {
   const parts: string[] = [];
-  for (let from = 0; from < text.length; ) {
+  for (let from = 0; from < text.length;) {
     const quote = text.indexOf('"', from);
     const start = quote === -1 ? text.length : quote;
     const end = quote === -1 ? start : (stringEnd(text, quote) ?? text.length);

@@ -26,7 +26,7 @@ export class LineSplitter {
     yield this.#form(text);
     const last = chunk.lastIndexOf('\n');
     this.#rest = chunk.slice(last + 1);
-    for (let from = first + 1; from <= last; ) {
+    for (let from = first + 1; from <= last;) {
       const next = this.#takePlain(chunk, from, last);
       if (next !== undefined) {
         from = next;

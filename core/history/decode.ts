@@ -76,7 +76,7 @@ function decodeUtf8(bytes: Buffer): string {
   const text = bytes.toString('utf8');
   if (!text.includes(replacement)) return text;
   const parts: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + lengthFrom(bytes[at] as number);
     const character = bytes.toString('utf8', at, end);
     // The file may also contain the replacement character itself.

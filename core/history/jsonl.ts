@@ -121,7 +121,7 @@ class BufferedLines implements JsonLinesFile {
   }
 
   async #write(bytes: Buffer): Promise<void> {
-    for (let rest = bytes; rest.length > 0; ) {
+    for (let rest = bytes; rest.length > 0;) {
       this.#inFlight = rest;
       const { bytesWritten } = await writeAt(this.#descriptor, rest, 0, rest.length, this.#position);
       this.#position += bytesWritten;
@@ -137,7 +137,7 @@ class BufferedLines implements JsonLinesFile {
       this.#encoder.end(),
     ]);
     try {
-      for (let written = 0; written < bytes.length; ) {
+      for (let written = 0; written < bytes.length;) {
         written += writeSync(this.#descriptor, bytes, written, bytes.length - written, this.#position + written);
       }
       fdatasyncSync(this.#descriptor);

@@ -1,6 +1,6 @@
 /**
  * Runs asynchronous work under a deadline. `AbortSignal.any([signal, AbortSignal.timeout(ms)])` would be shorter, but
- * Node 20 may garbage-collect the timeout signal before it fires. A request to a paused process would then never end.
+ * its timer stays after the work has settled, and doesn't keep the process alive until then.
  */
 import { setMaxListeners } from 'node:events';
 

@@ -66,7 +66,7 @@ const explanations: readonly Explanation[] = [
     matches: ({ message }) => /executable file not found|no such file or directory: unknown/i.test(message),
     cause: () => 'the image lacks the program that the node is started with',
     advice:
-      'the base image (--docker-base) must have every program that the nodes start; `node` must be Node.js 20.19 or newer',
+      'the base image (--docker-base) must have every program that the nodes start; `node` must be Node.js 26 or newer',
   },
 ];
 

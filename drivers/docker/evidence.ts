@@ -51,7 +51,7 @@ function isFramed(output: Buffer): boolean {
  */
 export function unframe(framed: Buffer): Buffer {
   const pieces: Buffer[] = [];
-  for (let at = 0; at + frameHeaderBytes <= framed.length; ) {
+  for (let at = 0; at + frameHeaderBytes <= framed.length;) {
     const from = at + frameHeaderBytes;
     const length = framed.readUInt32BE(at + 4);
     pieces.push(framed.subarray(from, from + length));

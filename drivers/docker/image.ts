@@ -18,7 +18,7 @@ import { type RegistryLogin, registryLogin } from './registry-login.ts';
 
 /** `scripts/container-engine.sh` makes this image, for machines that can't pull from a registry. */
 const localBase = 'seamproof-base:latest';
-const usualBase = 'node:22-bookworm-slim';
+const usualBase = 'node:26-bookworm-slim';
 /** Where the Dockerfile puts the target's files. */
 const filesDirectory = '/seamproof';
 

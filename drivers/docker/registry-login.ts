@@ -9,8 +9,7 @@ import { type Environment, readDockerConfig } from './docker-config.ts';
 
 /** In the form that the engine expects. */
 export type RegistryLogin =
-  | { readonly username: string; readonly password: string }
-  | { readonly identitytoken: string };
+  { readonly username: string; readonly password: string } | { readonly identitytoken: string };
 
 /** The key under which `docker` stores the login for Docker Hub. */
 const dockerHub = 'https://index.docker.io/v1/';

@@ -8,6 +8,7 @@ import path from 'node:path';
 import type { Client } from 'ssh2';
 import { z } from 'zod';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
+import { isNodeTooOld, oldestNode } from '../../core/util/node-version.ts';
 import { nodeScript, runProgram } from './command.ts';
 
 export interface LocalFile {
@@ -32,7 +33,6 @@ export interface HostFiles {
 
 const scriptTimeoutMs = 20_000;
 const uploadTimeoutMs = 120_000;
-const oldestNode = { major: 20, minor: 19 };
 
 /** Files go below the home directory. The system's temporary directory may be in memory, or be emptied during a run. */
 const checkScript = `
@@ -134,11 +134,10 @@ export async function prepareHost(options: {
 }
 
 function refuseOldNode(hostName: string, version: string): void {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major > oldestNode.major || (major === oldestNode.major && minor >= oldestNode.minor)) return;
+  if (!isNodeTooOld(version)) return;
   throw new InfrastructureError(
     'deploy',
-    `${hostName} has Node.js ${version}; nodes need ${oldestNode.major}.${oldestNode.minor} or newer`,
+    `${hostName} has Node.js ${version}; nodes need ${oldestNode} or newer`,
     'use --ssh-node with the path of a newer one on the host',
   );
 }

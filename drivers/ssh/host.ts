@@ -100,7 +100,7 @@ async function fetchLog(agent: AgentChannel, node: string, directory: string): P
   await mkdir(directory, { recursive: true });
   const file = await open(path.join(directory, `${node}.log`), 'w');
   try {
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const part = Buffer.from(logPartSchema.parse(await agent.request({ verb: 'read-log', node, offset })), 'base64');
       if (part.length === 0) return;
       await file.write(part);

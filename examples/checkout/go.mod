@@ -1,18 +1,17 @@
 module checkout
 
-go 1.22
+go 1.27.0
 
 require (
-	github.com/go-sql-driver/mysql v1.8.1
-	github.com/nats-io/nats.go v1.37.0
+	github.com/go-sql-driver/mysql v1.11.0
+	github.com/nats-io/nats.go v1.56.0
 )
 
 require (
-	filippo.io/edwards25519 v1.1.0 // indirect
-	github.com/klauspost/compress v1.17.2 // indirect
-	github.com/nats-io/nkeys v0.4.7 // indirect
+	filippo.io/edwards25519 v1.2.0 // indirect
+	github.com/klauspost/compress v1.21.1 // indirect
+	github.com/nats-io/nkeys v1.0.0 // indirect
 	github.com/nats-io/nuid v1.0.1 // indirect
-	golang.org/x/crypto v0.18.0 // indirect
-	golang.org/x/sys v0.16.0 // indirect
-	golang.org/x/text v0.14.0 // indirect
+	golang.org/x/crypto v0.62.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 )

@@ -66,7 +66,7 @@ func connect() *shop {
 }
 
 func (s *shop) setUp() error {
-	for _, statement := range strings.Split(schema, ";") {
+	for statement := range strings.SplitSeq(schema, ";") {
 		if _, err := s.db.Exec(statement); err != nil {
 			return err
 		}

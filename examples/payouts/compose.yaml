@@ -1,5 +1,5 @@
 x-node: &node
-  image: node:22
+  image: node:26
   working_dir: /app
   volumes: [".:/app:ro"]
   restart: unless-stopped

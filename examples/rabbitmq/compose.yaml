@@ -2,7 +2,7 @@ services:
   broker:
     image: rabbitmq:3
   worker:
-    image: node:22
+    image: node:26
     command: node worker.mjs
     working_dir: /app
     volumes: [".:/app"]

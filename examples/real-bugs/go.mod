@@ -1,6 +1,6 @@
 module realbugs
 
-go 1.23.0
+go 1.27
 
 require (
 	github.com/go-sql-driver/mysql v1.3.0

@@ -4,7 +4,7 @@
  * modules.
  * Try it: npx harness --help
  */
-import { nodeVersionProblem } from './node-version.ts';
+import { nodeVersionProblem } from '../../core/util/node-version.ts';
 
 const problem = nodeVersionProblem(process.version);
 if (problem === undefined) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CommandDescription } from './command.ts';
 import { parseArguments } from './parser.ts';
@@ -71,7 +71,7 @@ const line = fc
 it('reads plain lines like yargs does, and leaves all others to it', async () => {
   let plain = 0;
   await fc.assert(
-    fc.asyncProperty(line, async (words) => {
+    fc.property(line, async (words) => {
       const parsed = parsePlainArguments(words, commands);
       if (parsed === undefined) return;
       plain++;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatDuration, longestDurationMs, parseDurationMs } from './duration.ts';
 
@@ -47,8 +47,8 @@ describe('durations', () => {
     expect(parseDurationMs(`${longestDurationMs + 1}ms`)).toBeUndefined();
   });
 
-  it('stay the same when they are written and read again', () => {
-    fc.assert(
+  it('stay the same when they are written and read again', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: longestDurationMs }), (ms) => {
         expect(parseDurationMs(formatDuration(ms))).toBe(ms);
       }),

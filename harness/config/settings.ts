@@ -324,7 +324,7 @@ export const settings = {
     kind: 'value',
     placeholder: 'image',
     description: 'Base image for the image of the nodes; it must contain Node.js',
-    defaultText: 'seamproof-base if it exists, else node:22-bookworm-slim',
+    defaultText: 'seamproof-base if it exists, else node:26-bookworm-slim',
     schema: text,
     expected: 'the name of an image',
   },

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { editDistance, suggest } from './suggest.ts';
 
@@ -13,8 +13,8 @@ describe('suggestions', () => {
     expect(editDistance(from, to)).toBe(distance);
   });
 
-  it('measure the same distance in both directions, and 0 only for equal words', () => {
-    fc.assert(
+  it('measure the same distance in both directions, and 0 only for equal words', async () => {
+    await fc.assert(
       fc.property(fc.string({ maxLength: 8 }), fc.string({ maxLength: 8 }), (a, b) => {
         expect(editDistance(a, b)).toBe(editDistance(b, a));
         expect(editDistance(a, b) === 0).toBe(a === b);

@@ -5,8 +5,8 @@
 export * from './live/index.ts';
 export {
   canRejudge,
-  type Entry,
   crashedByFaultsIn,
+  type Entry,
   entriesOf,
   estimateIn,
   explorationOf,

@@ -4,12 +4,12 @@ import { z } from 'zod';
 import { levels } from '../../checkers/isolation/levels.ts';
 import { pipelineSettings } from '../config/index.ts';
 import { durationSchema, type Workload } from '../load/index.ts';
+import { functionSchema as fn } from '../user-code/index.ts';
 import type { TargetDefinition } from './definition.ts';
 import type { Known } from './known.ts';
 import { type Ports, portsByName, portsSchema } from './ports.ts';
 import { standInsSchema } from './stand-ins/definition.ts';
 
-const fn = z.custom<(...args: never) => unknown>((value) => typeof value === 'function', 'expected a function');
 const text = z.string().min(1);
 const path = z.string().regex(/^\//, "expected a path such as '/health'");
 const ready = z.union([path, z.enum(['tcp', 'exit']), z.instanceof(RegExp), fn]);

@@ -1,10 +1,11 @@
 /** Refuses a wrong definition when its file is loaded, so before anything starts. */
 import { z } from 'zod';
 
-export const functionSchema = z.custom<(...args: never) => unknown>(
-  (value) => typeof value === 'function',
-  'expected a function',
-);
+/** It fails as a wrong type. After a failed refinement, a union would give this message instead of its own. */
+export const functionSchema = z.custom<(...args: never) => unknown>().check(({ value: input, issues }) => {
+  if (typeof input !== 'function')
+    issues.push({ code: 'invalid_type', expected: 'function', input, message: 'expected a function' });
+});
 /** Names appear in commands, paths and file names. */
 export const nameSchema = z
   .string()

@@ -41,7 +41,7 @@ export class Frames {
 
   read(bytes: Buffer): readonly Part[] {
     const parts: Part[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#left > 0) {
         const piece = bytes.subarray(at, at + this.#left);
         at += piece.length;

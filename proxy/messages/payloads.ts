@@ -13,7 +13,7 @@ export function readPayloads(format: FrameFormat, onPayload: (bytes: Buffer) => 
   /** Of the payload and the trailer. */
   let left = 0;
   return (chunk) => {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (left > 0) {
         const piece = chunk.subarray(at, at + left);
         onPayload(piece.subarray(0, Math.max(0, left - format.trailerBytes)));

@@ -71,7 +71,7 @@ function endOfString(sql: string, quote: string, from: number, hasEscapes: boole
 function endOfNestedComment(sql: string, from: number): number {
   const mark = /\/\*|\*\//g;
   mark.lastIndex = from;
-  for (let depth = 1; depth > 0; ) {
+  for (let depth = 1; depth > 0;) {
     const found = mark.exec(sql);
     if (found === null) return sql.length;
     depth += found[0] === '/*' ? 1 : -1;

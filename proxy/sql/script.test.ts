@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Dialect, mysqlDialect, mysqlDialectWithoutEscapes, postgresDialect } from './mask.ts';
 import { scriptOf } from './script.ts';
@@ -96,14 +96,12 @@ it('doubts the end of a query that it has seen only in part', () => {
   expect(scriptOf('select a from b', postgresDialect, true).statements).toMatchObject([{ isUncertain: true }]);
 });
 
-it('gives any text short names', () => {
+it('gives any text short names', async () => {
   const piece = fc.constantFrom(
     ...'with select from insert create table a ( ) , . ; \' " ` $$ /* */ -- \\ 1'.split(' '),
   );
   const hasShortNames = (pieces: readonly string[], dialect: Dialect): boolean =>
     scriptOf(pieces.join(' '), dialect).statements.every(({ name }) => name.length > 0 && name.length < 1000);
   const dialects = fc.constantFrom(postgresDialect, mysqlDialect);
-  expect(fc.check(fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), dialects, hasShortNames)).failed).toBe(
-    false,
-  );
+  await fc.assert(fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), dialects, hasShortNames));
 });

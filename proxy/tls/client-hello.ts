@@ -28,13 +28,13 @@ export function wishesIn(bytes: Buffer): Wishes | undefined {
   const [, afterCiphers] = vector(afterSessionId, 2);
   const [, afterCompressions] = vector(afterCiphers, 1);
   const extensions = new Map<number, Buffer>();
-  for (let [rest] = vector(afterCompressions, 2); rest.length >= 4; ) {
+  for (let [rest] = vector(afterCompressions, 2); rest.length >= 4;) {
     const [content, after] = vector(rest.subarray(2), 2);
     extensions.set(rest.readUInt16BE(0), vector(content, 2)[0]);
     rest = after;
   }
   const alpn: string[] = [];
-  for (let rest = extensions.get(alpnExtension); rest !== undefined && rest.length > 0; ) {
+  for (let rest = extensions.get(alpnExtension); rest !== undefined && rest.length > 0;) {
     const [name, after] = vector(rest, 1);
     alpn.push(name.toString('latin1'));
     rest = after;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { historyOf, operation, smallEvidence } from '../test-support/small.ts';
 import { axisBetween, binOf, second, timeAxis } from './axis.ts';
@@ -7,8 +7,8 @@ import { clientOperations } from './operations.ts';
 import { windowFigures } from './windows.ts';
 
 describe('the time axis', () => {
-  it('has at most `maxBins` bins, covers the whole time, and starts on a multiple of the bin length', () => {
-    fc.assert(
+  it('has at most `maxBins` bins, covers the whole time, and starts on a multiple of the bin length', async () => {
+    await fc.assert(
       fc.property(
         fc.nat(1e6),
         fc.integer({ min: 1, max: 1e6 }),
@@ -64,8 +64,8 @@ describe('client operations', () => {
 });
 
 describe('latency', () => {
-  it('quantiles are measured values: for p99, at least 99 % of all values are not larger', () => {
-    fc.assert(
+  it('quantiles are measured values: for p99, at least 99 % of all values are not larger', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(1000), { minLength: 1 }), fc.constantFrom(0.5, 0.95, 0.99), (values, share) => {
         const sorted = Float64Array.from(values).sort();
         const value = nearestRank(sorted, share) ?? Number.NaN;

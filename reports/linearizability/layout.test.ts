@@ -55,8 +55,8 @@ const intervals = fc.array(
 );
 
 describe('the layout of a violation', () => {
-  it('draws an operation to the left of another if it ended before the other began, and otherwise lets them overlap', () => {
-    fc.assert(
+  it('draws an operation to the left of another if it ended before the other began, and otherwise lets them overlap', async () => {
+    await fc.assert(
       fc.property(intervals, (given) => {
         const { bars } = layOut(storyOf(given));
         for (const one of bars) {
@@ -70,8 +70,8 @@ describe('the layout of a violation', () => {
     );
   });
 
-  it('gives every bar enough room for its label, and keeps all bars inside the picture', () => {
-    fc.assert(
+  it('gives every bar enough room for its label, and keeps all bars inside the picture', async () => {
+    await fc.assert(
       fc.property(intervals, (given) => {
         const { bars, width, reasonX } = layOut(storyOf(given));
         for (const { x, width: barWidth, text } of bars) {
@@ -85,8 +85,8 @@ describe('the layout of a violation', () => {
     );
   });
 
-  it('puts linearization points inside their operations, from left to right, and the cross to the right of them', () => {
-    fc.assert(
+  it('puts linearization points inside their operations, from left to right, and the cross to the right of them', async () => {
+    await fc.assert(
       fc.property(intervals, (given) => {
         const { bars, orders } = layOut(storyOf(given));
         for (const { points, impossiblePoint } of orders) {

@@ -3,4 +3,4 @@ export { type RunEntry, runEntry, runEntrySchema } from './entry.ts';
 export { filesPage } from './files-page.ts';
 export type { ListedRun } from './listed-run.ts';
 export { runsPage } from './page.ts';
-export { createSummaryReporter, createTrendReporter, summaryFile, trendFile } from './reporters.ts';
+export { createSummaryReporter, summaryFile, trendFile } from './reporters.ts';

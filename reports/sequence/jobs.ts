@@ -39,7 +39,7 @@ export function matchByJob(
     (one.journeys ?? one.returned)?.some((key) => key !== subject.journey) ??
     (one.from === 'client' && !known.has(one));
   // A call that one job has sent begins the next job, at its callee.
-  for (let before = 0; before < known.size; ) {
+  for (let before = 0; before < known.size;) {
     before = known.size;
     for (const [job, sent] of byJob) {
       const whole = [...(job?.records ?? []), ...sent];

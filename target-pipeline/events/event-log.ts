@@ -117,7 +117,7 @@ export async function logHead(registers: Registers, from: number, deadlineMs: nu
     low += step;
     step *= 2;
   }
-  for (let high = low + step; high - low > 1; ) {
+  for (let high = low + step; high - low > 1;) {
     const middle = (low + high) >> 1;
     const length = await lengthOf(middle);
     if (length === undefined) return undefined;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defined } from '../runtime/defined.ts';
 import { createHybridLogicalClock, formatStamp, type HybridLogicalClock, parseStamp } from './hybrid-logical-clock.ts';
@@ -141,12 +141,12 @@ describe('stamps', () => {
     node: fc.constantFrom('a', 'b', 'order-1'),
   });
 
-  it('have the same parts after formatting and parsing', () => {
-    fc.assert(fc.property(part, (parts) => void expect(parseStamp(formatStamp(parts))).toEqual(parts)));
+  it('have the same parts after formatting and parsing', async () => {
+    await fc.assert(fc.property(part, (parts) => void expect(parseStamp(formatStamp(parts))).toEqual(parts)));
   });
 
-  it('sort in the same order as strings and as numbers', () => {
-    fc.assert(
+  it('sort in the same order as strings and as numbers', async () => {
+    await fc.assert(
       fc.property(part, part, (a, b) => {
         const numeric = a.wallMs - b.wallMs || a.counter - b.counter;
         fc.pre(numeric !== 0);
@@ -167,8 +167,8 @@ describe('stamps', () => {
       return { time, clock: clockAt(time, name, maxOffsetMs), last: '' };
     });
 
-  it('are unique and later than all earlier stamps of their node while no clock is too far ahead', () => {
-    fc.assert(
+  it('are unique and later than all earlier stamps of their node while no clock is too far ahead', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
         const nodes = startNodes(1_000_000_000);
         const seen = new Set<string>();
@@ -191,9 +191,9 @@ describe('stamps', () => {
     );
   });
 
-  it('are later than all their causes, whatever the wall clocks do', () => {
-    fc.assert(
-      fc.property(fc.array(step, { maxLength: 100 }), fc.infiniteStream(fc.nat()), (steps, picks) => {
+  it('are later than all their causes, whatever the wall clocks do', async () => {
+    await fc.assert(
+      fc.property(fc.array(step, { maxLength: 100 }), fc.iterator(fc.nat()), (steps, picks) => {
         const nodes = startNodes(5_000);
         const stamps: string[] = [];
         for (const { node, wallStepMs } of steps) {

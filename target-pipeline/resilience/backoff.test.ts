@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fullJitter } from './backoff.ts';
 
@@ -10,8 +10,8 @@ describe('full jitter', () => {
     expect([1, 2, 3, 4, 5, 6, 60].map(longest)).toEqual([50, 100, 200, 400, 800, 1_000, 1_000]);
   });
 
-  it('spreads waits evenly between 0 and the longest wait', () => {
-    fc.assert(
+  it('spreads waits evenly between 0 and the longest wait', async () => {
+    await fc.assert(
       fc.property(
         fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }),
         fc.integer({ min: 1, max: 20 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson, claim, fingerprint, keyInFlight, refuseWhileInFlight } from './idempotency.ts';
 
@@ -43,8 +43,8 @@ describe('the fingerprint of a body', () => {
     expect(fingerprint({})).toBe('44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a');
   });
 
-  it('does not depend on the order of members, and is valid JSON of the same value', () => {
-    fc.assert(
+  it('does not depend on the order of members, and is valid JSON of the same value', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(fingerprint(reordered(value))).toBe(fingerprint(value));
         // Compare with a value that went through JSON, because JSON has no −0.
@@ -53,8 +53,8 @@ describe('the fingerprint of a body', () => {
     );
   });
 
-  it('differs for values that differ', () => {
-    fc.assert(
+  it('differs for values that differ', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
         fc.pre(JSON.stringify(JSON.parse(canonicalJson(a))) !== JSON.stringify(JSON.parse(canonicalJson(b))));
         expect(fingerprint(a)).not.toBe(fingerprint(b));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defined } from '../runtime/defined.ts';
 import { problemCode } from '../runtime/index.ts';
@@ -92,7 +92,7 @@ describe('the load shedder', () => {
       deadlineMs: fc.integer({ min: 0, max: 60 }),
     });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(arrival, { maxLength: 40 }),
         fc.integer({ min: 1, max: 3 }),
         fc.integer({ min: 0, max: 4 }),

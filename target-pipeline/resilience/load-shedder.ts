@@ -14,8 +14,7 @@ export interface LoadShedderOptions {
 export type ShedReason = 'queue-full' | 'deadline-passed' | 'caller-left';
 
 export type Admission<Result> =
-  | { readonly kind: 'done'; readonly value: Result }
-  | { readonly kind: 'shed'; readonly reason: ShedReason };
+  { readonly kind: 'done'; readonly value: Result } | { readonly kind: 'shed'; readonly reason: ShedReason };
 
 export interface LoadShedder {
   /** Runs `work` when the request's turn comes, or sheds the request. Rejects if `work` does. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createRetryBudget } from './retry-budget.ts';
 
@@ -54,9 +54,9 @@ describe('the retry budget', () => {
     expect(budget.available()).toBe(1);
   });
 
-  it('allows a retry exactly when R ≤ β·F + m·τ still holds in the window', () => {
+  it('allows a retry exactly when R ≤ β·F + m·τ still holds in the window', async () => {
     const event = fc.record({ afterMs: fc.integer({ min: 0, max: 4_000 }), isFirst: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(event, { maxLength: 200 }),
         fc.integer({ min: 0, max: 100 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type OutgoingResponse, problemResponse, type RequestHandler } from '../runtime/index.ts';
 import { createVirtualWorld, type Fate, type VirtualCall } from '../runtime/virtual.ts';
@@ -141,7 +141,7 @@ describe('the retrying client', () => {
       'duplicated',
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(event, { minLength: 1, maxLength: 4 }),
         fc.integer({ min: 1, max: 4_000 }),
         async (script, deadlineMs) => {

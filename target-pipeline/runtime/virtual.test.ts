@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { IncomingRequest, OutgoingResponse, Runtime, TransportError } from './port.ts';
 import { createVirtualWorld, type VirtualNode, type VirtualWorld } from './virtual.ts';
@@ -68,7 +68,7 @@ describe('virtual time', () => {
   it('runs timers in the order of their due times, equal ones in the order they were created, and no cancelled ones', async () => {
     const plan = fc.record({ ms: fc.nat({ max: 20 }), cancelled: fc.boolean() });
     await fc.assert(
-      fc.asyncProperty(fc.array(plan, { maxLength: 60 }), async (plans) => {
+      fc.property(fc.array(plan, { maxLength: 60 }), async (plans) => {
         const world = createVirtualWorld({ seed: 1 });
         const { timers } = world.node('a').runtime;
         const fired: number[] = [];

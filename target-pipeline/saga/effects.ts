@@ -25,9 +25,7 @@ export interface FinalOutcome {
  * leader.
  */
 export type StepOutcome =
-  | FinalOutcome
-  | { readonly kind: 'pending'; readonly reason: string }
-  | { readonly kind: 'fenced' };
+  FinalOutcome | { readonly kind: 'pending'; readonly reason: string } | { readonly kind: 'fenced' };
 
 export type CallResult = Awaited<ReturnType<RetryingClient['call']>>;
 

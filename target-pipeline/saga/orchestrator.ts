@@ -127,7 +127,7 @@ export class Orchestrator {
 
   async #run(orderId: string, known: OrderRecord | undefined): Promise<void> {
     let record = known;
-    for (let round = 0; this.#options.term.isValid(); ) {
+    for (let round = 0; this.#options.term.isValid();) {
       const next =
         known === undefined
           ? await this.#resumedSagas.run(() =>

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { bugs } from '../bugs/index.ts';
 import { components } from '../components.ts';
@@ -112,7 +112,7 @@ describe('durability', () => {
         token: fc.integer({ min: 1, max: 4 }),
       });
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
+        fc.property(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
           const { world, node, open, restart } = replica(acceptorRules, 600);
           node.disk.syncMs = 3;
           let acceptor = await open();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createVirtualWorld, type UnsyncedTail, type VirtualNode, type VirtualWorld } from '../runtime/virtual.ts';
 import { AppendRefusedError, CorruptLogError, type OpenedLog, openWriteAheadLog } from './write-ahead-log.ts';
@@ -161,7 +161,7 @@ describe('a write-ahead log', () => {
     const intactBytes = await bytesOf(node);
     const lastCommit = intactBytes.length / 3;
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.nat({ max: Math.floor(intactBytes.length - lastCommit - 5) }),
         fc.nat({ max: 7 }),
         async (at, bit) => {

@@ -114,7 +114,7 @@ function parseLog(buffer: Buffer): ParsedLog {
   const records: string[] = [];
   let offset = 0;
   for (let payload = commitAt(buffer, offset); payload !== undefined; payload = commitAt(buffer, offset)) {
-    for (let recordStart = 0; recordStart < payload.length; ) {
+    for (let recordStart = 0; recordStart < payload.length;) {
       const recordEnd = recordStart + recordHeaderBytes + payload.readUInt32LE(recordStart);
       records.push(payload.toString('utf8', recordStart + recordHeaderBytes, recordEnd));
       recordStart = recordEnd;

@@ -1,6 +1,6 @@
 # MISTAKE names one of the mistakes in service.mjs. Without it, the system is right.
 x-service: &service
-  image: node:22
+  image: node:26
   working_dir: /app
   volumes: [".:/app:ro"]
   restart: unless-stopped

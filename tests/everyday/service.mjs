@@ -20,7 +20,7 @@ const takeItem = (client) => client.query('update stock set left_over = left_ove
 const addLine = (id, client) => client.query('insert into lines values ($1)', [id]);
 
 async function order(id, client) {
-  for (let isTaken = false; ; ) {
+  for (let isTaken = false; ;) {
     try {
       await client.query('begin');
       // The mistake goes on behind the statements that had succeeded, although the deadlock has rolled them back.

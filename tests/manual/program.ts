@@ -19,9 +19,9 @@ export function programWith(files: ReadonlyMap<string, string> = new Map()): ts.
     strict: true,
     noEmit: true,
     allowImportingTsExtensions: true,
-    target: ts.ScriptTarget.ES2023,
+    target: ts.ScriptTarget.ES2025,
     module: ts.ModuleKind.NodeNext,
-    lib: ['lib.es2023.d.ts'],
+    lib: ['lib.es2025.d.ts'],
     types: ['node'],
     paths: Object.fromEntries([...entryPoints].map(([name, file]) => [name, [file]])),
   };

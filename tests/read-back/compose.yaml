@@ -4,7 +4,7 @@ services:
     image: postgres:16
     environment: { POSTGRES_PASSWORD: secret }
   api:
-    image: node:22
+    image: node:26
     working_dir: /app
     volumes: [".:/app:ro"]
     command: node service.mjs

@@ -1,5 +1,5 @@
 /** Properties of `fast-check` draw their cases from the same seed as all other random tests. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { firstSeed } from './cases.ts';
 
 fc.configureGlobal({ seed: firstSeed });

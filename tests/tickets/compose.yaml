@@ -1,6 +1,6 @@
 # The default is the correct system. MISTAKE switches on one of the mistakes in MISTAKES.md.
 x-service: &service
-  image: node:22
+  image: node:26
   working_dir: /app
   volumes: [".:/app:ro"]
   restart: unless-stopped

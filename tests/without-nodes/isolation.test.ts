@@ -89,7 +89,7 @@ it('with --fail-fast, the thread that follows a run tells of the anomaly', async
     ]),
   ];
   writeFileSync(historyFile, lines.join(''));
-  // Node.js 20 can't start its worker thread from source.
+  // It finds its worker thread in `dist/`.
   const root = path.resolve(import.meta.dirname, '../..');
   execFileSync(process.execPath, [path.join(root, 'scripts/build-module.mjs'), 'harness/stress/drive/fail-fast.ts']);
   const built = pathToFileURL(path.join(root, 'dist/harness/stress/drive/fail-fast.js'));

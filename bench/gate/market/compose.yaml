@@ -4,7 +4,7 @@ services:
     environment: { POSTGRES_PASSWORD: secret }
     volumes: ["./migrations:/docker-entrypoint-initdb.d:ro"]
   api:
-    image: node:22
+    image: node:26
     command: node server.mjs
     working_dir: /srv
     volumes: [".:/srv"]

@@ -41,7 +41,7 @@ function inProcess(stopped: number[] = [], tamper: (slot: number) => Tampering =
       else if (message.kind !== silentAt) serve(message);
     });
     return {
-      post: (message, transfer) => port1.postMessage(message, transfer),
+      post: (message, transfer) => port1.postMessage(message, [...transfer]),
       listen(callback) {
         onMessage = callback;
         port1.on('message', callback);

@@ -4,7 +4,7 @@
  */
 export function firstInvokedFrom(invokedAt: ArrayLike<number>, sorted: readonly number[], position: number): number {
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1;
     if ((invokedAt[sorted[middle] as number] as number) < position) low = middle + 1;
     else high = middle;

@@ -139,7 +139,7 @@ export function relevantCalls(
       if (kind === REGISTER_CAS) expecting.push(local);
     } else if (kind !== REGISTER_WRITE) observed[first[local] as number] = 1;
   }
-  for (let changed = true; changed; ) {
+  for (let changed = true; changed;) {
     changed = false;
     for (const local of expecting) {
       if (observed[second[local] as number] === 0 || observed[first[local] as number] === 1) continue;

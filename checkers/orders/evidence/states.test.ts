@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { OrderStatus } from '../../../core/evidence/orders.ts';
 import { mayMove, reachable, terminalStatuses } from './states.ts';
@@ -15,14 +15,14 @@ const statuses: readonly OrderStatus[] = [
 const anyStatus = fc.constantFrom(...statuses);
 
 describe('order states', () => {
-  it('form a graph without cycles: an order never returns to a state that it left', () => {
-    fc.assert(
+  it('form a graph without cycles: an order never returns to a state that it left', async () => {
+    await fc.assert(
       fc.property(anyStatus, anyStatus, (from, to) => from === to || !(reachable(from, to) && reachable(to, from))),
     );
   });
 
-  it('can reach exactly what a chain of steps leads to', () => {
-    fc.assert(
+  it('can reach exactly what a chain of steps leads to', async () => {
+    await fc.assert(
       fc.property(anyStatus, anyStatus, (from, to) => {
         const found = new Set<OrderStatus>([from]);
         for (const status of found) for (const next of statuses) if (mayMove(status, next)) found.add(next);

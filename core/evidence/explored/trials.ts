@@ -80,15 +80,7 @@ export interface Trial {
  * - `control`: customers and restarts without a fault.
  */
 export type TimeUse =
-  | 'visit'
-  | 'boot'
-  | 'settling'
-  | 'looking'
-  | 'horizon'
-  | 'reading back'
-  | 'second try'
-  | 'control'
-  | 'other';
+  'visit' | 'boot' | 'settling' | 'looking' | 'horizon' | 'reading back' | 'second try' | 'control' | 'other';
 export type SpentMs = Readonly<Partial<Record<TimeUse, number>>>;
 
 export function sumOfSpent(all: readonly { readonly spentMs?: SpentMs }[]): SpentMs {

@@ -7,15 +7,7 @@ import { typeOf } from './spelling.ts';
  * also be a value. `no rows`: a statement found or changed none. `confirmation`: another word for success.
  */
 export type ResultWord =
-  | 'ok'
-  | 'fail'
-  | 'info'
-  | 'error'
-  | 'refusal'
-  | 'no key'
-  | 'nothing'
-  | 'no rows'
-  | 'confirmation';
+  'ok' | 'fail' | 'info' | 'error' | 'refusal' | 'no key' | 'nothing' | 'no rows' | 'confirmation';
 
 const anyOf = (words: string): RegExp => new RegExp(`^(?:${words.replaceAll(' ', '|')})$`);
 

@@ -39,7 +39,7 @@ export async function readTransactions(
   };
   for await (const chunk of chunksOf(path)) {
     onRead?.(chunk.length);
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       if (kept === part.length - 1) {
         // A single entry fills the part.
         const larger = Buffer.allocUnsafe(part.length * 2);

@@ -1,6 +1,6 @@
 module realbugs
 
-go 1.23.0
+go 1.27
 
 require (
 	filippo.io/edwards25519 v1.1.0 // indirect

@@ -30,7 +30,7 @@ group('harness doctor', () => {
   });
 
   it('finds out whether Node.js is too old', () => {
-    expect([examineNode('20.18.3'), examineNode('20.19.0'), examineNode('22.1.0')].map(({ state }) => state)).toEqual([
+    expect([examineNode('24.18.3'), examineNode('26.0.0'), examineNode('27.1.0')].map(({ state }) => state)).toEqual([
       'bad',
       'good',
       'good',

@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { isNodeTooOld, oldestNode } from '../../../core/util/node-version.ts';
 import { freePorts } from '../../../drivers/index.ts';
 import type { Examination } from './examination.ts';
 
-const oldestNode = { major: 20, minor: 19 };
 const portsOfARun = 50;
 const scarceBytes = 1024 ** 3;
 const timerMs = 20;
@@ -24,17 +24,13 @@ export async function examineMachine(runsDirectory: string): Promise<readonly Ex
 }
 
 export function examineNode(version: string): Examination {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const isRecent = major > oldestNode.major || (major === oldestNode.major && minor >= oldestNode.minor);
-  const oldest = `${oldestNode.major}.${oldestNode.minor}`;
-  return isRecent
-    ? { subject: 'Node.js', state: 'good', detail: `version ${version}` }
-    : {
-        subject: 'Node.js',
-        state: 'bad',
-        detail: `version ${version}; ${oldest} or newer is needed`,
-        advice: `install Node.js ${oldest} or newer`,
-      };
+  if (!isNodeTooOld(version)) return { subject: 'Node.js', state: 'good', detail: `version ${version}` };
+  return {
+    subject: 'Node.js',
+    state: 'bad',
+    detail: `version ${version}; ${oldestNode} or newer is needed`,
+    advice: `install Node.js ${oldestNode} or newer`,
+  };
 }
 
 function examinePermissions(): Examination {

@@ -41,8 +41,7 @@ export interface Threshold {
  * nodes. A gauge has a maximum and a minimum. A ratio counts as a gauge with one value.
  */
 export type Figure =
-  | { readonly kind: 'percentile'; readonly percent: number }
-  | { readonly kind: 'count' | 'max' | 'min' };
+  { readonly kind: 'percentile'; readonly percent: number } | { readonly kind: 'count' | 'max' | 'min' };
 
 export const operators = {
   '<=': (value: number, bound: number) => value <= bound,

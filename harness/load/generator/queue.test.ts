@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { dequeue, emptyQueue, enqueue, type Queue } from './queue.ts';
 
-test('times leave a queue in the order in which they came, and no earlier queue changes', () => {
+test('times leave a queue in the order in which they came, and no earlier queue changes', async () => {
   const times = (queue: Queue): number[] =>
     queue.oldest === undefined ? [] : [queue.oldest.time, ...times(dequeue(queue))];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.boolean()), (steps) => {
       const queues = [{ queue: emptyQueue, expected: [] as number[] }];
       steps.forEach((adds, step) => {

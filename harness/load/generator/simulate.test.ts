@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createRecorder } from '../../../core/history/index.ts';
 import { stagger } from './arrivals.ts';
@@ -12,8 +12,8 @@ import type { Generator } from './types.ts';
 const reads = repeat(once({ f: 'read' }));
 
 describe('the simulator', () => {
-  test('makes histories that the recorder accepts: ordered, with one open operation for each process, and no reused process numbers', () => {
-    fc.assert(
+  test('makes histories that the recorder accepts: ordered, with one open operation for each process, and no reused process numbers', async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.integer({ min: 1, max: 6 }), (seed, concurrency) => {
         const random = createRandom(seed, 'outcomes');
         const choices = mix(createRandom(seed, 'mix'), [reads, repeat(once({ f: 'write', value: 1, key: 'k' }))]);

@@ -13,7 +13,7 @@ export function trustNodes(urls: Iterable<string>): () => void {
   for (const origin of added) origins.add(origin);
   if (added.length > 0 && !isInstalled) {
     isInstalled = true;
-    const lenient = new Agent({ connect: { rejectUnauthorized: false } });
+    const lenient = new Agent({ connect: { rejectUnauthorized: false }, allowH2: false });
     setGlobalDispatcher(
       getGlobalDispatcher().compose(
         (dispatch) => (options, handler) =>

@@ -41,7 +41,7 @@ export async function settleChecks(run: Setting, stage: Stage, checks: readonly 
   await askAll(run, stage, checks);
   const wait = settler.beginWait();
   const noteAt = run.clock.now() + nsOf(Math.min(noteAfterMs, horizonMs / 2));
-  for (let hasNoted = false; failing().length > 0; ) {
+  for (let hasNoted = false; failing().length > 0;) {
     if (!hasNoted && run.clock.now() > noteAt) {
       hasNoted = true;
       observer.note(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
 import { readRulings } from '../../baseline/logic/oracle/judge.ts';
@@ -9,7 +9,7 @@ const numRuns = deep ? 500 : 15;
 
 describe('a generated shop that is correct', () => {
   it('is valid once its team has ruled on bookkeeping and compensation', async () => {
-    const isValid = fc.asyncProperty(correctShops, async (shop) => {
+    const isValid = fc.property(correctShops, async (shop) => {
       const { verdict, summary } = await exploreSimulated(shop);
       expect(verdict, summary).toBe('valid');
     });
@@ -17,7 +17,7 @@ describe('a generated shop that is correct', () => {
   });
 
   it('is never invalid without an accept file', async () => {
-    const isNotInvalid = fc.asyncProperty(correctShops, async (shop) => {
+    const isNotInvalid = fc.property(correctShops, async (shop) => {
       const { verdict, summary } = await exploreSimulated(shop, { rulings: readRulings('') });
       expect(verdict, summary).not.toBe('invalid');
     });

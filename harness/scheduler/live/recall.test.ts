@@ -1,6 +1,6 @@
 /** An exploration that takes over what another has learned. */
 import { deserialize, serialize } from 'node:v8';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
 import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
@@ -70,7 +70,7 @@ it.each([2300, 2900, 3700])('waits for the write of a count that is flushed ever
 it('gives any shop the same verdict', async () => {
   const shops = fc.oneof(correctShops, fc.constantFrom(...(Object.keys(mistakes) as Mistake[])).chain(shopsWith));
   const recalled: boolean[] = [];
-  const isSame = fc.asyncProperty(shops, async (shop) => {
+  const isSame = fc.property(shops, async (shop) => {
     const [first, second] = await exploreTwice(shop, shop);
     expect(second.verdict, second.summary).toBe(first.verdict);
     recalled.push(hasRecalled(second));

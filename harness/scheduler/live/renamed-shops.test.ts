@@ -1,6 +1,6 @@
 /** Names only give guesses, and every guess is printed. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { breaksPromise, questionsOf } from '../../../core/evidence/exploration.ts';
 import { deep } from '../../../tests/test-support/cases.ts';
@@ -45,7 +45,7 @@ const harmsIn = ({ endings }: Explored): readonly string[] =>
 
 it('renaming a route, a table or a column changes no harm, except by an excuse or until a question is answered', async () => {
   const everAsked = new Set<string>();
-  const keepsItsHarm = fc.asyncProperty(shops, names, async (shop, { route, ...others }) => {
+  const keepsItsHarm = fc.property(shops, names, async (shop, { route, ...others }) => {
     const only = ['lost-re', 'error'];
     const exploreRenamed = (named: readonly string[]): Promise<Explored> => {
       const rulings = { ...teamRulings, isNamed: (name: string) => named.includes(name) };
@@ -95,7 +95,7 @@ it.each(Object.entries(wordLists))('no table named after the list "%s" makes a m
     ['order on the page of thanks', 'leave client>api GET /thanks', 'orders'],
     ['team without an owner', 'lost-request api>db INSERT members', 'members'],
   ] as const;
-  const staysFound = fc.asyncProperty(fc.constantFrom(...examplesOf(words)), async (word) => {
+  const staysFound = fc.property(fc.constantFrom(...examplesOf(words)), async (word) => {
     for (const [name, trial, table] of cases) {
       const options = { only: [trial], system: renaming({ [table]: `coaching_${word}` }) };
       const shop = { ...plainShop, race: { name, isRepaired: false } };

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
 import { type Blueprint, correctShops, plainShop } from './test-support/blueprints.ts';
@@ -43,7 +43,7 @@ const ofAll = ['INSERT orders', 'UPDATE orders', 'INSERT invoices', 'UPDATE tota
 
 describe('a generated shop that drops or repeats a write is never valid, unless that is harmless', () => {
   it.each([...ofAll, ...ofHabits])('%s', async (statement, needed) => {
-    const isSeen = fc.asyncProperty(correctShops, async (given) => {
+    const isSeen = fc.property(correctShops, async (given) => {
       const shop: Blueprint = {
         ...given,
         effect: 'invoice',

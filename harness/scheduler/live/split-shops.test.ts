@@ -1,5 +1,5 @@
 /** The verdict is the same however the log is split into lanes, shards or resumed runs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
 import { digestOf } from '../../baseline/logic/model/digest.ts';
@@ -28,7 +28,7 @@ const joined = (parts: readonly Explored[]): Promise<Explored> =>
 
 describe('the verdict is that of the whole run', () => {
   it('in shards', async () => {
-    const isSame = fc.asyncProperty(shops, fc.integer({ min: 2, max: 3 }), async (shop, of) => {
+    const isSame = fc.property(shops, fc.integer({ min: 2, max: 3 }), async (shop, of) => {
       const parts: Explored[] = [];
       for (let index = 1; index <= of; index += 1) parts.push(await exploreSimulated(shop, { shard: { index, of } }));
       expect((await joined(parts)).verdict).toBe((await exploreSimulated(shop)).verdict);
@@ -51,7 +51,7 @@ describe('the verdict is that of the whole run', () => {
   }
 
   it('in lanes, whichever claims a trial', async () => {
-    const isSame = fc.asyncProperty(shops, fc.nat(), (shop, salt) =>
+    const isSame = fc.property(shops, fc.nat(), (shop, salt) =>
       expectSameInLanes(shop, (trial) => digestOf(trial + salt) < '8'),
     );
     await fc.assert(isSame, { numRuns });
@@ -71,7 +71,7 @@ describe('the verdict is that of the whole run', () => {
   }
 
   it('after it was killed and resumed', async () => {
-    const isSame = fc.asyncProperty(shops, fc.integer({ min: 1, max: 100 }), (shop, percent) =>
+    const isSame = fc.property(shops, fc.integer({ min: 1, max: 100 }), (shop, percent) =>
       expectSameAfter(shop, ({ length }) => Math.ceil((length * percent) / 100)),
     );
     await fc.assert(isSame, { numRuns });

@@ -1,5 +1,5 @@
 /** `harness test` through the real scheduler, on a simulated shop. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
@@ -86,7 +86,7 @@ describe('a sound shop', () => {
       const { verdict, summary } = await test(shop, given);
       expect(verdict, summary).not.toBe('invalid');
     };
-    return fc.assert(fc.asyncProperty(correctShops, load, isNotInvalid), { seed: 1, numRuns: 20 });
+    return fc.assert(fc.property(correctShops, load, isNotInvalid), { seed: 1, numRuns: 20 });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
 import { type Purchase, Shop } from '../../../tests/test-support/crowded-shop.ts';
@@ -96,7 +96,7 @@ it('gives one customer with one fault the ending that the explorer gives it', ()
     const { endings } = (await shop.judge()).judged;
     expect(endings.map(({ id, kind }) => [id, kind])).toEqual(finding ? [[finding.id, finding.kind]] : []);
   };
-  return fc.assert(fc.asyncProperty(fc.oneof(ofOwnRows, ofSums), times, times, isSame), { seed: 1, numRuns: 150 });
+  return fc.assert(fc.property(fc.oneof(ofOwnRows, ofSums), times, times, isSame), { seed: 1, numRuns: 150 });
 });
 
 describe('a double without any fault', () => {

@@ -62,7 +62,7 @@ const schema = z.strictObject({
 });
 
 export function openWebhooks({ name, urlsOf, mistake, held, compileMs, signal }: WebhookOptions): Webhooks {
-  const agent = new Agent({ connections: connectionsMax, bodyTimeout: timeoutMs });
+  const agent = new Agent({ connections: connectionsMax, bodyTimeout: timeoutMs, allowH2: false });
   signal.addEventListener('abort', () => void agent.destroy());
   const pending = new Set<Delivery>();
   let count = 0;

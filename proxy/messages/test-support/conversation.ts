@@ -1,6 +1,6 @@
 /** Recorded conversations between real clients and servers, and what must hold for every reader of them. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases, firstSeed } from '../../../tests/test-support/cases.ts';
 import type { MessageReader, Part, ReaderContext, RequestHead, ResponseSummary } from '../reader.ts';
@@ -129,7 +129,7 @@ export function itKeepsTheLawsOfReaders(
   const damages = fc.array(damage, { minLength: 1, maxLength: 3 });
   const flood = Buffer.alloc(256 * 1024, 'a');
   for (const [name, conversation] of Object.entries(conversations)) {
-    it(`finds the same in ${name}, however the bytes are split`, () => {
+    it(`finds the same in ${name}, however the bytes are split`, async () => {
       const { requests } = read(conversation);
       expect(requests).not.toEqual([]);
       const isSame = (pieces: readonly number[]): void => {
@@ -137,18 +137,18 @@ export function itKeepsTheLawsOfReaders(
         expectUnchanged(reading, conversation);
         expect(reading.requests).toEqual(requests);
       };
-      fc.assert(fc.property(sizes, isSame), { ...runs(200), examples: [[[1]]] });
+      await fc.assert(fc.property(sizes, isSame), { ...runs(200), examples: [[[1]]] });
     });
 
-    it(`passes a damaged ${name} unchanged`, () => {
+    it(`passes a damaged ${name} unchanged`, async () => {
       const passes = (chosen: readonly Damage[], pieces: readonly number[]): void => {
         const broken = damaged(conversation, chosen);
         expectUnchanged(read(split(broken, pieces)), broken);
       };
-      fc.assert(fc.property(damages, sizes, passes), runs(1000));
+      await fc.assert(fc.property(damages, sizes, passes), runs(1000));
     });
 
-    it(`keeps little of a flood after a damaged ${name}`, () => {
+    it(`keeps little of a flood after a damaged ${name}`, async () => {
       const isBounded = (chosen: readonly Damage[], side: Side): void => {
         const flooded = [
           ...damaged(conversation, chosen),
@@ -156,7 +156,7 @@ export function itKeepsTheLawsOfReaders(
         ];
         expect(read(flooded).keptBytesMax).toBeLessThanOrEqual(keptBytesLimit);
       };
-      fc.assert(fc.property(damages, fc.constantFrom<Side>('fromCaller', 'fromCallee'), isBounded), runs(100));
+      await fc.assert(fc.property(damages, fc.constantFrom<Side>('fromCaller', 'fromCallee'), isBounded), runs(100));
     });
   }
 }

@@ -19,7 +19,7 @@ const framesLimit = 1024;
 export function readHeaderBlock(bytes: Buffer, start: number, first: Frame): BlockRead {
   const fragments: Buffer[] = [];
   let frame: Frame | undefined = first;
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     const end = at + headBytes + frame.payloadBytes;
     if (end - start > limitBytes || fragments.length === framesLimit)
       throw new Malformed('a header block is too large');

@@ -1,6 +1,13 @@
 /** The client and the server of Node.js, with a proxy between them. */
 import { once } from 'node:events';
-import { type ClientHttp2Session, connect, createServer, type Http2Server, type OutgoingHttpHeaders } from 'node:http2';
+import {
+  type ClientHttp2Session,
+  connect,
+  createServer,
+  type Http2Server,
+  type OutgoingHttpHeaders,
+  type ServerHttp2Stream,
+} from 'node:http2';
 import { request as requestHttp1 } from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
 import { createRandom } from '../../../harness/load/generator/random.ts';
@@ -16,7 +23,7 @@ async function callEcho(): Promise<{
 }> {
   const plane = openPlane({ protocol: http2 });
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.respond({ ':status': 200 });
     stream.on('error', () => undefined);
     stream.pipe(stream);

@@ -1,6 +1,6 @@
 /** Responses that never reach their caller, though a callee sends only as much as the caller allows. */
 import { once } from 'node:events';
-import { connect, constants, createServer, type Http2Server } from 'node:http2';
+import { connect, constants, createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import { status } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
 import { deferred, openPlane, passTime, type TestPlane } from '../http1/link/test-support/index.ts';
@@ -44,7 +44,7 @@ test('a long stream of gRPC messages is lost to its end', async () => {
 test('a response is lost to its end while the request is still being sent', async () => {
   const plane = openPlane({ protocol: http2 });
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.respond();
     stream.on('error', () => undefined);
     stream.pipe(stream);
@@ -65,7 +65,7 @@ test('a response is lost to its end while the request is still being sent', asyn
 test('a call that is cancelled while its response is being lost ends the connection, so that later calls use another', async () => {
   const plane = openPlane({ protocol: http2 });
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined);
     stream.respond();
     stream.write('one');
@@ -85,7 +85,7 @@ test('a call that is cancelled while its response is being lost ends the connect
 test('a response that never ends is lost too, and the caller learns that', async () => {
   const plane = openPlane({ protocol: http2 });
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined);
     stream.respond();
     stream.write('one');
@@ -103,7 +103,7 @@ test('a response that never ends is lost too, and the caller learns that', async
 test('a held request whose caller has left gets all of its response', async () => {
   const plane = openPlane({ protocol: http2 });
   const server = createServer();
-  server.on('stream', (stream) => {
+  server.on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined);
     stream.respond();
     stream.end(Buffer.alloc(megabyte));

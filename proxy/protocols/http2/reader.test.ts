@@ -5,6 +5,7 @@ import {
   constants,
   type IncomingHttpHeaders,
   type OutgoingHttpHeaders,
+  type ServerHttp2Stream,
   sensitiveHeaders,
 } from 'node:http2';
 import { describe, expect, test } from 'vitest';
@@ -79,7 +80,7 @@ describe('headers of random requests and responses', () => {
     const answers = new Map<number, object>();
     const chunks = await recordTalk(
       (server) =>
-        server.on('stream', (stream, headers) => {
+        server.on('stream', (stream: ServerHttp2Stream, headers) => {
           const id = stream.id ?? 0;
           received.push({ id, headers });
           const code = random.int(1, 16);

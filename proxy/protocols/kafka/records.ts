@@ -33,7 +33,7 @@ export function batchesIn(records: Records | undefined, countMax = listedMax + 1
   const batches: Batch[] = [];
   if (records === undefined) return batches;
   const { bytes, length } = records;
-  for (let from = 0; from + places.records <= bytes.length && batches.length < countMax; ) {
+  for (let from = 0; from + places.records <= bytes.length && batches.length < countMax;) {
     const end = from + places.length + 4 + bytes.readInt32BE(from + places.length);
     if (end < from + places.records || end > length || bytes[from + places.magic] !== 2) break;
     const cursor = new Cursor(bytes, from);
@@ -103,7 +103,7 @@ export class Keys {
   }
 }
 
-/** Node.js 20 has neither Snappy, LZ4 nor Zstandard. */
+/** Only gzip is read, not Snappy, LZ4 or Zstandard. */
 export function unpack({ compression, bytes }: Batch): Buffer | undefined {
   if (compression === 0) return bytes;
   if (compression !== attributes.gzip) return undefined;

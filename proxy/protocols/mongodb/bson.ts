@@ -102,7 +102,7 @@ export class Value {
     const fields: Value[] = [];
     if (this.#type !== types.document && this.#type !== types.array) return fields;
     const last = Math.min(this.#end - 1, bytes.length);
-    for (let from = this.#at + 4; from < last && fields.length < count; ) {
+    for (let from = this.#at + 4; from < last && fields.length < count;) {
       let at = from + 1;
       while (at < last && bytes[at] !== 0) at += 1;
       at += 1;

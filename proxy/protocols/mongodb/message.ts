@@ -47,7 +47,7 @@ function decodeSections(bytes: Buffer): Message | undefined {
   const end = Math.min(bytes.length - 4, bytes.readInt32LE(0) - (flagBits & flags.checksumPresent ? 4 : 0));
   let body: Value | undefined;
   let sequences: Map<string, readonly Value[]> | undefined;
-  for (let at = headerBytes + 4; at < end; ) {
+  for (let at = headerBytes + 4; at < end;) {
     const length = bytes.readInt32LE(at + 1);
     const next = at + 1 + length;
     if (length < 5) return undefined;
@@ -65,7 +65,7 @@ function decodeSections(bytes: Buffer): Message | undefined {
 
 function documentsIn(bytes: Buffer, from: number, end: number): readonly Value[] {
   const documents: Value[] = [];
-  for (let at = from; at < end && documents.length < statementsMax; ) {
+  for (let at = from; at < end && documents.length < statementsMax;) {
     const document = Value.documentAt(bytes, at);
     if (document === undefined) break;
     documents.push(document);

@@ -60,7 +60,7 @@ export class Operations {
   read(received: Buffer): Part[] {
     const bytes = this.#remainder.add(received) ?? noBytes;
     const parts: Part[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const isFirst = this.#bytesLeft === 0;
       const neededBytes = isFirst ? this.#begin(bytes, at) : 0;
       if (neededBytes === undefined) {

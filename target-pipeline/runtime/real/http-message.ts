@@ -90,7 +90,7 @@ export function* chunkedBody(encoding: string, input: Input): Reading<Buffer> {
     throw new Error(`${JSON.stringify(encoding)} is an unknown transfer encoding`);
   const { maxBodyBytes } = input.limits;
   const chunks: Buffer[] = [];
-  for (let totalBytes = 0; ; ) {
+  for (let totalBytes = 0; ;) {
     const size = sizeIn(yield* textBefore('\r\n', input), /^[0-9a-f]+\s*(?:;|$)/i, 16);
     if (size === 0) break;
     totalBytes += size;
@@ -122,7 +122,7 @@ export function* textBefore(end: string, input: Input): Reading<string> {
 
 export function* take(count: number, input: Input): Reading<Buffer> {
   const parts = [input.bytes];
-  for (let missing = count - input.bytes.length; missing > 0; ) {
+  for (let missing = count - input.bytes.length; missing > 0;) {
     const more = arrived(yield);
     parts.push(more);
     missing -= more.length;

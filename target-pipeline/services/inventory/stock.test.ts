@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { defined } from '../../runtime/defined.ts';
 import { commit, fold, initialStock, release, reserve, type Stock, type StockDecision, type Ticket } from './stock.ts';
@@ -65,8 +65,8 @@ function soldAndFolded(foldedBefore = 100): Stock {
 }
 
 describe('the stock of a SKU', () => {
-  it('keeps the total number of units, is never oversold, and has counters that match its reservations', () => {
-    fc.assert(
+  it('keeps the total number of units, is never oversold, and has counters that match its reservations', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         let stock = initialStock(10);
         for (const [at, one] of steps.entries()) {
@@ -84,8 +84,8 @@ describe('the stock of a SKU', () => {
     );
   });
 
-  it('carries out a repeated request only once, and gives the first response again', () => {
-    fc.assert(
+  it('carries out a repeated request only once, and gives the first response again', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 20 }),
         step,
@@ -187,9 +187,9 @@ describe('folding', () => {
     expect(reserveAt(forgotten, 'o2', 3, 110, 105)).toMatchObject({ kind: 'apply', answer: { outcome: 'reserved' } });
   });
 
-  it('keeps the total number of units, whenever it happens', () => {
+  it('keeps the total number of units, whenever it happens', async () => {
     const placed = fc.array(fc.tuple(step, fc.nat(12)), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(placed, (steps) => {
         let stock = initialStock(10);
         const bought = new Map<string, number>();

@@ -230,7 +230,7 @@ export function orderRoutes(runtime: Runtime, options: OrdersOptions): readonly 
     // Read first. A change of a missing order would leave a promise on every replica's disk for ever.
     if (resultOf(await registers.read(orderKey(orderId), { deadlineMs: changeTimeoutMs })) === null)
       throw noSuchOrder(orderId);
-    for (let causes: readonly string[] = []; ; ) {
+    for (let causes: readonly string[] = []; ;) {
       const hlc = clock.after(causes);
       const outcome = await term.change<OrderRecord | 'absent' | { behind: string }>(
         registers,

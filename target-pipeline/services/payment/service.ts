@@ -71,7 +71,7 @@ export function paymentRoutes(runtime: Runtime, options: PaymentOptions): readon
     fence: Fence,
     cause: string,
   ): Promise<SettledDecision> => {
-    for (let causes = [cause]; ; ) {
+    for (let causes = [cause]; ;) {
       const hlc = options.clock.after(causes);
       const outcome = await options.moveMoney(
         options.registers,

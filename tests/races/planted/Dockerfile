@@ -1,4 +1,4 @@
-FROM node:20-slim
+FROM node:26-slim
 WORKDIR /app
 RUN npm install ioredis@6.2.0 pg@8.23.1
 COPY server.mjs ./

@@ -79,7 +79,7 @@ export class Moments {
     this.#seconds.pop();
     this.#after[this.#firsts.pop() as number]?.pop();
     const changes = this.#changes;
-    for (const length = this.#changesBefore.pop() as number; changes.length > length; ) {
+    for (const length = this.#changesBefore.pop() as number; changes.length > length;) {
       const [cause, moment, call] = [changes.pop() as number, changes.pop() as number, changes.pop() as number];
       this.#causes[call] = cause;
       this.#earliest[call] = moment;

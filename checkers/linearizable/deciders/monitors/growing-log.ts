@@ -91,7 +91,7 @@ function fillGaps(gaps: readonly number[], unread: readonly Append[], stages: St
 /** Keeps the earliest completion last. */
 function insertByCompletion(sorted: Append[], append: Append): void {
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1;
     if ((sorted[middle] as Append).completed > append.completed) low = middle + 1;
     else high = middle;

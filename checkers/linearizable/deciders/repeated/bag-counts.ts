@@ -69,7 +69,7 @@ function firstWrongEmpty({ valueCount, insertions, removals, empties, unknownRem
   for (const { invoked, completed } of empties) {
     // The last turn before the call was invoked, by halving.
     let low = 0;
-    for (let high = turns.length; high - low > 1; ) {
+    for (let high = turns.length; high - low > 1;) {
       const middle = (low + high) >> 1;
       if ((turns[middle] as number) < invoked) low = middle;
       else high = middle;

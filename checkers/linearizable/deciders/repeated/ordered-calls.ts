@@ -77,7 +77,7 @@ export class OrderedCalls {
   firstLeft(done: Done, value: number): number {
     const same = this.#ofValue[value] ?? [];
     let low = 0;
-    for (let high = same.length; low < high; ) {
+    for (let high = same.length; low < high;) {
       const middle = (low + high) >> 1;
       if ((same[middle] as number) < done.first) low = middle + 1;
       else high = middle;

@@ -80,7 +80,7 @@ export class QueueFronts {
     const done = enqueues.with(front.enqueues, enqueue);
     const firstOfValue = dequeues.firstLeft(front.dequeues, value);
     let earliest = before;
-    for (let dequeue = firstOfValue; dequeues.anyInvokedBefore(dequeue, earliest); ) {
+    for (let dequeue = firstOfValue; dequeues.anyInvokedBefore(dequeue, earliest);) {
       const invoked = dequeues.invoked[dequeue] as number;
       if (invoked < earliest) {
         found.push(this.#after(front, done, dequeues.with(front.dequeues, dequeue), front.spent, invoked));

@@ -61,7 +61,7 @@ export class SpareCalls {
 /** How many of these calls have a lower kind. */
 function startOf(spent: Spent, kind: number): number {
   let low = 0;
-  for (let high = spent.length; low < high; ) {
+  for (let high = spent.length; low < high;) {
     const middle = (low + high) >> 1;
     if ((spent[middle] as number) < kind) low = middle + 1;
     else high = middle;
@@ -83,7 +83,7 @@ export function isPartOf(one: Spent, other: Spent): boolean {
 /** What both spend. */
 export function commonTo(one: Spent, other: Spent): Spent {
   const common: number[] = [];
-  for (let at = 0, otherAt = 0; at < one.length && otherAt < other.length; ) {
+  for (let at = 0, otherAt = 0; at < one.length && otherAt < other.length;) {
     const difference = (one[at] as number) - (other[otherAt] as number);
     if (difference === 0) common.push(one[at] as number);
     if (difference <= 0) at++;

@@ -113,7 +113,7 @@ export function stepsOf(hypothesis: Hypothesis): readonly Step[] {
   const steps: Step[] = [];
   /** The latest fork comes last. */
   const detours: Detour[] = [];
-  for (let step = hypothesis.steps; step !== undefined; ) {
+  for (let step = hypothesis.steps; step !== undefined;) {
     if ('fork' in step) {
       detours.push(step);
       detours.sort((a, b) => a.fork.position - b.fork.position);

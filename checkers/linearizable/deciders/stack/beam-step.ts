@@ -70,7 +70,7 @@ export class BeamStep {
     const above: Layer[] = [];
     /** Where in `above` the pushes of the value lie that overlap the pop. */
     const overlapping: number[] = [];
-    for (let rest = hypothesis.stack; above.length < (kinds[pop] === EMPTY ? MOST_EMPTIED : MOST_DEPTH); ) {
+    for (let rest = hypothesis.stack; above.length < (kinds[pop] === EMPTY ? MOST_EMPTIED : MOST_DEPTH);) {
       while (isFork(rest)) rest = rest.branches[0]?.stack;
       if (rest === undefined) break;
       const { push, deadline, below } = rest;

@@ -55,7 +55,7 @@ export class LocalSearch {
   /** Gives up after this many changes. It can be called again, and then goes on from there. */
   run(mostChanges: number): readonly Pair[] | undefined {
     const last = this.steps + mostChanges;
-    for (let raiseAt = this.steps + CHANGES_PER_RAISE; ; ) {
+    for (let raiseAt = this.steps + CHANGES_PER_RAISE; ;) {
       if (this.steps >= raiseAt) {
         raiseAt = this.steps + CHANGES_PER_RAISE;
         this.#penalties.raise(this.#flaws);

@@ -115,7 +115,7 @@ export class Matching {
   #passOn(spare: number, last: number): void {
     const holder = this.seekerOf[spare] as number;
     if (holder !== NONE) this.partnerOf[holder] = NONE;
-    for (let partner = spare, seeker = NONE; seeker !== last; ) {
+    for (let partner = spare, seeker = NONE; seeker !== last;) {
       seeker = this.#wantedBy[partner] as number;
       const former = this.partnerOf[seeker] as number;
       this.partnerOf[seeker] = partner;

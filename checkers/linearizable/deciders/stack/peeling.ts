@@ -58,7 +58,7 @@ export class StackPeeling {
     this.#penalty = 0;
     sections[0] = 0;
     sections[1] = count;
-    for (let waiting = 2; waiting > 0; ) {
+    for (let waiting = 2; waiting > 0;) {
       const last = sections[--waiting] as number;
       for (let from = sections[--waiting] as number, to = from; from < last; from = to) {
         let end = ends[left[to++] as number] as number;

@@ -46,7 +46,7 @@ function tiedTables(
 ): ReadonlySet<string> {
   const tied = new Set([...states.flat(), ...path.flatMap(({ forms }) => forms)].map(({ table }) => table));
   for (const change of changes) if (carriesId(change)) tied.add(change.table);
-  for (let known = 0; known < tied.size; ) {
+  for (let known = 0; known < tied.size;) {
     known = tied.size;
     const keys = changes.flatMap(({ table, key }) => (tied.has(table) ? partsOf(key) : []));
     // A UUID is masked by now, so only the name of its column tells that it refers to something.

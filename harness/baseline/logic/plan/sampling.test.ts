@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sample, sampleGroupsIn } from './sampling.ts';
 import type { SeenSeam } from './seams.ts';
@@ -22,7 +22,7 @@ describe('a sample', () => {
     expect(tried(Array(27).fill('a')).made).toEqual([0, 26, 13]);
   });
 
-  it('leaves out only trials between two that it made, and that end alike', () => {
+  it('leaves out only trials between two that it made, and that end alike', async () => {
     const ends = fc.array(fc.constantFrom('a', 'a', 'a', 'b', undefined), { maxLength: 40 });
     const holds = fc.property(ends, (all) => {
       const { made, left } = tried(all);
@@ -35,7 +35,7 @@ describe('a sample', () => {
         expect([all[before], typeof all[before]]).toEqual([all[after], 'string']);
       }
     });
-    fc.assert(holds);
+    await fc.assert(holds);
   });
 });
 

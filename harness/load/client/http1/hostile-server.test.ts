@@ -4,7 +4,7 @@
  */
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createProxyPlane, type ProxyPlane } from '../../../../proxy/index.ts';
 import { http1 } from '../../../../proxy/protocols/http1/index.ts';
@@ -162,7 +162,7 @@ test.each(['directly', 'through a proxy', 'through a proxy in the same process']
     const all: { readonly id: string; readonly outcome: Outcome }[] = [];
     await fc.assert(
       // Each list is performed one after the other, and the lists at the same time.
-      fc.asyncProperty(fc.array(fc.array(plan, { maxLength: 6 }), { minLength: 1, maxLength: 4 }), async (lists) => {
+      fc.property(fc.array(fc.array(plan, { maxLength: 6 }), { minLength: 1, maxLength: 4 }), async (lists) => {
         // A new one, because an idle connection may have been closed by now.
         const http = createHttpClient([{ node: 'store', url }], connect);
         const ended: { readonly id: string; readonly given: Plan; readonly outcome: Outcome }[] = [];

@@ -34,8 +34,13 @@ export const cookiesFor = ({ jar }: Session, url: URL): string | undefined =>
   jar?.getCookieStringSync(site + url.pathname);
 
 export class HttpClient {
-  // Nodes have certificates that no authority has signed.
-  readonly #agent = new Agent({ connect: { rejectUnauthorized: false }, maxResponseSize: responseBytesMax });
+  readonly #agent = new Agent({
+    // Nodes have certificates that no authority has signed.
+    connect: { rejectUnauthorized: false },
+    // With HTTP/2, customers would share a connection, and a fault at one of them would hit the others.
+    allowH2: false,
+    maxResponseSize: responseBytesMax,
+  });
 
   async attempt(first: Sending, signal: AbortSignal): Promise<Attempted> {
     let sending = first;

@@ -28,7 +28,7 @@ async function watching(script: Record<number, Sent>, idle: Record<number, Sent>
     listener({ ...usual, ...times, method: sent.name.split(' ')[0], connection: 1, ...sent } as TrafficRecord);
   };
   const sleep = async (forMs: number) => {
-    for (const until = ms + forMs; ms < until; ) {
+    for (const until = ms + forMs; ms < until;) {
       ms += 1;
       for (const [everyMs, sent] of Object.entries(idle)) if (ms % Number(everyMs) === 0) send(sent);
       const sent = script[ms - 10_000];

@@ -2,7 +2,7 @@
  * Describes shops that are correct by construction, and shops that lack one safeguard. A new rule of the judge adds its
  * part or its mistake here, and the behaviour in `shop.ts`.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { EndingKind } from '../../../../core/evidence/exploration.ts';
 import type { Tamper } from './backends.ts';
 import { type Habit, seenHabits } from './habits.ts';

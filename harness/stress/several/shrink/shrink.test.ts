@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
 import { type Candidate, closeGaps, keepFaults, keepFaultsUntil } from './candidate.ts';
@@ -9,9 +9,9 @@ import { type ShrinkOptions, shrink } from './shrink.ts';
 describe('ddmin', () => {
   it('returns exactly the items that are needed, in their order', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.uniqueArray(fc.nat(30), { minLength: 1, maxLength: 20 }),
-        fc.infiniteStream(fc.boolean()),
+        fc.iterator(fc.boolean()),
         async (items, coin) => {
           const picked = items.filter(() => coin.next().value);
           const needed = picked.length === 0 ? items.slice(0, 1) : picked;

@@ -52,7 +52,7 @@ function lengthOf(type: number, bytes: Buffer, at: number): number {
 
 function elementsOf(document: Buffer): readonly Element[] {
   const elements: Element[] = [];
-  for (let at = 4; at < document.length - 1; ) {
+  for (let at = 4; at < document.length - 1;) {
     const type = document.readUInt8(at);
     const start = document.indexOf(0, at + 1) + 1;
     const end = start + lengthOf(type, document, start);

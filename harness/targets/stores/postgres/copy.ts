@@ -113,7 +113,7 @@ function tableOf({ name, columns }: Relation, pages: Pages): Table & { readonly 
 /** Of the text of a record, such as `(1,,"a ""b""")`. An empty field is null. */
 function fieldsOf(record: string): readonly (string | null)[] {
   const fields: (string | null)[] = [];
-  for (let at = 1; at < record.length; ) {
+  for (let at = 1; at < record.length;) {
     // Quotes within a field are doubled, so a comma after an even number of them ends it.
     let end = at;
     while (record[end] === '"') end = record.indexOf('"', end + 1) + 1;

@@ -19,7 +19,7 @@ const block = { shortData: 255, longData: 254, origin: 253, topXid: 252, fork: 0
 /** `bytes` begin at this position of the log. */
 export function withoutPageHeaders(bytes: Buffer, position: number, pageBytes: number): Buffer {
   const parts: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + pageBytes - ((position + at) % pageBytes);
     if (end - at === pageBytes) {
       if (Number(bytes.readBigUInt64LE(at + 8)) !== position + at) throw new Error('a page of the log was recycled');

@@ -61,7 +61,7 @@ export async function followLog(query: Query, from: LogPosition | undefined, pat
   if (from.snapshot === server.snapshot) return { position: from, writes: [] };
   const ended = endedBetween(from.snapshot, server.snapshot);
   const until = performance.now() + patienceMs;
-  for (let [position, to] = [from, server.written]; ; ) {
+  for (let [position, to] = [from, server.written]; ;) {
     const further = await readOn(query, server, position, to).catch(() => undefined);
     if (further === undefined) return begin(query, server);
     position = further;
@@ -84,7 +84,7 @@ async function begin(query: Query, { life, snapshot, inserted }: Server): Promis
 
 async function readOn(query: Query, server: Server, from: LogPosition, to: number): Promise<LogPosition> {
   const parts = [from.rest];
-  for (let at = from.readTo; at < to; ) {
+  for (let at = from.readTo; at < to;) {
     const offset = at % server.file_bytes;
     const length = Math.min(to - at, server.file_bytes - offset);
     const file = `'pg_wal/' || pg_walfile_name('${lsnOf(at + 1)}')`;

@@ -35,8 +35,8 @@ export async function recordTalk(
   const port = await listen(server);
   const relay = createTcpServer((caller) => {
     const callee = connectTcp(port, '127.0.0.1');
-    caller.on('data', (bytes) => chunks.push({ from: 'caller', bytes }));
-    callee.on('data', (bytes) => chunks.push({ from: 'callee', bytes }));
+    caller.on('data', (bytes: Buffer) => chunks.push({ from: 'caller', bytes }));
+    callee.on('data', (bytes: Buffer) => chunks.push({ from: 'callee', bytes }));
     caller.pipe(callee).pipe(caller);
   });
   const session = connect(`http://127.0.0.1:${await listen(relay)}`, client);

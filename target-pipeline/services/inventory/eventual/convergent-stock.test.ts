@@ -14,8 +14,8 @@ const entries: fc.Arbitrary<Entry> = fc.record(
 );
 
 describe('joining what two nodes know of an order', () => {
-  it('gives the same result in any order and any number of times', () => {
-    fc.assert(
+  it('gives the same result in any order and any number of times', async () => {
+    await fc.assert(
       fc.property(entries, entries, entries, (a, b, c) => {
         expect(isSame(join(a, b), join(b, a))).toBe(true);
         expect(isSame(join(join(a, b), c), join(a, join(b, c)))).toBe(true);

@@ -243,7 +243,7 @@ export class EventualBook implements StockBook {
    * the new log starts with everything in memory.
    */
   async #reopen(): Promise<void> {
-    for (let isReopened = false; !isReopened && !this.#closed.signal.aborted; ) {
+    for (let isReopened = false; !isReopened && !this.#closed.signal.aborted;) {
       await this.#runtime.timers.sleep(reopenPauseMs, this.#closed.signal).catch(() => undefined);
       try {
         await this.#log.close();

@@ -1,2 +1,2 @@
 services:
-  api: { image: "node:22", command: node api.mjs }
+  api: { image: "node:26", command: node api.mjs }

@@ -1,2 +1,2 @@
 services:
-  api: { image: "node:22", command: node api.mjs, env_file: .env, expose: [8080] }
+  api: { image: "node:26", command: node api.mjs, env_file: .env, expose: [8080] }

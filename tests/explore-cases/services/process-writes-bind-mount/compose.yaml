@@ -1,6 +1,6 @@
 services:
   api:
-    image: node:22
+    image: node:26
     working_dir: /app
     volumes: [".:/app"]
     command: node api.mjs

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Purchase, Shop } from '../../../../../tests/test-support/crowded-shop.ts';
 
@@ -30,7 +30,7 @@ it.each<[Purchase[], string[], string[]]>([
   ]);
 });
 
-it('gives a customer among others the ending that it has alone', () => {
+it('gives a customer among others the ending that it has alone', async () => {
   const times = fc.integer({ min: 0, max: 3 });
   const ofOwnRows = fc.record({ payments: times, receipts: times, cents: fc.constantFrom(500, 7) });
   const ofSums = fc.constantFrom<Purchase>({ stock: 0 }, { stock: 2 }, { parcels: 0 }, { parcels: 2 }, turnedAway);
@@ -38,5 +38,5 @@ it('gives a customer among others the ending that it has alone', () => {
     const { finding } = new Shop().buyAlone(purchase);
     expect(lookAfter([purchase]).findings.map(({ id }) => id)).toEqual(finding ? [finding.id] : []);
   };
-  fc.assert(fc.property(fc.oneof(ofOwnRows, ofSums), isSame), { seed: 1, numRuns: 100 });
+  await fc.assert(fc.property(fc.oneof(ofOwnRows, ofSums), isSame), { seed: 1, numRuns: 100 });
 });

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BodyDigest } from '../digest.ts';
 import { createBodyReader } from './body.ts';
@@ -101,8 +101,8 @@ describe('a response head', () => {
 });
 
 describe('a body', () => {
-  test('in chunks has the same end and the same payload, however its bytes are split', () => {
-    fc.assert(
+  test('in chunks has the same end and the same payload, however its bytes are split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 })),
         fc.array(fc.nat(1_000)),
@@ -149,7 +149,7 @@ describe('a body', () => {
 });
 
 describe('a response', () => {
-  test('is read correctly after interim heads, however its bytes are split', () => {
+  test('is read correctly after interim heads, however its bytes are split', async () => {
     const problem = JSON.stringify({ type: 'urn:seamproof:problem:fenced', title: 'é' });
     const whole = Buffer.concat([
       bytesOf(
@@ -157,7 +157,7 @@ describe('a response', () => {
       ),
       chunkedOf([Buffer.from(problem)]),
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.nat(1_000)), (places) => {
         const reader = new ResponseReader('POST');
         let end = 0;
@@ -192,8 +192,8 @@ describe('a response', () => {
   });
 });
 
-test('a digest does not depend on how the body is split, and an empty body has no digest', () => {
-  fc.assert(
+test('a digest does not depend on how the body is split, and an empty body has no digest', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 1 }), fc.array(fc.nat(1_000)), (bytes, places) => {
       const digest = new BodyDigest();
       for (const part of cut(Buffer.from(bytes), places)) digest.add(part);
