@@ -15,7 +15,6 @@ import { cpus, tmpdir } from 'node:os';
 import path from 'node:path';
 import { type ExploreOptions, explore, run } from 'seamproof';
 import { breaksPromise, type Exploration, sumOfSpent, type Trial } from '../core/evidence/exploration.ts';
-import { groupBy } from '../core/util/group-by.ts';
 import { measureRaces } from './explore/races.ts';
 
 interface Measured {
@@ -57,7 +56,7 @@ async function byExploring(options: ExploreOptions): Promise<Measured> {
   const beforeTrialsMs =
     wholeMs - phases.reduce((sum, [name, ms]) => sum + (name === 'deploy' || name === 'learn' ? 0 : ms), 0);
   const found = endings.filter(breaksPromise).toSorted((a, b) => a.foundAfterMs - b.foundAfterMs);
-  const byFailure = [...groupBy(made, ({ failures }) => failures[0]?.failure)].toSorted(
+  const byFailure = [...Map.groupBy(made, ({ failures }) => failures[0]?.failure)].toSorted(
     ([, a], [, b]) => msOf(b) - msOf(a),
   );
   const races = made.filter(({ failures }) => failures[0]?.failure.startsWith('race'));

@@ -10,7 +10,6 @@ import { type FaultRecord, isFault, type RunEvidence } from '../core/evidence/in
 import { drawOf, isDrawn, isPairProven, pairOf } from '../core/evidence/pairs.ts';
 import { takeoversInWords } from '../core/evidence/takeover.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
-import { groupBy } from '../core/util/group-by.ts';
 import type { Checker } from './checker.ts';
 import { isExcusedPause, lackOfTakeover } from './takeovers.ts';
 
@@ -95,7 +94,7 @@ function gapIn({ entries }: Coverage): string | undefined {
     return hit.length > 0 || entries.some(({ elsewhere }) => elsewhere)
       ? undefined
       : 'The plan has no fault: each is left out, or does not apply.';
-  const reasons = [...groupBy(open, ({ why }) => why)].map(
+  const reasons = [...Map.groupBy(open, ({ why }) => why)].map(
     ([why, [first, ...others]]) =>
       `Not hit: ${first?.name}${others.length > 0 ? ` and ${others.length} more` : ''}, because ${why}.`,
   );

@@ -7,7 +7,7 @@ import type { RunEvidence } from '../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../core/history/index.ts';
 import { counted } from '../core/util/counted.ts';
 import type { Checker } from './checker.ts';
-import { groupBy, pairCalls, type RecordedCall } from './evidence/index.ts';
+import { pairCalls, type RecordedCall } from './evidence/index.ts';
 
 const question = 'How did the operations of each function end?';
 
@@ -16,7 +16,7 @@ export const stats: Checker = { name: 'stats', question, subject: 'run', check: 
 export function checkStats(evidence: RunEvidence): CheckResult {
   const calls = pairCalls(evidence.history);
   const totals = countEndings(calls);
-  const rows = [...groupBy(calls, ({ invocation }) => invocation.f)].map(([f, ofFunction]): Evidence => {
+  const rows = [...Map.groupBy(calls, ({ invocation }) => invocation.f)].map(([f, ofFunction]): Evidence => {
     const counts = countEndings(ofFunction);
     const share = counts.ok / ofFunction.length;
     return {
@@ -67,7 +67,7 @@ function countEndings(calls: readonly RecordedCall[]): Endings {
 }
 
 function countErrors(calls: readonly RecordedCall[]): Readonly<Record<string, number>> {
-  const byCode = groupBy(
+  const byCode = Map.groupBy(
     calls.flatMap(({ completion }) => completion?.error?.code ?? []),
     (code) => code,
   );

@@ -2,7 +2,6 @@
  * One kill or pause for several faults. Each holds a request of its own at the same node. The node is struck once all
  * are there, or the first has waited long enough, and every fault gets the proofs of that.
  */
-import { deferred } from '../core/util/deferred.ts';
 import type { FaultRecorder } from './fault-recorder.ts';
 import type { OutageContext } from './outage.ts';
 import { waitFor } from './wait.ts';
@@ -20,7 +19,7 @@ type Strike = (outage: OutageContext, during: () => Promise<void>) => Promise<vo
 
 export class Joint {
   /** For the faults, which resolve it once the node stands still. */
-  readonly stopped = deferred();
+  readonly stopped = Promise.withResolvers<void>();
   node: string | undefined;
   struckAt: number | undefined;
   readonly #size: number;
@@ -62,7 +61,7 @@ export class Joint {
       hit: (...targets) => members.forEach((one) => void one.recorder.hit(...targets)),
       prove: (...proof) => members.map((one) => one.recorder.prove(...proof)).every(Boolean),
     };
-    const [all, waiting] = [deferred(), new Set<Member>()];
+    const [all, waiting] = [Promise.withResolvers<void>(), new Set<Member>()];
     const togetherWith = (member: Member) => (): Promise<void> => {
       if (waiting.add(member).size === members.length) all.resolve();
       return all.promise;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { deferred, openPlane, serveTcp } from '../proxy/protocols/http1/link/test-support/index.ts';
+import { openPlane, serveTcp } from '../proxy/protocols/http1/link/test-support/index.ts';
 import { tcp } from '../proxy/protocols/tcp/index.ts';
 import { lostConnection } from './faults/lost-connection.ts';
 import type { PlannedFault } from './nemesis.ts';
@@ -15,7 +15,7 @@ async function openLink(ports: ReadonlyMap<string, readonly number[]> = new Map(
   const { port } = await plane.openEdge({ from: 'order-1', to: 'replica-1' }, { host: '127.0.0.1', port: callee.port });
   /** Returns the function that heals the fault. */
   const start = (options: PlannedFault['options']) => {
-    const lasting = deferred();
+    const lasting = Promise.withResolvers<void>();
     const world = createWorld({ target: { ports } });
     const context = { ...world.context, plane, now, sleep: () => lasting.promise };
     const record = lostConnection.inject(

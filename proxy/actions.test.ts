@@ -4,14 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Choice, FaultAction, Loss } from '../core/contracts/links.ts';
 import { lines } from './messages/test-support/lines.ts';
 import { http1 } from './protocols/http1/index.ts';
-import {
-  callTcp,
-  deferred,
-  forEver,
-  openPlane,
-  passTime,
-  serveTcp,
-} from './protocols/http1/link/test-support/index.ts';
+import { callTcp, forEver, openPlane, passTime, serveTcp } from './protocols/http1/link/test-support/index.ts';
 import { tcp } from './protocols/tcp/index.ts';
 
 const label = 'fault';
@@ -35,7 +28,7 @@ describe.each(engines)('with the engine of $protocol.name', ({ protocol, request
         socket.write(response);
       }),
     );
-    const decided = deferred();
+    const decided = Promise.withResolvers<void>();
     plane.plane.addRule({
       id: label,
       decide: () => {
@@ -67,7 +60,7 @@ describe.each(engines)('with the engine of $protocol.name', ({ protocol, request
   });
 
   it('a request in silence never arrives, and its caller is reset at the end', async () => {
-    const end = deferred();
+    const end = Promise.withResolvers<void>();
     const { caller, heard } = await call({ label, does: 'silence', until: end.promise });
     await aWhile();
     expect(caller.socket.readableEnded || caller.socket.destroyed).toBe(false);
@@ -86,7 +79,7 @@ describe.each(engines)('with the engine of $protocol.name', ({ protocol, request
       1,
     ],
   ])('a request that is %s goes on when the fault ends', async (_, actionUntil, arrived) => {
-    const end = deferred();
+    const end = Promise.withResolvers<void>();
     const { caller, heard, got, only } = await call(actionUntil(end.promise));
     await expect.poll(() => heard.length).toBe(arrived);
     await aWhile();
@@ -111,7 +104,7 @@ describe.each(engines)('with the engine of $protocol.name', ({ protocol, request
     });
 
     it('is lost in silence, which ends with a reset', async () => {
-      const end = deferred();
+      const end = Promise.withResolvers<void>();
       const { caller, got, only } = await call(losing({ how: 'silence', until: end.promise }));
       expect(await only()).toMatchObject({ outcome: 'dropped', status: 200 });
       await aWhile();
@@ -160,7 +153,7 @@ describe.each([tcp, lines])('on bytes that $name does not understand', (protocol
     ['silence', 'reset'],
   ] as const)('the second turn is lost by %s, and the callee can finish its response', async (how, seen) => {
     const plane = openPlane({ protocol });
-    const finished = deferred<unknown>();
+    const finished = Promise.withResolvers<unknown>();
     let turns = 0;
     const callee = await serveTcp((socket) =>
       socket.on('data', (bytes) =>

@@ -10,7 +10,6 @@ import { broker, client, deliver, opening, publish } from './protocols/amqp/test
 import {
   callTcp,
   capture,
-  deferred,
   openPlane,
   serveLedger,
   serveTcp,
@@ -101,7 +100,7 @@ it.each([
 it('tells which requests are in flight, and which callers are connected', async () => {
   const links = openPlane();
   const { plane } = links;
-  const release = deferred();
+  const release = Promise.withResolvers<void>();
   toEveryPost(links, { does: 'hold', until: release.promise, label: 'held' });
   const { socket } = await callTcp(await links.edgeTo((await serveLedger()).port));
   socket.write(capture);

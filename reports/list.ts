@@ -6,7 +6,6 @@
 import path from 'node:path';
 import { faultsOfWhole } from '../core/evidence/coverage.ts';
 import { takeoversInWords } from '../core/evidence/takeover.ts';
-import { groupBy } from '../core/util/group-by.ts';
 import { coverageIn, coverageLines, proofLines, proofsIn, scopeOf } from './coverage/index.ts';
 import { detailedReport } from './details.ts';
 import {
@@ -140,9 +139,9 @@ function faultLines({ evidence }: ReportInput, groups: readonly ViolationGroup[]
   const blames = groups.flatMap(({ times, isDatedByOrigin = false }) =>
     times.flatMap((at) => blameFor(at, isDatedByOrigin, faults)),
   );
-  const byFault = groupBy(blames, ({ fault }) => fault);
+  const byFault = Map.groupBy(blames, ({ fault }) => fault);
   if (faults.length > limits.faults) {
-    const kinds = groupBy(faults, ({ nemesis }) => nemesis);
+    const kinds = Map.groupBy(faults, ({ nemesis }) => nemesis);
     return [...kinds].map(([nemesis, ofKind]) => {
       const bad = ofKind.filter((fault) => byFault.has(fault)).length;
       return `${formatCount(ofKind.length)} × ${escapeLine(nemesis)}${bad === 0 ? '' : `, ${bad < ofKind.length ? atLeast : ''}${formatCount(bad)} with violations`}`;

@@ -17,7 +17,6 @@ import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import { defined } from '../../core/util/defined.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
 
@@ -47,7 +46,7 @@ function checkEffects(evidence: RunEvidence): CheckResult {
     return { finding, customer, fault: faults.find(({ id }) => id === finding.fault) };
   });
   // Only some examples are kept, and a fault that harms many customers must not crowd out the next bug.
-  const firsts = [...groupBy(blamed, ({ fault }) => fault).values()].flatMap((same) => same.slice(0, 1));
+  const firsts = [...Map.groupBy(blamed, ({ fault }) => fault).values()].flatMap((same) => same.slice(0, 1));
   for (const { finding, customer, fault } of new Set([...firsts, ...blamed])) {
     const { fix } = causes.find(({ endings }) => endings.some(({ id }) => id === finding.ending)) ?? finding;
     const sentences = [
@@ -98,7 +97,7 @@ function toReview(
   findings: readonly EffectFinding[],
   customers: ReadonlyMap<string, CustomerRecord>,
 ): readonly Evidence[] {
-  return [...groupBy(findings, ({ summary }) => summary).values()].flatMap(([first, ...same]): Evidence | [] => {
+  return [...Map.groupBy(findings, ({ summary }) => summary).values()].flatMap(([first, ...same]): Evidence | [] => {
     if (first === undefined) return [];
     const customer = customers.get(first.customer ?? '');
     const who = customer === undefined ? '' : counted`, for ${same.length + 1} customer[s]`;

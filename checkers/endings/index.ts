@@ -14,7 +14,7 @@ import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
-import { collectFindings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
+import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
 
 const question = "Did each effect of a journey happen once, or not at all and the customer wasn't told otherwise?";
 const clauses = [...kindsWith('breaksPromise'), 'rejected'] as const;
@@ -47,7 +47,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   }
   if (findings.total > 0) return invalidResult(question, findings, examined, open);
   const result = resultMaker(question, examined, open);
-  const undone = groupBy(
+  const undone = Map.groupBy(
     trials.filter(({ isRequired, status }) => isRequired && status !== 'made'),
     ({ status, why = '' }) => (status === 'skipped' ? `skipped: ${why}` : status),
   );

@@ -3,7 +3,6 @@
  * violations by rule.
  */
 
-export { groupBy } from '../../core/util/group-by.ts';
 export { operationIndexes, pairCalls, type RecordedCall } from './calls.ts';
 export { callsByKey, mayHaveHappened, ofKey } from './calls-of.ts';
 export { mayHaveChangedClockRate } from './clock-rate.ts';

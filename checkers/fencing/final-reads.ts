@@ -13,7 +13,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { FencingLedger } from '../../core/evidence/fencing.ts';
 import { compareVersions, type ReplicaCell } from '../../core/evidence/fencing.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
-import { type Findings, groupBy } from '../evidence/index.ts';
+import type { Findings } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import { type ReplicaTraffic, refused, type StaleArrival } from './replica-traffic.ts';
 import { acknowledgedAt, groupIntoRounds, type Round } from './rounds.ts';
@@ -47,8 +47,8 @@ export function checkFinalReads(
   { cells: allCells, readQuorum, beganAt, replicas, traffic, quorum }: FinalReadsInput,
   findings: Findings<Clause>,
 ): FinalReads {
-  const cellsByKey = groupBy(allCells, (cell) => cell.key);
-  const writesByKey = groupBy(
+  const cellsByKey = Map.groupBy(allCells, (cell) => cell.key);
+  const writesByKey = Map.groupBy(
     traffic.writes.filter((write) => write.key !== undefined && cellsByKey.has(write.key)),
     (write) => write.key ?? '',
   );

@@ -9,7 +9,7 @@ import { lastScrapeIn } from '../../core/evidence/signals.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
-import { groupBy, resultMaker } from '../evidence/index.ts';
+import { resultMaker } from '../evidence/index.ts';
 
 const question = 'Did leaders change only when a fault made them?';
 
@@ -38,7 +38,7 @@ function isClaim({ name, value = 0 }: SignalSample): boolean {
 export function checkLeadership({ signals, faults }: Pick<RunEvidence, 'signals' | 'faults'>): CheckResult {
   const claims = signals.filter(isClaim);
   const quietNs = quietTimeUntil(lastScrapeIn(signals), faults);
-  const scopes = [...groupBy(claims, ({ labels }) => labels?.['scope'] ?? '')].map(([scope, ofScope]) => {
+  const scopes = [...Map.groupBy(claims, ({ labels }) => labels?.['scope'] ?? '')].map(([scope, ofScope]) => {
     const changes = changesOf(ofScope);
     const withoutFault = changes.filter(
       (time) => !faults.some((fault) => time >= fault.startedAt && time <= endOf(fault)),

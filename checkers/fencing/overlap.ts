@@ -7,7 +7,7 @@
  * Equal times are concurrent.
  */
 import type { FaultRecord, SignalSample } from '../../core/evidence/index.ts';
-import { type Findings, groupBy, mayHaveChangedClockRate } from '../evidence/index.ts';
+import { type Findings, mayHaveChangedClockRate } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 
 /** This metric is the token under which a node leads, or 0 when it doesn't lead. */
@@ -30,7 +30,7 @@ export function checkOverlap(
   // fencing protects the data.
   if (faults.some(mayHaveChangedClockRate)) return 0;
   let compared = 0;
-  for (const [scope, samplesOfScope] of groupBy(samples.filter(isClaim), ({ labels }) => labels?.['scope'] ?? '')) {
+  for (const [scope, samplesOfScope] of Map.groupBy(samples.filter(isClaim), ({ labels }) => labels?.['scope'] ?? '')) {
     const claims = samplesOfScope.map(
       ({ node, value = 0, time, answeredAt = time }): Claim => ({ node, token: value, askedAt: time, answeredAt }),
     );

@@ -8,7 +8,6 @@ import { fencingPart } from '../../core/evidence/fencing.ts';
 import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
 import { partOf } from '../../core/evidence/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import { groupBy } from '../evidence/index.ts';
 import { accepted, refused } from './replica-traffic.ts';
 
 export interface Round {
@@ -50,7 +49,7 @@ function majorityOf(replicas: number): number {
  */
 export function firstRounds(writes: readonly TrafficRecord[], quorum: number): readonly Round[] {
   const firsts = new Map<string, { readonly round: Round; readonly at: number }>();
-  for (const ofKey of groupBy(writes, ({ key }) => key).values())
+  for (const ofKey of Map.groupBy(writes, ({ key }) => key).values())
     for (const round of groupIntoRounds(ofKey)) {
       const [id, at] = [`${round.token} ${round.scope}`, acknowledgedAt(round, quorum)];
       if (at !== undefined && at < (firsts.get(id)?.at ?? Number.POSITIVE_INFINITY)) firsts.set(id, { round, at });

@@ -8,7 +8,7 @@ import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Checker } from '../checker.ts';
-import { collectFindings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
+import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
 
 const question = 'Did each journey leave the system as its checks demand?';
 const clauses = ['check', 'check-all'] as const;
@@ -43,7 +43,7 @@ export function checkJourneys({ journeys: seen, history }: Pick<RunEvidence, 'jo
     checks: answers.filter(({ part }) => part !== 'run').length,
   };
   const wrong = answers.filter(({ outcome }) => outcome.is !== 'held');
-  const steps = groupBy(wrong.length === 0 ? [] : history, ({ key }) => key ?? '');
+  const steps = Map.groupBy(wrong.length === 0 ? [] : history, ({ key }) => key ?? '');
   const findings = collectFindings<(typeof clauses)[number]>();
   const open: Evidence[] = [];
   for (const { name, part, outcome, journey, excuse } of wrong) {
@@ -92,7 +92,7 @@ export function checkJourneys({ journeys: seen, history }: Pick<RunEvidence, 'jo
 function answersIn({ performed, totals, doubts: [doubt] }: JourneysEvidence): readonly Answer[] {
   const brokenOff = ({ thrown }: JourneyRecord): string | undefined =>
     thrown?.is === 'error' ? `\`run\` had ended early: ${thrown.message}` : undefined;
-  const single = [...groupBy(performed, ({ name }) => name)].flatMap(([name, ofName]) => {
+  const single = [...Map.groupBy(performed, ({ name }) => name)].flatMap(([name, ofName]) => {
     const failsAlways =
       ofName.length >= leastToSuspect &&
       ofName[0]?.isDryRun === true &&

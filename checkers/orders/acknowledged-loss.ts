@@ -14,7 +14,6 @@ import {
   collectFindings,
   copiedKeys,
   type Findings,
-  groupBy,
   invalidResult,
   isCopy,
   numberField,
@@ -49,7 +48,7 @@ export const acknowledgedLoss: Checker = {
 export function checkAcknowledgedLoss(evidence: RunEvidence): CheckResult {
   const findings = collectFindings<Clause>();
   const calls = callsAsAsked(evidence).filter(({ orderId }) => orderId !== undefined);
-  const callsByOrder = groupBy(calls, ({ orderId }) => orderId ?? '');
+  const callsByOrder = Map.groupBy(calls, ({ orderId }) => orderId ?? '');
   const isAcknowledged = ({ f, completion }: OrderCall): boolean => completion?.type === 'ok' && f === 'place-order';
   const withdrawn = withdrawnOrders(evidence);
   const copied = copiedKeys(evidence.traffic);

@@ -12,7 +12,7 @@ import type { LedgerOrder, OrderLedger, OrderStatus } from '../../core/evidence/
 import { ordersPart } from '../../core/evidence/orders.ts';
 import type { CheckResult } from '../../core/history/index.ts';
 import type { Checker } from '../checker.ts';
-import { collectFindings, type Findings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
+import { collectFindings, type Findings, invalidResult, resultMaker } from '../evidence/index.ts';
 import { concernsOrders, reachable } from './evidence/index.ts';
 
 const question = 'Was nothing handled before what it depends on, and did the events of each order keep their order?';
@@ -139,7 +139,7 @@ function stampOf({ transitions }: LedgerOrder, status: OrderStatus): string | un
  */
 function checkEventOrder({ events }: OrderLedger, findings: Findings<Clause>): number {
   let compared = 0;
-  for (const [orderId, eventsOfOrder] of groupBy(events, (event) => event.orderId)) {
+  for (const [orderId, eventsOfOrder] of Map.groupBy(events, (event) => event.orderId)) {
     const seen = new Set<string>();
     let previous: OrderLedger['events'][number] | undefined;
     for (const event of eventsOfOrder) {

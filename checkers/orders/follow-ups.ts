@@ -16,7 +16,7 @@ import {
 import type { CheckResult } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import type { Checker } from '../checker.ts';
-import { collectFindings, type Findings, groupBy, invalidResult, resultMaker } from '../evidence/index.ts';
+import { collectFindings, type Findings, invalidResult, resultMaker } from '../evidence/index.ts';
 import { firstCallsByOrder, type OrderCall, orderCalls, reachable } from './evidence/index.ts';
 import { progressOf } from './saga/progress.ts';
 
@@ -90,7 +90,7 @@ function checkExisting(
   findings: Findings<Clause>,
 ): void {
   const statuses = new Map(ledger.orders.map(({ orderId, status }) => [orderId, status]));
-  for (const [orderId, { length: count }] of groupBy(orderIds, (id) => id)) {
+  for (const [orderId, { length: count }] of Map.groupBy(orderIds, (id) => id)) {
     if (count > 1)
       findings.violation(
         'follow-up-twice',

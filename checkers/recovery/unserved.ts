@@ -2,7 +2,7 @@
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import { isServed } from '../../core/history/index.ts';
 import { maxOf, minOf } from '../../core/util/extremes.ts';
-import { groupBy, type RecordedCall } from '../evidence/index.ts';
+import type { RecordedCall } from '../evidence/index.ts';
 
 /** With fewer tries, bad luck could decide. */
 export const leastTries = 5;
@@ -23,7 +23,7 @@ export function unservedKinds(calls: readonly RecordedCall[], faults: readonly F
   const healedAt = maxOf(faults.map(endOf));
   // Such as an operation that creates what the others use. To wait for it would cost every run the whole time.
   const askedSince = Math.min(firstFaultAt, calls.at(-leastWithoutKind)?.invocation.time ?? 0);
-  return [...groupBy(calls, ({ invocation }) => invocation.f)].flatMap(([f, ofKind]) => {
+  return [...Map.groupBy(calls, ({ invocation }) => invocation.f)].flatMap(([f, ofKind]) => {
     const position = ofKind.findLastIndex(({ completion }) => isServed(completion));
     const lastServed = ofKind[position];
     if (lastServed === undefined || (ofKind.at(-1)?.invocation.time ?? 0) < askedSince) return [];

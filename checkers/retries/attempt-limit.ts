@@ -7,7 +7,7 @@ import { nodesOfRole, type RunEvidence, type RunOutline, type TrafficRecord } fr
 import { type AttemptLimit, attemptLimitOf } from '../../core/evidence/retries.ts';
 import type { Operation } from '../../core/history/index.ts';
 import { maxOf } from '../../core/util/extremes.ts';
-import { type Findings, groupBy, isCopy, pairCalls } from '../evidence/index.ts';
+import { type Findings, isCopy, pairCalls } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import { roundsOf } from './rounds.ts';
 import { hasFailed, type Series, seriesOf } from './same-request.ts';
@@ -48,7 +48,10 @@ export function countAttempts(evidence: RunEvidence): CountedAttempts | undefine
   const longer = rounds.filter((round) => round.length > attemptsMax && !round.some(isTooHigh));
   const repeats = longer.length === 0 ? [] : repeatedOperations(history);
   const tooLong = longer.filter((round) => round.length > attemptsMax * (1 + mostRepeatsDuring(round, repeats)));
-  const numbered = groupBy(records.filter(isTooHigh), (record) => `${record.from} ${nameOf(record)} ${record.round}`);
+  const numbered = Map.groupBy(
+    records.filter(isTooHigh),
+    (record) => `${record.from} ${nameOf(record)} ${record.round}`,
+  );
   return {
     limit,
     requests: records.length,
@@ -108,12 +111,12 @@ function repeatedOperations(history: readonly Operation[]): readonly Repeat[] {
       ? [{ name: `${f} ${key}`, from: time, to: completion?.time ?? Number.POSITIVE_INFINITY }]
       : [],
   );
-  return [...groupBy(named, ({ name }) => name).values()].flatMap((same) => same.slice(1));
+  return [...Map.groupBy(named, ({ name }) => name).values()].flatMap((same) => same.slice(1));
 }
 
 /** Requests don't say for which operation they are made, so this takes the one that was repeated most. */
 function mostRepeatsDuring(round: Series, repeats: readonly Repeat[]): number {
   const [firstAt, lastAt] = [round[0]?.receivedAt ?? 0, round.at(-1)?.receivedAt ?? 0];
   const during = repeats.filter(({ from, to }) => from <= lastAt && to >= firstAt);
-  return maxOf([0, ...[...groupBy(during, ({ name }) => name).values()].map(({ length }) => length)]);
+  return maxOf([0, ...[...Map.groupBy(during, ({ name }) => name).values()].map(({ length }) => length)]);
 }

@@ -11,7 +11,7 @@
  *   below the capacity.
  */
 import type { RunEvidence, TrafficRecord } from '../../core/evidence/index.ts';
-import { type Findings, groupBy } from '../evidence/index.ts';
+import type { Findings } from '../evidence/index.ts';
 import type { Attempt } from './attempts.ts';
 import { starvedCalibration, starvedWindow } from './busy-machine.ts';
 import type { Clause } from './clauses.ts';
@@ -102,10 +102,10 @@ function checkBudget({ faultId, facts }: Storm, sent: readonly Sent[], findings:
     | undefined;
   // First attempts of all terms count for one budget. Retries are counted within one term, because after it the process
   // may be a new one.
-  for (const [from, ofProcess] of groupBy(sent, ({ from }) => from)) {
+  for (const [from, ofProcess] of Map.groupBy(sent, ({ from }) => from)) {
     const firsts = ofProcess.filter(({ isRetry }) => !isRetry);
     const [firstsSince, firstsBy] = [sorted(firsts, 'sinceMs'), sorted(firsts, 'byMs')];
-    const retriesByAsker = groupBy(
+    const retriesByAsker = Map.groupBy(
       ofProcess.filter(({ isRetry }) => isRetry),
       ({ asker }) => asker,
     );
@@ -151,7 +151,7 @@ interface Sent {
  */
 function sentWhen({ facts }: Storm, attempts: readonly Attempt[], traffic: readonly TrafficRecord[]): readonly Sent[] {
   const seenMsByCaller = new Map(
-    [...groupBy(traffic, ({ from }) => from)].map(([from, calls]) => [
+    [...Map.groupBy(traffic, ({ from }) => from)].map(([from, calls]) => [
       from,
       calls.map(({ receivedAt }) => receivedAt / 1e6).sort((a, b) => a - b),
     ]),

@@ -1,6 +1,5 @@
 /** Which requests on a link are attempts of the same thing. */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
-import { groupBy } from '../evidence/index.ts';
 
 /** Attempts of one caller that belong together, in order of arrival. */
 export type Series = readonly TrafficRecord[];
@@ -43,13 +42,13 @@ export function seriesOf(
       );
     });
 
-  const alike = groupBy(records, (record) => `${record.method} ${record.kind ?? ''} ${hasName(record)}`);
+  const alike = Map.groupBy(records, (record) => `${record.method} ${record.kind ?? ''} ${hasName(record)}`);
   return [...alike.values()].flatMap((requests) => {
     const known = requests.filter((record) => hasName(record) || record.requestDigest !== undefined);
-    const groups = [...groupBy(known, identityOf).values()];
+    const groups = [...Map.groupBy(known, identityOf).values()];
     if (!requests.some(hasName) && !areDistinct(groups)) return [];
     const isPerCallee = mayBroadcast(groups);
-    return groups.flatMap((same) => [...groupBy(same, ({ from, edge }) => (isPerCallee ? edge : from)).values()]);
+    return groups.flatMap((same) => [...Map.groupBy(same, ({ from, edge }) => (isPerCallee ? edge : from)).values()]);
   });
 }
 

@@ -10,7 +10,6 @@
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import type { Checker } from '../checker.ts';
 import {
   callsByKey,
@@ -149,7 +148,7 @@ function checkDuplicates(
   const unreported = new Map(elements.map((element) => [canonical(element.value), element]));
   for (const { call, values, names } of reads) {
     if (names.size === values.length) continue;
-    for (const [name, copies] of groupBy(values, canonical)) {
+    for (const [name, copies] of Map.groupBy(values, canonical)) {
       const element = unreported.get(name);
       if (copies.length === 1 || element === undefined) continue;
       unreported.delete(name);

@@ -6,7 +6,6 @@
 import type { SignalSample } from '../../core/evidence/index.ts';
 import { isFromProxies, proxySignals } from '../../core/evidence/signals.ts';
 import { defined } from '../../core/util/defined.ts';
-import { groupBy } from '../evidence/index.ts';
 
 export interface Reading {
   /**
@@ -69,7 +68,7 @@ function scrapesOf(samples: readonly SignalSample[]): Scrapes {
     .sort((a, b) => a.time - b.time);
   const interval = intervalOf(sorted);
   const rounds = roundsOf(sorted, interval);
-  const signals = [...groupBy(sorted, lineOf)].map(([name, ofName]): Signal => {
+  const signals = [...Map.groupBy(sorted, lineOf)].map(([name, ofName]): Signal => {
     const placed = placedIn(rounds, ofName);
     if (name === scrapeSucceeded) return { name, kind: 'gap', readings: gaps(placed) };
     if (name.endsWith(bucketSuffix))

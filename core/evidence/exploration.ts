@@ -1,6 +1,5 @@
 /** What `harness explore` has tried and found: the content of `exploration.json`. See docs/reference/explore.md. */
 import { counted } from '../util/counted.ts';
-import { groupBy } from '../util/group-by.ts';
 import type { Ending } from './explored/endings.ts';
 import type { Seam, Trial } from './explored/trials.ts';
 
@@ -123,7 +122,7 @@ export const endedEarly = 'the exploration ended early';
 
 /** One for each table or column, however many trials it makes differ. */
 export function questionsOf({ questions = [], trials, isUnderLoad }: Exploration): readonly Question[] {
-  const suspects = groupBy(
+  const suspects = Map.groupBy(
     trials.flatMap((trial) => trial.suspects ?? []),
     (name) => name,
   );

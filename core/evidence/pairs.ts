@@ -1,5 +1,4 @@
 /** The faults that `random-pair` has drawn. The user has asked for none of them by name. */
-import { groupBy } from '../util/group-by.ts';
 import { type FaultRecord, factsOf } from './faults.ts';
 import { takeover } from './takeover.ts';
 
@@ -24,5 +23,7 @@ function hadEffect(fault: FaultRecord): boolean {
 /** Did all faults of one of its draws have their effect? */
 export function isPairProven(pair: string | undefined, faults: readonly FaultRecord[]): boolean {
   const own = faults.filter((one) => pairOf(one) === pair && drawOf(one) !== undefined);
-  return [...groupBy(own, drawOf)].some(([draw, made]) => (draw === pair || made.length > 1) && made.every(hadEffect));
+  return [...Map.groupBy(own, drawOf)].some(
+    ([draw, made]) => (draw === pair || made.length > 1) && made.every(hadEffect),
+  );
 }

@@ -1,7 +1,6 @@
 /** What `pause-leader` records of a target that doesn't describe its leader. Times are nanoseconds of the run. */
 
 import { z } from 'zod';
-import { groupBy } from '../util/group-by.ts';
 import { type FactsOf, type FaultRecord, factsOf, faultKind } from './faults.ts';
 
 /** `name` is such as `INSERT payouts`, `to` a node or a stand-in, and `at` the `receivedAt` of its traffic record. */
@@ -145,7 +144,10 @@ function headingOf({ successor, hadClaim }: TakeoverFacts): string {
 /** Sentences: one for each point and outcome, and one for the points that the run never reached. */
 export function takeoversInWords(faults: readonly FaultRecord[]): readonly string[] {
   const pauses = pausesIn(faults);
-  const kinds = groupBy(pauses, ({ place, successor, staleWrite }) => `${place} ${successor?.how} ${staleWrite.fate}`);
+  const kinds = Map.groupBy(
+    pauses,
+    ({ place, successor, staleWrite }) => `${place} ${successor?.how} ${staleWrite.fate}`,
+  );
   const examples = [...kinds.values()].flatMap((alike) => alike.slice(0, 1));
   const untried = pauses[0]?.places.filter((place) => !pauses.some((pause) => pause.place === place)) ?? [];
   return [

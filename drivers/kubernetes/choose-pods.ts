@@ -1,7 +1,6 @@
 /** What comes before any pod is touched: which pod is which node, and whether the run's faults are possible. */
 import type { Preparation } from '../../core/contracts/driver.ts';
 import { type Ability, type Attaching, abilities, type Obstacles } from '../../core/contracts/found.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { type Cluster, hasAgents } from './agents.ts';
 import { type Pod, whyNotReady } from './objects.ts';
@@ -17,7 +16,7 @@ export async function choosePods(
   readyWithinMs: number,
   note: (text: string) => void,
 ): Promise<ReadonlyMap<string, Pod>> {
-  const wanted = groupBy(nodes, ({ role }) => role);
+  const wanted = Map.groupBy(nodes, ({ role }) => role);
   const ofRole = (role: string): readonly Pod[] => podsByRole(pods.all.values()).get(role) ?? [];
   const awaitNone = async (problems: () => readonly string[], timeoutMs: number, advice: string): Promise<void> => {
     if (problems().length > 0) note(`waiting, because ${problems().join('; ')}`);

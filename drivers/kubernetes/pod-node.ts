@@ -1,7 +1,6 @@
 /** One node: a pod, the pods that replace it, and the agents in each. Kubernetes restarts it, and this only follows. */
 import type { NodeExit, NodeStatus } from '../../core/contracts/driver.ts';
 import type { Ability, Obstacles } from '../../core/contracts/found.ts';
-import { deferred } from '../../core/util/deferred.ts';
 import { defined } from '../../core/util/defined.ts';
 import { anyUser, type Cluster, type Privilege, refusalOf, silenceMs, startAgent } from './agents.ts';
 import { exitOf, isStaying, mainContainerOf, ownerOf, type Pod, runningIn, whyNotReady } from './objects.ts';
@@ -180,7 +179,7 @@ export class PodNode {
     const tracer = await traced;
     if (relayed.status === 'rejected' || this.#isClosed) tracer.close();
     if (relayed.status === 'rejected') throw relayed.reason;
-    const over = deferred();
+    const over = Promise.withResolvers<void>();
     this.#life = { container, tracer, over: over.promise };
     pods.emit('change');
     this.#awaitEnd(this.#life)

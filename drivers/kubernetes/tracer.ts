@@ -1,5 +1,4 @@
 /** The harness's end of the agent in `tracer-script.ts`. */
-import { deferred } from '../../core/util/deferred.ts';
 import type { RelayStream } from '../relay/relay.ts';
 import { tracerScript } from './tracer-script.ts';
 
@@ -11,7 +10,7 @@ export function tracerCommand(container: string, silenceMs: number): readonly st
 }
 
 export class Tracer {
-  readonly #end = deferred<string>();
+  readonly #end = Promise.withResolvers<string>();
   /** Resolves with a reason. It ends with its container, and when the cluster is lost. */
   readonly ended = this.#end.promise;
   readonly #stream: RelayStream;

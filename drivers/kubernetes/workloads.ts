@@ -1,7 +1,6 @@
 /** Workloads become roles, and their pods nodes. */
 
 import type { FoundRole } from '../../core/contracts/found.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { portsOfStores } from '../../core/util/ports.ts';
 import { isStaying, mainContainerOf, ownerOf, type Pod, type Service } from './objects.ts';
 import { volumesWithData } from './store-data.ts';
@@ -17,7 +16,7 @@ function roleOf(pod: Pod): string {
 export function podsByRole(pods: Iterable<Pod>): ReadonlyMap<string, readonly Pod[]> {
   const lasting = [...pods].filter((pod) => isStaying(pod) && ownerOf(pod)?.kind !== 'Job');
   lasting.sort((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }));
-  return groupBy(lasting, roleOf);
+  return Map.groupBy(lasting, roleOf);
 }
 
 /** `taken`: the uids of pods that are nodes. A member of a StatefulSet keeps its name, and with it its data. */

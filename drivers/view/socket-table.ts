@@ -5,7 +5,6 @@
  */
 import { readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { groupBy } from '../../core/util/group-by.ts';
 import { real } from '../../core/util/paths.ts';
 import { isOfAnyRun, procIds, readIfThere } from '../process-table.ts';
 import { type Mount, parseMounts, translate } from './mount-table.ts';
@@ -77,7 +76,7 @@ export function serverFinder(): FindServers {
     const pids = procIds().toSorted((a, b) => a - b);
     networks = new Map(pids.map((pid) => [pid, networks.get(pid) ?? networkOf(pid)]));
     const ofRun = own.map(networkOf);
-    const groups = [...groupBy(pids, (pid) => networks.get(pid))];
+    const groups = [...Map.groupBy(pids, (pid) => networks.get(pid))];
     ofNodes = new Map([...ofNodes].filter(([pid]) => networks.has(pid)));
     const found = new Map<string, ServerSocket>();
     for (const [index, [network, members]] of groups.entries()) {

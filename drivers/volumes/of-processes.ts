@@ -6,7 +6,6 @@ import path from 'node:path';
 import type { ServicesPreparation } from '../../core/contracts/driver.ts';
 import type { ServiceVolume } from '../../core/contracts/service-host.ts';
 import type { Volume } from '../../core/contracts/volumes.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { isWithin, real } from '../../core/util/paths.ts';
 import { Lister } from './lister.ts';
 import { isOfSystem } from './system-folders.ts';
@@ -40,7 +39,7 @@ export function foldersOfProcesses(nodes: readonly string[], options: ProcessFol
     folder: real(options.dataDirectoryOf(node)),
   }));
   const used = mountsOf(options).filter(({ node }) => nodes.includes(node));
-  const ofMounts = [...groupBy(used, ({ folder }) => folder)].map(([folder, same]) => ({
+  const ofMounts = [...Map.groupBy(used, ({ folder }) => folder)].map(([folder, same]) => ({
     nodes: [...new Set(same.map(({ node }) => node))],
     name: path.posix.basename(same[0]?.target ?? ''),
     isShared: !arePrivate || asIs.some((one) => isWithin(folder, real(one))),

@@ -2,7 +2,6 @@
  * Writes the `--help` and the shorter `-h` of the program and of each command. Lines have at most 100 characters, to
  * fit into a usual terminal.
  */
-import { groupBy } from '../../core/util/group-by.ts';
 import { brokenLines, painter } from '../../reports/index.ts';
 import { describeExitCodes } from '../config/index.ts';
 import type { CommandDescription, Example, Flag } from './command.ts';
@@ -46,7 +45,7 @@ export function describeProgram(
 export function describeCommand(command: CommandDescription, colour: boolean): string {
   const flags = [...command.flags.filter(({ isFolded }) => !isFolded), ...commonFlags];
   const rare = command.flags.filter(({ isFolded }) => isFolded);
-  const folded = [...groupBy(rare, ({ group }) => group)].map(([left, some]) => ({
+  const folded = [...Map.groupBy(rare, ({ group }) => group)].map(([left, some]) => ({
     left,
     right: some.map(({ name }) => `--${name}`).join(' '),
   }));

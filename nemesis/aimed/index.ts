@@ -4,7 +4,6 @@
  */
 import type { EdgeName, FaultRule, RequestView, SeenResponse } from '../../core/contracts/links.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
-import { deferred } from '../../core/util/deferred.ts';
 import { type FaultRecorder, startRecording } from '../fault-recorder.ts';
 import type { Joint } from '../joint.ts';
 import type { NemesisContext, PlannedFault } from '../nemesis.ts';
@@ -54,7 +53,7 @@ const releasedMs = 2000;
 
 export class AimedFault {
   readonly #options: AimedOptions;
-  readonly #first = deferred<RequestView | undefined>();
+  readonly #first = Promise.withResolvers<RequestView | undefined>();
   /** What passed the link instead, for a fault that hits nothing. */
   readonly #passed = new Set<string>();
   /** Requests that were hit and have not ended, by the time of their arrival. */
@@ -98,7 +97,7 @@ export class AimedFault {
     const { failure, occurrences, isConnected, replicasOf } = this.#options;
     const { joint } = occurrences;
     this.#signal = signal;
-    const healed = deferred();
+    const healed = Promise.withResolvers<void>();
     if (signal.aborted) healed.resolve();
     signal.addEventListener('abort', () => healed.resolve(), { once: true });
     const callerHasLeft = async ({ connection = 0 }: RequestView): Promise<void> =>

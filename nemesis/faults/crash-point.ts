@@ -6,7 +6,6 @@
 import type { Choice, RequestView, SeenResponse } from '../../core/contracts/links.ts';
 import * as facts from '../../core/evidence/facts.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
-import { deferred } from '../../core/util/deferred.ts';
 import { takeAim } from '../aim.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault } from '../nemesis.ts';
@@ -52,7 +51,7 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const recorder = startRecording(fault, context);
   const crash = prepareCrash(chosen);
   const { nodeOf, request: before } = crash;
-  const reached = deferred<RequestView | undefined>();
+  const reached = Promise.withResolvers<RequestView | undefined>();
   let left = nth;
   let isWaiting = true;
   const isTheOne = (request: RequestView): boolean => {

@@ -1,6 +1,5 @@
 /** Holds a message until the node at one of its ends stands still, and then lets happen what would have. */
 import type { Choice, FaultAction, RequestView } from '../../core/contracts/links.ts';
-import { deferred } from '../../core/util/deferred.ts';
 import { msOf } from '../../core/util/nanoseconds.ts';
 import { type OutageContext, takeNodesDown } from '../outage.ts';
 import { pauseNodes } from '../pausing.ts';
@@ -30,10 +29,10 @@ export interface Crash {
 /** `stopped` is resolved once the node stands still. Crashes that share one kill share it. */
 export function prepareCrash(
   { does, node, when }: Readonly<Record<'does' | 'node' | 'when', string>>,
-  stopped = deferred(),
+  stopped = Promise.withResolvers<void>(),
 ): Crash {
   const isCaller = node === 'caller';
-  const over = deferred();
+  const over = Promise.withResolvers<void>();
   // What a paused node has not sent yet waits for it. What a killed one has not sent is lost.
   const isUnsent = isCaller === (when === 'before');
   const until = does === 'pause' && isUnsent ? over.promise : stopped.promise;

@@ -17,7 +17,6 @@ import { retriesOf } from '../../core/contracts/retries.ts';
 import type { FactsOf, FaultRecord } from '../../core/evidence/index.ts';
 import { requestKinds } from '../../core/evidence/index.ts';
 import { retryStorm as kind, type RetryStormFacts, retryPromise } from '../../core/evidence/retries.ts';
-import { deferred } from '../../core/util/deferred.ts';
 import { defined } from '../../core/util/defined.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Nemesis, NemesisContext, PlannedFault, PlannedRun } from '../nemesis.ts';
@@ -107,12 +106,12 @@ async function inject(fault: PlannedFault, context: NemesisContext, signal: Abor
   const recorder = startRecording(fault, context);
   const stallStartedAt = context.now();
   // All hanging requests wait for the same cut, so they end together.
-  let nextCut = deferred();
+  let nextCut = Promise.withResolvers<void>();
   const keepCutting = async (): Promise<void> => {
     for (let leftMs = durationMs; leftMs > 0 && !signal.aborted; leftMs -= cutMs) {
       await context.sleep(Math.min(cutMs, leftMs), signal).catch(() => undefined);
       nextCut.resolve();
-      nextCut = deferred();
+      nextCut = Promise.withResolvers<void>();
     }
   };
   const covers = ({ edge, kind }: RequestView): boolean => isStormed(edge.from, edge.to, kind);

@@ -4,7 +4,6 @@ import type { EdgeName } from '../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { StormFacts } from '../../core/evidence/storm.ts';
 import { defined } from '../../core/util/defined.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { clients } from '../select-links.ts';
 
 export type Failed = Pick<TrafficRecord, 'from' | 'to' | 'receivedAt' | 'idempotencyKey' | 'journeys'> &
@@ -47,13 +46,13 @@ export function loopsOf(
  */
 function headOfLineIn(failed: readonly Failed[]): number[] {
   const ofJobs = failed.filter((one) => jobOf(one) !== undefined);
-  const byNode = [...groupBy(ofJobs, ({ from }) => from).values()].map((ofNode) =>
-    [...groupBy(ofNode, jobOf).values()].sort((a, b) => b.length - a.length),
+  const byNode = [...Map.groupBy(ofJobs, ({ from }) => from).values()].map((ofNode) =>
+    [...Map.groupBy(ofNode, jobOf).values()].sort((a, b) => b.length - a.length),
   );
   const usualAttempts = Math.max(1, ...byNode.map(([, second = []]) => second.length));
   return byNode.flatMap(([head = []]) => {
     const seconds = head.slice(usualAttempts).map(({ receivedAt }) => Math.floor(receivedAt / 1e9));
-    const perSecond = [...groupBy(seconds, (second) => second).values()];
+    const perSecond = [...Map.groupBy(seconds, (second) => second).values()];
     const isPaced = perSecond.length > 2 && perSecond.every(({ length }) => length <= pacedPerSecondMax);
     return isPaced ? seconds : [];
   });
@@ -66,7 +65,7 @@ function withoutPauseIn(
 ): NonNullable<StormFacts['loops']>[string]['withoutPause'] {
   // Without a digest, several different messages of one job would look alike.
   const ofJobs = failed.filter((one) => jobOf(one) !== undefined && one.requestDigest !== undefined);
-  const requests = groupBy(ofJobs, (one) => JSON.stringify([one.from, jobOf(one), one.path, one.requestDigest]));
+  const requests = Map.groupBy(ofJobs, (one) => JSON.stringify([one.from, jobOf(one), one.path, one.requestDigest]));
   const all = [...requests.values()].map((tries) => {
     const job = tries[0] && jobOf(tries[0]);
     let [inRow, mostInRow] = [0, 0];

@@ -10,7 +10,6 @@ import {
   takeoverInWords,
   whyNoTakeover,
 } from '../../core/evidence/takeover.ts';
-import { deferred } from '../../core/util/deferred.ts';
 import { msOf } from '../../core/util/nanoseconds.ts';
 import { startRecording } from '../fault-recorder.ts';
 import type { Joint } from '../joint.ts';
@@ -69,7 +68,7 @@ export async function pauseAtWork(
   const { work, lease, catchMs, holdMs, shared } = options;
   const recorder = startRecording(fault, context);
   const beganAt = context.now();
-  const [released, staleWriteEnded] = [deferred(), deferred()];
+  const [released, staleWriteEnded] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let first: Caught | undefined;
   let rival: Sent | undefined;
   const pause: Pause = { from: 0, to: 0 };

@@ -2,7 +2,6 @@
  * Has another node taken over? Under load the others work all the time, so it must be the very work that the paused
  * node has in hand. A node that is resumed too early writes before its successor checks, and its bug stays hidden.
  */
-import { groupBy } from '../../core/util/group-by.ts';
 import {
   bringsWork,
   does,
@@ -120,7 +119,7 @@ function waitsForLock(one: Sent, { sent, held, until }: Scene): boolean {
   const own = sent.filter((other) => other.from === held.from && other.to === one.to && hasEnded(other, until));
   const isOpen = ([transaction, statements]: [string | undefined, readonly Sent[]]): boolean =>
     transaction !== undefined && !statements.some(endsTransaction) && statements.some(({ head }) => !isBegin(head));
-  return /advisory_lock|get_lock/i.test(path) || [...groupBy(own, transactionOf)].some(isOpen);
+  return /advisory_lock|get_lock/i.test(path) || [...Map.groupBy(own, transactionOf)].some(isOpen);
 }
 
 /** Without SKIP LOCKED, every poll waits for an open claim. That says nothing about the lease which follows it. */
@@ -148,7 +147,7 @@ function withSameValue(others: readonly Sent[], { sent, held, point }: Scene): S
     const timesInJob = own.like.filter((known) => point.job.requests.includes(known)).length;
     for (const [position, value] of own.values) {
       const values = alike.flatMap((one) => one.values.get(position) ?? []);
-      const groups = [...groupBy(values, (one) => one).values()];
+      const groups = [...Map.groupBy(values, (one) => one).values()];
       if (groups.length < distinctValuesMin || groups.some(({ length }) => length > timesInJob)) continue;
       const same = alike.find((one) => one.values.get(position) === value);
       // A time of day is the same in two jobs of one moment.

@@ -5,7 +5,6 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   callTcp,
   deadPort,
-  deferred,
   forEver,
   openPlane,
   passTime,
@@ -18,7 +17,7 @@ describe('a connection', () => {
     const plane = openLines();
     const callee = await serveLines();
     const caller = await callTcp(await plane.edgeTo(callee.port));
-    const released = deferred();
+    const released = Promise.withResolvers<void>();
     to(plane, 'write', { label: 'held', does: 'hold', until: released.promise });
     caller.socket.write('read a\nwrite a\n');
     await caller.until('read a');
@@ -37,7 +36,7 @@ describe('a connection', () => {
     const plane = openLines();
     const callee = await serveLines();
     const caller = await callTcp(await plane.edgeTo(callee.port));
-    const released = deferred();
+    const released = Promise.withResolvers<void>();
     to(plane, 'write', { label: 'held', does: 'hold', until: released.promise });
     caller.socket.write('read a\nwrite a\n');
     await caller.until('read a');
@@ -53,7 +52,7 @@ describe('a connection', () => {
 
   test('whose caller has left in the middle of a delayed request ends for the callee too', async () => {
     const plane = openPlane({ protocol: streams });
-    const ended = deferred();
+    const ended = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) => socket.on('end', () => ended.resolve()).resume());
     plane.plane.addRule({
       id: 'late',
@@ -68,7 +67,7 @@ describe('a connection', () => {
 
   test('ends for the callee too when the caller has left and a delayed request is never answered', async () => {
     const plane = openLines();
-    const ended = deferred();
+    const ended = Promise.withResolvers<void>();
     // A blocking command: as long as the caller seems to be there, it gets what others need.
     const callee = await serveTcp((socket) => socket.on('end', () => ended.resolve()).resume());
     to(plane, 'pop', { label: 'late', does: 'delay', requestMs: 1, responseMs: 1, until: forEver });
@@ -79,7 +78,7 @@ describe('a connection', () => {
 
   test('ends for the callee too when a request was held, and the protocol can no longer tell what answers it', async () => {
     const plane = openLines();
-    const ended = deferred();
+    const ended = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) => socket.on('end', () => ended.resolve()).resume());
     to(plane, 'write', { label: 'held', does: 'hold', until: Promise.resolve() });
     const caller = await callTcp(await plane.edgeTo(callee.port));
@@ -90,7 +89,7 @@ describe('a connection', () => {
   test('passes no beginning of a message on after a request that gets silence', async () => {
     const plane = openLines();
     const heard: Buffer[] = [];
-    const closed = deferred();
+    const closed = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) =>
       socket
         .on('data', (bytes: Buffer) => heard.push(bytes))
@@ -128,7 +127,7 @@ describe('a connection', () => {
 
   test('ends for the callee too when the caller has left, and the response to a held request takes too long', async () => {
     const plane = openLines();
-    const arrived = deferred();
+    const arrived = Promise.withResolvers<void>();
     let isOver = false;
     const callee = await serveTcp((socket) => {
       socket.once('data', () => arrived.resolve());
@@ -177,7 +176,7 @@ describe('a connection', () => {
 
   test('is closed with the proxies, which record its requests', async () => {
     const plane = openLines();
-    const arrived = deferred();
+    const arrived = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) => socket.on('data', () => arrived.resolve()));
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write('pay a\n');

@@ -1,14 +1,7 @@
 /** What faults do to messages between real sockets. */
 import { describe, expect, test } from 'vitest';
 import type { ByteAction } from '../../core/contracts/links.ts';
-import {
-  callTcp,
-  deferred,
-  forEver,
-  openPlane,
-  passTime,
-  serveTcp,
-} from '../protocols/http1/link/test-support/index.ts';
+import { callTcp, forEver, openPlane, passTime, serveTcp } from '../protocols/http1/link/test-support/index.ts';
 import { openLines, serveLines, to } from './test-support/lines.ts';
 
 describe('a fault', () => {
@@ -32,8 +25,8 @@ describe('a fault', () => {
 
   test('that loses a response still records it when the caller has left before', async () => {
     const plane = openLines();
-    const answer = deferred();
-    const arrived = deferred();
+    const answer = Promise.withResolvers<void>();
+    const arrived = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) => {
       // Like Redis, it forgets a request whose caller has left.
       socket.on('end', () => socket.destroy());
@@ -82,7 +75,7 @@ describe('a fault', () => {
   test('that silences a request lets the caller wait until it is healed', async () => {
     const plane = openLines();
     const callee = await serveLines();
-    const healed = deferred();
+    const healed = Promise.withResolvers<void>();
     to(plane, 'pay', { label: 'silenced', does: 'silence', until: healed.promise });
     const port = await plane.edgeTo(callee.port);
     const [patient, other] = [await callTcp(port), await callTcp(port)];
@@ -103,7 +96,7 @@ describe('a fault', () => {
   test('that holds a request keeps what is behind it too, and delivers all of it though the caller has left', async () => {
     const plane = openLines();
     const callee = await serveLines();
-    const released = deferred();
+    const released = Promise.withResolvers<void>();
     to(plane, 'write', { label: 'held', does: 'hold', until: released.promise });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write('read a\nwrite a\nread b\n');

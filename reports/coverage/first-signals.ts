@@ -2,7 +2,6 @@
 import { z } from 'zod';
 import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import { minOf } from '../../core/util/extremes.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { formatLatency, listOf } from '../text/format.ts';
 import { signalName } from '../text/signals.ts';
 import type { ReportInput } from '../types.ts';
@@ -35,7 +34,7 @@ export function firstSignalsIn({ verdict, evidence }: ReportInput): readonly Fir
     ({ data }) => detection.safeParse(data).data ?? [],
   );
   if (detections.length === 0) return [];
-  const kinds = groupBy(burstsOf(detections), (burst) =>
+  const kinds = Map.groupBy(burstsOf(detections), (burst) =>
     listOf([...new Set(burst.map(({ nemesis }) => nemesis))].sort()),
   );
   const judged = [...kinds].map(([kind, bursts]) => firstSignalOf(kind, bursts));
@@ -68,7 +67,7 @@ function alarmsOf(burst: readonly Detection[]): readonly { readonly name: string
 function firstSignalOf(kind: string, bursts: readonly (readonly Detection[])[]): FirstSignal {
   const alarms = bursts.map(alarmsOf);
   const counts = { kind, times: bursts.length, caught: alarms.filter(({ length }) => length > 0).length };
-  const [best] = [...groupBy(alarms.flat(), ({ name }) => name)].sort(([, a], [, b]) => b.length - a.length);
+  const [best] = [...Map.groupBy(alarms.flat(), ({ name }) => name)].sort(([, a], [, b]) => b.length - a.length);
   if (best === undefined) return { ...counts, sentence: `${kind}: no signal would have caught it.` };
   const [signal, wins] = best;
   const median = wins.map(({ afterNs }) => afterNs).sort((a, b) => a - b)[wins.length >> 1] ?? 0;

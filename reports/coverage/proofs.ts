@@ -4,7 +4,6 @@ import { exceptAccepted, isViolation } from '../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import { fates, hasNoLease, pausesIn, type TakeoverFacts } from '../../core/evidence/takeover.ts';
 import type { CheckResult, Evidence, Verdict } from '../../core/history/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { firstSentence, listOf, plural, shortenIds } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 import { firstSignalsIn } from './first-signals.ts';
@@ -155,7 +154,7 @@ function staleWrites(faults: readonly FaultRecord[]): Outcome {
   );
   if (pauses.length === 0) return unknown('No node took over work that a paused one had claimed.');
   const isBlocked = ({ successor }: TakeoverFacts): boolean => successor?.how === 'blocked';
-  const kinds = groupBy(pauses, (one) => (isBlocked(one) ? 'was guarded by a lock' : fates[one.staleWrite.fate]));
+  const kinds = Map.groupBy(pauses, (one) => (isBlocked(one) ? 'was guarded by a lock' : fates[one.staleWrite.fate]));
   const seen = `paused node's write ${listOf([...kinds].map(([fate, own]) => `${fate} (${own.length} ×)`))}`;
   return pauses.some((one) => isBlocked(one) || !['applied', 'unknown'].includes(one.staleWrite.fate))
     ? { state: 'held', summary: `No pause harmed a customer: the ${seen}.` }

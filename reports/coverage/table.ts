@@ -1,6 +1,5 @@
 /** The coverage table that every output shows: a row for each seam, and a column for each nemesis. */
 import type { CoverageEntry } from '../../core/evidence/coverage.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { formatCount, plural } from '../text/format.ts';
 import type { ReportInput } from '../types.ts';
 
@@ -52,7 +51,7 @@ export function coverageIn({ evidence: { coverage } }: ReportInput): CoverageTab
   if (coverage === undefined) return undefined;
   const { entries } = coverage;
   const nemeses = [...new Set(entries.map(({ nemesis }) => nemesis))];
-  const seams = groupBy(entries, ({ seam }) => seam);
+  const seams = Map.groupBy(entries, ({ seam }) => seam);
   const rows = [...seams]
     .filter(([, own]) => own.some(({ state }) => state !== 'left out'))
     .map(([seam, own]) => ({
@@ -75,13 +74,13 @@ function cellOf(entries: readonly CoverageEntry[]): Cell {
 
 /** `3 × lost-response, 1 × kill`. */
 export function countsByNemesis(faults: readonly { readonly nemesis: string }[]): string {
-  const kinds = groupBy(faults, ({ nemesis }) => nemesis);
+  const kinds = Map.groupBy(faults, ({ nemesis }) => nemesis);
   return [...kinds].map(([nemesis, own]) => `${formatCount(own.length)} × ${nemesis}`).join(', ');
 }
 
 export function reasonsOf(entries: readonly CoverageEntry[]): readonly string[] {
   return reasonTitles.flatMap(([state, title]) =>
-    [...groupBy(inState(entries, state), ({ why = '' }) => why)].map(([why, own]) =>
+    [...Map.groupBy(inState(entries, state), ({ why = '' }) => why)].map(([why, own]) =>
       why.startsWith(`${state} by `)
         ? `${title}${why.slice(state.length)}: ${countsByNemesis(own)}.`
         : `${title} (${countsByNemesis(own)})${why && `: ${why}`}.`,

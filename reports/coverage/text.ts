@@ -1,5 +1,4 @@
 /** The coverage table and the proofs in the terminal. */
-import { groupBy } from '../../core/util/group-by.ts';
 import { type Paint, verdictTone } from '../text/colour.ts';
 import { escapeLine } from '../text/escape.ts';
 import { wrapText } from '../text/wrap.ts';
@@ -52,7 +51,7 @@ function hanging(text: string, room: number): readonly string[] {
 /** Rows fold if they are all hit, or if the same columns are left out or don't apply, as after `--skip kill`. */
 function foldedByLink(rows: readonly Row[]): readonly Row[] {
   const linkOf = ({ seam }: Row): string | undefined => /\([^()]+ → [^()]+\)$/.exec(seam)?.[0];
-  const groups = groupBy(rows, (row) =>
+  const groups = Map.groupBy(rows, (row) =>
     linkOf(row) === undefined || row.cells.includes('not hit')
       ? row
       : [linkOf(row), ...row.cells.map((cell) => cell ?? 'hit')].join(),

@@ -2,7 +2,6 @@
 import type { SignalSample } from '../../core/evidence/index.ts';
 import { isFromProxies, proxySignals } from '../../core/evidence/signals.ts';
 import { maxOf } from '../../core/util/extremes.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { second } from '../aggregate/axis.ts';
 import { firstSignalsIn } from '../coverage/first-signals.ts';
 import { type Frame, shades } from '../html/lanes/frame.ts';
@@ -37,7 +36,7 @@ const readingsMax = 120;
 const openLines = 3;
 
 export async function dashboard({ input, time }: ReportModel): Promise<Markup | undefined> {
-  const bySignal = groupBy(input.evidence.signals.filter(isFromProxies), ({ name }) => name);
+  const bySignal = Map.groupBy(input.evidence.signals.filter(isFromProxies), ({ name }) => name);
   if (time === undefined) return undefined;
   const tiles = await Promise.all(panels.map((panel) => tilesOf(panel, bySignal.get(panel.signal) ?? [], time.frame)));
   const [open, more] = [tiles.flatMap((own) => own.slice(0, openLines)), tiles.flatMap((own) => own.slice(openLines))];
@@ -54,7 +53,7 @@ ${sentences.length === 0 ? undefined : html`<ul class="small">${sentences}</ul>`
 
 /** One for each link, queue, store or role, the highest first. */
 function tilesOf(panel: Panel, samples: readonly SignalSample[], frame: Frame): Promise<readonly Markup[]> {
-  const lines = [...groupBy(samples, ({ labels = {} }) => Object.values(labels).join().replace('->', ' → '))]
+  const lines = [...Map.groupBy(samples, ({ labels = {} }) => Object.values(labels).join().replace('->', ' → '))]
     .map(([subject, own]) => ({ subject, readings: own.map(({ time, value = 0 }) => ({ time, value })) }))
     .map((line) => ({ ...line, peak: maxOf(line.readings.map(({ value }) => value)) }))
     .sort((a, b) => b.peak - a.peak);

@@ -10,7 +10,6 @@ import {
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import type { StoryRow, SubjectStory } from '../sequence/story.ts';
 import { formatDuration, plural, shortenIds } from '../text/format.ts';
 
@@ -197,7 +196,7 @@ export function differenceOf(ending: Ending, isWhole = false): readonly Differen
 /** The outside effects that are there, by their tables, also if they are the usual ones. */
 export function standingOutside({ brief, same, with: more }: Ending): readonly string[] {
   const tables = [...same, ...more].map((line) => line.split(' ', 1).join());
-  const outside = groupBy(
+  const outside = Map.groupBy(
     tables.filter((table) => brief?.outside.includes(table)),
     String,
   );

@@ -1,7 +1,6 @@
 /** The table seam × failure of each journey. A cell has passed only if its trial was run. */
 import type { Exploration, Seam, Trial } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { verdictMark } from '../text/colour.ts';
 import { formatCount, plural } from '../text/format.ts';
 import type { ShownEnding } from './endings.ts';
@@ -90,9 +89,9 @@ const raised = (count: number): string => String(count).replace(/\d/g, (digit) =
 function notesOf(trials: readonly Trial[]): ReadonlyMap<string, string> {
   const unmade = trials.filter(({ status }) => status !== 'made');
   return new Map(
-    [...groupBy(unmade, (trial) => (trial.leftOutBy === 'sample' ? '≈' : isLeftOut(trial) ? '-' : '!'))].flatMap(
+    [...Map.groupBy(unmade, (trial) => (trial.leftOutBy === 'sample' ? '≈' : isLeftOut(trial) ? '-' : '!'))].flatMap(
       ([sign, some]) =>
-        [...groupBy(some, whyNotMade)]
+        [...Map.groupBy(some, whyNotMade)]
           .sort(([, a], [, b]) => b.length - a.length)
           .map(([why], position) => [why, position === 0 ? sign : sign + raised(position + 1)] as const),
     ),
@@ -189,7 +188,7 @@ export function keyOf(cells: readonly Cell[]): readonly Pick<Cell, 'sign' | 'ver
       a.sign.length - b.sign.length ||
       a.sign.localeCompare(b.sign, 'en'),
   );
-  return [...groupBy(sorted, ({ meaning }) => meaning).values()].flatMap((same) =>
+  return [...Map.groupBy(sorted, ({ meaning }) => meaning).values()].flatMap((same) =>
     same.slice(0, 1).map(({ sign, verdict, meaning }) => ({
       sign,
       verdict,

@@ -3,7 +3,6 @@
 import { type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
 import { dueQuestionsOf } from '../../core/evidence/findings/index.ts';
 import type { Verdict } from '../../core/history/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';
 import { shortPath } from '../text/short-path.ts';
 import type { ReportInput } from '../types.ts';
@@ -79,7 +78,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
     ...exploration.doubts,
     ...(exploration.needs ?? []),
 
-    ...[...groupBy(unmade, ({ status, why }) => (status === 'skipped' && why ? `skipped: ${why}` : status))].map(
+    ...[...Map.groupBy(unmade, ({ status, why }) => (status === 'skipped' && why ? `skipped: ${why}` : status))].map(
       ([why, some]) => `${plural(some.length, 'required trial was', 'required trials were')} ${why}`,
     ),
     // Last, since the headline takes the first as the reason why no trial has run.
@@ -131,7 +130,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
           },
     crashes: crashesOf(exploration),
     acceptFile,
-    notCompared: [...groupBy(leftOut, ({ why }) => why)].map(
+    notCompared: [...Map.groupBy(leftOut, ({ why }) => why)].map(
       ([why, some]) => `${some.map(({ name }) => name).join(', ')} (${why})`,
     ),
     reviewCommand:
@@ -151,7 +150,7 @@ function crashesOf({ crashes = [], trials }: Exploration): ExplorationView['cras
 }
 
 function testsLeftOutOf({ testsLeftOut = [] }: Exploration): readonly string[] {
-  return [...groupBy(testsLeftOut, ({ like }) => like !== undefined)].map(([isAlike, some]) => {
+  return [...Map.groupBy(testsLeftOut, ({ like }) => like !== undefined)].map(([isAlike, some]) => {
     const why = isAlike
       ? 'other tests have all their steps, with the same lines'
       : 'time ran out, and the change is not known to touch them';

@@ -3,7 +3,6 @@
  * handles just one request or message most likely serves that one. Stories mark such requests as matched by time.
  */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { isHit } from './fate.ts';
 
 /** A request until its response, or a delivery until its ack. */
@@ -19,7 +18,7 @@ export function matchByTime(
   own: readonly TrafficRecord[],
   others: readonly TrafficRecord[],
 ): ReadonlySet<TrafficRecord> {
-  const handlings = groupBy(handlingsIn([...own, ...others]), ({ node }) => node);
+  const handlings = Map.groupBy(handlingsIn([...own, ...others]), ({ node }) => node);
   const causeOf = ({ from: node, receivedAt }: TrafficRecord): readonly TrafficRecord[] => {
     const [only, second] = handlings.get(node)?.filter(({ from, to }) => from < receivedAt && receivedAt < to) ?? [];
     return second === undefined ? (only?.records ?? []) : [];

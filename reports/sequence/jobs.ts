@@ -5,7 +5,6 @@
  */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Subject } from '../../core/evidence/journeys.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { type Handling, handlingsIn } from './by-time.ts';
 import { hasFailed, nameOf } from './fate.ts';
 
@@ -28,8 +27,8 @@ export function matchByJob(
 ): readonly TrafficRecord[] {
   const all = [...own, ...others].sort((a, b) => a.receivedAt - b.receivedAt);
   const work = all.filter(({ purpose }) => purpose !== 'idle');
-  const jobs = groupBy([...handlingsIn(work), ...claimsIn(all)], ({ node }) => node);
-  const byJob = groupBy(work, ({ from: node, receivedAt }) => {
+  const jobs = Map.groupBy([...handlingsIn(work), ...claimsIn(all)], ({ node }) => node);
+  const byJob = Map.groupBy(work, ({ from: node, receivedAt }) => {
     const open = jobs.get(node)?.filter(({ from, to }) => from < receivedAt && receivedAt < to) ?? [];
     return open.length === 1 ? open[0] : undefined;
   });
@@ -58,8 +57,8 @@ function claimsIn(records: readonly TrafficRecord[]): readonly Handling[] {
   // The COMMIT of an empty poll is idle too.
   const isPoll = (one: TrafficRecord): boolean =>
     kinds.has(kindOf(one)) && !/^(?:BEGIN|START|COMMIT|ROLLBACK)/.test(nameOf(one));
-  return [...groupBy(records, ({ from }) => from)].flatMap(([node, sent]) =>
-    [...groupBy(sent.filter(isPoll), kindOf).values()].flatMap((polls) => {
+  return [...Map.groupBy(records, ({ from }) => from)].flatMap(([node, sent]) =>
+    [...Map.groupBy(sent.filter(isPoll), kindOf).values()].flatMap((polls) => {
       const claims = polls.flatMap((poll, at): Handling | [] => {
         const to = polls[at + 1]?.receivedAt ?? Number.POSITIVE_INFINITY;
         return poll.purpose === 'work' && !hasFailed(poll) ? { node, from: poll.receivedAt, to, records: [poll] } : [];

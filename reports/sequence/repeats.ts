@@ -1,7 +1,6 @@
 /** Finds the requests of a story that were sent more than once, and says in a sentence what led to that. */
 import { copyLabel, type FaultRecord, type TrafficRecord } from '../../core/evidence/index.ts';
 import { retryLabel } from '../../core/evidence/traffic.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { faultOf, hasFailed, isHit, lostResponse, nameOf } from './fate.ts';
 
 /** So many earlier requests of the same name are compared with each one. */
@@ -26,7 +25,7 @@ const onlySets = (statement: string): boolean =>
 
 export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): readonly Attempts[] {
   const failures = records.filter((record) => hasFailed(record) && !isToReplica(record));
-  const pending = groupBy(
+  const pending = Map.groupBy(
     records.filter(({ effect }) => effect === 'pending'),
     ({ transaction }) => transaction,
   );
@@ -44,7 +43,7 @@ export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): 
     );
   const all: [TrafficRecord, ...TrafficRecord[]][] = [];
   const alike = new Map<string, typeof all>();
-  const served = groupBy(records, ({ from, to, purpose }) => (purpose === 'delivery' ? from : to));
+  const served = Map.groupBy(records, ({ from, to, purpose }) => (purpose === 'delivery' ? from : to));
   const steps = records.filter((record) => record.from === 'client' && !/^(?:GET|HEAD)$/.test(record.method));
   /** The last request or message that its sender has got. For a worker that polls, the customer's last write. */
   const workOf = ({ from, receivedAt }: TrafficRecord): TrafficRecord | undefined => {
@@ -55,7 +54,7 @@ export function findRepeats(records: readonly TrafficRecord[], roleOf: RoleOf): 
       ? undefined
       : (open ?? got.findLast((one) => one.method !== 'GET') ?? steps.findLast(isEarlier));
   };
-  const byBody = groupBy(records, ({ requestDigest }) => requestDigest);
+  const byBody = Map.groupBy(records, ({ requestDigest }) => requestDigest);
   const isSameWork: IsRedone = (record, earlier) => {
     // Its real retry comes later, as when a provider sends the next event before it repeats a failed one.
     const copies = earlier.requestDigest === undefined ? [] : (byBody.get(earlier.requestDigest) ?? []);

@@ -7,7 +7,6 @@ import type { Subject } from '../../core/evidence/journeys.ts';
 import { isMail } from '../../core/evidence/mails.ts';
 import type { StandInCall } from '../../core/evidence/stand-ins.ts';
 import { hasMask } from '../../core/secrets/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { matchByTime } from './by-time.ts';
 import { hasFailed, isHit } from './fate.ts';
 import { matchByJob } from './jobs.ts';
@@ -160,7 +159,7 @@ function emptyPolls(records: readonly TrafficRecord[]): ReadonlySet<TrafficRecor
   const reads = records.filter(
     (one) => one.effect === 'none' && one.purpose === 'work' && one.from !== 'client' && !isHit(one) && !hasFailed(one),
   );
-  const alike = groupBy(reads, ({ edge, path: asked, name, shape, responseBytes }) =>
+  const alike = Map.groupBy(reads, ({ edge, path: asked, name, shape, responseBytes }) =>
     [edge, asked, name, shape, responseBytes].join(' '),
   );
   return new Set([...alike.values()].filter(({ length }) => length >= pollsMin).flat());

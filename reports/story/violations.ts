@@ -4,7 +4,6 @@
  */
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence, Operation, RuleViolations } from '../../core/history/index.ts';
-import { groupBy } from '../../core/util/group-by.ts';
 import { contradictionIn } from '../linearizability/from-evidence.ts';
 import { type Story, tellStory } from '../linearizability/story.ts';
 import { impossibleCall, reason } from '../linearizability/words.ts';
@@ -115,12 +114,12 @@ function underOtherFaults(
   rule: Rule,
   run: RunEvidence,
 ): NonNullable<ViolationGroup['others']> {
-  const firsts = [...groupBy(examples, (one) => plannedCause(one, run))].flatMap(([cause, [first]]) =>
+  const firsts = [...Map.groupBy(examples, (one) => plannedCause(one, run))].flatMap(([cause, [first]]) =>
     cause === undefined || cause === told || first === undefined
       ? []
       : { cause, headline: filledIn(rule.headline, first.data) ?? sentencesOf(first.summary).headline },
   );
-  return [...groupBy(firsts, ({ headline }) => headline)].map(([headline, alike]) => ({
+  return [...Map.groupBy(firsts, ({ headline }) => headline)].map(([headline, alike]) => ({
     headline,
     when: `under ${alike.map(({ cause }) => cause).join('; ')}`,
   }));

@@ -1,6 +1,6 @@
 /** What customers asked for, and where an answer or a record says something else. */
 import type { LedgerOrder } from '../../../core/evidence/orders.ts';
-import { groupBy, numberField, stringField } from '../../evidence/index.ts';
+import { numberField, stringField } from '../../evidence/index.ts';
 import { itemsOf, type OrderCall, quantitiesBySku } from '../evidence/index.ts';
 
 /** The contents of an order, as far as they are known. */
@@ -43,7 +43,7 @@ export class Placements {
     const placements = calls.filter(({ f }) => f === 'place-order');
     const mayCount = ({ completion, idempotencyKey = '' }: OrderCall): boolean =>
       completion?.type !== 'fail' || copied.has(idempotencyKey);
-    this.#byKey = groupBy(placements.filter(mayCount), ({ idempotencyKey }) => idempotencyKey);
+    this.#byKey = Map.groupBy(placements.filter(mayCount), ({ idempotencyKey }) => idempotencyKey);
     for (const { orderId, idempotencyKey } of orders)
       if (idempotencyKey !== '') this.#keyOfOrder.set(orderId, idempotencyKey);
     for (const { orderId, idempotencyKey, completion } of placements)

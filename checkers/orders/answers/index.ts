@@ -12,7 +12,6 @@ import {
   collectFindings,
   copiedKeys,
   type Findings,
-  groupBy,
   invalidResult,
   isCopy,
   mayHaveChangedClockRate,
@@ -57,7 +56,7 @@ export function checkAnswers(evidence: RunEvidence): CheckResult {
     ? { ...target.orders, waitsForEndMs: 0 }
     : target.orders;
   for (const call of answered) compared += Number(checkAnswer(call, placements, promises, findings));
-  const callsByOrder = groupBy(answered, ({ orderId = '' }) => orderId);
+  const callsByOrder = Map.groupBy(answered, ({ orderId = '' }) => orderId);
   if (promises.prices === 'catalogue') checkPrices(ledger?.orders ?? [], callsByOrder, findings);
   const hasItems = showsItems(ledger);
   let recorded = 0;

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { LedgerOrder } from '../../../core/evidence/orders.ts';
-import { type Findings, groupBy, operationIndexes } from '../../evidence/index.ts';
+import { type Findings, operationIndexes } from '../../evidence/index.ts';
 import type { OrderCall } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 
@@ -14,10 +14,10 @@ export function checkRepeats(
   orders: readonly LedgerOrder[],
   findings: Findings<Clause>,
 ): number {
-  const recorded = groupBy(orders, ({ idempotencyKey }) => idempotencyKey);
+  const recorded = Map.groupBy(orders, ({ idempotencyKey }) => idempotencyKey);
   const placements = calls.filter(({ f }) => f === 'place-order');
   let repeated = 0;
-  for (const [key, sameKey] of groupBy(placements, ({ idempotencyKey }) => idempotencyKey)) {
+  for (const [key, sameKey] of Map.groupBy(placements, ({ idempotencyKey }) => idempotencyKey)) {
     if (key === undefined) continue;
     if (sameKey.length > 1) repeated += 1;
     const ids = new Set((recorded.get(key) ?? []).map(({ orderId }) => orderId));

@@ -2,7 +2,7 @@
  * Rules about responses, by idempotency key. Every final response to one key is the same. A key stands for one request:
  * the same key with another body is refused (IETF draft "The Idempotency-Key HTTP Header Field", section 2.6).
  */
-import { type Findings, groupBy, isFinalAnswer } from '../../evidence/index.ts';
+import { type Findings, isFinalAnswer } from '../../evidence/index.ts';
 import type { EffectCall } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 
@@ -33,7 +33,7 @@ export function checkAnswers(
     }
     if (stockIsEventual && answered.some(concernsStock)) continue;
     // Many services respond with 201 the first time, and with 200 and another body to a repetition.
-    for (const sameStatus of groupBy(answered, ({ record }) => record.status).values())
+    for (const sameStatus of Map.groupBy(answered, ({ record }) => record.status).values())
       checkOneAnswer(key, sameStatus, findings);
   }
   return { keysWithOtherBodies, otherBodiesRefused };

@@ -15,7 +15,6 @@ import {
   collectFindings,
   copiedKeys,
   type Findings,
-  groupBy,
   invalidResult,
   isCopy,
   operationOf,
@@ -149,7 +148,7 @@ function examineKeys(
   const roles = new Map(evidence.nodes.map(({ name, role }) => [name, role]));
   function* deliveries(): Iterable<readonly [key: string, calls: readonly EffectCall[]]> {
     for (const [key, calls] of callsByKey) {
-      for (const ofRole of groupBy(calls, ({ record }) => roles.get(record.to)).values()) yield [key, ofRole];
+      for (const ofRole of Map.groupBy(calls, ({ record }) => roles.get(record.to)).values()) yield [key, ofRole];
     }
   }
   return {
@@ -172,5 +171,5 @@ function groupByName(
   nameOf: (call: EffectCall) => string | undefined,
 ): ReadonlyMap<string, readonly EffectCall[]> {
   const named = calls.filter((call) => nameOf(call) !== undefined);
-  return groupBy(named, (call) => nameOf(call) ?? '');
+  return Map.groupBy(named, (call) => nameOf(call) ?? '');
 }

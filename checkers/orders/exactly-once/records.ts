@@ -8,7 +8,7 @@
 
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import type { LedgerOrder, OrderLedger } from '../../../core/evidence/orders.ts';
-import { type Findings, groupBy, mayHaveRun, operationIndexes } from '../../evidence/index.ts';
+import { type Findings, mayHaveRun, operationIndexes } from '../../evidence/index.ts';
 import { type EffectCall, firstCallsByOrder, type OrderCall, stepName, terminalStatuses } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import type { OrderPayment, RecordIndex } from './record-index.ts';
@@ -169,7 +169,7 @@ export function checkPlacements(
   copied: ReadonlySet<string>,
   findings: Findings<Clause>,
 ): void {
-  const placements = groupBy(
+  const placements = Map.groupBy(
     calls.filter(({ f, idempotencyKey }) => f === 'place-order' && idempotencyKey !== undefined),
     ({ idempotencyKey }) => idempotencyKey ?? '',
   );
@@ -182,7 +182,7 @@ function checkPlacedOnce(
   placements: ReadonlyMap<string, readonly OrderCall[]>,
   findings: Findings<Clause>,
 ): void {
-  for (const [key, sameKey] of groupBy(orders, ({ idempotencyKey }) => idempotencyKey)) {
+  for (const [key, sameKey] of Map.groupBy(orders, ({ idempotencyKey }) => idempotencyKey)) {
     const calls = placements.get(key);
     if (calls === undefined || sameKey.length === 1) continue;
     const orderIds = sameKey.map(({ orderId }) => orderId);

@@ -6,7 +6,7 @@
 
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import type { LedgerOrder, OrderLedger, OrderStatus } from '../../../core/evidence/orders.ts';
-import { copiedKeys, type Findings, groupBy, operationIndexes } from '../../evidence/index.ts';
+import { copiedKeys, type Findings, operationIndexes } from '../../evidence/index.ts';
 import { mayHaveCancelled, type OrderCall, reachable, stockMayBeEventual } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 
@@ -54,7 +54,7 @@ function checkFailedPlacements(
   findings: Findings<Clause>,
 ): void {
   const orderByKey = new Map(ledger.orders.map((order) => [order.idempotencyKey, order]));
-  const byKey = groupBy(placements, ({ idempotencyKey }) => idempotencyKey);
+  const byKey = Map.groupBy(placements, ({ idempotencyKey }) => idempotencyKey);
   for (const [key, sameKey] of byKey) {
     const order = key === undefined ? undefined : orderByKey.get(key);
     if (key === undefined || order === undefined || copied.has(key) || sameKey.some((call) => mayHaveMade(call, order)))
@@ -83,7 +83,7 @@ function checkFailedCancellations(
   ledger: OrderLedger,
   findings: Findings<Clause>,
 ): void {
-  const byOrder = groupBy(
+  const byOrder = Map.groupBy(
     calls.filter(({ f }) => f === 'cancel-order'),
     ({ orderId }) => orderId,
   );
@@ -133,7 +133,7 @@ function reportedStateOf(call: OrderCall): readonly ReportedState[] {
  * can follow it. Equal times are concurrent.
  */
 function checkNeverBackwards(reportedStates: readonly ReportedState[], findings: Findings<Clause>): void {
-  for (const [orderId, callsOfOrder] of groupBy(reportedStates, (sighting) => sighting.orderId)) {
+  for (const [orderId, callsOfOrder] of Map.groupBy(reportedStates, (sighting) => sighting.orderId)) {
     const byEnd = [...callsOfOrder].sort((a, b) => a.endedAt - b.endedAt);
     const reads = callsOfOrder.filter(({ fresh }) => fresh).sort((a, b) => a.beganAt - b.beganAt);
     const seen = new Map<OrderStatus, ReportedState>();

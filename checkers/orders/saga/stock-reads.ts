@@ -7,7 +7,7 @@
  */
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { OrderLedger } from '../../../core/evidence/orders.ts';
-import { type Findings, groupBy, numberField, operationIndexes } from '../../evidence/index.ts';
+import { type Findings, numberField, operationIndexes } from '../../evidence/index.ts';
 import {
   type Holding,
   Holdings,
@@ -93,7 +93,7 @@ function earliest(times: readonly (number | undefined)[]): number {
  * that failed counts too: it may have reserved some lines before another was short.
  */
 function boundsOf(calls: readonly OrderCall[], { orders }: OrderLedger): Bounds {
-  const byOrder = groupBy(calls, ({ orderId }) => orderId);
+  const byOrder = Map.groupBy(calls, ({ orderId }) => orderId);
   const shownAt = (orderId: string | undefined, ...statuses: readonly string[]): number =>
     earliest(
       (orderId === undefined ? [] : (byOrder.get(orderId) ?? []))
@@ -112,7 +112,7 @@ function boundsOf(calls: readonly OrderCall[], { orders }: OrderLedger): Bounds 
   });
 
   const placements = calls.filter(({ f }) => f === 'place-order');
-  const byKey = groupBy(placements, ({ idempotencyKey, invocation }) => idempotencyKey ?? `#${invocation.index}`);
+  const byKey = Map.groupBy(placements, ({ idempotencyKey, invocation }) => idempotencyKey ?? `#${invocation.index}`);
   const itemsOfOrder = new Map(orders.map(({ orderId, items }) => [orderId, items]));
   const idOfKey = new Map(orders.map(({ idempotencyKey, orderId }) => [idempotencyKey, orderId]));
   const placed = new Set<string | undefined>();

@@ -7,7 +7,7 @@
  * Eventual stock may be oversold for a while. The pipeline must take the oversold units back before it is quiet.
  */
 import type { LedgerOrder, LedgerStock, OrderLedger } from '../../../core/evidence/orders.ts';
-import { type Findings, groupBy } from '../../evidence/index.ts';
+import type { Findings } from '../../evidence/index.ts';
 import { quantitiesBySku } from '../evidence/index.ts';
 import type { Clause } from './clauses.ts';
 import type { Progress } from './progress.ts';
@@ -20,7 +20,7 @@ export function checkStock(ledger: OrderLedger, progress: Progress, findings: Fi
     ledger.orders.filter(({ status }) => status === 'CONFIRMED').flatMap(({ items }) => items),
   );
   const ordersById = new Map(ledger.orders.map((order) => [order.orderId, order]));
-  const confirmedBySku = groupBy(
+  const confirmedBySku = Map.groupBy(
     ledger.orders.flatMap((order) =>
       order.status === 'CONFIRMED' ? [...quantitiesBySku(order.items).keys()].map((sku) => ({ sku, order })) : [],
     ),
@@ -128,7 +128,7 @@ function checkReservations(
   progress: Progress,
   findings: Findings<Clause>,
 ): void {
-  const byOrder = groupBy(stock.reservations, ({ orderId }) => orderId);
+  const byOrder = Map.groupBy(stock.reservations, ({ orderId }) => orderId);
   const committedQuantity = stock.reservations.reduce(
     (sum, { state, quantity }) => (state === 'committed' ? sum + quantity : sum),
     0,

@@ -5,7 +5,6 @@
 
 import { createHash } from 'node:crypto';
 import type { Verdict } from '../../history/index.ts';
-import { groupBy } from '../../util/group-by.ts';
 import { sortedByRanks } from '../../util/sorted-by-ranks.ts';
 import {
   type Crash,
@@ -73,7 +72,7 @@ export function findingsOf(exploration: Exploration, tails: 'joined' | 'apart' =
   );
   // Once the worse ending is settled, what is left is a finding of its own.
   const open = all.filter(({ ending }) => tails === 'joined' && !isSettled(ending));
-  const byCause = groupBy(all, (one) => {
+  const byCause = Map.groupBy(all, (one) => {
     const crash = tails === 'joined' ? crashBehind(one, exploration) : undefined;
     if (crash !== undefined) return causeOfCrash(crash.id);
     return causeOf(open.find((whole) => isTailOf(one, whole) || isTwinOf(one, whole)) ?? one);

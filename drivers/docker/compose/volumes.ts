@@ -6,7 +6,6 @@ import path from 'node:path';
 import type Docker from 'dockerode';
 import type { SqliteFile } from '../../../core/contracts/sqlite-files.ts';
 import type { Listing, Volume } from '../../../core/contracts/volumes.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { isWithin, real } from '../../../core/util/paths.ts';
 import { Relay } from '../../relay/relay.ts';
 import { isOfSystem } from '../../volumes/system-folders.ts';
@@ -43,7 +42,7 @@ export async function openVolumes(
   const mounts: (Mounted & { readonly node: string })[] = [];
   for (const [node, container] of containers)
     for (const mount of (await container.inspect()).Mounts) if (holdsFiles(mount)) mounts.push({ ...mount, node });
-  const groups = [...groupBy(mounts, ({ Source }) => Source).values()];
+  const groups = [...Map.groupBy(mounts, ({ Source }) => Source).values()];
   const distinct = groups.flatMap((same) => same.slice(0, 1));
   const searches = [...containers].map(([node, container]) => searchOfOwnFiles(node, container));
   const findSqlite: OpenVolumes['findSqlite'] = async () => (await Promise.all(searches.map((one) => one()))).flat();

@@ -2,7 +2,6 @@
 
 import path from 'node:path';
 import { test as base, type TestAPI, type TestContext, vi } from 'vitest';
-import { deferred } from '../../../core/util/deferred.ts';
 import type { Journey } from '../../load/journeys/definition.ts';
 import { type Connection, connect } from '../caller/connection.ts';
 import { explore } from '../caller/index.ts';
@@ -57,7 +56,7 @@ export function seamproof<Target = unknown>(
     ],
     system: async ({ seamproofSystem, task, signal, annotate }, use) => {
       // Faults of two tests would hit each other's requests.
-      const [earlier, turn] = [lastTurn, deferred()];
+      const [earlier, turn] = [lastTurn, Promise.withResolvers<void>()];
       lastTurn = turn.promise;
       try {
         await earlier;

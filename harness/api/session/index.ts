@@ -1,7 +1,6 @@
 /** A run in which tests take the place of the load: deploy → serve their calls → judge → report. */
 import path from 'node:path';
 import type { Remote } from '../../../core/util/channel.ts';
-import { deferred } from '../../../core/util/deferred.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
 import { type Performer, workloadOf } from '../../load/index.ts';
 import { openStage, prepare, type Registry, type RunIo, setUp } from '../../run/index.ts';
@@ -34,7 +33,7 @@ export async function startSystem(
   const prepared = await prepare(config, registry);
   const own = prepared.registry.checkers.filter((checker) => !registry.checkers.includes(checker));
   const checkers = [...askedByTests, ...askedAtTheEnd, ...own.map(({ name }) => name)];
-  const [ready, stopping] = [deferred<Omit<StartedSystem, 'stop'>>(), deferred()];
+  const [ready, stopping] = [Promise.withResolvers<Omit<StartedSystem, 'stop'>>(), Promise.withResolvers<void>()];
   let last: Judged['problem'];
   const finished = carryOut(
     { ...prepared, again, config: { ...config, checkers, thresholds: [] } },

@@ -5,7 +5,6 @@
  */
 import type { Model } from '../../../checkers/index.ts';
 import type { Operation } from '../../../core/history/index.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 
 /** A longer list would not help a reader. */
 const mostValues = 100;
@@ -34,7 +33,7 @@ export function statesLeftOver(
   if (guess === undefined) return found;
   const keyOf = ({ key }: Operation): string | undefined => (model.partition === undefined ? key : undefined);
   let count = 0;
-  for (const [key, own] of groupBy(operations, keyOf)) {
+  for (const [key, own] of Map.groupBy(operations, keyOf)) {
     const state = guess(own) as object;
     const size = Object.keys(state).length;
     count += size;

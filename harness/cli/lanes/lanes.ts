@@ -9,7 +9,6 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync }
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deferred } from '../../../core/util/deferred.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import { runFiles, runLimits } from '../../run/index.ts';
@@ -62,7 +61,7 @@ class Lanes implements OtherLanes {
   /** Shells that wait to become lanes. Their namespaces must be made before the first lane changes its mounts. */
   readonly #shells: LaneProcess[] = [];
   readonly #joining = new AbortController();
-  readonly #found = deferred();
+  readonly #found = Promise.withResolvers<void>();
   #isResting = false;
   #first!: FirstLane;
   /** The latest offer. */

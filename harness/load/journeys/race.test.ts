@@ -1,6 +1,5 @@
 /** `t.race`, through the real performer and host, against a server that keeps sessions in a cookie. */
 import { describe, expect, it } from 'vitest';
-import { deferred } from '../../../core/util/deferred.ts';
 import type { Journey, RunContext } from './definition.ts';
 import type { Manner } from './host/index.ts';
 import { performerOf, serve } from './test-support/index.ts';
@@ -89,7 +88,7 @@ describe('t.race', () => {
   });
 
   it('begins both at once without a director, which is no overlap by chance', async () => {
-    const [ann, bob] = [deferred(), deferred()];
+    const [ann, bob] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const meet = (own: typeof ann, other: typeof ann) => (t: RunContext) =>
       t.step('meet', () => {
         own.resolve();

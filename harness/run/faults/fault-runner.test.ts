@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { createRecorder } from '../../../core/history/index.ts';
-import { deferred } from '../../../core/util/deferred.ts';
 import { type Nemesis, type NemesisContext, NoLeader, type PlannedFault } from '../../../nemesis/index.ts';
 import { type FaultRunnerOptions, runFaults } from './fault-runner.ts';
 
@@ -208,7 +207,7 @@ describe('runFaults', () => {
 });
 
 it('waits until a fault is due, and tells also of the end of one that is left out', async () => {
-  const due = deferred<number>();
+  const due = Promise.withResolvers<number>();
   const waits: number[] = [];
   const nemeses = ['a', 'b'].map((name) => nemesisOf(name, async (fault) => recordOf(fault)));
   const { records } = run([planned('a'), planned('a', 2), planned('b')], nemeses, {

@@ -3,7 +3,6 @@
  * one horizon. An exploration has a second horizon for what takes longer than expected; then the command ends the run.
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { mayBeRepaired, standingIn } from './endings.ts';
 import { cutTimersIn } from './late-changes.ts';
 import { horizonMsIn, isUnderLoad, type Log } from './log.ts';
@@ -32,7 +31,10 @@ export function timeIn(
   if (budgetMs === undefined) return ({ untilMs = nowMs }) => nowMs <= untilMs;
   const closingMs = closingMsOf(lane, trials, lastLookMs);
   const longestMs = new Map(
-    [...groupBy(trials, failureOf)].map(([failure, same]) => [failure, maxOf(same.map(({ trial }) => trial.ms ?? 0))]),
+    [...Map.groupBy(trials, failureOf)].map(([failure, same]) => [
+      failure,
+      maxOf(same.map(({ trial }) => trial.ms ?? 0)),
+    ]),
   );
   const graceMs = isUnderLoad(lane) ? 0 : horizonMsIn(lane);
   return (state) => {
@@ -48,7 +50,7 @@ export function timeIn(
 function closingMsOf(lane: Log, trials: readonly TrialState[], lastLookMs: number): number {
   const cut = new Set(cutTimersIn(lane).map(({ trial }) => trial));
   const timed = trials.filter(({ expectedMs }) => expectedMs !== undefined);
-  const journeys = [...groupBy(timed, ({ trial }) => trial.journey).values()];
+  const journeys = [...Map.groupBy(timed, ({ trial }) => trial.journey).values()];
   return sum([
     ...trials.flatMap(({ trial }) => (cut.has(trial.name) ? (trial.ms ?? 0) : [])),
     ...journeys.map((same) => minOf(same.map(({ expectedMs = 0 }) => expectedMs))),

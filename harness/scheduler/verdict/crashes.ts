@@ -1,5 +1,4 @@
 /** Reads from the log which crashes the faults have caused. */
-import { groupBy } from '../../../core/util/group-by.ts';
 import { checksOf, type Entry, entriesOf, type Log } from './log.ts';
 
 /**
@@ -11,5 +10,5 @@ export function crashedByFaultsIn(log: Log): readonly string[] {
   const all = entriesOf(log, 'crashed');
   const hasComeAgain = ({ crash }: Entry<'crashed'>): boolean =>
     crash.stack.length > 0 && all.filter((one) => one.trial !== undefined && one.crash.id === crash.id).length > 1;
-  return [...groupBy(all, ({ node }) => node)].flatMap(([node, own]) => (own.every(hasComeAgain) ? node : []));
+  return [...Map.groupBy(all, ({ node }) => node)].flatMap(([node, own]) => (own.every(hasComeAgain) ? node : []));
 }

@@ -1,7 +1,6 @@
 /** The endings of one lane, and whether they came again. */
 import { breaksPromise, type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { parseLine } from '../../baseline/index.ts';
 import { checkedIn, checksOf, type Entry, entriesOf, type Log } from './log.ts';
 
@@ -24,7 +23,7 @@ export function standingIn(lane: Log): readonly Standing[] {
 export function endingsIn(lane: Log, distrusted: readonly string[]): readonly Ending[] {
   const standing = standingIn(lane);
   const confirmations = confirmationsIn(lane, standing);
-  return [...groupBy(standing, ({ ending }) => ending.id).values()].map((same) => {
+  return [...Map.groupBy(standing, ({ ending }) => ending.id).values()].map((same) => {
     // Two endings may have become one under a new accept file, of which only the second was confirmed.
     const { ending } = same.find(({ attempt }) => confirmations.get(attempt)) ?? (same[0] as Standing);
     const { story, schedule } = same.find((one) => one.trial === ending.trial && one.ending.story)?.ending ?? {};

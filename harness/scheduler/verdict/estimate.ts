@@ -1,6 +1,5 @@
 /** How far the plan of one lane is, and how long the rest may take. */
 import { maxOf } from '../../../core/util/extremes.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { gapMax } from '../../baseline/index.ts';
 import { failureOf, sum } from './budget.ts';
 import { inDoubtIn } from './crowds.ts';
@@ -34,7 +33,7 @@ export function estimateIn(lane: Log): Estimate {
   const planned = all.filter(({ trial }) => trial.isPlanned);
   const left = planned.filter(({ nextTry }) => nextTry !== undefined);
   const made = planned.filter(({ nextTry, tries }) => nextTry === undefined && tries.length > 0);
-  const alike = groupBy(made, failureOf);
+  const alike = Map.groupBy(made, failureOf);
   const inDoubt = inDoubtIn(lane);
   const shareOf = ({ group, sort, trial }: TrialState): number =>
     group === undefined || inDoubt.has(trial.name)
@@ -52,7 +51,7 @@ export function estimateIn(lane: Log): Estimate {
     return (shareOf(state) * ((state.expectedMs ?? 0) + (measuredMs.get(failureOf(state)) ?? 0))) / (1 + length);
   };
   const sorts = new Set(made.map(({ sort }) => sort));
-  const groups = groupBy(left, (state) => state.sample?.group ?? state);
+  const groups = Map.groupBy(left, (state) => state.sample?.group ?? state);
   return {
     total: planned.length,
     done: planned.length - left.length,

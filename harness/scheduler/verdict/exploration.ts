@@ -14,7 +14,6 @@ import {
 } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../../baseline/index.ts';
 import { changedAfterTheirEnd, endingsIn } from './endings.ts';
 import { noticesOnChance } from './known-harms.ts';
@@ -27,7 +26,7 @@ import { type TrialState, trialsIn, wasApart } from './trials.ts';
 const ends = { request: 'the request', from: 'the caller', to: 'the callee' };
 
 const firstOfEach = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] =>
-  [...groupBy(items, keyOf).values()].map(([first]) => first as Item);
+  [...Map.groupBy(items, keyOf).values()].map(([first]) => first as Item);
 
 const firstOfEachName = <Item extends { readonly name: string }>(items: readonly Item[]): readonly Item[] =>
   firstOfEach(items, ({ name }) => name);
@@ -36,7 +35,7 @@ const firstOfEachName = <Item extends { readonly name: string }>(items: readonly
 function withLongestOfEach(texts: readonly string[]): readonly string[] {
   const seconds = /\b\d+\.\d(?= s\b)/;
   const secondsIn = (text: string): number => Number(seconds.exec(text)?.[0] ?? 0);
-  return [...groupBy(texts, (text) => text.replace(seconds, '')).values()].map(
+  return [...Map.groupBy(texts, (text) => text.replace(seconds, '')).values()].map(
     (same) => same.toSorted((a, b) => secondsIn(b) - secondsIn(a))[0] as string,
   );
 }
@@ -159,7 +158,7 @@ function seenInAny(same: readonly Trial[]): Pick<Trial, 'endings' | 'byChance' |
 /** A trial that no lane or shard has run keeps the whole from being valid. */
 function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): readonly Trial[] {
   const chosen = withPartsOfNames(choice, all);
-  return [...groupBy(all, ({ name }) => name).values()].map((same): Trial => {
+  return [...Map.groupBy(all, ({ name }) => name).values()].map((same): Trial => {
     // Each has learned for itself, so they may differ in what is due. The stricter one is right.
     const {
       leftOutBy,
@@ -186,14 +185,14 @@ function joinedTrials(all: readonly Trial[], { choice }: Entry<'joined'>): reado
 function joinedEndings(lanes: readonly (readonly Ending[])[]): readonly Ending[] {
   const all = lanes.length > 1 ? lanes.flat().sort((a, b) => a.foundAfterMs - b.foundAfterMs) : lanes.flat();
   const certaintyOf = ({ isConfirmed }: Ending): number => [undefined, false, true].indexOf(isConfirmed);
-  return [...groupBy(all, ({ id }) => id).values()].map((same) => ({
+  return [...Map.groupBy(all, ({ id }) => id).values()].map((same) => ({
     ...(same.toSorted((a, b) => certaintyOf(b) - certaintyOf(a))[0] as Ending),
     foundAfterMs: minOf(same.map(({ foundAfterMs }) => foundAfterMs)),
   }));
 }
 
 const joinedJourneys = (all: readonly ExploredJourney[]): readonly ExploredJourney[] =>
-  [...groupBy(all, ({ name }) => name).values()].map((same) => ({
+  [...Map.groupBy(all, ({ name }) => name).values()].map((same) => ({
     ...(same[0] as ExploredJourney),
     seams: firstOfEach(
       same.flatMap(({ seams }) => seams),

@@ -1,6 +1,5 @@
 /** How far each trial of one lane is: made, left out, or due. */
 import { sumOfSpent, type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { sample } from '../../baseline/index.ts';
 import { standingIn } from './endings.ts';
 import { byChanceIn } from './known-harms.ts';
@@ -33,7 +32,7 @@ export function trialsIn(lane: Log): readonly TrialState[] {
   const byTrial = <One extends { readonly trial?: string }>(
     entries: readonly One[],
   ): ((name: string) => readonly One[]) => {
-    const groups = groupBy(entries, ({ trial }) => trial);
+    const groups = Map.groupBy(entries, ({ trial }) => trial);
     return (name) => groups.get(name) ?? [];
   };
   const triesOf = byTrial(entriesOf(lane, 'tried'));
@@ -126,7 +125,7 @@ function progressOf(
 function withSamples(states: readonly TrialState[]): readonly TrialState[] {
   const own = states.filter((one) => one.sample !== undefined && one.trial.leftOutBy !== 'shard');
   const samples = new Map(
-    [...groupBy(own, (one) => one.sample?.group)].map(([group, members]) => {
+    [...Map.groupBy(own, (one) => one.sample?.group)].map(([group, members]) => {
       const inOrder = members.toSorted((a, b) => (a.sample?.position ?? 0) - (b.sample?.position ?? 0));
       const isOver = ({ nextTry }: TrialState): boolean => nextTry === undefined;
       return [group, sample(inOrder, isOver, ({ end }) => end)];

@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isDrawn } from '../../../core/evidence/pairs.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { defaultsOf, type PlannedFault } from '../../../nemesis/index.ts';
 import { membersOfAll } from '../../config/index.ts';
 import { withOneNameForScripts } from '../../load/index.ts';
@@ -62,7 +61,7 @@ export function planOf(
     all.push(...own, ...(isByChance ? [{ ...anywhere(nemesis), options }] : []));
   }
   // A nemesis may be given twice, each time for other seams.
-  const byName = groupBy(all, ({ name }) => name);
+  const byName = Map.groupBy(all, ({ name }) => name);
   const isNeeded = (entry: Entry): boolean => {
     const same = byName.get(entry.name) ?? [];
     return isStep(entry) || (same.find(isStep) ?? same[0]) === entry;
@@ -79,7 +78,7 @@ function inOrder(steps: readonly Step[]): readonly Step[] {
     const [first] = trial?.planned ?? [];
     return first?.seam.sites?.length ? JSON.stringify([first.kind.name, first.seam.sites]) : name;
   };
-  const firsts = new Set([...groupBy(ranked, lineOf).values()].map(([first]) => first));
+  const firsts = new Set([...Map.groupBy(ranked, lineOf).values()].map(([first]) => first));
   return ranked.toSorted((a, b) => phaseOf(a) - phaseOf(b) || Number(firsts.has(b)) - Number(firsts.has(a)));
 }
 

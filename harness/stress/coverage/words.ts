@@ -1,5 +1,4 @@
 /** A plan as `--dry-run` prints it. */
-import { groupBy } from '../../../core/util/group-by.ts';
 import { isStep } from './entry.ts';
 import type { Plan } from './plan.ts';
 
@@ -7,11 +6,11 @@ import type { Plan } from './plan.ts';
 export function planInWords({ entries, steps, timed }: Plan): string {
   const omitted = entries.flatMap((entry) => (isStep(entry) ? [] : entry));
   const paragraphs = [
-    ...[...groupBy(steps, ({ nemesis }) => nemesis)].map(
+    ...[...Map.groupBy(steps, ({ nemesis }) => nemesis)].map(
       ([nemesis, own]) => [nemesis, own.map(({ name }) => name)] as const,
     ),
     ['at their times, in the soak', timed.map(({ id }) => id)] as const,
-    ...[...groupBy(omitted, ({ why }) => why)].map(
+    ...[...Map.groupBy(omitted, ({ why }) => why)].map(
       ([why, own]) => [`not planned: ${why}`, own.map(({ name }) => name)] as const,
     ),
   ];

@@ -1,6 +1,5 @@
 /** Makes evidence of the journal of a run: its remarks, its coverage and its effects. */
 import { counted } from '../../../core/util/counted.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { tablesOf } from '../../baseline/index.ts';
 import type { Run } from '../../run/index.ts';
@@ -80,7 +79,7 @@ export function conclude(
 function madeIn(log: Log, { signal }: Run, { load, share }: Context): (step: Step) => Made {
   const trials = new Map(explorationOf(log).trials.map((trial) => [trial.name, trial]));
   const waiting = new Set(waitingIn(log));
-  const attempts = groupBy(entriesOf(log, 'attempted'), ({ trial }) => trial);
+  const attempts = Map.groupBy(entriesOf(log, 'attempted'), ({ trial }) => trial);
   const proofs = new Map(entriesOf(log, 'began')[0]?.proofs?.map((proof) => [proof.trial, proof]));
   const needless = new Set(
     entriesOf(log, 'untried').flatMap(({ trial, as }) => (as.isRequired === false ? trial : [])),

@@ -5,7 +5,6 @@ import { copyLabel, type EvidenceNode, type TrafficRecord } from '../../../core/
 import type { LinkLoad, RoleLink } from '../../../core/evidence/link-load.ts';
 import { hasFailed } from '../../../core/evidence/storm.ts';
 import { isServed, type Recorder } from '../../../core/history/index.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { clients } from '../../../nemesis/index.ts';
 import { linkNameOf } from '../../../nemesis/select-links.ts';
 
@@ -33,7 +32,7 @@ export class LinkMeter {
   /** `seams`: those of each journey, if they were learned. */
   constructor(nodes: readonly EvidenceNode[], seams: readonly (readonly EdgeName[])[] = []) {
     this.#roles = new Map(nodes.map(({ name, role }) => [name, role]));
-    for (const [name, [first, ...others]] of groupBy(seams.flat(), (edge) => linkNameOf({ edge })))
+    for (const [name, [first, ...others]] of Map.groupBy(seams.flat(), (edge) => linkNameOf({ edge })))
       if (first !== undefined)
         this.#links.set(name, { ...this.#newLink(first), perCustomer: (others.length + 1) / seams.length });
   }

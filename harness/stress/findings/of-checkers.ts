@@ -9,7 +9,6 @@ import { noEvidence } from '../../../core/evidence/run.ts';
 import { storm } from '../../../core/evidence/storm.ts';
 import type { CheckResult, RunVerdict } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { checkLimits, type Run } from '../../run/index.ts';
 import { unplaced } from '../../scheduler/index.ts';
 import type { NamedFaults } from './effects.ts';
@@ -135,7 +134,7 @@ export function withViolations(judged: Exploration, violations: readonly Violati
   const idsAt = (trial: Trial): readonly string[] => [
     ...new Set(violations.flatMap((one) => (trialOf(one) === trial ? one.id : []))),
   ];
-  const endings = [...groupBy(violations, ({ id }) => id).values()].flatMap(([first]): Ending | [] => {
+  const endings = [...Map.groupBy(violations, ({ id }) => id).values()].flatMap(([first]): Ending | [] => {
     if (first === undefined) return [];
     const { cause: _, ...own } = first;
     return {

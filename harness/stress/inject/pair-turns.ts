@@ -3,7 +3,6 @@
  * for which a paused leader waits, or come while a storm watches the recovery.
  */
 import { isDrawn, pairOf } from '../../../core/evidence/pairs.ts';
-import { deferred } from '../../../core/util/deferred.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
 import type { FaultTurns } from '../../run/index.ts';
@@ -13,7 +12,7 @@ const restMs = 2000;
 
 /** `nowMs` counts from the beginning of the fault window. */
 export function pairTurns(faults: readonly PlannedFault[], nowMs: () => number): FaultTurns {
-  const drawn = faults.filter(isDrawn).map((fault) => ({ fault, end: deferred<number>() }));
+  const drawn = faults.filter(isDrawn).map((fault) => ({ fault, end: Promise.withResolvers<number>() }));
   return {
     async dueMs(fault) {
       const at = drawn.findIndex((one) => pairOf(one.fault) === pairOf(fault));

@@ -3,7 +3,6 @@
  */
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import { idInDraw, isPairProven, pairOf } from '../../../core/evidence/pairs.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { pairOptions } from '../../../nemesis/faults/random-pair.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
 import { readOptions } from '../../../nemesis/options.ts';
@@ -18,7 +17,7 @@ export async function redrawPairs(
   records: readonly FaultRecord[],
   inject: (pair: readonly PlannedFault[]) => Promise<void>,
 ): Promise<void> {
-  const pairs = [...groupBy(planned, pairOf)].flatMap(([name, [request, partner]]) =>
+  const pairs = [...Map.groupBy(planned, pairOf)].flatMap(([name, [request, partner]]) =>
     name && request?.pick && partner && records.some((one) => pairOf(one) === name) ? { name, request, partner } : [],
   );
   for (const { name, request, partner } of pairs) {

@@ -8,7 +8,6 @@ import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
 import type { CheckResult, RunVerdict } from '../../../core/history/index.ts';
 import type { Secrets } from '../../../core/secrets/index.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { checkLimits, mindingMistakes, runFiles } from '../../run/index.ts';
 import { entriesOf, explorationOf, type Log, openJournalOfLoad } from '../../scheduler/index.ts';
@@ -101,7 +100,7 @@ function joinedCoverage(own: Coverage, parts: readonly Part[], whole: CoverageEn
   const isOfLoad = ({ name, nemesis, state }: CoverageEntry): boolean =>
     name === nemesis && state === 'does not apply' && own.entries.some((one) => one.nemesis === nemesis);
   const others = parts.flatMap(({ entries }) => entries).filter((entry) => !isOfLoad(entry));
-  const all = groupBy([...own.entries, ...others], ({ name }) => name);
+  const all = Map.groupBy([...own.entries, ...others], ({ name }) => name);
   const paused = new Set([...own.entries, ...others].filter(({ state }) => state === 'hit').map(pausedIn));
   const entries = [...all.values()].map((same): CoverageEntry => {
     const best = same.toSorted((a, b) => rankOf(a) - rankOf(b))[0] as CoverageEntry;

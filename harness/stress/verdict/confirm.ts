@@ -4,7 +4,6 @@
  */
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { counted } from '../../../core/util/counted.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import type { Assessed } from './assessed.ts';
 import type { LoadRecording, RecordedFault } from './recording.ts';
 import { bestFirst } from './trials.ts';
@@ -28,7 +27,7 @@ export function confirm(all: readonly Assessed[], recording: LoadRecording): rea
     blames.flatMap(({ fault }) => faults.get(fault) ?? []);
   const results = new Map<Assessed, Pick<Assessed, 'confirmedBy' | 'wasRepeated'>>();
   const harmed = all.filter((one) => harmOf(one) !== undefined && one.ending?.kind !== 'stuck');
-  for (const same of groupBy(harmed, (one) => `${harmOf(one)} ${one.ending?.isOfTakeover}`).values()) {
+  for (const same of Map.groupBy(harmed, (one) => `${harmOf(one)} ${one.ending?.isOfTakeover}`).values()) {
     for (const one of same) results.set(one, { confirmedBy: evidenceIn(one, faultsOf(one)) });
     const [lead] = bestFirst(same, recording) as [Assessed];
     for (const name of new Set(same.flatMap(faultsOf).map((fault) => fault.name))) {

@@ -4,7 +4,6 @@
 import assert from 'node:assert';
 import type { Ending, Exploration, Trial } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
 import { asOfTakeover, judgementIn } from '../../baseline/index.ts';
 import { unplaced } from '../../scheduler/index.ts';
@@ -48,7 +47,7 @@ export function trialsAndEndings(
 ): Pick<Exploration, 'trials' | 'endings'> {
   const nameOf = (one: Assessed): string => trialName(causeOf(one, recording), one.journey);
   const notable = all.filter(({ ending, suspects, crash }) => ending || suspects.length > 0 || crash);
-  const byTrial = groupBy(notable, nameOf);
+  const byTrial = Map.groupBy(notable, nameOf);
   const [{ name: anyJourney } = assert.fail('a recording has a journey')] = recording.journeys;
 
   const trialOf = (cause: Omit<Cause, 'command'>, journey = anyJourney): Trial => {
@@ -79,7 +78,7 @@ export function trialsAndEndings(
     ...recording.missed.map((one): Trial => ({ ...trialOf(one), status: 'not reached', why: one.why, reached: 0 })),
   ];
 
-  const endings = [...groupBy(notable, ({ ending }) => ending?.id).values()].flatMap((same): Ending | [] => {
+  const endings = [...Map.groupBy(notable, ({ ending }) => ending?.id).values()].flatMap((same): Ending | [] => {
     const [lead] = bestFirst(same, recording);
     if (lead?.ending === undefined) return [];
     const { ending, customer, confirmedBy } = lead;

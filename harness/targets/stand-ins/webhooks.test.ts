@@ -1,13 +1,12 @@
 import { Agent } from 'undici';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { deferred } from '../../../core/util/deferred.ts';
 import type { StandInHandler } from './definition.ts';
 import { openStandIn, served } from './test-support/open.ts';
 
 it('a webhook in turn waits for a slow service, and overtakes only one that a fault holds', async () => {
   let looks = 0;
   const arrivals: number[] = [];
-  const both = deferred();
+  const both = Promise.withResolvers<void>();
   const api = await served(() => void (arrivals.push(looks) === 2 && both.resolve()));
   const handler: StandInHandler = (_request, { webhook }) => {
     webhook('api', '/', { inTurn: true });
@@ -23,7 +22,7 @@ it('a webhook in turn waits for a slow service, and overtakes only one that a fa
 it('only the first webhook at a node gets time to compile', async () => {
   const request = vi.spyOn(Agent.prototype, 'request');
   onTestFinished(() => request.mockRestore());
-  const second = deferred();
+  const second = Promise.withResolvers<void>();
   const api = await served(({ url }, response) => void (url === '/2' ? second.resolve() : response.end()));
   const handler: StandInHandler = (_request, { webhook }) => {
     for (const path of ['/1', '/2']) webhook('api', path, { inTurn: true });

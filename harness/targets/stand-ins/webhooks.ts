@@ -4,7 +4,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, type Dispatcher, errors } from 'undici';
 import { z } from 'zod';
 import { counted } from '../../../core/util/counted.ts';
-import { type Deferred, deferred } from '../../../core/util/deferred.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { requireShape } from '../../user-code/index.ts';
 import type { StandInContext, WebhookInit } from './definition.ts';
@@ -36,7 +35,7 @@ interface Delivery {
   lastStatus?: number;
   /** The handler's previous one. */
   readonly behind: Delivery | undefined;
-  readonly sent: Deferred;
+  readonly sent: PromiseWithResolvers<void>;
 }
 
 type Message = Pick<Dispatcher.RequestOptions, 'method' | 'path' | 'headers' | 'body'>;
@@ -98,7 +97,7 @@ export function openWebhooks({ name, urlsOf, mistake, held, compileMs, signal }:
     sent.resolve();
     count += 1;
     for (let turn = count, waitMs = backOffMs.first; ; turn += 1, waitMs = Math.min(2 * waitMs, backOffMs.max)) {
-      const answered = deferred();
+      const answered = Promise.withResolvers<void>();
       if (init.inTurn === true) {
         queue = queue.then(() => takeTurn(answered.promise));
         await queue;
@@ -122,7 +121,7 @@ export function openWebhooks({ name, urlsOf, mistake, held, compileMs, signal }:
     after(handled) {
       let behind: Delivery | undefined;
       return (role, path, init = {}) => {
-        const delivery: Delivery = { role, path, behind, sent: deferred() };
+        const delivery: Delivery = { role, path, behind, sent: Promise.withResolvers<void>() };
         behind = delivery;
         pending.add(delivery);
         // A delivery opens proxies, whose errors are not the user's.

@@ -1,7 +1,6 @@
 /** The objects of S3, from what the proxies saw. That needs no login and no library, and works for a stand-in too. */
 import type { FaultPlane } from '../../../core/contracts/links.ts';
 import type { Content, ObjectEvent } from '../../../core/contracts/objects.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { masked } from '../../../proxy/index.ts';
 import type { Row, StoreReader, Table } from './state.ts';
 
@@ -106,7 +105,7 @@ export function objectReader(
 function tablesOf(server: string, objects: ReadonlyMap<string, StoredObject>): readonly Table[] {
   const bucketOf = (object: string): string => (object.includes('/') ? object.split('/', 1).join() : 'objects');
   const nameOf = (object: string): string => `${server}/${masked(bucketOf(object), '-', '*').text}`.replace(/\s/g, '_');
-  return [...groupBy([...objects], ([object]) => nameOf(object))].map(([name, ofBucket]) => ({
+  return [...Map.groupBy([...objects], ([object]) => nameOf(object))].map(([name, ofBucket]) => ({
     name,
     kind: 'object',
     rows: new Map(ofBucket.map(([object, stored]) => [object, rowOf(object, stored)])),

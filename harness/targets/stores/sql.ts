@@ -1,5 +1,4 @@
 /** What the readers of SQL servers share: rows from the values of columns, and ageing. */
-import { groupBy } from '../../../core/util/group-by.ts';
 import { maskValues, type Dialect as Syntax, scriptOf } from '../../../proxy/sql/index.ts';
 import type { OtherLogin, StorePlace } from './kind.ts';
 import type { Cell, Row, RowToAge, StoreReader, Table } from './state.ts';
@@ -55,7 +54,7 @@ export const tableNameOf = ({ space, relation, is_usual }: Column, prefix: strin
 export const schemaOf = <One extends Column>(
   columns: readonly One[],
   prefix: string,
-): ReadonlyMap<string, readonly One[]> => groupBy(columns, (column) => tableNameOf(column, prefix));
+): ReadonlyMap<string, readonly One[]> => Map.groupBy(columns, (column) => tableNameOf(column, prefix));
 
 const batchSize = 50;
 

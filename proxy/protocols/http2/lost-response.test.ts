@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, constants, createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import { status } from '@grpc/grpc-js';
 import { expect, onTestFinished, test } from 'vitest';
-import { deferred, openPlane, passTime, type TestPlane } from '../http1/link/test-support/index.ts';
+import { openPlane, passTime, type TestPlane } from '../http1/link/test-support/index.ts';
 import { http2 } from './index.ts';
 import { connectPayments, servePayments } from './test-support/payments.ts';
 import { listen } from './test-support/recorded-talk.ts';
@@ -108,7 +108,7 @@ test('a held request whose caller has left gets all of its response', async () =
     stream.respond();
     stream.end(Buffer.alloc(megabyte));
   });
-  const released = deferred();
+  const released = Promise.withResolvers<void>();
   plane.plane.addRule({ id: 'held', decide: () => ({ label: 'held', does: 'hold', until: released.promise }) });
   const session = await connectTo(plane, server);
   const stream = session.request({ ':path': '/' });

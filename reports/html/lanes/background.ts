@@ -2,7 +2,6 @@
 import type { SignalSample } from '../../../core/evidence/index.ts';
 import { proxySignals } from '../../../core/evidence/signals.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
-import { groupBy } from '../../../core/util/group-by.ts';
 import { axisBetween, binOf, binStarts, second, type TimeAxis } from '../../aggregate/axis.ts';
 import { formatLatency, plural } from '../../text/format.ts';
 import type { Lane } from './lane.ts';
@@ -14,12 +13,12 @@ export function backgroundLanes(signals: readonly SignalSample[], { fromNs, toNs
   const named = (wanted: string): readonly SignalSample[] =>
     signals.filter(({ name, time }) => name === wanted && time >= fromNs && time < toNs);
   const layersOf = (samples: readonly SignalSample[]): Lane['layers'] => {
-    const byBin = groupBy(samples, ({ time }) => binOf(bins, time));
+    const byBin = Map.groupBy(samples, ({ time }) => binOf(bins, time));
     const rows = binStarts(bins).map((at, bin) => ({ at, value: highestOf(byBin.get(bin) ?? []) }));
     const ends = [bins.fromNs, toNs].map((time) => ({ at: time / second, value: 0 }));
     return [{ name: 'first', shape: 'steps', rows: ends.toSpliced(1, 0, ...rows) }];
   };
-  const workers = [...groupBy(named(proxySignals.work), ({ node }) => node)]
+  const workers = [...Map.groupBy(named(proxySignals.work), ({ node }) => node)]
     .sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }))
     .map(([node, samples]): Lane => {
       const writes = samples.reduce((sum, { value = 0 }) => sum + value, 0);

@@ -1,6 +1,5 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { isSignedForS3 } from '../../../../proxy/index.ts';
 import { errorsResult } from '../../../load/index.ts';
 import type { Remark } from '../../../run/index.ts';
@@ -74,7 +73,7 @@ export async function describeBlindSpots(
         name: role,
         text: `${role} has shown no sign of life, so its work may be missing from all trials; if it is slow to start, raise \`readyWithinMs\` of the target, or give it \`ready\`; if it has no part in the journeys, ignore it`,
       });
-  for (const [link, ofLink] of groupBy(seams, ({ from, to }) => `${from} → ${to}`)) {
+  for (const [link, ofLink] of Map.groupBy(seams, ({ from, to }) => `${from} → ${to}`)) {
     if (ofLink.every(({ view }) => view)) continue;
     const which = ofLink.some(({ view }) => view) ? 'some' : 'the';
     notice(

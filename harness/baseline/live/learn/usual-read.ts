@@ -1,6 +1,5 @@
 /** What one read shows to customers without faults, in each state of their journey. */
 import { Secrets } from '../../../../core/secrets/index.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { type FieldDifference, type ReadBack, statusField, wordOf } from '../../logic/index.ts';
 import type { Reading } from './fields.ts';
 
@@ -71,7 +70,7 @@ export class UsualRead {
     const all = [...new Set([...this.samples.values()].flat())];
     const keys = all.flatMap(({ leaves }) => [...new Set(leaves.flatMap(({ path }) => path))]);
     this.#sharedKeys = new Set(
-      [...groupBy(keys, (key) => key)].flatMap(([key, { length }]) => (length > 1 ? key : [])),
+      [...Map.groupBy(keys, (key) => key)].flatMap(([key, { length }]) => (length > 1 ? key : [])),
     );
     this.#keyedByIds.clear();
     for (const { path } of all.flatMap(({ leaves }) => leaves)) {
@@ -89,7 +88,7 @@ export class UsualRead {
   }
 
   #fieldsOf({ leaves }: Reading): Fields {
-    const byField = groupBy(leaves, ({ path }) => path.reduce((parent, key) => this.#childOf(parent, key), ''));
+    const byField = Map.groupBy(leaves, ({ path }) => path.reduce((parent, key) => this.#childOf(parent, key), ''));
     return new Map([...byField].map(([field, same]) => [field, same.map(({ value }) => value).sort()]));
   }
 

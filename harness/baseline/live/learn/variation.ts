@@ -3,7 +3,6 @@
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { errorsResult } from '../../../load/index.ts';
 import {
   areSameState,
@@ -103,7 +102,7 @@ function sentByTwo({ changes, seams }: CleanRun, masks: Masks): readonly { table
   return tablesOf(outside.filter((one) => countOf(one, outside) > 1)).flatMap((table) => {
     const sent = seams.filter(({ to, record }) => table.startsWith(`${to}/`) && record?.effect === 'applied');
     // Two mails differ in their ids and times.
-    const alike = groupBy(sent, ({ from, name, record }) =>
+    const alike = Map.groupBy(sent, ({ from, name, record }) =>
       [from, name, record?.protocol === 'smtp' || record?.requestDigest].join(),
     );
     const senders = [...alike.values()].map((same) =>

@@ -4,7 +4,6 @@
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { isChange, longPollNs, sortRare } from '../../../load/index.ts';
 import { patienceMsOf } from '../../../run/index.ts';
@@ -117,7 +116,7 @@ function learnIdleChanges(
   const pieces = looks.flatMap(({ changes }) => changes.flatMap(byColumn));
   const placeOf = (piece: Change): string =>
     piece.is === 'changed' ? `${rowOf(piece)}\n${columnOf([...piece.cells.keys()].join())}` : piece.table;
-  const asked = [...groupBy(pieces, placeOf).values()].flatMap((same) => {
+  const asked = [...Map.groupBy(pieces, placeOf).values()].flatMap((same) => {
     const [first] = same as [Change];
     const isSteady = first.is === 'changed' && same.length >= idleChangesLeast;
     if (!isSteady && same.some((piece) => touched.has(rowOf(piece)) && piece.is !== 'added')) return [];

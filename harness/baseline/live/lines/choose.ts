@@ -1,6 +1,5 @@
 /** Chooses the frames to show. Which ones are mere wrappers is learned from all the requests of a system. */
 import path from 'node:path';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Frame } from './frames.ts';
 
 export interface Sample {
@@ -36,13 +35,13 @@ const kindsOf = (uses: readonly Use[]): string => [...new Set(uses.map(({ sample
  * `samples`: of all roles, since they may share code. The result has no frames for a request that has only wrappers.
  */
 export function chooser(samples: readonly Sample[]): (sample: Sample) => readonly Frame[] {
-  const uses = groupBy(samples.flatMap(usesIn), ({ place }) => place);
+  const uses = Map.groupBy(samples.flatMap(usesIn), ({ place }) => place);
   const wrappers = new Set(
     [...uses].flatMap(([place, some]) => (isHelper(some) || isEntry(some, samples) ? place : [])),
   );
   const isSpecific = (frame: Frame): boolean => !wrappers.has(placeOf(frame));
   const plumbing = plumbingIn(samples, isSpecific);
-  const ofTransactions = groupBy(samples, ({ transaction }) => transaction);
+  const ofTransactions = Map.groupBy(samples, ({ transaction }) => transaction);
 
   function choose(sample: Sample): readonly Frame[] {
     const own = sample.frames.filter((frame) => !frame.isLibrary && isSpecific(frame));
@@ -96,7 +95,7 @@ function usesIn(sample: Sample): readonly (Use & { readonly place: string })[] {
 
 /** What it sends depends on who calls it, as with a `query()` of the application's own. */
 function isHelper(uses: readonly Use[]): boolean {
-  const groups = [...groupBy(uses, ({ callers }) => callers)].map(([callers, some]) => ({
+  const groups = [...Map.groupBy(uses, ({ callers }) => callers)].map(([callers, some]) => ({
     callers,
     kinds: kindsOf(some),
   }));
@@ -111,7 +110,7 @@ function isHelper(uses: readonly Use[]): boolean {
 
 /** Everything passes it on its way in, as with a middleware, or the line that starts the server. */
 function isEntry(uses: readonly Use[], samples: readonly Sample[]): boolean {
-  const bySteps = [...groupBy(uses, ({ sample }) => sample.step)].filter(([step]) => step !== undefined);
+  const bySteps = [...Map.groupBy(uses, ({ sample }) => sample.step)].filter(([step]) => step !== undefined);
   const passing = new Set(uses.map(({ sample }) => sample));
   if (new Set(bySteps.map(([, some]) => kindsOf(some))).size > 1) return true;
   const role = uses[0]?.sample.role;
@@ -131,7 +130,7 @@ function plumbingIn(samples: readonly Sample[], isSpecific: (frame: Frame) => bo
   );
   const count = (some: readonly { readonly kind: string }[]): number => new Set(some.map(({ kind }) => kind)).size;
   return new Set(
-    [...groupBy(passes, ({ folder }) => folder)].flatMap(([folder, some]) =>
+    [...Map.groupBy(passes, ({ folder }) => folder)].flatMap(([folder, some]) =>
       2 * count(some.filter((one) => one.isSpecific)) < count(some) ? folder : [],
     ),
   );

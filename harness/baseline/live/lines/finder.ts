@@ -3,7 +3,6 @@ import type { HookFolders, Hooks } from '../../../../core/contracts/hooks.ts';
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
 import type { CallSite } from '../../../../core/evidence/index.ts';
 import { within } from '../../../../core/util/deadline.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Clock } from '../../../run/index.ts';
 import { type SeenSeam, seamName, stepOf } from '../../logic/index.ts';
 import { chooser, type Sample } from './choose.ts';
@@ -165,9 +164,9 @@ export class LineFinder {
     const located = new Map<SeenSeam, Pick<SeenSeam, 'sites' | 'files'>>();
     await quietly(async () => {
       const choose = chooser(this.#seen);
-      const byJourney = groupBy(this.#seen, ({ journey }) => journey);
+      const byJourney = Map.groupBy(this.#seen, ({ journey }) => journey);
       for (const journey of journeys) {
-        const byKey = groupBy(byJourney.get(journey.name) ?? [], ({ seam }) => seam && keyOf(journey, seam));
+        const byKey = Map.groupBy(byJourney.get(journey.name) ?? [], ({ seam }) => seam && keyOf(journey, seam));
         for (const seam of journey.seams) {
           const samples = byKey.get(keyOf(journey, seam)) ?? [];
           const runs = samples.map(choose);

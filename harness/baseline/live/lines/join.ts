@@ -3,7 +3,6 @@
  * bytes do. So a connection belongs to a socket if all its requests are found there, in their order.
  */
 import type { RequestView } from '../../../../core/contracts/links.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { postgresDialect, scriptOf } from '../../../../proxy/index.ts';
 import type { Write } from './notes.ts';
 
@@ -81,9 +80,9 @@ export function join(
   sockets: readonly (readonly Write[])[],
 ): ReadonlyMap<Sent, readonly Write[]> {
   const streams = sockets.map((writes) => (writes[0]?.sql === undefined ? streamOfBytes : streamOfStatements)(writes));
-  const connections = [...groupBy(requests, ({ view }) => view.connection).values()];
+  const connections = [...Map.groupBy(requests, ({ view }) => view.connection).values()];
   const pairs = connections.flatMap((connection) => streams.flatMap((stream) => writesIn(stream, connection)));
   return new Map(
-    [...groupBy(pairs, ([request]) => request)].map(([one, same]) => [one, same.map(([, write]) => write)]),
+    [...Map.groupBy(pairs, ([request]) => request)].map(([one, same]) => [one, same.map(([, write]) => write)]),
   );
 }

@@ -2,7 +2,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { isWithin, real } from '../../../../core/util/paths.ts';
 
 const packages = /(?:^|\/)((?:node_modules|(?:site|dist)-packages|gems|vendor|\.yarn)\/.*)/;
@@ -42,7 +41,7 @@ export class ProjectFiles {
     const same = path.relative(this.#root, file);
     const isHere = path.isAbsolute(file) && (text !== undefined || isWithin(file, this.#root));
     if (isHere && existsSync(file) && hasText(same)) return same;
-    this.#byName ??= groupBy(this.#list(), (one) => path.posix.basename(one));
+    this.#byName ??= Map.groupBy(this.#list(), (one) => path.posix.basename(one));
     const wanted = file.split('/').reverse();
     const sharedBy = (one: string): number =>
       [...one.split('/').reverse(), undefined].findIndex((part, at) => part === undefined || part !== wanted[at]);

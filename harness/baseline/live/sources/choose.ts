@@ -1,6 +1,5 @@
 /** Chooses what is explored. */
 import { defined } from '../../../../core/util/defined.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { UsageError } from '../../../config/index.ts';
 import { allJourneys } from '../../../load/index.ts';
 import {
@@ -103,7 +102,7 @@ export function testsOfShard(
 ): readonly string[] | undefined {
   // A shard whose tests lack what `--only` names couldn't tell that from a mistake in the flag.
   if (shard === undefined || only.length > 0) return undefined;
-  const shares = groupBy(tests, (name) => 1 + (Number.parseInt(digestOf(name), 16) % shard.of));
+  const shares = Map.groupBy(tests, (name) => 1 + (Number.parseInt(digestOf(name), 16) % shard.of));
   const isEven = shares.size === shard.of && [...shares.values()].every(({ length }) => length >= testsOfShardLeast);
   return isEven ? tests.filter((name) => ruled.includes(name) || shares.get(shard.index)?.includes(name)) : undefined;
 }

@@ -1,7 +1,6 @@
 /** Starts the real system for an exploration: a run of its own, in a folder of its own. */
 
 import { mkdirSync, renameSync } from 'node:fs';
-import { deferred } from '../../../../core/util/deferred.ts';
 import { readStory } from '../../../../reports/index.ts';
 import {
   collectLog,
@@ -41,8 +40,8 @@ export async function deploySystem(
       })
     : undefined;
   const run: Run = openRun(prepared, { ...place, hooks: findsLines === 'by hooks' ? lines?.hooks() : undefined });
-  const ready = deferred<Connected>();
-  const closing = deferred();
+  const ready = Promise.withResolvers<Connected>();
+  const closing = Promise.withResolvers<void>();
   const ended = exercise(run, async (_run, deployment) => {
     ready.resolve(await connect(run, deployment, source, access));
     await closing.promise;

@@ -3,7 +3,6 @@
  * learn that as normal, or blame it on a failure. So a poll waits for the one before it, and for the write by which
  * that takes its job. The trial `race-workers` then lets them meet on purpose.
  */
-import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
 import { isDurable } from '../../logic/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
@@ -13,15 +12,17 @@ const turnMs = { silent: 300, most: 1200 };
 export class PollTurns {
   readonly stop: () => void;
   /** The turns that are not over, by the arrival of their polls. */
-  readonly #open = new Map<number, Deferred>();
+  readonly #open = new Map<number, PromiseWithResolvers<void>>();
   #isSuspended = false;
-  #gathering: { readonly signature: string; readonly withinMs: number; company?: Deferred } | undefined;
+  #gathering:
+    | { readonly signature: string; readonly withinMs: number; company?: PromiseWithResolvers<void> }
+    | undefined;
 
   constructor({ plane, settler, clock }: RunningSystem) {
     const { background } = settler.activity;
     /** By signature, and by the node that has found work. */
-    const last = new Map<string, Deferred>();
-    const claiming = new Map<string, { readonly turn: Deferred; readonly store: string }>();
+    const last = new Map<string, PromiseWithResolvers<void>>();
+    const claiming = new Map<string, { readonly turn: PromiseWithResolvers<void>; readonly store: string }>();
     const activeAt = new Map<string, number>();
     const limit = async (worker: string): Promise<void> => {
       for (let leftMs = turnMs.most; leftMs > 0; leftMs -= turnMs.silent) {
@@ -40,10 +41,10 @@ export class PollTurns {
         let before = last.get(signature);
         gathering?.company?.resolve();
         if (gathering !== undefined && before === undefined) {
-          before = gathering.company = deferred();
+          before = gathering.company = Promise.withResolvers<void>();
           void clock.sleep(gathering.withinMs).then(before.resolve, before.resolve);
         }
-        const turn = deferred();
+        const turn = Promise.withResolvers<void>();
         last.set(signature, turn);
         this.#open.set(request.receivedAt, turn);
         void (before?.promise ?? Promise.resolve())

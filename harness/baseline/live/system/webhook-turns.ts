@@ -3,7 +3,6 @@
  * varies, and stop comparing it. So each waits for the other's answer, and a race lets them meet on purpose.
  */
 import type { RequestView } from '../../../../core/contracts/links.ts';
-import { type Deferred, deferred } from '../../../../core/util/deferred.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { SeamWatch, SeenSeam } from '../../logic/index.ts';
@@ -28,7 +27,7 @@ function isPolling(seams: readonly SeenSeam[]): boolean {
 export function takeWebhookTurns({ plane, clock, nodes }: RunningSystem, seams: SeamWatch): void {
   const isNode = (name: string): boolean => nodes.some((node) => node.name === name);
   /** Those that no fault holds any longer, by the time of their arrival. */
-  const open = new Map<number, { readonly isStep: boolean; readonly answered: Deferred }>();
+  const open = new Map<number, { readonly isStep: boolean; readonly answered: PromiseWithResolvers<void> }>();
   /** By stand-in: when a service last wrote to it. */
   const calledAt = new Map<string, number>();
   let hasWebhooks = false;
@@ -41,7 +40,7 @@ export function takeWebhookTurns({ plane, clock, nodes }: RunningSystem, seams: 
     // A webhook may overtake the step that has caused it, as `race-consumer` needs.
     const others = [...open].filter(([at, one]) => one.isStep !== isStep && at > (calledAt.get(edge.from) ?? 0));
     if (plane.inFlight().some((one) => one.receivedAt === receivedAt))
-      open.set(receivedAt, { isStep, answered: deferred() });
+      open.set(receivedAt, { isStep, answered: Promise.withResolvers<void>() });
     if (others.length > 0)
       await Promise.race([Promise.all(others.map(([, { answered }]) => answered.promise)), clock.sleep(turnMs)]);
     // One payment has several events. If each waited anew, a step that waits for the last would give up.

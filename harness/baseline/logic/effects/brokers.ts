@@ -4,7 +4,6 @@
  */
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { watchPublished } from '../../../load/index.ts';
 import type { StoreReader, Table } from '../../../targets/index.ts';
@@ -60,7 +59,7 @@ export function brokerReader(
   const nameOf = (node: string, topic: string): string =>
     `${roleOf(node)}/${masked(topic, /\./.test(topic) ? '.' : ':', '*').text.replace(/\s/g, '_')}`;
   const tablesOf = (kind: Table['kind'], rows: readonly (readonly [key: string, table: string])[]): readonly Table[] =>
-    [...groupBy(rows, ([, table]) => table)].map(([name, keys]) => ({
+    [...Map.groupBy(rows, ([, table]) => table)].map(([name, keys]) => ({
       name,
       kind,
       rows: new Map(keys.map(([key]) => [key, {}])),

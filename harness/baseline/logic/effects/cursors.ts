@@ -5,7 +5,6 @@
  * A total of orders may equal their ids by chance. Once it is moved twice it names no new row, and counts as it is.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Change, Cursor } from '../model/index.ts';
 import { byColumn, type RowDifference } from './row-difference.ts';
 
@@ -80,7 +79,7 @@ export class References {
   /** `runs`: what the same journey has changed in the end. */
   learn(runs: readonly (readonly Change[])[]): void {
     const sightings = runs.flat().flatMap(sightingsIn);
-    for (const [place, same] of groupBy(sightings, (one) => one.place))
+    for (const [place, same] of Map.groupBy(sightings, (one) => one.place))
       if (same.length >= runs.length && !this.followed.has(place)) this.followed.set(place, same[0]?.follows ?? []);
     this.learnPassing(runs.flat());
   }
@@ -105,7 +104,7 @@ export class References {
 
   /** As `table.column`: those that follow new rows in each of their places. */
   get followers(): readonly string[] {
-    const byName = groupBy([...this.followed], ([place]) => place.replace(/\n.*\n/s, '.'));
+    const byName = Map.groupBy([...this.followed], ([place]) => place.replace(/\n.*\n/s, '.'));
     return [...byName].flatMap(([name, places]) => (places.every(([, { length }]) => length > 0) ? name : []));
   }
 

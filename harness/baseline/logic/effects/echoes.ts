@@ -2,7 +2,6 @@
  * A test may make up its amounts and names. Masked as "always different", a balance would hide a second debit. So a
  * column that follows what the customer has sent is shown by that: `balance=-$amount`, and twice `-2×$amount`.
  */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { type Change, evaluate, type Formula, rounded, textOfFormula } from '../model/index.ts';
 import { combinations, formulaFor, isNumber, type Sample } from './fit.ts';
 
@@ -36,7 +35,7 @@ function cellsByPlace(changes: readonly Change[]): ReadonlyMap<string, readonly 
   const cells = changes.flatMap((row) =>
     [...row.cells].flatMap(([column, value]) => placesOf(row, column).map((place) => ({ row, value, place }))),
   );
-  return groupBy(cells, ({ place }) => place);
+  return Map.groupBy(cells, ({ place }) => place);
 }
 
 export class Echoes {
@@ -105,7 +104,9 @@ function comesFirst(echo: Echo, cells: readonly Cell[]): boolean {
 
 const isWrittenOver = (cells: readonly Cell[]): boolean =>
   cells.some(({ row, value }) => row.is === 'changed' && isNumber(value)) ||
-  [...groupBy(cells, ({ row }) => row.key).values()].some((ofRow) => new Set(ofRow.map(({ value }) => value)).size > 1);
+  [...Map.groupBy(cells, ({ row }) => row.key).values()].some(
+    (ofRow) => new Set(ofRow.map(({ value }) => value)).size > 1,
+  );
 
 /** With some of its parts left out, or applied again. */
 function variantsOf(echo: Echo): readonly Formula[] {

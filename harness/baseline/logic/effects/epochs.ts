@@ -3,7 +3,6 @@
  * number that doesn't, and has the same value or makes the same step in every fault-free run, is a quantity.
  */
 import { maxOf, minOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { hourMs, minuteMs, timeIn } from '../../../targets/index.ts';
 import type { Change, Epoch } from '../model/index.ts';
 import { differenceOf } from './numbers.ts';
@@ -36,7 +35,7 @@ export function quantitiesIn(runs: readonly (readonly Change[])[]): readonly str
     ),
   );
   // A column may have several rows, as a transfer has a debit and a credit.
-  const alike = groupBy(sightings, ({ name, asQuantity }) => `${name}\n${asQuantity}`);
+  const alike = Map.groupBy(sightings, ({ name, asQuantity }) => `${name}\n${asQuantity}`);
   return [...alike.values()].flatMap((same) => {
     const firstOfEachRun = runs.flatMap((_, run) => same.find((one) => one.run === run) ?? []);
     const isSteady = firstOfEachRun.length === runs.length && !same.some(({ isRound }) => isRound);

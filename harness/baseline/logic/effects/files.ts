@@ -3,7 +3,6 @@
  * which is their path with `*` for each part that is new each time, as in `avatars/*.png`. A log or a database file
  * only grows, and a journal or the segment of an index is removed again. So none of them has a pattern that counts.
  */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Change } from '../model/index.ts';
 
 /** What the runs of one journey have shown. */
@@ -32,7 +31,7 @@ export class SteadyFiles {
     const usual = new Set([...first].filter((part) => others.every((parts) => parts.has(part))));
     const idOf = (file: Change): string => `${file.table} ${patternOf(file, usual)}`;
     const reworked = new Set(files.flat().flatMap((file) => (file.is === 'added' ? [] : idOf(file))));
-    const byPattern = added.map((changes) => groupBy(changes, idOf));
+    const byPattern = added.map((changes) => Map.groupBy(changes, idOf));
     const patterns = new Map<string, boolean>();
     for (const [id, { length }] of byPattern[0] ?? []) {
       const sizes = byPattern.map((run) => (run.get(id) ?? []).map(({ cells }) => cells.get('size')).sort());

@@ -3,7 +3,6 @@
  * But one that moves on to each newer row, as `last_message` does, shows when it is left behind.
  */
 import { maxOf, minOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Change, Runs } from '../model/index.ts';
 
 interface Cell {
@@ -24,7 +23,7 @@ function wholeNumbersIn(changes: readonly Change[]): Columns {
     .flatMap((row) =>
       [...row.cells].flatMap(([column, text]) => (/^\d{1,15}$/.test(text) ? { row, column, value: Number(text) } : [])),
     );
-  return groupBy(cells, ({ row, column }) => placeOf(row, column));
+  return Map.groupBy(cells, ({ row, column }) => placeOf(row, column));
 }
 
 /** Each run goes on after the one before it. A balance in a ledger may grow too, but it is no key and has gaps. */

@@ -2,7 +2,6 @@
  * Takes a mask off where it isn't needed: in a journey that always writes the same, and in one kind of row. Otherwise
  * one nonce in a table of keys and values would hide all its values, and one test would blind all others.
  */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Change, Runs } from '../model/index.ts';
 import { isSuspectedColumn, namesId } from '../policy/index.ts';
 
@@ -36,7 +35,7 @@ export class SteadyCells {
 
   /** `runs`: what the same journey has changed in the end. */
   learn(runs: Runs): void {
-    const tables = runs.map((rows) => groupBy(rows, tableOf));
+    const tables = runs.map((rows) => Map.groupBy(rows, tableOf));
     for (const table of tables[0]?.keys() ?? []) {
       const columns = valuesBy(
         tables.map((run) => run.get(table) ?? []),

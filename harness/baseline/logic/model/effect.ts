@@ -1,5 +1,4 @@
 /** What a journey has left in a store or at a stand-in, without the values that differ in every run. */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Change } from './change.ts';
 
 /** One state of a row. Neither its names nor its values have spaces. */
@@ -70,7 +69,7 @@ export const distinct = <One extends Form>(forms: readonly One[]): readonly One[
 
 /** The difference of two multisets: what `all` has more often than `others`. */
 export function minus<One extends Form>(all: readonly One[], others: readonly Form[]): readonly One[] {
-  const unmatched = groupBy(others, keyOf) as ReadonlyMap<string, Form[]>;
+  const unmatched = Map.groupBy(others, keyOf) as ReadonlyMap<string, Form[]>;
   return all.filter((form) => unmatched.get(keyOf(form))?.pop() === undefined);
 }
 

@@ -2,14 +2,13 @@
  * A table that gets a row for each delivery of a webhook may be only a log. But a table of credits does the same if its
  * handler is not idempotent, so the rows must also look like the delivery itself. Then the table is a question.
  */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Effect } from '../model/index.ts';
 import { namesDelivery, namesPurchase } from '../policy/index.ts';
 import type { Observation } from './finding.ts';
 import { isMoney } from './summary.ts';
 
 const rowsByTable = (effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> =>
-  groupBy(
+  Map.groupBy(
     effects.filter(({ kind, is }) => kind === 'rows' && is === 'added'),
     ({ table }) => table,
   );

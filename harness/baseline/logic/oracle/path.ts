@@ -2,7 +2,6 @@
  * The path of a journey: the forms that each of its rows passes through without faults. A row that has one of them is
  * *familiar*: the work may have stopped there, but nothing has compensated for it.
  */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import {
   countOf,
   covers,
@@ -33,7 +32,7 @@ export interface PathLook {
 export function pathOf(runs: readonly (readonly PathLook[])[]): Path {
   return runs.flatMap((looks, run) => {
     const sightings = looks.flatMap(({ effects }, at) => effects.map((effect) => ({ ...effect, at })));
-    return [...groupBy(sightings, ({ kind, table, key }) => `${kind} ${table} ${key}`).values()].map((seen) => {
+    return [...Map.groupBy(sightings, ({ kind, table, key }) => `${kind} ${table} ${key}`).values()].map((seen) => {
       const [{ at, kind, is }] = seen as [(typeof seen)[number]];
       const stays = seen.at(-1)?.at === looks.length - 1;
       const isCommitted = kind === 'rows' && is === 'added' && stays && looks[at]?.isOfOneTransaction === true;
@@ -63,7 +62,7 @@ export interface Torn {
 /** Finds a transaction of which one row is there, and another is not. */
 export function tornIn(path: Path, effects: readonly Effect[]): Torn | undefined {
   const presentOf = ({ forms }: PathRow): number => effects.filter((effect) => isAmong(effect, forms)).length;
-  for (const [transaction, rows] of groupBy(path, (row) => row.transaction)) {
+  for (const [transaction, rows] of Map.groupBy(path, (row) => row.transaction)) {
     if (transaction === undefined) continue;
     const firstForms = rows.flatMap(({ forms }) => forms.slice(0, 1));
     const usualOf = ({ forms: [first] }: PathRow): number => (first === undefined ? 0 : countOf(first, firstForms));

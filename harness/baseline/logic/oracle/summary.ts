@@ -1,6 +1,5 @@
 /** Says in a clause how an ending differs. The worst harm comes first, and a long list is cut short. */
 import { harms } from '../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { areAlike, columnsBetween, type Effect, isNewRecord, isOutside, tablesOf } from '../model/index.ts';
 import { isAtPaymentProvider, namesMoney, namesQuery } from '../policy/index.ts';
 import type { Differences } from './compare.ts';
@@ -30,7 +29,7 @@ export function listed(names: readonly string[]): string {
 
 /** The rows and outside effects that are missing, while no other has taken their place. */
 export function lacking({ missing, extra }: Pick<Differences, 'missing' | 'extra'>): readonly Effect[] {
-  return [...groupBy(missing.filter(isNewRecord), ({ table }) => table)].flatMap(([table, rows]) =>
+  return [...Map.groupBy(missing.filter(isNewRecord), ({ table }) => table)].flatMap(([table, rows]) =>
     rows.slice(extra.filter((one) => one.table === table && one.is === 'added').length),
   );
 }

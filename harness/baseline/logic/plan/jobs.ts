@@ -5,7 +5,6 @@
 import type { PointKind } from '../../../../core/evidence/takeover.ts';
 import { isStatement, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { Job, JobRequest, PausePoint } from '../../../../nemesis/takeover/index.ts';
 import { namesLog } from '../policy/index.ts';
@@ -43,7 +42,7 @@ export function pausePointsIn(
   const background = inner
     .filter((step) => !serving.includes(step) && !isHeartbeat(step, inner))
     .map((step) => ({ ...step, isShared: serving.some((other) => isAlike(step, other)) }));
-  return [...groupBy(background, ({ record }) => record.from).values()]
+  return [...Map.groupBy(background, ({ record }) => record.from).values()]
     .flatMap(cutIntoJobs)
     .flatMap((steps) => pointsOf(steps, all))
     .sort((a, b) => a.rank - b.rank);

@@ -4,7 +4,6 @@
  * differently.
  */
 import { isStatement } from '../../../../core/evidence/traffic.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { FailureKind } from './failures.ts';
 import { isDurable, type SeenSeam, stepOf } from './seams.ts';
@@ -25,7 +24,7 @@ export function sampleGroupsIn(
   seams: readonly SeenSeam[],
 ): (seam: SeenSeam, kind: Pick<FailureKind, 'name'>) => SampleGroup | undefined {
   const neighbours = neighboursIn(seams);
-  const sizes = groupBy([...neighbours.values()], (group) => group);
+  const sizes = Map.groupBy([...neighbours.values()], (group) => group);
   const repetitions = repetitionsIn(seams);
   const groups = new Map<string, SampleGroup>();
   return (seam, { name }) => {
@@ -56,7 +55,7 @@ function repetitionsIn(seams: readonly SeenSeam[]): ReadonlyMap<SeenSeam, string
     ]);
   };
   const statements = seams.filter(({ record }) => record !== undefined && isStatement(record));
-  const repeated = [...groupBy(statements, statementOf)].filter(([, same]) => same.length >= membersLeast);
+  const repeated = [...Map.groupBy(statements, statementOf)].filter(([, same]) => same.length >= membersLeast);
   return new Map(repeated.flatMap(([key, same]) => same.map((seam) => [seam, key] as const)));
 }
 

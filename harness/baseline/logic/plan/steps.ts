@@ -2,7 +2,6 @@
  * The step as the unit of doing less. Its trials may stand for those of the same step in other tests, and a change of
  * the code touches it as a whole: what a failure leaves behind depends on all that its step writes.
  */
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { isRead } from '../../../load/index.ts';
 import { digestOf } from '../model/index.ts';
@@ -45,7 +44,7 @@ export function kindOfStep([head, ...others]: readonly SeenSeam[]): string {
   const { from, to, name, record, view } = head as SeenSeam;
   const isLocated = others.length > 0 && others.every(({ sites }) => sites?.some(({ isLibrary }) => !isLibrary));
   const asked = from !== clients ? callSiteOf(head as SeenSeam) : `${to} ${isLocated ? routeOf(name) : name}`;
-  const sent = [...groupBy(others, callSiteOf)].map(([site, { length }]) => `${site} ${length > 1}`).sort();
+  const sent = [...Map.groupBy(others, callSiteOf)].map(([site, { length }]) => `${site} ${length > 1}`).sort();
   const isKeyed = view?.idempotencyKey !== undefined;
   return digestOf(JSON.stringify([asked, record?.status, isKeyed, head?.change === 'touched', sent]));
 }

@@ -17,7 +17,6 @@ import {
 import { findingsOf } from '../../../../core/evidence/findings/index.ts';
 import { staleFirstSuffix } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
@@ -246,7 +245,7 @@ function byFinding(endings: readonly Ending[], exploration: Exploration): readon
     const finding = findings.find((one) => one.endings.some(({ id }) => id === ending.id));
     return finding === undefined || columnsIn(ending).length === 0 ? ending.id : `${finding.id} ${ending.kind}`;
   };
-  return [...groupBy(endings, keyOf).values()];
+  return [...Map.groupBy(endings, keyOf).values()];
 }
 
 /** For an entry without `columns`. If its `what` names columns of the table, the ending must differ in one of them. */

@@ -3,7 +3,6 @@
  * the real masks and the real oracle are asked about the result. That needs no run, and no list of what they miss.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Masks } from '../effects/index.ts';
 import { areSameState, type Change, isRecord, tablesOf, withColumns } from '../model/index.ts';
 import { type Baseline, Oracle } from '../oracle/index.ts';
@@ -70,7 +69,7 @@ export function testSight(trace: Trace, masks: Masks, rulings: Rulings): Sight {
   });
   // What the masks leave out as a whole has its question already, or is listed as a framework's.
   const open = [...ofRows, ...unaccounted].filter(({ name }) => !masks.isKnownBlind(name));
-  const questions = [...groupBy(open, ({ name }) => name).values()].map((same) => {
+  const questions = [...Map.groupBy(open, ({ name }) => name).values()].map((same) => {
     const [{ name, mishap, drop }] = same as [Unseen];
     return { name, text: `no trial of ${journey} would notice if ${mishap}, because ${drops[drop].because}` };
   });

@@ -1,6 +1,5 @@
 /** The writes that show in the traffic or in the files of a service, and of which no row tells. */
 import { isStatement } from '../../../../core/evidence/traffic.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { Masks } from '../effects/index.ts';
 import { type Change, tablesOf } from '../model/index.ts';
 import { isTableOf, objectsOf, type SeenSeam, seamName } from '../plan/index.ts';
@@ -69,7 +68,7 @@ export function unseenFiles(runs: readonly (readonly Change[])[], masks: Masks):
     !namesLogFile(file.key) &&
     !masks.isIgnored(pathOf(file)) &&
     masks.compared([file]).length === 0;
-  const byVolume = runs.map((changes) => groupBy(changes.filter(isUnseen), ({ table }) => table));
+  const byVolume = runs.map((changes) => Map.groupBy(changes.filter(isUnseen), ({ table }) => table));
   return [...(byVolume[0]?.keys() ?? [])].flatMap((table) => {
     if (!byVolume.every((run) => run.has(table))) return [];
     const [first = [], ...others] = byVolume

@@ -1,6 +1,5 @@
 /** The writes of a fault-free run, row by row, and how the run would end if one were lost or made twice. */
 
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { differenceOf, type Masks } from '../effects/index.ts';
 import { type Change, columnsBetween } from '../model/index.ts';
 import { namesId } from '../policy/index.ts';
@@ -35,7 +34,7 @@ export const idOf = ({ kind, table, key }: Change): string => `${kind} ${table} 
 
 export function writesIn(looks: readonly Look[]): readonly Write[] {
   const sightings = looks.flatMap(({ changes }, at) => changes.map((change) => ({ change, at })));
-  return [...groupBy(sightings, ({ change }) => idOf(change)).values()].flatMap((seen) => {
+  return [...Map.groupBy(sightings, ({ change }) => idOf(change)).values()].flatMap((seen) => {
     const forms = new Map(seen.map(({ change, at }) => [at, change]));
     const final = forms.get(looks.length - 1);
     return looks.reduceRight((later: readonly Write[], { step }, at) => {

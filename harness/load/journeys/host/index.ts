@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { idLengths, type JourneyRecord, journeyHeader } from '../../../../core/evidence/journeys.ts';
 import type { Recorder } from '../../../../core/history/index.ts';
 import type { Remote } from '../../../../core/util/channel.ts';
-import { deferred } from '../../../../core/util/deferred.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type GraphqlRequest, graphqlIn, masked } from '../../../../proxy/index.ts';
@@ -108,7 +107,7 @@ export class JourneyHost implements Host {
     this.#latest = journey;
     this.performed.set(key, journey);
     let timer: NodeJS.Timeout | undefined;
-    const over = deferred();
+    const over = Promise.withResolvers<void>();
     const ended = await new Promise<Partial<JourneyRecord>>((resolve) => {
       const end = (message: string): void => {
         resolve({ thrown: { is: 'error', message } });

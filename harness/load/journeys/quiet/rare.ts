@@ -4,7 +4,6 @@
  */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { isChange } from './background.ts';
 
 /** Requests that follow each other more closely belong to one piece of work. */
@@ -30,7 +29,7 @@ export function sortRare(
 ): Sorted {
   const lastOwn = records.findLastIndex((record) => record.journeys !== undefined && isChange(record));
   const anonymous = records.slice(lastOwn + 1).filter(({ journeys }) => journeys === undefined);
-  const groups = [...groupBy(anonymous, keyOf).values()];
+  const groups = [...Map.groupBy(anonymous, keyOf).values()];
   const recurring = new Set(groups.filter((group) => stillRecurs(group, now)));
   const others = groups.filter((group) => !recurring.has(group));
   const work = [...records.slice(lastOwn, lastOwn + 1), ...others.flat().filter(isChange)];

@@ -3,7 +3,6 @@
  * `catch` block too, which no run without faults would load. It doesn't see one whose name is computed.
  */
 import path from 'node:path';
-import { groupBy } from '../../../../core/util/group-by.ts';
 
 const scriptExtension = /\.(?:[cm]?[jt]sx?|vue|svelte|astro|py)$/;
 
@@ -28,7 +27,7 @@ export function importersAmong(
   files: readonly string[],
   read: (file: string) => string,
 ): ReadonlyMap<string, readonly string[]> {
-  const byName = groupBy(files, (file) => path.basename(moduleOf(file)));
+  const byName = Map.groupBy(files, (file) => path.basename(moduleOf(file)));
   function resolve(specifier: string, importer: string): readonly string[] {
     // The root of an alias such as `@/lib/keys`, or of Python's search path, is unknown. So any folder may be it.
     const end = moduleOf(

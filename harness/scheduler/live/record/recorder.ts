@@ -1,6 +1,5 @@
 /** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
 import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import {
   type Crash,
   crashOf,
@@ -94,7 +93,7 @@ export class Recorder {
 
   async crash({ node, role, exit, output, lifeMs, journeys }: Crash, trial: string | undefined): Promise<void> {
     const crash = crashOf(role, exit, await output);
-    const visits = Object.fromEntries([...groupBy(journeys, String)].map(([name, { length }]) => [name, length]));
+    const visits = Object.fromEntries([...Map.groupBy(journeys, String)].map(([name, { length }]) => [name, length]));
     this.add({ is: 'crashed', crash, ...(trial && { trial }), node, lifeMs, visits });
   }
 }

@@ -1,6 +1,5 @@
 /** Processes on virtual time. What one has in memory ends with it, as do its timers and its requests. */
 import type { Driver } from '../../../../core/contracts/driver.ts';
-import { deferred } from '../../../../core/util/deferred.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
 import type { NodeEnd } from '../../../baseline/live/system/running-system.ts';
@@ -55,7 +54,7 @@ export function startNodes(time: Time, roles: readonly string[], options: NodeOp
   };
 
   const start = (node: string): void => {
-    const over = deferred();
+    const over = Promise.withResolvers<void>();
     const ended = over.promise.then(() => Promise.reject(new Error(`${node} has ended`)));
     ended.catch(() => undefined);
     const process: Process = {

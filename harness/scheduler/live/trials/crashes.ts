@@ -4,7 +4,6 @@
  * apart: without faults, the system gets at least as many customers and as much time as the crash of any trial needs.
  */
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { Learned } from '../../../baseline/index.ts';
 import { type Entry, entriesOf, type Log } from '../../verdict/index.ts';
@@ -24,7 +23,7 @@ const repetitionsMax = 2;
 /** Of each trial, the one that came soonest. A later crash of another trial may have the same stack, and no fault. */
 function soonestIn(log: Log): readonly Entry<'crashed'>[] {
   const kindOf = ({ crash, trial }: Entry<'crashed'>, at: number): string => `${crash.id} ${trial ?? at}`;
-  const kinds = groupBy([...entriesOf(log, 'crashed').entries()], ([at, one]) => kindOf(one, at));
+  const kinds = Map.groupBy([...entriesOf(log, 'crashed').entries()], ([at, one]) => kindOf(one, at));
   return [...kinds.values()].flatMap((same) => same.map(([, one]) => one).sort((a, b) => a.lifeMs - b.lifeMs)[0] ?? []);
 }
 

@@ -4,7 +4,6 @@ import { isInner } from '../../../../core/evidence/link-load.ts';
 import { proxiesNode, proxySignals } from '../../../../core/evidence/signals.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { isLike } from '../../../../nemesis/takeover/work.ts';
 import { isChange } from '../../../load/index.ts';
 import type { Run } from '../../../run/index.ts';
@@ -44,11 +43,14 @@ export class BackgroundSampler {
     const callers = new Set(load.links.filter(isInner).map(({ from }) => from));
     const callees = new Set(load.links.map(({ to }) => to));
     const writes = ended.filter((one) => isChange(one) && !hasFailed(one) && callers.has(roleOf(one.from)));
-    const work = groupBy(
+    const work = Map.groupBy(
       writes.filter((one) => this.#isBackground(one, callees)),
       ({ from }) => from,
     );
-    for (const [job, records] of groupBy([...work.values()].flat(), (one) => this.#jobOf(one) ?? roleOf(one.from))) {
+    for (const [job, records] of Map.groupBy(
+      [...work.values()].flat(),
+      (one) => this.#jobOf(one) ?? roleOf(one.from),
+    )) {
       const nodes = records.map(({ from }) => from);
       if (isBeforeFaults) this.#learn(job, nodes, time);
       else this.#follow(job, nodes, time);
@@ -107,7 +109,7 @@ export class BackgroundSampler {
     const leaders = [...this.#leaders.values()].filter(({ isShared, samples }) => !isShared && samples >= samplesLeast);
     for (const leader of leaders) leader.takeovers ??= 0;
     // One takeover moves all jobs of a leader.
-    return [...groupBy(leaders, ({ role }) => role)].map(([role, own]) => ({
+    return [...Map.groupBy(leaders, ({ role }) => role)].map(([role, own]) => ({
       ...{ time, node: proxiesNode, name: proxySignals.takeovers },
       ...{ labels: { role }, value: maxOf(own.map(({ takeovers = 0 }) => takeovers)) },
     }));

@@ -4,7 +4,6 @@ import { amplificationOf, isInner, type Seconds } from '../../../../core/evidenc
 import { proxiesNode, proxySignals } from '../../../../core/evidence/signals.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { LinkMeter } from '../link-meter.ts';
 
 /** In a shorter span, the retries of one customer would look like a storm. */
@@ -17,7 +16,7 @@ export function linkSamples(
   usual: Seconds,
 ): readonly SignalSample[] {
   const counted = ended.filter(({ purpose, outcome }) => purpose !== 'setup' || outcome !== 'completed');
-  const byLink = groupBy(counted, ({ from, to }) => `${roleOf(from)}->${roleOf(to)}`);
+  const byLink = Map.groupBy(counted, ({ from, to }) => `${roleOf(from)}->${roleOf(to)}`);
   return load.links.flatMap((link) => {
     const labels = { link: `${link.from}->${link.to}` };
     const records = byLink.get(labels.link);
@@ -45,7 +44,7 @@ export function storeSamples(
   { roleOf }: LinkMeter,
 ): readonly SignalSample[] {
   const ofStores = ended.filter(({ protocol = 'http1' }) => !/^(?:http|smtp)/.test(protocol));
-  return [...groupBy(ofStores, ({ to }) => roleOf(to))].flatMap(([store, records]) => {
+  return [...Map.groupBy(ofStores, ({ to }) => roleOf(to))].flatMap(([store, records]) => {
     const value = Number(p99SecondsOf(records)?.toPrecision(4));
     return value >= 0 ? { time, node: proxiesNode, name: proxySignals.storeLatency, labels: { store }, value } : [];
   });

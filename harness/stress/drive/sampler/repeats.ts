@@ -2,7 +2,6 @@
 import type { SignalSample, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { proxiesNode, proxySignals } from '../../../../core/evidence/signals.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { Recent } from './recent.ts';
 
 export class RepeatSampler {
@@ -18,7 +17,7 @@ export class RepeatSampler {
   next(ended: readonly TrafficRecord[], time: number): readonly SignalSample[] {
     for (const record of ended) this.#countKeys(record);
     const work = ended.filter(({ purpose = 'work' }) => purpose === 'work');
-    const shares = [...groupBy(work, ({ from, to }) => `${this.#roleOf(from)}->${this.#roleOf(to)}`)].map(
+    const shares = [...Map.groupBy(work, ({ from, to }) => `${this.#roleOf(from)}->${this.#roleOf(to)}`)].map(
       ([link, records]) => {
         const share = records.filter((record) => this.#isRetry(link, record)).length / records.length;
         return { name: proxySignals.retries, labels: { link }, value: Number(share.toPrecision(4)) };

@@ -3,7 +3,6 @@
  * names, or, when in doubt, those whose checksums differ.
  */
 import type pg from 'pg';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import type { OtherLogin, StorePlace } from '../kind.ts';
 import { ageingOf, inBatches, type Query, queryOf } from '../sql.ts';
 import { rowsMax, type Snapshot, type StoreReader, tooLarge } from '../state.ts';
@@ -120,7 +119,7 @@ async function changedPages(
   copies: readonly Copy[],
   writes: LogPosition['writes'] | undefined,
 ): Promise<ReadonlyMap<Copy, readonly number[]>> {
-  const byFile = groupBy(writes ?? [], ({ file }) => file);
+  const byFile = Map.groupBy(writes ?? [], ({ file }) => file);
   const changed = new Map<Copy, readonly number[]>();
   const doubted: Copy[] = [];
   for (const copy of copies) {

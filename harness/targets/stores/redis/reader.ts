@@ -1,6 +1,5 @@
 /** Reads all keys of Redis. Keys that differ only in their ids are one table for each kind. */
 import type { Redis } from 'ioredis';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { masked } from '../../../../proxy/index.ts';
 import type { StorePlace } from '../kind.ts';
 import { type ExpiringKey, type Row, rowsMax, type StoreReader, type Table } from '../state.ts';
@@ -146,7 +145,7 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
       }
       for (const database of await keyspace.databases()) {
         const client = await clientOf(database);
-        const byType = groupBy((await keysOf(client, database)).filter(isCompared), (key) => key.type);
+        const byType = Map.groupBy((await keysOf(client, database)).filter(isCompared), (key) => key.type);
         streams.set(database, byType.get('stream') ?? []);
         for (const [type, keys] of byType) {
           const known = types[type];
@@ -154,7 +153,7 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
           else for (const { name } of keys) unread.set(name, `its type is ${type}`);
         }
       }
-      for (const [name, entries] of groupBy(await pending(), ({ table }) => table))
+      for (const [name, entries] of Map.groupBy(await pending(), ({ table }) => table))
         tables.set(`queue ${name}`, { name, kind: 'queue', rows: new Map(entries.map(({ key }) => [key, {}])) });
       return { tables: [...tables.values()], unread: [...unread].map(([name, reason]) => ({ name, reason })) };
     },

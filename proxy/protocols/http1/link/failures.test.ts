@@ -3,15 +3,15 @@ import http from 'node:http';
 import { createServer } from 'node:net';
 import { request } from 'undici';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { answer, callTcp, deadPort, deferred, openPlane, readAll, serveHttp, serveTcp } from './test-support/index.ts';
+import { answer, callTcp, deadPort, openPlane, readAll, serveHttp, serveTcp } from './test-support/index.ts';
 
 const get = 'GET /x HTTP/1.1\r\nHost: a\r\n\r\n';
 
 describe('a caller that closes its connection', () => {
   test('before the response arrives closes the connection to the callee too, and the record has no response', async () => {
     const plane = openPlane();
-    const aborted = deferred();
-    const arrived = deferred();
+    const aborted = Promise.withResolvers<void>();
+    const arrived = Promise.withResolvers<void>();
     const callee = await serveHttp((message) => {
       message.on('close', () => aborted.resolve());
       arrived.resolve();
@@ -43,7 +43,7 @@ describe('a caller that closes its connection', () => {
 
   test('right after sending its request still has the request delivered', async () => {
     const plane = openPlane();
-    const seen = deferred<string>();
+    const seen = Promise.withResolvers<string>();
     const callee = await serveHttp(async (message, response) => {
       seen.resolve((await readAll(message)).toString());
       answer(response, 'late');
@@ -56,8 +56,8 @@ describe('a caller that closes its connection', () => {
 
   test('in the middle of its request leaves a record without a forwarding time', async () => {
     const plane = openPlane();
-    const closed = deferred();
-    const started = deferred();
+    const closed = Promise.withResolvers<void>();
+    const started = Promise.withResolvers<void>();
     const callee = await serveHttp((message) => {
       started.resolve();
       message.resume();
@@ -203,7 +203,7 @@ describe('a callee that is not running', () => {
 describe('traffic records', () => {
   test('have times in order, and ids without gaps in the order in which the requests ended', async () => {
     const plane = openPlane();
-    const slow = deferred();
+    const slow = Promise.withResolvers<void>();
     const callee = await serveHttp(async (message, response) => {
       if (message.url === '/slow') await slow.promise;
       answer(response, 'ok');
@@ -247,7 +247,7 @@ describe('traffic records', () => {
 describe('the plane', () => {
   test('records requests in progress when it closes, and leaves no socket open', async () => {
     const plane = openPlane();
-    const arrived = deferred();
+    const arrived = Promise.withResolvers<void>();
     const callee = await serveHttp(() => arrived.resolve());
     const caller = await callTcp(await plane.edgeTo(callee.port));
     const idle = await callTcp(
@@ -265,7 +265,7 @@ describe('the plane', () => {
 
   test('can close while a fault holds a request without end', async () => {
     const plane = openPlane();
-    const held = deferred();
+    const held = Promise.withResolvers<void>();
     const callee = await serveHttp(() => undefined);
     plane.plane.addRule({
       id: 'hold',

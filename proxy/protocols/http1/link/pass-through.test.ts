@@ -4,7 +4,7 @@ import http from 'node:http';
 import { connect } from 'node:net';
 import { Agent, request } from 'undici';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { answer, callTcp, deferred, openPlane, readAll, serveHttp, serveTcp } from './test-support/index.ts';
+import { answer, callTcp, openPlane, readAll, serveHttp, serveTcp } from './test-support/index.ts';
 
 const shortDigest = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex').slice(0, 16);
 
@@ -101,7 +101,7 @@ describe('bytes', () => {
 
   test('of another protocol still reach the server after it has ended its side', async () => {
     const { edgeTo } = openPlane();
-    const received = deferred<string>();
+    const received = Promise.withResolvers<string>();
     const callee = await serveTcp((socket) => {
       socket.end('220 done\r\n');
       socket.on('data', (part: Buffer) => received.resolve(part.toString()));

@@ -1,7 +1,6 @@
 import { request } from 'undici';
 import { describe, expect, test } from 'vitest';
 import type { RequestView } from '../../../../core/contracts/links.ts';
-import { deferred } from '../../../../core/util/deferred.ts';
 import { delay, openPlane, serveLedger } from './test-support/index.ts';
 
 describe('rules', () => {
@@ -32,7 +31,7 @@ describe('rules', () => {
   test('are asked again about a deferred request, which is not in flight meanwhile', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const [arrived, released] = [deferred(), deferred()];
+    const [arrived, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const remove = plane.plane.addRule({
       id: 'gate',
       decide: () => {

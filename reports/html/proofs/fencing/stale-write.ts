@@ -7,7 +7,6 @@ import type { ReplicaCell } from '../../../../core/evidence/fencing.ts';
 import { fencingPart, pauseLeader } from '../../../../core/evidence/fencing.ts';
 import type { FaultRecord, LogRecord, RunEvidence, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { type FactsOf, factsOf, partOf } from '../../../../core/evidence/index.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 
 /** The facts of a pause during which another node became the leader. */
 export type PauseFacts = FactsOf<typeof pauseLeader> & { readonly newLeader: string; readonly newToken: number };
@@ -53,8 +52,8 @@ export function staleWrites(evidence: RunEvidence): readonly StaleWrite[] {
     ({ kind, fencingToken, forwardedAt }) =>
       kind === 'replica-write' && fencingToken !== undefined && forwardedAt !== undefined,
   );
-  const refusalsByToken = groupBy(refusals, ({ fields }) => fields['token']);
-  const writesByToken = groupBy(writes, ({ fencingToken }) => fencingToken);
+  const refusalsByToken = Map.groupBy(refusals, ({ fields }) => fields['token']);
+  const writesByToken = Map.groupBy(writes, ({ fencingToken }) => fencingToken);
   return evidence.faults
     .filter(({ nemesis }) => nemesis === 'pause-leader')
     .flatMap((fault) => staleWrite(fault, evidence, refusalsByToken, writesByToken))

@@ -4,7 +4,6 @@
  */
 import { factsOf } from '../../../../core/evidence/index.ts';
 import { fates, type TakeoverFacts, takeover } from '../../../../core/evidence/takeover.ts';
-import { groupBy } from '../../../../core/util/group-by.ts';
 import { second } from '../../../aggregate/axis.ts';
 import { formatCount, formatDuration, plural } from '../../../text/format.ts';
 import type { ReportInput } from '../../../types.ts';
@@ -32,7 +31,7 @@ export const takeoverProof: Proof = {
     const pauses = pausesIn(input);
     if (pauses.length === 0) return undefined;
     const replaced = pauses.filter(({ successor }) => successor !== undefined).length;
-    const kinds = groupBy(
+    const kinds = Map.groupBy(
       [...pauses].sort((a, b) => rankOf(a) - rankOf(b)),
       (pause) => `${pause.place} ${outcomeOf(pause)}`,
     );

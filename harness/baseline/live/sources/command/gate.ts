@@ -4,7 +4,6 @@
  */
 import type { FaultAction, RequestView } from '../../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
-import { deferred } from '../../../../../core/util/deferred.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { patienceMsOf, type Stage } from '../../../../run/index.ts';
 import type { EndOfAside } from '../source.ts';
@@ -32,9 +31,9 @@ export class Gate {
   /** The names of those that may write. */
   readonly fixtures = new Set<string>();
   /** Resolves when the part is over, and the command waits. */
-  readonly reached = deferred();
+  readonly reached = Promise.withResolvers<void>();
   readonly #options: GateOptions;
-  readonly #released = deferred();
+  readonly #released = Promise.withResolvers<void>();
   /** The requests to services outside the part. */
   readonly #others: TrafficRecord[] = [];
   #position: Position = { parts: 0 };

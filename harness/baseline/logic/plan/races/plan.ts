@@ -1,6 +1,5 @@
 /** Makes trials of the races of a journey: those that it has without a word of the user's, and that of `t.race`. */
 import type { PlacedFailure, Seam } from '../../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../../core/util/group-by.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import type { Ends, NodeCount } from '../failures.ts';
 import type { PlannedTrial } from '../plan.ts';
@@ -58,7 +57,7 @@ export function automaticRaces(
     );
   });
   // A request may have several rivals, and two actors that overlap without faults have some in both their traces.
-  const distinct = [...groupBy([...overlaps, ...repeats], ({ name }) => name).values()];
+  const distinct = [...Map.groupBy([...overlaps, ...repeats], ({ name }) => name).values()];
   return distinct.map((same) => ({
     ...(same.find(({ tier }) => tier === 'reduced') ?? (same[0] as PlannedTrial)),
     isOptional: true,

@@ -2,7 +2,6 @@
  * A value that each customer gets anew, such as a slot or the number of an invoice, is masked. So the orders of a race
  * can't show that two have got the same, and such values are compared for equality.
  */
-import { groupBy } from '../../../../../core/util/group-by.ts';
 import { type Change, namesNumber } from '../../../../baseline/index.ts';
 
 /** By `table.column`, where there are two new rows or more. */
@@ -15,7 +14,7 @@ function valuesIn(changes: readonly Change[]): ReadonlyMap<string, readonly stri
         }))
       : [],
   );
-  const columns = [...groupBy(cells, ({ name }) => name)].filter(([, all]) => all.length > 1);
+  const columns = [...Map.groupBy(cells, ({ name }) => name)].filter(([, all]) => all.length > 1);
   return new Map(columns.map(([name, all]) => [name, all.map(({ value }) => value)]));
 }
 

@@ -6,7 +6,6 @@
  * Only this file holds and releases. `sent.ts` and `awaited.ts` say how actors start, and which traffic is whose.
  */
 import type { FaultAction, RequestView } from '../../../../../core/contracts/links.ts';
-import { type Deferred, deferred } from '../../../../../core/util/deferred.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { hasFailed, type Instance, otherSide, type Race, type Side, type Trace } from '../../../../baseline/index.ts';
 import type { ToldStep } from '../../../../load/index.ts';
@@ -51,7 +50,7 @@ export class Actor {
   turns = 0;
   readonly inTurn = new Map<string, number>();
   /** While it is frozen. */
-  thaw: Deferred | undefined;
+  thaw: PromiseWithResolvers<void> | undefined;
   /** Why it was frozen in this turn, unless it was blocked. */
   stop: 'at its point' | 'spinning' | undefined;
   heldAt: RequestView | undefined;
@@ -82,7 +81,7 @@ export class Scheduler {
   readonly #parts: readonly [Part, Part];
   readonly #listeners: (() => void)[] = [];
   #mayAskStore = false;
-  #change = deferred();
+  #change = Promise.withResolvers<void>();
 
   constructor(instance: Instance, names: Race['actors'], parts: readonly [Part, Part]) {
     this.#instance = instance;
@@ -154,7 +153,7 @@ export class Scheduler {
     while (isRunning()) {
       const block = this.actors[otherSide(side)].thaw && (await this.#blockOf(side, beganAt, overtaking));
       if (block !== undefined && isRunning()) {
-        actor.thaw ??= deferred();
+        actor.thaw ??= Promise.withResolvers<void>();
         if (!this.#parts[side].endsInSilence) this.story.waits(side, block.text);
         return block;
       }
@@ -174,7 +173,7 @@ export class Scheduler {
     const actor = this.actors[side];
     actor.stop = at ? 'at its point' : 'spinning';
     actor.heldAt = at ?? actor.heldAt;
-    actor.thaw ??= deferred();
+    actor.thaw ??= Promise.withResolvers<void>();
     this.story.waits(side, at ? undefined : 'keeps asking, and is held');
     this.#wake();
     return { label: 'held', does: 'hold', until: actor.thaw.promise };
@@ -197,7 +196,7 @@ export class Scheduler {
 
   #wake(): void {
     this.#change.resolve();
-    this.#change = deferred();
+    this.#change = Promise.withResolvers<void>();
   }
 
   /** `undefined`: it may still be at work. */

@@ -4,7 +4,6 @@
  * application then charges nobody in any later run, and a lost refund would go unseen.
  */
 import type { StandInCall } from '../../../../../core/contracts/stand-ins.ts';
-import { groupBy } from '../../../../../core/util/group-by.ts';
 import { tableOfCall } from '../../../../baseline/index.ts';
 
 const routeOf = ({ standIn, method, path }: StandInCall): string => `${method} ${tableOfCall(standIn, path)}`;
@@ -29,8 +28,8 @@ const effectsAt = (standIn: string, calls: readonly StandInCall[]): number =>
  * application may have cached a token.
  */
 export function rememberingRoute(first: readonly StandInCall[], second: readonly StandInCall[]): string | undefined {
-  const earlier = groupBy(first, routeOf);
-  for (const [route, [call]] of groupBy(second, routeOf)) {
+  const earlier = Map.groupBy(first, routeOf);
+  for (const [route, [call]] of Map.groupBy(second, routeOf)) {
     const [before] = earlier.get(route) ?? [];
     if (call === undefined || before === undefined || answerOf(call) === answerOf(before)) continue;
     if (effectsAt(call.standIn, second) < effectsAt(call.standIn, first)) return route;

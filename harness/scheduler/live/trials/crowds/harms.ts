@@ -7,7 +7,6 @@ import {
   wouldBeInvalid,
 } from '../../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../../core/util/defined.ts';
-import { groupBy } from '../../../../../core/util/group-by.ts';
 import { sortedByRanks } from '../../../../../core/util/sorted-by-ranks.ts';
 import {
   deviationsIn,
@@ -115,7 +114,7 @@ async function harmsIn(
   ]);
   const harms: Harm[] = [];
   const told = new Set<string>();
-  for (const same of groupBy(simplest, ({ finding }) => finding.id).values()) {
+  for (const same of Map.groupBy(simplest, ({ finding }) => finding.id).values()) {
     const [{ finding, customer }] = same as [(typeof same)[number]];
     const aimed = faults.find((fault) => customer !== undefined && fault.customer === customer.key);
     const name = aimed?.name ?? trial;

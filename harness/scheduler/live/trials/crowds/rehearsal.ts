@@ -2,7 +2,6 @@
  * A few customers at once, before any fault. They show whether a journey can run beside itself, at which rate, and
  * which of its trials can share a group.
  */
-import { groupBy } from '../../../../../core/util/group-by.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { deviationsIn, isOpen, type Learned, parseLine, tablesOf } from '../../../../baseline/index.ts';
 import type { Harm } from '../../../verdict/index.ts';
@@ -119,7 +118,7 @@ function isMixUp({ ending }: Harm, { harms }: Crowded): boolean {
 function writesIn({ instances }: Lane, { look, crowd }: Crowded): Rehearsal['writes'] {
   const { observed, inexact, customers } = look;
   const sums = instances.crowding?.observer.sums.all.filter(({ kind }) => kind !== 'topic') ?? [];
-  const counts = [...groupBy(customers, ({ customer }) => customer.journey)].map(([journey, own]) => {
+  const counts = [...Map.groupBy(customers, ({ customer }) => customer.journey)].map(([journey, own]) => {
     const done = tablesOf(own[0]?.customer.learned.states.at(-1) ?? []);
     const tables = tablesOf(sums.map(({ usual }) => parseLine(usual))).filter((table) => done.includes(table));
     const usualAt = (table: string): number => {

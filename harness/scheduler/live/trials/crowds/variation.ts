@@ -1,6 +1,5 @@
 /** A column may be the same for single customers, and vary in a crowd, as the size of a batch does. */
 import type { Question } from '../../../../../core/evidence/exploration.ts';
-import { groupBy } from '../../../../../core/util/group-by.ts';
 import {
   type Baseline,
   columnsBetween,
@@ -39,7 +38,7 @@ export function questionsOnVariation(
       );
     });
   });
-  return [...groupBy(cells, ({ name }) => name)]
+  return [...Map.groupBy(cells, ({ name }) => name)]
     .filter(([name]) => !isNamed(name))
     .map(([name, same]) => {
       const values = [...new Set(same.map(({ value }) => (value === '*' ? 'set' : value)))].slice(0, valuesShown);

@@ -1,6 +1,6 @@
 import { request } from 'undici';
 import { describe, expect, test } from 'vitest';
-import { callTcp, capture, deferred, openPlane, passTime, serveLedger, toEveryPost } from '../test-support/index.ts';
+import { callTcp, capture, openPlane, passTime, serveLedger, toEveryPost } from '../test-support/index.ts';
 
 describe('an injected response', () => {
   test('comes from the proxy without the callee, and the connection stays open', async () => {
@@ -36,7 +36,7 @@ describe('an injected response', () => {
   test('is sent only after the whole request has arrived, so that the caller can finish sending', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const decided = deferred();
+    const decided = Promise.withResolvers<void>();
     plane.plane.addRule({
       id: 'fault',
       decide: () => {

@@ -4,7 +4,6 @@ import {
   answer,
   callTcp,
   capture,
-  deferred,
   delay,
   openPlane,
   passTime,
@@ -36,7 +35,7 @@ describe('a delay', () => {
   ])('ends when its fault is healed: %o', async (action) => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const healed = deferred();
+    const healed = Promise.withResolvers<void>();
     toEveryPost(plane, { label: 'delayed', ...action, until: healed.promise });
     const answered = request(`http://127.0.0.1:${await plane.edgeTo(callee.port)}/`, { method: 'POST', body: 'x' });
     await passTime(plane);
@@ -84,7 +83,7 @@ describe('a delay', () => {
 
   test('of a response is recorded as `caller-closed` if the caller does not wait for it', async () => {
     const plane = openPlane();
-    const answered = deferred();
+    const answered = Promise.withResolvers<void>();
     const callee = await serveHttp((_, response) => {
       answer(response, 'late');
       answered.resolve();

@@ -7,7 +7,6 @@ import {
   answer,
   callTcp,
   deadPort,
-  deferred,
   openPlane,
   passTime,
   readAll,
@@ -21,8 +20,8 @@ const write = 'PUT /registers/a HTTP/1.1\r\nHost: a\r\nX-Fencing-Token: 7\r\nCon
 
 /** Holds every PUT request. `held` resolves at the first one, and `release` lets all of them continue. */
 function holdWrites({ plane }: TestPlane): { readonly held: Promise<RequestView>; release(): void } {
-  const held = deferred<RequestView>();
-  const released = deferred();
+  const held = Promise.withResolvers<RequestView>();
+  const released = Promise.withResolvers<void>();
   plane.addRule({
     id: 'hold',
     decide: (view) => {
@@ -71,7 +70,7 @@ describe('a held request', () => {
 
   test('keeps its connection to the callee after the caller has gone, because the callee might otherwise send no response', async () => {
     const plane = openPlane();
-    const got = deferred();
+    const got = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) => {
       socket.on('data', () => got.resolve());
       socket.on('end', () => socket.destroy());
@@ -167,7 +166,7 @@ describe('a held request', () => {
       if (callee.connections.length === 1) socket.write('HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n');
       else socket.on('data', () => socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok'));
     });
-    const released = deferred();
+    const released = Promise.withResolvers<void>();
     plane.plane.addRule({ id: 'hold', decide: () => ({ label: 'held', does: 'hold', until: released.promise }) });
     const caller = await callTcp(await plane.edgeTo(callee.port));
     caller.socket.write(write);
@@ -251,8 +250,8 @@ describe('a held request', () => {
   test('is released when the promise that it waits for rejects', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const failing = deferred();
-    const decided = deferred();
+    const failing = Promise.withResolvers<void>();
+    const decided = Promise.withResolvers<void>();
     plane.plane.addRule({
       id: 'hold',
       decide: () => {
@@ -284,8 +283,8 @@ describe('a held request', () => {
   test('does not delay requests on other connections of the same link', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const released = deferred();
-    const held = deferred();
+    const released = Promise.withResolvers<void>();
+    const held = Promise.withResolvers<void>();
     plane.plane.addRule({
       id: 'hold-7',
       decide: ({ fencingToken }) => {

@@ -3,7 +3,6 @@ import {
   answer,
   callTcp,
   capture,
-  deferred,
   openPlane,
   passTime,
   readAll,
@@ -84,8 +83,8 @@ describe('a dropped response', () => {
 
   test('is still recorded if the caller has gone before it arrives', async () => {
     const plane = openPlane();
-    const arrived = deferred();
-    const finish = deferred();
+    const arrived = Promise.withResolvers<void>();
+    const finish = Promise.withResolvers<void>();
     const callee = await serveHttp(async (message, response) => {
       await readAll(message);
       arrived.resolve();
@@ -106,7 +105,7 @@ describe('a dropped response', () => {
 
   test('that begins after the fault was healed passes', async () => {
     const plane = openPlane();
-    const respond = deferred();
+    const respond = Promise.withResolvers<void>();
     const callee = await serveHttp((_, response) => void respond.promise.then(() => answer(response, 'late')));
     let isHealed = false;
     toEveryPost(plane, { label: 'response-dropped', does: 'lose-response', isHealed: () => isHealed });

@@ -4,7 +4,6 @@ import {
   callTcp,
   capture,
   deadPort,
-  deferred,
   openPlane,
   passTime,
   readAll,
@@ -41,7 +40,7 @@ describe('a duplicated request', () => {
 
   test('can be delivered again while the first delivery is in progress', async () => {
     const plane = openPlane();
-    const bothThere = deferred();
+    const bothThere = Promise.withResolvers<void>();
     let arrived = 0;
     const callee = await serveHttp(async (message, response) => {
       await readAll(message);
@@ -104,7 +103,7 @@ describe('a duplicated request', () => {
 
   test('is delivered again even if its caller has gone and the callee never responded', async () => {
     const plane = openPlane();
-    const arrived = deferred();
+    const arrived = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) =>
       socket.on('data', () => {
         if (callee.connections.length === 1) arrived.resolve();
@@ -135,7 +134,7 @@ describe('a duplicated request', () => {
 
   test('is not delivered again once the proxies are being closed', async () => {
     const plane = openPlane();
-    const arrived = deferred();
+    const arrived = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) => socket.on('data', () => arrived.resolve()));
     toEveryPost(plane, { label: 'duplicated', does: 'repeat', when: 'afterwards' });
     const caller = await callTcp(await plane.edgeTo(callee.port));
@@ -149,7 +148,7 @@ describe('a duplicated request', () => {
 
   test('ends when the proxies are closed, and is recorded with what has happened so far', async () => {
     const plane = openPlane();
-    const again = deferred();
+    const again = Promise.withResolvers<void>();
     const callee = await serveTcp((socket) =>
       socket.on('data', () => {
         if (callee.connections.length === 1) socket.write('HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n');

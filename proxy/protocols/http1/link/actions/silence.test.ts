@@ -1,12 +1,12 @@
 import { request } from 'undici';
 import { describe, expect, test } from 'vitest';
-import { callTcp, capture, deferred, openPlane, serveLedger, toEveryPost } from '../test-support/index.ts';
+import { callTcp, capture, openPlane, serveLedger, toEveryPost } from '../test-support/index.ts';
 
 describe('silence', () => {
   test('forwards nothing, not even after the caller has given up and the fault is healed', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const healed = deferred();
+    const healed = Promise.withResolvers<void>();
     toEveryPost(plane, { label: 'silenced', does: 'silence', until: healed.promise });
     const port = await plane.edgeTo(callee.port);
     const caller = await callTcp(port);
@@ -27,8 +27,8 @@ describe('silence', () => {
   test('ends with a reset of the caller when the fault is healed, even if healing fails', async () => {
     const plane = openPlane();
     const callee = await serveLedger();
-    const healed = deferred();
-    const decided = deferred();
+    const healed = Promise.withResolvers<void>();
+    const decided = Promise.withResolvers<void>();
     plane.plane.addRule({
       id: 'cut',
       decide: () => {

@@ -167,21 +167,6 @@ export function answer(response: ServerResponse, body: string | Buffer): void {
   response.end(body);
 }
 
-/** A promise and the functions that settle it. */
-export function deferred<Value = void>(): {
-  readonly promise: Promise<Value>;
-  resolve(value: Value): void;
-  reject(error: Error): void;
-} {
-  let resolve: (value: Value) => void = () => undefined;
-  let reject: (error: Error) => void = () => undefined;
-  const promise = new Promise<Value>((onResolve, onReject) => {
-    resolve = onResolve;
-    reject = onReject;
-  });
-  return { promise, resolve, reject };
-}
-
 /** The bytes of a POST request, as a test writes them to a socket. */
 export const capture =
   'POST /capture HTTP/1.1\r\nHost: a\r\nIdempotency-Key: k1\r\nX-Attempt: 1\r\nContent-Length: 5\r\n\r\nmoney';

@@ -3,7 +3,6 @@ import assert from 'node:assert';
 import type { Question } from '../../../../../../core/evidence/exploration.ts';
 import type { StandInCall } from '../../../../../../core/evidence/stand-ins.ts';
 import { counted } from '../../../../../../core/util/counted.ts';
-import { groupBy } from '../../../../../../core/util/group-by.ts';
 import {
   areAlike,
   type Change,
@@ -75,7 +74,7 @@ export class Observer {
     this.#options = options;
     const journeys = references.map(({ runs }) => runs.map((run) => this.#worded(withRealIds(run), options.origin)));
     this.#links = learnReferences(journeys);
-    const sightings = groupBy(journeys.flat(2), ({ change }) => rowOf(change));
+    const sightings = Map.groupBy(journeys.flat(2), ({ change }) => rowOf(change));
     // All runs together, as under load. In one alone, a word that all have, such as `content-type`, leads to an owner.
     for (const rows of journeys.map((runs) => runs.flat())) {
       const { owners } = findOwners(rows, this.#links);
@@ -96,7 +95,9 @@ export class Observer {
     const ownerByRow = new Map([...owners].map(([change, key]) => [rowOf(change), key]));
     const ownerOf: Parameters<ChangesOf>[0] = (row) => customers.get(ownerByRow.get(rowOf(row)) ?? '');
     const changes = changesOf(ownerOf).filter(({ kind }) => kind !== 'cache');
-    const owned = groupBy(changes, (change) => (this.#summed.has(groupOf(change)) ? '' : (ownerOf(change)?.key ?? '')));
+    const owned = Map.groupBy(changes, (change) =>
+      this.#summed.has(groupOf(change)) ? '' : (ownerOf(change)?.key ?? ''),
+    );
     const effects = new Map(all.map((one) => [one.key, this.#effectsOf(one, owned.get(one.key) ?? [])]));
 
     const strays = this.#straysAmong(owned.get('') ?? []);
@@ -125,7 +126,7 @@ export class Observer {
         mayHaveJob: strays.some(isWaiting),
       },
       unknown,
-      questions: [...groupBy(asked, ({ table }) => table)].map(
+      questions: [...Map.groupBy(asked, ({ table }) => table)].map(
         ([name, rows]): Question => ({
           name,
           text: `${name} has ${counted`${rows.length} change[s]`} that no customer explains, such as ${linesOf(masks.effectsOf(rows.slice(0, 1)))[0]}`,
@@ -167,7 +168,7 @@ export class Observer {
   /** Those that are compared, and are in no sum or look like nothing that a customer leaves. */
   #straysAmong(unowned: readonly Change[]): readonly Change[] {
     const { references, masks, idPrefix } = this.#options;
-    const usual = groupBy(
+    const usual = Map.groupBy(
       references.flatMap(({ states }) => states.flat()),
       groupOf,
     );

@@ -1,6 +1,5 @@
 /** Gives each row to the customer whose id it has, or to the owner of a row that it refers to or is referred to by. */
 
-import { groupBy } from '../../../../../../core/util/group-by.ts';
 import type { Change } from '../../../../../baseline/index.ts';
 import { type Column, type Link, nameOf, type References } from './references.ts';
 import { isDistinctive, keyColumn, type WordedRow } from './words.ts';
@@ -64,7 +63,7 @@ export function findOwners(rows: readonly WordedRow[], { fresh, links }: Referen
     return left.length < found.length;
   }
 
-  const named = groupBy(
+  const named = Map.groupBy(
     links.filter(({ isNamed }) => isNamed),
     ({ from }) => from.table,
   );
@@ -78,7 +77,7 @@ export function findOwners(rows: readonly WordedRow[], { fresh, links }: Referen
 
   /** For one table that nothing else has reached: the link that gives most of its rows an owner. */
   function followUnnamed(): boolean {
-    const byTable = groupBy(left, ({ change }) => change.table);
+    const byTable = Map.groupBy(left, ({ change }) => change.table);
     const [best, ...others] = links
       .filter(({ from }) => !ownedTables.has(from.table))
       .map((link) => ({

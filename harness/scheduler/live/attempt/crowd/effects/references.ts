@@ -3,7 +3,6 @@
  * value in each. That needs no schema, so it also works across services, and in JSON and calls.
  */
 
-import { groupBy } from '../../../../../../core/util/group-by.ts';
 import { namesId } from '../../../../../baseline/index.ts';
 import { isDistinctive, keyColumn, type WordedRow } from './words.ts';
 
@@ -55,7 +54,7 @@ function freshColumnsIn(runs: readonly (readonly WordedRow[])[]): readonly Fresh
       [...words].map(([column, own]) => ({ table, column, key, run, own })),
     ),
   );
-  return [...groupBy(cells, nameOf).values()].flatMap((same): FreshColumn | [] => {
+  return [...Map.groupBy(cells, nameOf).values()].flatMap((same): FreshColumn | [] => {
     const all = runs.map((_, run) => new Set(same.flatMap((cell) => (cell.run === run ? cell.own : []))));
     const words = all.map((own) => [...own].filter((word) => all.every((other) => other === own || !other.has(word))));
     const [first] = same;

@@ -4,7 +4,6 @@
  */
 
 import assert from 'node:assert';
-import { groupBy } from '../../../../../../core/util/group-by.ts';
 import {
   type Change,
   type Effect,
@@ -50,7 +49,7 @@ export class Sums {
     this.#groups = groups;
     for (const { runs } of references) {
       const changed = runs.flatMap(({ changes }) => changes.filter(({ is }) => is === 'changed'));
-      for (const same of groupBy(changed, rowOf).values())
+      for (const same of Map.groupBy(changed, rowOf).values())
         if (same.length < runs.length) this.#scattered.add(same[0]?.table ?? '');
     }
     const sums = new Map<string, Sum>();
