@@ -92,7 +92,7 @@ make_base_image() {
   root="$(mktemp -d)"
   trap 'rm -rf "$root" "$root.log"' EXIT
   chmod 755 "$root"
-  debootstrap --variant=minbase --include=iptables,iproute2,nftables,ca-certificates "$suite" "$root" "${mirror:-http://deb.debian.org/debian}" \
+  debootstrap --variant=minbase --include=iptables,iproute2,nftables,ca-certificates,libatomic1 "$suite" "$root" "${mirror:-http://deb.debian.org/debian}" \
     >"$root.log" 2>&1 || { tail -n 20 "$root.log" >&2; fail 'debootstrap failed; the end of its log is above'; }
   install -m 755 "$node" "$root/usr/local/bin/node"
   chroot "$root" node --version >/dev/null || fail "this machine's node does not run in the image: it needs a library that a minimal Debian lacks"

@@ -16,7 +16,14 @@ cp --archive --parents /usr/lib/{erlang,rabbitmq,postgresql,python3.*} /usr/shar
 cp --dereference --parents --remove-destination /usr/share/postgresql/*/timezonesets/* .
 rm -rf usr/lib/postgresql/*/lib/{llvmjit*,bitcode}
 find usr -type f \( -name '*.so' -o -executable \) -print0 | { xargs -0 ldd 2>/dev/null || true; } |
-  awk '{ for (at = 1; at <= NF; at++) if ($at ~ /^\//) print $at }' | sort -u | xargs cp --dereference --parents -t .
+  awk '{ for (at = 1; at <= NF; at++) if ($at ~ /^\//) print $at }' | sort -u |
+  # An image has no cache of the linker, so a library from any other folder goes where the linker looks by itself.
+  while read -r library; do
+    case $library in
+      /lib* | /usr/lib*) cp --dereference --parents "$library" . ;;
+      *) cp --dereference "$library" usr/lib ;;
+    esac
+  done
 cp "$scripts"/../../examples/order-service/*.py app
 printf '%s\n' root:x:0:0::/:/bin/sh service:x:999:999::/tmp:/bin/sh >etc/passwd
 
