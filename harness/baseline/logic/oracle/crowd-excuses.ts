@@ -2,7 +2,7 @@
 import type { Form } from '../model/index.ts';
 import type { Excuse, Facts, InCrowd, Violation } from './facts.ts';
 
-const ofDoubles = ['doubled-row', 'doubled-step'];
+const ofDoubles = ['doubled-row', 'unfinished-copy', 'doubled-step'];
 const ofLosses = [
   'lost-row',
   'lost-write',

@@ -57,3 +57,25 @@ it.each([
   const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
   expect(oracle.assess({ journey: 'order', steps: success, effects }).finding?.kind).toBe(kind);
 });
+
+/** Without faults, one row goes from `pending` to `paid`. */
+function withRows(key: string, found: readonly string[], more = {}) {
+  const rowsOf = (states: readonly string[]) =>
+    effectsOf(Object.fromEntries(states.map((status, at) => [at, `orders ${key}=$id status=${status}`])));
+  const looks = [[], ['pending'], ['paid']].map((states) => ({ effects: rowsOf(states), isOfOneTransaction: false }));
+  const baseline = { steps: success, states: [[], rowsOf(['paid'])], path: pathOf([looks, looks]) };
+  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
+  const { finding } = oracle.assess({ journey: 'order', steps: success, effects: rowsOf(found), ...more });
+  return [finding?.kind, ...(finding?.excuses?.map(({ id }) => id) ?? [])];
+}
+
+it.each([
+  ['id', ['paid', 'pending'], {}, ['doubled']],
+  ['id', ['pending', 'pending', 'paid'], {}, ['doubled']],
+  ['order_id', ['paid', 'pending'], {}, ['unfinished', 'abandoned-try']],
+  ['id', ['paid', 'pending'], { polled: ['orders'] }, ['unfinished', 'abandoned-try']],
+  ['id', ['paid', 'cancelled'], {}, ['review']],
+  ['id', ['pending'], {}, ['lost']],
+])('rows with the same %s, as %j and with %j, are %j', (key, found, more, expected) =>
+  expect(withRows(key, found, more)).toEqual(expected),
+);

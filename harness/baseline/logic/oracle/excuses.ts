@@ -76,7 +76,7 @@ export const excuses: readonly Excuse[] = [
   },
   {
     id: 'failed-decline',
-    rules: ['lost-row', 'lost-write', 'doubled-row', 'doubled-step', 'torn-transaction'],
+    rules: ['lost-row', 'lost-write', 'doubled-row', 'unfinished-copy', 'doubled-step', 'torn-transaction'],
     because: 'the purchase is complete, and the failure hit the attempt with the declined card',
     example: 'One booking is paid, and that of the declined card stays `pending`.',
     applies: (_, { hasOnlyCopyFailed, extra }) =>
@@ -186,6 +186,14 @@ export const excuses: readonly Excuse[] = [
     because: "its sender can't know whether the first email arrived",
     example: "The server's reply to an email is lost.",
     applies: ({ effects = [] }, { mayRepeatMail }) => mayRepeatMail === true && effects[0]?.kind === 'mail',
+  },
+  {
+    id: 'abandoned-try',
+    rules: ['unfinished-copy'],
+    because: 'each try may have a row of its own, since the two have no `id` in common or a worker polls their table',
+    example: 'One row in `payment_attempts` is `succeeded`, and another for the same order stays `started`.',
+    applies: ({ effects = [] }, { polled = [] }) =>
+      effects.every(({ table, cells }) => polled.includes(table) || !cells.get('id')?.includes('$')),
   },
   {
     id: 'orphaned-upload',

@@ -23,7 +23,7 @@ import { compensationIn, isSecondCopy, mayBeCode } from './compensation.ts';
 import { type FailureFacts, type Found, type Violation, withCheck } from './facts.ts';
 import { isMovement } from './money-rows.ts';
 import { overshootsOf } from './overshoot.ts';
-import { tornIn } from './path.ts';
+import { isOnTheWayTo, tornIn } from './path.ts';
 import { hostOf } from './payments.ts';
 import { differenceIn, isMoney, lacking, listed, times, worstFirst } from './summary.ts';
 
@@ -38,6 +38,19 @@ export const doubledRows = (facts: FailureFacts): readonly Violation[] =>
     const how = facts.usualCount(row) === 0 ? ', under keys with different numbers' : '';
     return { summary: withCheck(facts, summary + how), effects: [row], isFinal: true };
   });
+
+/** After a repeated insert, the later updates may reach only one of the two rows. A sweeper may remove the other. */
+export function unfinishedCopies({ told, effects, missing, extra, path }: FailureFacts): Found {
+  if (told !== 'success') return undefined;
+  const usual = minus(effects, extra);
+  const further = extra.filter(
+    (row) => row.kind === 'rows' && isNewRecord(row) && !tablesOf(missing).includes(row.table),
+  );
+  return worstFirst(further.filter((row) => isOnTheWayTo(usual, row, path))).map((row) => ({
+    summary: `${briefLineOf(row)} is there beside the finished row, so it was inserted again`,
+    effects: [row],
+  }));
+}
 
 /** No fault-free run has a compensation, so the run with only the first fault says how often it should be there. */
 export const doubledCompensations = ({ unfamiliar, effects, compensations = [] }: FailureFacts): Found =>

@@ -51,6 +51,12 @@ export const pathWithout = (path: Path, isLeftOut: IsLeftOut): Path =>
     .map((row) => ({ ...row, forms: distinct(leavingOut(row.forms, isLeftOut)) }))
     .filter(({ forms }) => forms.length > 0);
 
+/** Without faults, every row that has this form goes on, and becomes one of `finished`. */
+export function isOnTheWayTo(finished: readonly Form[], form: Form, path: Path): boolean {
+  const ends = path.flatMap(({ forms }) => (isAmong(form, forms) ? forms.slice(-1) : []));
+  return ends.length > 0 && !isAmong(form, ends) && ends.every((end) => isAmong(end, finished));
+}
+
 export const onlyLacksColumns = (effect: Effect, usual: readonly Form[]): boolean =>
   effect.is === 'added' && effect.cells.size > 0 && usual.some((form) => covers(form, effect));
 

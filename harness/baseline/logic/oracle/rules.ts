@@ -22,6 +22,7 @@ import {
   refusedButDone,
   tornTransaction,
   unfinished,
+  unfinishedCopies,
 } from './failure-rules.ts';
 import { lostWrites } from './lost-writes.ts';
 import { orphanedEffects, orphanedMoney } from './orphans.ts';
@@ -105,6 +106,15 @@ export const rules: readonly Rule[] = [
       "A row, a call or an email exists more often than it ever does without faults, so the work was done twice. Keys that differ only in a number beside the customer's id, as `order-7:1` and `order-7:2` do, count as equal.",
     example: 'The response to a charge is lost, and the API charges again without a key.',
     afterFailure: doubledRows,
+  },
+  {
+    id: 'unfinished-copy',
+    kind: 'doubled',
+    fix: 'idempotency-key',
+    means:
+      'A row is finished as usual, and beside it stays another in a state that the first has passed through. It was inserted twice, and only one of the two was updated.',
+    example: 'The response to an insert is lost, and order 7 is there as `paid` and again as `pending`.',
+    afterFailure: unfinishedCopies,
   },
   {
     id: 'doubled-compensation',

@@ -33,12 +33,6 @@ export function columnsIn(ending: Ending): string[] {
   return [...new Set(names)];
 }
 
-/** Nothing is missing, and a table has a further row beside its usual one. */
-export function hasFurtherRow(ending: Ending): boolean {
-  const columns = ending.without.length === 0 ? columnsIn(ending) : [];
-  return ending.same.some((line) => columns.some((column) => column.startsWith(`${parseLine(line).table}.*`)));
-}
-
 export const outdatedIn = (ending: Ending): readonly string[] =>
   ending.with
     .map(parseLine)

@@ -277,16 +277,3 @@ it.each([
   };
   expect(recorded(loss(known)).mark(loss(later)).endings[0]?.knownBecause).toBe(because);
 });
-
-it.each([
-  ['alone', [], ''],
-  ['beside the usual one', ['orders id=$id status=paid'], undefined],
-])('takes an unfinished row for a known loss only if it is no copy: %s', (_where, same, because) => {
-  const underLoad = { isUnderLoad: true } as const;
-  const loss = { kind: 'lost', same: [], with: [], without: ['orders id=$id status=paid'] } as const;
-  const { mark } = recorded(doubling([lost('POST /charges')], loss, underLoad));
-  const rows = { same, with: ['orders id=$id status=pending'], without: [] };
-  const { isConfirmed: _, ...unfinished } = endingOf(lost('INSERT orders'), { kind: 'unfinished', ...rows });
-  const later = explorationOf([lost('INSERT orders')], { ...underLoad, endings: [unfinished] });
-  expect(mark(later).endings[0]?.knownBecause).toBe(because);
-});

@@ -19,7 +19,7 @@ import { staleFirstSuffix } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
-import { columnsIn, hasFurtherRow, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
+import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
 import { isOutageOf } from './known-outages.ts';
 
 export const entrySchema = z.strictObject({
@@ -61,14 +61,15 @@ const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): stri
 /**
  * Under load, chance decides which fault meets a bystander, or leads to an ending that doesn't come again. A harm that
  * was not repeated, because the run had confirmed a like one, may well be another bug. So may a double that has an
- * excuse, or whose copy is left unfinished: a loss in the same columns must not make it known.
+ * excuse: a loss in the same columns must not make it known.
  */
 function isByChance(ending: Ending, trial: string, { isUnderLoad, trials }: Exploration): boolean {
   if (!isUnderLoad) return false;
-  const { id, excuses = [] } = ending;
-  const mayBeDouble =
-    excuses.some(({ kind }) => kind === 'doubled') || (ending.kind === 'unfinished' && hasFurtherRow(ending));
-  const { isConfirmed = wouldBeInvalid(ending) || mayBeDouble } = ending;
+  const {
+    id,
+    excuses = [],
+    isConfirmed = wouldBeInvalid(ending) || excuses.some(({ kind }) => kind === 'doubled'),
+  } = ending;
   const own = trials.filter(({ name, endings }) => withoutNumbers(name) === trial && endings.includes(id));
   return !isConfirmed || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
 }
