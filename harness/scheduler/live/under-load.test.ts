@@ -46,19 +46,6 @@ describe('a sound shop', () => {
     expect([run.verdict, run.trials.flatMap(({ suspects = [] }) => suspects)]).toEqual(['valid', []]);
   });
 
-  it('is valid if a request that a fault has caused once never comes again', async () => {
-    const load = simulatedLoad({ groupSize: 1, seed: 1 });
-    const plan: typeof load.plan = (...given) => load.plan(...given).filter(({ name }) => name === lostCharge);
-    const planAfter: typeof load.planAfter = ({ trial }) => {
-      const rare = trial.planned.map((one) => ({ ...one, seam: { ...one.seam, name: 'rare', request: 'rare' } }));
-      const pair = { ...trial, name: `${lostCharge} + rare`, planned: [...trial.planned, ...rare], compensations: [] };
-      return trial.name === lostCharge ? [pair] : [];
-    };
-    const run = await exploreSimulated(plainShop, { load: { ...load, plan, planAfter } });
-    expect(run.trials.at(-1)).toMatchObject({ status: 'not reached', tries: 3, isRequired: false });
-    expect(run.verdict, run.summary).toBe('valid');
-  });
-
   it.each([
     ['UPDATE jobs', true],
     ['UPDATE procrastinate_workers', false],

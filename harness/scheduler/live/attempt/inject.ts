@@ -60,7 +60,10 @@ interface Progress {
 
 /** For the second fault of a trial. */
 interface AfterFirst {
+  /** Lets timers fire early, in case the request is that of a recovery job. */
   readonly age?: (() => Promise<unknown>) | undefined;
+  /** It waits at least so long, although the request has come sooner before. */
+  readonly waitMs?: number;
   /** The first still fails every try. Its caller may be silent for long, and then send the request after all. */
   isFirstOn?(): boolean;
 }
@@ -69,13 +72,12 @@ const endless = Number.POSITIVE_INFINITY;
 /** A back-off doubles its pause, and adds jitter. */
 const backOffGrowthMax = 3;
 
-/** `age` lets timers fire early, for a second failure that waits for a recovery job. */
 export async function visitUnderFailures(
   instance: Instance,
   learned: Learned,
   failures: readonly PlannedFailure[],
   retries: boolean,
-  age?: () => Promise<unknown>,
+  second: Pick<AfterFirst, 'age' | 'waitMs'> = {},
 ): Promise<Injected> {
   const { system, seams, roleOf } = instance;
   const progress: Progress = { hasEnded: false, hadNoAnswer: false };
@@ -90,7 +92,7 @@ export async function visitUnderFailures(
     const covers: typeof aim.covers = (edge) => aim.covers(edge) && nemesis?.covers(edge) !== false;
     const armed = system.arm(kind.failure as Failure, { ...aim, covers }, nemesis?.name);
     faults.push(armed.id);
-    if (at > 0) return awaitFault(system, armed, planned, pauseMs, progress, { age, isFirstOn: () => isFirstOn });
+    if (at > 0) return awaitFault(system, armed, planned, pauseMs, progress, { ...second, isFirstOn: () => isFirstOn });
     return awaitFault(system, armed, planned, pauseMs, progress).finally(() => {
       isFirstOn = false;
     });
@@ -140,7 +142,7 @@ async function awaitHit(
   usualMs: number,
   pauseMs: number,
   progress: Progress,
-  { age, isFirstOn }: AfterFirst,
+  { age, waitMs = 0, isFirstOn }: AfterFirst,
 ): Promise<void> {
   const isWaiting = (): boolean => fault.hits === 0 && !fault.isHealed && !signal.aborted;
   await settler.waitWhile(() => isWaiting() && !progress.hasEnded, endless, signal);
@@ -150,7 +152,7 @@ async function awaitHit(
     if (isWaiting()) await age();
   }
   if (isFirstOn?.()) await settler.waitWhile(() => isWaiting() && isFirstOn(), endless, signal);
-  await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(usualMs), pauseMs), signal);
+  await settler.waitWhile(isWaiting, Math.max(requestWaitMs.inTrial(usualMs), pauseMs, waitMs), signal);
   // A circuit breaker that an earlier trial has opened delays the request, and the work stays pending meanwhile.
   const isPending = async (): Promise<boolean> => (await settler.activity.untilQuiet(0, signal)) !== undefined;
   while (isWaiting() && msOf(clock.now() - endedAt) < settler.horizonMs && (await isPending()))

@@ -44,6 +44,8 @@ export interface Attempt {
   readonly watchMs?: number;
   /** That of an earlier attempt at this race. See `Injected`. */
   readonly silentMs?: number | undefined;
+  /** In an earlier try, the fault at a compensation has hit nothing. It may have ended too soon. */
+  readonly hasMissedCompensation?: boolean;
   /** Of a control: this request is slow. */
   readonly slowAt?: SeenSeam;
   /** It isn't waited for once this holds, since a control can tell sooner whether its difference means anything. */

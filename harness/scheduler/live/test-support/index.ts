@@ -23,7 +23,7 @@ import { progressOf } from '../record/progress.ts';
 import type { ExplorerOptions } from '../trials/lane.ts';
 import { type Wiring, wireExploration } from '../wiring.ts';
 import { type Blueprint, horizonMs } from './blueprints.ts';
-import { simulateSystem } from './system.ts';
+import { type SimulatedSystem, simulateSystem } from './system.ts';
 
 export interface Simulation
   extends Partial<ExploreOptions>,
@@ -37,7 +37,7 @@ export interface Simulation
   readonly load?: Wiring['load'];
   readonly done?: readonly Trial[];
   /** Changes what the explorer sees of each instance. */
-  readonly system?: (simulated: RunningSystem, progress: () => readonly string[]) => RunningSystem;
+  readonly system?: (simulated: SimulatedSystem, progress: () => readonly string[]) => RunningSystem;
 }
 
 export type Explored = Exploration & Pick<CheckResult, 'verdict' | 'summary'> & { readonly log: Log };

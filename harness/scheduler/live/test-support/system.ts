@@ -26,7 +26,10 @@ import { Service } from './shop.ts';
 const roleOf = (node: string): string => node.replace(/-\d$/, '');
 const customerMs = { deadline: 5000, retries: 15_000, pause: 400 };
 
-export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock): Promise<RunningSystem> {
+/** With `send`, a test adds a request that the shop doesn't make. */
+export type SimulatedSystem = RunningSystem & Pick<Network, 'send'>;
+
+export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock): Promise<SimulatedSystem> {
   const startedAt = clock.now();
   const network = createNetwork(time, shop.latencyMs);
   const { plane } = network;
@@ -135,6 +138,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     isAttached: false,
     restartsSlowly: false,
     isSparing: () => false,
+    send: network.send,
     arm: armOn(network, nodes, clock),
     visit: (_journey, customer) => come(customer),
     async arrive() {

@@ -66,13 +66,14 @@ export function attemptOf(lane: Lane, { trial: name, retries }: Omit<AttemptOfTr
   const trial = lane.planner.planned.get(name);
   const learned = lane.instances.journeys.find((one) => one.name === trial?.journey);
   assert(trial !== undefined && learned !== undefined, `${name} is due, but was never planned`);
-  const hasty = entriesOf(lane.recorder.log, 'tried').find((one) => one.trial === name && one.silentMs !== undefined);
+  const tries = entriesOf(lane.recorder.log, 'tried').filter((one) => one.trial === name);
   // The customers of a load retry where their journey allows it.
   return {
     purpose: 'repetition',
     learned,
     trial,
     retries: retries || (lane.load !== undefined && learned.repeatable.length > 0),
-    silentMs: hasty?.silentMs,
+    silentMs: tries.find(({ silentMs }) => silentMs !== undefined)?.silentMs,
+    hasMissedCompensation: trial.compensations !== undefined && tries.some(({ missed }) => missed !== undefined),
   };
 }

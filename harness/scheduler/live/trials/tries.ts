@@ -2,7 +2,7 @@
 import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type NodeCount, Pairs, type PlannedTrial, seamName } from '../../../baseline/index.ts';
+import { type NodeCount, Pairs, type PlannedTrial, type SeenSeam } from '../../../baseline/index.ts';
 import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimAfter, claimOf } from '../record/index.ts';
@@ -26,9 +26,14 @@ const stillTrying = (caller: string): string =>
   `it is untested what ${caller} does if it gives up, since it was still retrying after a horizon; if it ever does, raise --horizon`;
 
 /** The request came once under its first fault, perhaps by chance. No run could be valid if it had to come again. */
-function hasMissedCompensation({ trial }: TrialAttempt, { missed, seams }: Outcome): boolean {
+function lacksCompensation({ trial }: TrialAttempt, { missed, seams, subject }: Outcome): boolean {
   const seam = trial.compensations && trial.planned.at(-1)?.seam;
-  return missed !== undefined && seam !== undefined && !seams.some((one) => seamName(one) === seamName(seam));
+  if (missed === undefined || seam === undefined) return false;
+  // The retries for an earlier customer may go on beside each try.
+  const mayBeOwn = ({ record }: SeenSeam): boolean =>
+    subject.journey === undefined || (record?.journeys?.includes(subject.journey) ?? true);
+  const isSame = ({ from, to, name }: SeenSeam): boolean => from === seam.from && to === seam.to && name === seam.name;
+  return !seams.some((one) => isSame(one) && mayBeOwn(one));
 }
 
 export class Tries {
@@ -129,7 +134,7 @@ export class Tries {
   }
 
   async #whyRare(attempt: TrialAttempt, outcome: Outcome): Promise<string | undefined> {
-    if (hasMissedCompensation(attempt, outcome)) return 'its first fault only rarely causes that request';
+    if (lacksCompensation(attempt, outcome)) return 'its first fault only rarely causes that request';
     const { load, instances } = this.#lane;
     const [only, second] = attempt.trial.planned;
     if (load === undefined || outcome.missed === undefined || only === undefined || second !== undefined)
