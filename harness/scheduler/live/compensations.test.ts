@@ -56,3 +56,9 @@ it.each([
 ])('that comes too late in each try, and names %s, must hit: %s', async (_whose, isRequired, whose) =>
   expect(await pairWith(sending(undefined, whose))).toMatchObject({ status: 'not reached', isRequired }),
 );
+
+it('must hit if the request is lacking in the first try, and then comes too late', async () => {
+  let tries = 0;
+  const pair = await pairWith(sending(undefined, (key) => (++tries === 1 ? 'earlier' : key)));
+  expect(pair).toMatchObject({ status: 'not reached', isRequired: true });
+});

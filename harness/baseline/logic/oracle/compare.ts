@@ -130,7 +130,7 @@ export function compare(
       ...(told === 'success' ? topicsShortOf(nearest, effects) : []),
     ];
   const all = { missing: lacked, extra: minus(effects, nearest) };
-  const { missing, extra } = tables.tolerance?.without(all, nearest, formsOn(path)) ?? all;
+  const { missing, extra } = tables.tolerance?.without(all, nearest, path) ?? all;
   const usual = (effect: Effect): number => maxOf(states.map((state) => countOf(effect, state)));
   const doubled = extra.filter((one) => isDoubled(one, effects, states, formsOn(path)));
   const unfamiliar = extra.filter((one) => usual(one) === 0 && !doubled.includes(one) && !isAmong(one, formsOn(path)));

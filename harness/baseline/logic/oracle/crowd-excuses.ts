@@ -92,7 +92,7 @@ export const crowdExcuses: readonly Excuse[] = [
   },
   {
     id: 'still-at-work',
-    rules: ofLosses,
+    rules: [...ofLosses, 'unfinished-copy'],
     because: 'the system was still at work',
     example: 'A worker still retries the charge when the wait ends.',
     applies: given('isAtWork'),

@@ -58,24 +58,38 @@ it.each([
   expect(oracle.assess({ journey: 'order', steps: success, effects }).finding?.kind).toBe(kind);
 });
 
-/** Without faults, one row goes from `pending` to `paid`. */
-function withRows(key: string, found: readonly string[], more = {}) {
+/** Without faults, one row has the states of `passing`, and ends as `paid`. */
+function withRows(key: string, found: readonly string[], { passing = ['pending'], accepted = '', ...more } = {}) {
   const rowsOf = (states: readonly string[]) =>
-    effectsOf(Object.fromEntries(states.map((status, at) => [at, `orders ${key}=$id status=${status}`])));
-  const looks = [[], ['pending'], ['paid']].map((states) => ({ effects: rowsOf(states), isOfOneTransaction: false }));
+    effectsOf(Object.fromEntries(states.map((status, at) => [at, `orders ${key} status=${status}`])));
+  const looks = [[], ...passing.map((status) => [status]), ['paid']].map((states) => ({
+    effects: rowsOf(states),
+    isOfOneTransaction: false,
+  }));
   const baseline = { steps: success, states: [[], rowsOf(['paid'])], path: pathOf([looks, looks]) };
-  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(''));
+  const oracle = new Oracle(new Map([['order', baseline]]), rulingsOf(accepted));
   const { finding } = oracle.assess({ journey: 'order', steps: success, effects: rowsOf(found), ...more });
-  return [finding?.kind, ...(finding?.excuses?.map(({ id }) => id) ?? [])];
+  return finding?.ruling?.is ?? [finding?.kind, ...(finding?.excuses?.map(({ id }) => id) ?? [])].join();
 }
 
+it.each<[string, object, string]>([
+  ['id=$id', {}, 'doubled'],
+  ['_id=* id=$id received_at=*', {}, 'doubled'],
+  ['id=$id', { passing: ['paid', 'pending'] }, 'doubled'],
+  ['order_id=$id', {}, 'unfinished,abandoned-try'],
+  ['id=$id-*', {}, 'unfinished,abandoned-try'],
+  ['id=$id ref=*', {}, 'unfinished,abandoned-try'],
+  ['id=$id', { polled: ['orders'] }, 'unfinished,abandoned-try'],
+  ['id=$id', { unaged: ['orders'] }, 'unfinished,not-aged'],
+  ['id=$id', { accepted: 'at-least-once: { orders: fine }' }, 'accepted'],
+])('a pending row beside the paid one, with %s and %j, is %s', (key, more, expected) =>
+  expect(withRows(key, ['paid', 'pending'], more)).toBe(expected),
+);
+
 it.each([
-  ['id', ['paid', 'pending'], {}, ['doubled']],
-  ['id', ['pending', 'pending', 'paid'], {}, ['doubled']],
-  ['order_id', ['paid', 'pending'], {}, ['unfinished', 'abandoned-try']],
-  ['id', ['paid', 'pending'], { polled: ['orders'] }, ['unfinished', 'abandoned-try']],
-  ['id', ['paid', 'cancelled'], {}, ['review']],
-  ['id', ['pending'], {}, ['lost']],
-])('rows with the same %s, as %j and with %j, are %j', (key, found, more, expected) =>
-  expect(withRows(key, found, more)).toEqual(expected),
+  [['pending', 'pending', 'paid'], 'doubled'],
+  [['paid', 'cancelled'], 'review'],
+  [['pending'], 'lost'],
+])('rows with the same id and the states %j are %s', (found, expected) =>
+  expect(withRows('id=$id', found)).toBe(expected),
 );

@@ -9,6 +9,7 @@ import { type Effect, isAmong, isBlob, isMasked, isNewRecord, isWaiting, stepInW
 import {
   matters,
   namesAppointment,
+  namesMoment,
   namesNotice,
   namesNumber,
   namesPurchase,
@@ -26,7 +27,7 @@ import { movesOnly } from './unawaited.ts';
 
 const ofRaces = ['two-winners', 'surplus-row', 'lost-row', 'lost-update', 'stale-key'];
 const ofCustomers = ['paid-for-nothing', 'orphaned-money', 'locked-out'];
-const ofStoppedWork = [...ofCustomers, 'lost-row', 'lost-write', 'lost-update', 'torn-transaction'];
+const ofStoppedWork = [...ofCustomers, 'unfinished-copy', 'lost-row', 'lost-write', 'lost-update', 'torn-transaction'];
 
 /** A customer can also do without a call that moves no money, though a second one may do harm. */
 export const isDispensable = ({ effects = [] }: Violation, { missing }: Facts): boolean =>
@@ -42,6 +43,11 @@ function isOnTheSide({ effects = [], columns }: Violation, facts: Facts): boolea
   const followers = facts.missing.some(isAside) ? facts.followers : [];
   return effects.every((one) => (columns === undefined ? isAside(one) : movesOnly(one, followers)));
 }
+
+/** Any masked value may be a part of its key, except a time, and the `_id` that MongoDB adds by itself. */
+const hasOnlyOwnId = (row: Effect): boolean =>
+  row.cells.get('id')?.includes('$') === true &&
+  [...row.cells.keys()].every((column) => !isMasked(row, column) || column === '_id' || namesMoment(column));
 
 /** The first that applies decides whether later rules are asked. */
 export const excuses: readonly Excuse[] = [
@@ -62,7 +68,7 @@ export const excuses: readonly Excuse[] = [
   },
   {
     id: 'waiting-message',
-    rules: [...ofRaces, ...ofCustomers, 'lost-write', 'doubled-step', 'torn-transaction'],
+    rules: [...ofRaces, ...ofCustomers, 'unfinished-copy', 'lost-write', 'doubled-step', 'torn-transaction'],
     because: "a message or a job still waits, and a clock that the harness can't set may deliver it",
     example: 'The email is missing, and the broker has got no acknowledgement for its message.',
     applies: (_, { extra, isJobStuck, isHeld }) => isHeld === true || (!isJobStuck && extra.some(isWaiting)),
@@ -190,10 +196,11 @@ export const excuses: readonly Excuse[] = [
   {
     id: 'abandoned-try',
     rules: ['unfinished-copy'],
-    because: 'each try may have a row of its own, since the two have no `id` in common or a worker polls their table',
+    because:
+      'each try may have a row of its own, since no `id` shows that the two are the same, or a worker polls their table',
     example: 'One row in `payment_attempts` is `succeeded`, and another for the same order stays `started`.',
     applies: ({ effects = [] }, { polled = [] }) =>
-      effects.every(({ table, cells }) => polled.includes(table) || !cells.get('id')?.includes('$')),
+      effects.every((row) => polled.includes(row.table) || !hasOnlyOwnId(row)),
   },
   {
     id: 'orphaned-upload',

@@ -53,8 +53,9 @@ export const pathWithout = (path: Path, isLeftOut: IsLeftOut): Path =>
 
 /** Without faults, every row that has this form goes on, and becomes one of `finished`. */
 export function isOnTheWayTo(finished: readonly Form[], form: Form, path: Path): boolean {
-  const ends = path.flatMap(({ forms }) => (isAmong(form, forms) ? forms.slice(-1) : []));
-  return ends.length > 0 && !isAmong(form, ends) && ends.every((end) => isAmong(end, finished));
+  const rows = path.filter(({ forms }) => isAmong(form, forms));
+  const isFinished = (one: Form): boolean => isAmong(one, finished);
+  return rows.length > 0 && !isFinished(form) && rows.every(({ forms }) => forms.some(isFinished));
 }
 
 export const onlyLacksColumns = (effect: Effect, usual: readonly Form[]): boolean =>

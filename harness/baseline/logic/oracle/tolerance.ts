@@ -1,8 +1,9 @@
 /** Takes out of a comparison what the policies of the accept file allow: lost effects, and repeated ones. */
 import type { Policy } from '../../../../core/evidence/exploration.ts';
-import { columnsBetween, type Effect, type Form, isAmong, isMasked, isNewRecord, pairsOf } from '../model/index.ts';
+import { columnsBetween, type Effect, isAmong, isMasked, isNewRecord, pairsOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { areTwins } from './doubles.ts';
+import { formsOn, isOnTheWayTo, type Path } from './path.ts';
 
 type Rows = Readonly<Record<'missing' | 'extra', readonly Effect[]>>;
 
@@ -15,8 +16,9 @@ export class Tolerance {
     this.#rulings = rulings;
   }
 
-  /** `state`: the allowed one that they are compared with. `passing`: the forms that fault-free rows pass through. */
-  without({ missing, extra }: Rows, state: readonly Effect[], passing: readonly Form[]): Rows {
+  /** `state`: the allowed one that they are compared with. */
+  without({ missing, extra }: Rows, state: readonly Effect[], path: Path): Rows {
+    const passing = formsOn(path);
     const pairs = pairsOf(missing, extra);
     const tolerated = missing.flatMap((usual, at) => {
       const found = extra[pairs.get(at) ?? -1];
@@ -25,7 +27,9 @@ export class Tolerance {
       return isBehind && this.#mayBeLost(usual, found) ? [usual, found] : [];
     });
     const isRepeat = (one: Effect): boolean =>
-      isNewRecord(one) && state.some((usual) => areTwins(one, usual)) && this.#allows('at-least-once', [one.table]);
+      isNewRecord(one) &&
+      (state.some((usual) => areTwins(one, usual)) || isOnTheWayTo(state, one, path)) &&
+      this.#allows('at-least-once', [one.table]);
     return {
       missing: missing.filter((one) => !tolerated.includes(one)),
       extra: extra.filter((one) => !tolerated.includes(one) && !isRepeat(one)),

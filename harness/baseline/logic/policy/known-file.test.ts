@@ -234,6 +234,14 @@ it.each([
   );
 });
 
+it('knows no double in a storm from a try that was abandoned', () => {
+  const underLoad = { isUnderLoad: true } as const;
+  const excuses = [{ id: 'abandoned-try', kind: 'doubled', because: '' }] as const;
+  const { mark } = recorded(doubling([lost('POST /charges')], { kind: 'unfinished', excuses }, underLoad));
+  const later = doubling([lost('POST /refunds', { byChance: ['a'] })], { kind: 'doubled' }, underLoad);
+  expect(mark(later).endings[0]?.knownBecause).toBeUndefined();
+});
+
 it.each([
   ['work that is retried in vain', { busy: { kind: 'work' } }, { isUnderLoad: true }, ''],
   ['an outage', { laterCustomers: 'no answer' }, { isUnderLoad: true }, undefined],

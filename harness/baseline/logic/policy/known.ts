@@ -209,7 +209,10 @@ export class KnownEndings {
             [column, allOf((one) => (columnsIn(one).includes(column) ? trialsOf(one, exploration) : []))] as const,
         )
         .filter(([, own]) => own.length < trials.length);
-      const excused = allOf(({ excuses = [] }) => excuses.map((excuse) => excuse.kind));
+      // Whether each try has a row is a matter of design, and not of chance.
+      const excused = allOf(({ excuses = [] }) =>
+        excuses.some((excuse) => excuse.id === 'abandoned-try') ? [] : excuses.map((excuse) => excuse.kind),
+      );
       return {
         what,
         kind: exploration.isUnderLoad ? kindUnderLoad(first) : first.kind,

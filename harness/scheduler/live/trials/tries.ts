@@ -2,7 +2,7 @@
 import { breaksPromise, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type NodeCount, Pairs, type PlannedTrial, type SeenSeam } from '../../../baseline/index.ts';
+import { type NodeCount, Pairs, type PlannedTrial } from '../../../baseline/index.ts';
 import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
 import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimAfter, claimOf } from '../record/index.ts';
@@ -25,15 +25,19 @@ const screening = { waitMs: 60_000, pollMs: 100 };
 const stillTrying = (caller: string): string =>
   `it is untested what ${caller} does if it gives up, since it was still retrying after a horizon; if it ever does, raise --horizon`;
 
-/** The request came once under its first fault, perhaps by chance. No run could be valid if it had to come again. */
-function lacksCompensation({ trial }: TrialAttempt, { missed, seams, subject }: Outcome): boolean {
+/**
+ * If the fault at a compensation has missed: for whom that request has come in this try. Retries for an earlier
+ * customer may go on beside it, and don't count.
+ */
+function compensationIn({ trial }: TrialAttempt, outcome: Outcome): 'own' | 'unknown' | 'none' | undefined {
   const seam = trial.compensations && trial.planned.at(-1)?.seam;
-  if (missed === undefined || seam === undefined) return false;
-  // The retries for an earlier customer may go on beside each try.
-  const mayBeOwn = ({ record }: SeenSeam): boolean =>
-    subject.journey === undefined || (record?.journeys?.includes(subject.journey) ?? true);
-  const isSame = ({ from, to, name }: SeenSeam): boolean => from === seam.from && to === seam.to && name === seam.name;
-  return !seams.some((one) => isSame(one) && mayBeOwn(one));
+  if (outcome.missed === undefined || seam === undefined) return undefined;
+  const key = outcome.subject.journey;
+  const named = outcome.seams
+    .filter(({ from, to, name }) => from === seam.from && to === seam.to && name === seam.name)
+    .map(({ record }) => (key === undefined ? undefined : record?.journeys?.includes(key)));
+  if (named.includes(true)) return 'own';
+  return named.includes(undefined) ? 'unknown' : 'none';
 }
 
 export class Tries {
@@ -122,6 +126,7 @@ export class Tries {
       if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
       if ((outcome.missed ?? outcome.mistake ?? outcome.finding) === undefined) this.#tellPassed(due.trial);
+      if (compensationIn(attempt, outcome) === 'own') this.#rare.delete(due.trial);
       const why = this.#rare.get(due.trial) ?? (await this.#whyRare(attempt, outcome));
       if (why !== undefined) this.#rare.set(due.trial, why);
       if (why !== undefined && outcome.missed !== undefined && !due.mayRepeat)
@@ -134,7 +139,8 @@ export class Tries {
   }
 
   async #whyRare(attempt: TrialAttempt, outcome: Outcome): Promise<string | undefined> {
-    if (lacksCompensation(attempt, outcome)) return 'its first fault only rarely causes that request';
+    // It came once, perhaps by chance. No run could be valid if it had to come again.
+    if (compensationIn(attempt, outcome) === 'none') return 'its first fault only rarely causes that request';
     const { load, instances } = this.#lane;
     const [only, second] = attempt.trial.planned;
     if (load === undefined || outcome.missed === undefined || only === undefined || second !== undefined)
