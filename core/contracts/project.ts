@@ -61,6 +61,8 @@ export interface ComposeProject {
   /** The nodes that exist only because of `--scale`. */
   readonly addedNodes?: readonly string[];
   readonly application?: Application;
+  /** See `ComposeOptions`. */
+  readonly mayReach?: readonly string[];
   /** A shell command that fills the stores before the other services start. */
   readonly prepare?: { readonly command: string; readonly directory: string; readonly stores: readonly string[] };
   /** The variables that these options of the target set. They win over the environment. */

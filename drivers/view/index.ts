@@ -22,6 +22,8 @@ import { surroundingsOf } from './surroundings.ts';
 export interface ViewOptions extends Pick<Preparation, 'services' | 'remark'> {
   readonly runId: string;
   readonly runDirectory: string;
+  /** Tells it from the view of the nodes. */
+  readonly name?: string;
   /** A process in the network of each node. */
   insiders(): Iterable<number>;
 }
@@ -51,7 +53,7 @@ export async function openView(options: ViewOptions): Promise<View> {
   const { runId, services, remark = () => undefined } = options;
   const runDirectory = real(path.resolve(options.runDirectory));
   // They have what nodes write, and stay if the harness is killed. CI uploads nothing of `data`.
-  const layers = path.join(runDirectory, 'data', '.layers');
+  const layers = path.join(runDirectory, 'data', options.name === undefined ? '.layers' : `.layers-of-${options.name}`);
   const { writable, asIs, mounted } = filesOf(services);
   const isPrivate = services?.files.arePrivate === true;
   const mayReach = (socket: string): boolean =>

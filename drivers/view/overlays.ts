@@ -27,11 +27,11 @@ export interface Place {
   /** A real path. A place inside another one wins. */
   readonly path: string;
   /**
-   * `private`: an overlay, or the run is refused. `own`: the same for a program of the harness's own user.
+   * `private`: an overlay, or the run is refused.
    * `socketless`: an overlay where that is possible. `original`: the machine's own folder or file. `empty`: a new
    * folder. `scratch`: an overlay, or else read-only. `read-only`: for `/`, and so for all that has no other place.
    */
-  readonly kind: 'private' | 'own' | 'socketless' | 'original' | 'empty' | 'scratch' | 'read-only';
+  readonly kind: 'private' | 'socketless' | 'original' | 'empty' | 'scratch' | 'read-only';
 }
 
 /**
@@ -101,7 +101,7 @@ export async function mountOverlays(
     }
     const both = `${quoted(source)} ${quoted(target)}`;
     const command = (more = ''): string => `overlay ${both} ${options}${more} ${candidates.join(' ')}`;
-    if (kind === 'private' || kind === 'own') return command();
+    if (kind === 'private') return command();
     const otherwise = isSealed ? bindReadOnly(source, target) : `mnt --rbind ${both} || true`;
     // Without `volatile`, which came with Linux 5.10, the end of each overlay waits until the whole disk is flushed.
     return `${command(',volatile')} || ${command()} || ${otherwise}`;
@@ -123,8 +123,7 @@ export async function mountOverlays(
     }
     makeLike(copy, stats);
     // The run's own mounts are in a place that is bound again.
-    const isHidden = (point: string): boolean =>
-      !['own', 'scratch'].includes(place.kind) || !runs.some((one) => isWithin(point, one));
+    const isHidden = (point: string): boolean => place.kind !== 'scratch' || !runs.some((one) => isWithin(point, one));
     if (!points.some((point) => point !== place.path && isWithin(point, place.path) && isHidden(point)))
       return [overlay(source, place, stats)];
     return readdirSync(place.path).flatMap((name) => {

@@ -39,15 +39,9 @@ export function findApplication(
 ): ApplicationSurvey | undefined {
   const compose = composeFileOf(directory, given);
   try {
-    const found = surveyApplication(directory, { ...given, ...defined({ compose }) }, argv);
-    if (found !== undefined || given.mayReach === undefined) return found;
+    return surveyApplication(directory, { ...given, ...defined({ compose }) }, argv);
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
     throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
   }
-  throw new UsageError({
-    code: 'conflicting-settings',
-    happened: '--may-reach is for an application outside a compose file, and none was found',
-    advice: "add --start 'npm run dev'; or leave it out",
-  });
 }

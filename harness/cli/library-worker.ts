@@ -19,6 +19,7 @@ import { configOf } from './config-of.ts';
 import { describeFailure } from './failure.ts';
 import { loadKnown } from './known.ts';
 import { createObserver } from './observer.ts';
+import { runWithOwnLoopback } from './own-loopback.ts';
 import { runInOwnNetworks } from './own-networks.ts';
 import { openTerminal } from './terminal.ts';
 
@@ -94,7 +95,7 @@ const launcher: Launcher = {
         flagsOf({ name, reporter: ['html'], ...settings, workload: name, nemesis: 'none', control: false }),
         own,
       );
-      await runInOwnNetworks([config], own);
+      if ((await runInOwnNetworks([config], own)) === undefined) await runWithOwnLoopback(config, own, false);
       if (elsewhere !== undefined) return elsewhere;
       system = await startSystem(config, own.registry, context.io, { performer, again });
       return system.started;

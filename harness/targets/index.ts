@@ -2,10 +2,11 @@
 
 export type { Addresses } from '../../core/contracts/addresses.ts';
 export { type Detours, exposureOf } from './application/exposure.ts';
-export { canBeFenced, refuseUnfenced, takenPorts } from './application/fence.ts';
+export { canBeFenced, fitsOwnLoopback, refuseUnfenced, takenPorts } from './application/fence.ts';
 export type { ApplicationOptions } from './application/index.ts';
 export { type Diagnosis, diagnoseRefusals } from './application/missing.ts';
 export { firstTestFileFor, runnerIn } from './application/npm-scripts.ts';
+export { hasCommands } from './application/on-host.ts';
 export { findPlaywrightConfig, namesWebServer, playwrightConfigs } from './application/playwright.ts';
 export { linesOfStart } from './application/procfile.ts';
 export { mayRunInProcess, proposalFor } from './application/proposal.ts';

@@ -79,7 +79,7 @@ export interface CommandOptions {
   readonly without?: readonly string[];
   /** For a command without a target: sources of bind mounts that services get as they are, and may change. */
   readonly mountAsIs?: readonly string[];
-  /** For a command without a target, and without network namespaces: what of yours the application may change. */
+  /** For a command without a target, and without network namespaces: what of yours the commands may change. */
   readonly mayReach?: readonly string[];
   /** How long a plan of faults may go on beyond `time`. Default: ten minutes, or no limit without `time`. */
   readonly budget?: Duration;

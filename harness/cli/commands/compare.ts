@@ -12,6 +12,7 @@ import type { Command, CommandContext, Flag } from '../command.ts';
 import { type Compared, planComparison } from '../compare-plan.ts';
 import { settingFlags } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
+import { runWithOwnLoopback } from '../own-loopback.ts';
 import { runInOwnNetworks } from '../own-networks.ts';
 import { commandFlags } from '../system/flags.ts';
 import { testConfigOf } from '../system/options.ts';
@@ -70,7 +71,8 @@ export const compareCommand: Command = {
     const figureNames = splitNames(args['figures']);
     const settings = await testConfigOf({ ...args, config: undefined }, context);
     const configs = await configsOf(plan, String(settings.seed), context);
-    const elsewhere = await runInOwnNetworks(configs.values(), context);
+    const elsewhere =
+      (await runInOwnNetworks(configs.values(), context)) ?? (await runWithOwnLoopback(settings, context));
     if (elsewhere !== undefined) return elsewhere;
     const printProgress = (text: string): void => (settings.quiet ? undefined : io.stderr(`${text}\n`));
     const { runCounted } = await import('../../stress/several/counted-run.ts');

@@ -1,3 +1,4 @@
+import { defined } from '../../../core/util/defined.ts';
 import { runExploration } from '../../explore/index.ts';
 import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
@@ -55,7 +56,9 @@ export const exploreCommand: Command = {
     const others = options.lane === undefined ? lanesFor('explore', config, lanes, context) : undefined;
     const elsewhere =
       (await runInOwnNetworks([config], context)) ??
-      (options.lane === undefined ? await runWithOwnLoopback(config, context) : undefined);
+      (options.lane === undefined
+        ? await runWithOwnLoopback({ ...config, ...defined({ command: options.command }) }, context)
+        : undefined);
     if (elsewhere !== undefined) return elsewhere;
     if (options.claims !== undefined) endWithFirstLane(context);
     return exitCodeAfter((await runExploration(settings, registry, io, others, beganAt)).exitCode, io.signal);

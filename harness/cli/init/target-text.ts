@@ -10,6 +10,7 @@ export interface TargetParts extends Pick<ProjectSurvey, 'outside'> {
   readonly clientRole?: string;
   /** For a compose file. */
   readonly prepare?: string | undefined;
+  readonly mayReach?: readonly string[] | undefined;
   readonly without?: readonly string[];
   readonly mountAsIs?: readonly string[];
   readonly obstacles?: readonly Obstacle[];
@@ -51,6 +52,7 @@ export function targetText(parts: TargetParts): string {
   const options = [
     'privateFiles: true,',
     ...(parts.prepare === undefined ? [] : [`prepare: ${code(parts.prepare)},`]),
+    ...(parts.mayReach === undefined ? [] : [`mayReach: ${code(parts.mayReach)},`]),
     ...(without.length === 0 ? [] : [`without: [${without.map(code).join(', ')}],`]),
     ...(mountAsIs.length === 0 ? [] : [`mountAsIs: [${mountAsIs.map(code).join(', ')}],`]),
     ...block('commands: {', commands),

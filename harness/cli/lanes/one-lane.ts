@@ -3,9 +3,8 @@ import path from 'node:path';
 import { canHaveOwnLoopback, isInside } from '../../../drivers/networks/enter.ts';
 import { watchFiles } from '../../../drivers/view/changed-files.ts';
 import type { FirstLane } from '../../scheduler/index.ts';
-import { optionValuesOf } from '../../targets/index.ts';
+import { fitsOwnLoopback, optionValuesOf } from '../../targets/index.ts';
 import type { RegistryContext } from '../command.ts';
-import { fitsOwnLoopback } from '../own-loopback.ts';
 
 const overrule = "if they don't, set --lanes";
 

@@ -53,7 +53,7 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
     kind: 'list',
     placeholder: 'names',
     description:
-      'Without network namespaces: variables, hosts, ports and files of yours that the application may use and change',
+      'Without network namespaces: variables, hosts, ports and files of yours that commands may use and change',
   },
   {
     name: 'accept-file',

@@ -73,7 +73,7 @@ export function writeTarget(
 
 function partsOfCompose(
   directory: string,
-  { without: leftOut = [], mountAsIs = [], prepare }: ApplicationOptions,
+  { without: leftOut = [], mountAsIs = [], prepare, mayReach }: ApplicationOptions,
 ): Omit<TargetParts, 'name'> & { readonly roles: readonly string[] } {
   const notFound = (why: string): UsageError =>
     new UsageError({
@@ -97,6 +97,7 @@ function partsOfCompose(
     mountAsIs,
     outside,
     prepare,
+    mayReach,
   };
 }
 

@@ -26,7 +26,7 @@ import { trustNodes } from './trust.ts';
 /**
  * Jobs that have ended, and nodes that a fault let leave the system, are not among the nodes, replicas and addresses.
  */
-export interface Deployment extends Pick<Site, 'unfenced'> {
+export interface Deployment extends Pick<Site, 'unfenced'>, Pick<DeployOptions, 'isolate'> {
   readonly nodes: readonly TargetNode[];
   /** Names of the nodes that store the data. */
   readonly replicas: readonly string[];
@@ -128,6 +128,7 @@ export async function deploy(options: DeployOptions): Promise<Deployment> {
     clientLink,
     standIns: site.standIns,
     unfenced: site.unfenced,
+    isolate: options.isolate,
     async redirects() {
       ofSite ??= site.redirects?.();
       return new Map([...((await ofSite) ?? []), ...redirectsOf(urls, clientUrls, hostOf)]);

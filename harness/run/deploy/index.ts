@@ -9,6 +9,7 @@ import { startScraping } from '../signals/index.ts';
 import { isLongRun } from '../stored/files.ts';
 import { type Deployment, deploy as start } from './deployment.ts';
 import { refuseEarlierViolations } from './earlier-state.ts';
+import { isolator } from './isolation.ts';
 import { watchNodeEnds } from './node-ends.ts';
 import type { DeployOptions } from './options.ts';
 import { preflight } from './preflight.ts';
@@ -56,6 +57,7 @@ export async function deploy(run: Run): Promise<Deployment> {
     runsDirectory: run.config.runsDirectory,
     deployment: deploymentOptions,
     ends,
+    isolate: isolator(run),
     ports: run.ports,
     hooks: run.hooks,
     lives,

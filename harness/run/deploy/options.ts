@@ -7,6 +7,7 @@ import type { AttachedDriver, ProjectDriver, RunDriver } from '../../../drivers/
 import type { LinkProtocol, ProxyPlane } from '../../../proxy/index.ts';
 import type { DeploymentOptions, ServiceLife, Target } from '../../targets/index.ts';
 import type { Remark } from '../remarks.ts';
+import type { Isolate } from './isolation.ts';
 import type { NodeEnds } from './node-ends.ts';
 import type { PublishedPorts } from './shared-ports.ts';
 
@@ -29,6 +30,7 @@ export interface DeployOptions {
   /** See `PreparedRun`. */
   readonly awaitsSilent?: boolean | undefined;
   readonly ends: NodeEnds;
+  readonly isolate: Isolate;
   readonly hooks?: Hooks | undefined;
   readonly ports?: PublishedPorts | undefined;
   /** By role. Empty unless the nodes are the services of a compose file. */

@@ -13,6 +13,8 @@ const problems: Readonly<Record<string, string>> = {
   EACCES: 'only root may listen there',
 };
 
+export const whyNotPublished = (error: unknown): string => problems[messageOf(error)] ?? messageOf(error);
+
 const calleeAt = (place: NodePlace | undefined, port: number): Callee =>
   place?.relayed?.calleeAt(port) ?? { host: place?.host ?? '', port };
 
@@ -65,7 +67,7 @@ export async function publishPorts(
         if (target.project?.application !== undefined) await link.listen({ host: '::1', port }).catch(() => undefined);
         if (isOnMachine) await publish({ host, port }, (caller) => link.admit(takeOver(caller)));
       } catch (error) {
-        fail(problems[messageOf(error)] ?? messageOf(error));
+        fail(whyNotPublished(error));
       }
     }
   }

@@ -26,6 +26,7 @@ import { watchSiblingPorts } from './sibling-ports.ts';
 import type { Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
 import { type SpecOf, startAll, startInOrder, startNode } from './start-in-order.ts';
+import type { CalleeAt } from './store-ports.ts';
 import { asksForCertificate, certificateFor, commandToInstall, identities, tlsFilesIn } from './tls.ts';
 import { type SharedMachine, shareMachine } from './unfenced/index.ts';
 
@@ -123,7 +124,8 @@ export async function prepareNodes(options: StartOptions, nodes: readonly Target
     async start(awaitReady) {
       if (containers.size > 0) await driver.containers?.up(options.signal, options.healthyMs);
       await startAll(nodes, giveCertificate);
-      await startAroundPreparation(options, nodes, awaitReady, (some) =>
+      const calleeAt: CalleeAt = (node, port) => ({ host: places.get(node)?.host ?? '', port });
+      await startAroundPreparation(options, nodes, awaitReady, calleeAt, (some) =>
         startInOrder(options, some, specOf, awaitReady, (node) => containers.has(node)),
       );
     },

@@ -4,17 +4,19 @@ import type { NodeAddress, ProjectDriver, RelayedNode } from '../../../core/cont
 import type { Arrival, Callee } from '../../../core/contracts/links.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
-import { isInside } from '../../../drivers/index.ts';
-import { issueCertificate } from '../../../proxy/index.ts';
+import { isInside, listenOutside } from '../../../drivers/index.ts';
+import { issueCertificate, takeOver } from '../../../proxy/index.ts';
 import { optionValuesOf, type Port, portsByName, type TargetNode } from '../../targets/index.ts';
 import { startInWaves } from './added-replicas.ts';
 import { clientCaller } from './client-links.ts';
 import type { DeployOptions } from './options.ts';
 import { startAroundPreparation } from './prepare-stores.ts';
+import { whyNotPublished } from './published-ports.ts';
 import { type LinkTo, redirectClients, relayedLinks } from './relayed-links.ts';
 import { nowhere, type Site } from './site.ts';
 import { deployStandIns, outsideOf } from './stand-ins.ts';
 import { neededBy } from './start-in-order.ts';
+import type { CalleeAt } from './store-ports.ts';
 import { identities } from './tls.ts';
 
 /** Containers know the engine's machine by this name. */
@@ -73,7 +75,8 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
         );
         started.push(...wave);
       };
-      await startAroundPreparation(options, nodes, awaitReady, (some) =>
+      const calleeAt: CalleeAt = (node, port) => relayed.get(node)?.calleeAt(port);
+      await startAroundPreparation(options, nodes, awaitReady, calleeAt, (some) =>
         startInWaves(options, some, awaitReady, startWave),
       );
     },
@@ -87,12 +90,19 @@ export async function startProject(options: Options, nodes: readonly TargetNode[
 async function publish(
   relayed: ReadonlyMap<string, RelayedNode>,
   linkTo: LinkTo,
-  { note, ports }: Options,
+  { note, ports, atEnd }: Options,
 ): Promise<void> {
   for (const [node, { published, calleeAt }] of relayed) {
     for (const [port, inside] of published) {
+      const link = linkTo(clientCaller, node, calleeAt(inside));
+      if (isInside(process.env) && ports?.areLeftOut !== true)
+        await listenOutside({ host: '127.0.0.1', port }, (caller) => link.admit(takeOver(caller))).then(
+          (server) => atEnd(() => void server.close()),
+          (error: unknown) =>
+            note(`127.0.0.1:${port} of this machine doesn't lead to ${node}: ${whyNotPublished(error)}`),
+        );
       try {
-        await linkTo(clientCaller, node, calleeAt(inside)).listen({ port, onCaller: () => ports?.used.add(port) });
+        await link.listen({ port, onCaller: () => ports?.used.add(port) });
       } catch (cause) {
         const happened = `the port ${port} of ${node} can't be published: ${messageOf(cause)}`;
         if ((cause as NodeJS.ErrnoException).code === 'EACCES')

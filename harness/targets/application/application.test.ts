@@ -169,7 +169,7 @@ production: { adapter: mysql2, host: 127.0.0.1 }`;
 
   it('are a risk without namespaces if database.yml names a host', () => {
     const directory = projectWith({ 'config/database.yml': 'development: { adapter: postgresql, host: db.example }' });
-    const { risks } = exposureOf(application(directory, { start }) as never, {}, {});
+    const { risks } = exposureOf(application(directory, { start }) as never, {}, undefined, {});
     expect(risks).toMatchObject([{ name: 'config/database.yml' }]);
   });
 

@@ -24,7 +24,7 @@ function exposureWith(files: Readonly<Record<string, string>>, shell = {}, optio
     'smtp.example': mailStandIn(),
   };
   const target = { ...application(shop, { start: 'npm start', ...options }), standIns };
-  return exposureOf(target as unknown as Target, {}, shell);
+  return exposureOf(target as unknown as Target, {}, undefined, shell);
 }
 
 describe('without network namespaces', () => {

@@ -1,4 +1,4 @@
-/** What the variables of an application lead to where no network namespace stops it, and what replaces them. */
+/** What the variables of commands lead to where no network namespace stops them, and what replaces them. */
 import type { Application } from '../../../core/contracts/project.ts';
 import type { ServiceHost } from '../../../core/contracts/service-host.ts';
 import { isSecretVariable } from '../../../core/secrets/index.ts';
@@ -6,12 +6,15 @@ import { ofNoEffect } from '../compose/outside-hosts.ts';
 import type { OptionValues } from '../option-values.ts';
 import { providerAt, providers } from '../stand-ins/providers/index.ts';
 import type { Target } from '../target.ts';
+import { applicationOf } from './on-host.ts';
 import type { Variables } from './process.ts';
 
 export interface Exposure {
   readonly application: Application;
   /** The ports of localhost that are to lead to nodes and stand-ins. */
   readonly published: NonNullable<ServiceHost['loopback']>;
+  /** The ports of 127.0.0.1 that a project in containers publishes. Its driver refuses to start if one is taken. */
+  readonly held: readonly number[];
   /** The ports of localhost that variables name. */
   readonly named: readonly number[];
   /** `name`: for `--may-reach`. */
@@ -76,14 +79,23 @@ function hostIn(name: string, value: string): string | undefined {
   return (host === '' || /^(?:sqlite|file)[\w+]*:(?!:memory:)/.test(value) ? '/' : host)?.toLowerCase();
 }
 
-export function exposureOf(target: Target, values: OptionValues = {}, shell = process.env as Variables): Exposure {
+export function exposureOf(
+  target: Target,
+  values: OptionValues = {},
+  customer?: readonly string[],
+  shell = process.env as Variables,
+): Exposure {
   const { project, standIns = {}, clientRole } = target;
-  const application = project?.application;
-  if (application === undefined) throw new Error(`${target.name} has no application`);
+  if (project === undefined) throw new Error(`${target.name} has no project`);
+  const application = applicationOf(project, customer);
   const { processes, roles, variables: sets, commands, mayReach } = application;
   const settings = target.services?.(values).settings ?? new Map<string, never>();
-  const hosts = project?.hostsOf?.(values);
-  const isOurs = (host: string): boolean => hosts?.has(host) === true || Object.hasOwn(standIns, host);
+  const hosts = project.hostsOf?.(values) ?? new Map<string, never>();
+  const isOurs = (host: string): boolean => hosts.has(host) || Object.hasOwn(standIns, host);
+  const aliases = [...hosts.values()].flatMap((host) => host.aliases);
+  // For an application, other names than those of its stores lead nowhere in the run.
+  const harmless = project.application === undefined ? [...aliases, ...project.outside] : [];
+  const held = [...hosts.values()].flatMap(({ published }) => published).concat(project.inboxesOf?.(values) ?? []);
   const inFiles = sets.flatMap((set) => Object.entries(set));
   const declared = new Set(inFiles.map(([name]) => name));
   // Only the framework knows which file it reads, so all count. The shell wins over them.
@@ -119,7 +131,7 @@ export function exposureOf(target: Target, values: OptionValues = {}, shell = pr
   const riskOf = (name: string, value: string): string | undefined => {
     const host = hostIn(name, value);
     const isCalled = storeUrl.test(value) || mayBeCalled(name);
-    if (host !== undefined && isCalled && !isLoopback(host) && !isOurs(host))
+    if (host !== undefined && isCalled && !isLoopback(host) && !isOurs(host) && !harmless.includes(host))
       return `${name} names ${host.includes('/') ? 'a file or a Unix socket' : host} (set it to localhost or to nothing in your shell)`;
     const isReplaced = placeholderFor(name) !== undefined && !commands.includes(value);
     return isCredential(name, value) && !isReplaced
@@ -144,7 +156,8 @@ export function exposureOf(target: Target, values: OptionValues = {}, shell = pr
   };
   return {
     application,
-    published: (hosts?.get(processes[0] ?? '')?.loopback ?? []).filter(({ to }) => isOurs(to)),
+    held: project.application === undefined ? held.map(({ port }) => port) : [],
+    published: (hosts.get(processes[0] ?? '')?.loopback ?? []).filter(({ to }) => isOurs(to)),
     named: [...ofApplication, ...ofServices].flatMap(([name, value]) => portsNamedIn(name, value)),
     risks: [...risks].map(([name, what]) => ({ name, what })),
     allowed: [

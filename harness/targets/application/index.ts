@@ -21,9 +21,9 @@ import { quoted } from '../compose/shell.ts';
 import type { GivenCommand } from '../definition.ts';
 import type { Services } from '../services.ts';
 import type { TargetNode } from '../target.ts';
-import { dotenvsAround, dotenvsIn, dotenvsNamedBy } from './dotenv.ts';
+import { settingsOf } from './on-host.ts';
 import { type Plan, planOf } from './plan.ts';
-import { type Command, foldersOf, type Process, portIn, withScripts } from './process.ts';
+import { type Command, type Process, portIn, withScripts } from './process.ts';
 import type { ApplicationOptions } from './processes.ts';
 import { responds } from './responds.ts';
 
@@ -132,34 +132,22 @@ function described(
   { project, processes, prepare, stores, hosted, lines, web, absent }: Plan,
   { mayReach = [] }: ApplicationOptions,
 ): Application {
-  const { directory } = project;
   const names = processes.map(({ name }) => name);
   const wholeOf = (one: Command): string => withScripts(one.command, one.directory);
-  const all = [...processes, prepare ?? []].flat();
-  const commands = all.map(wholeOf).join('\n');
-  const assigned = [...commands.matchAll(/\b([A-Z_]+)=["']?([^\s"';]+)/g)].map(([, name = '', value = '']) => ({
-    [name]: value,
-  }));
+  const settings = settingsOf(project.directory, [...processes, prepare ?? []].flat(), hosted);
   const immovable = processes.find(
     (one) => one.port !== undefined && portIn(wholeOf(atPort(one, 65_535))) === one.port,
   );
-  const folders = [...new Set([directory, ...all.flatMap(foldersOf)])];
   return {
-    directory,
-    folders: folders.filter((one) => one === directory || path.relative(directory, one).startsWith('..')),
+    ...settings,
     plan: lines,
     processes: names,
     roles: names,
     stores: stores.map(({ name, keysOfContainer: keys }) => ({ name, keys })),
     variables: [
-      ...folders.flatMap(dotenvsAround),
-      ...all.flatMap(dotenvsNamedBy),
-      ...assigned,
-      ...hosted,
-      ...folders.flatMap(dotenvsIn),
+      ...settings.variables,
       ...project.read({}).started.flatMap(({ name, environment }) => (names.includes(name) ? [environment] : [])),
     ],
-    commands,
     immovable: immovable && wholeOf(immovable),
     mayReach,
     absent,

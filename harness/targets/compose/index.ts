@@ -35,9 +35,14 @@ export interface ComposeOptions {
   readonly commands?: Readonly<Record<string, string>>;
   /**
    * A shell command that fills the fresh stores, such as `npm run migrate`. It runs in the folder of the compose file
-   * once they are ready, before the other services start, and reaches them at their published ports.
+   * once they are ready, before the other services start, and reaches them by their names or at `localhost`.
    */
   readonly prepare?: string;
+  /**
+   * Without network namespaces: variables, hosts, ports of localhost and SQLite files that `prepare` and the customer's
+   * command may use and change.
+   */
+  readonly mayReach?: readonly string[];
   /** Services that the run doesn't need, such as a dashboard. */
   readonly without?: readonly string[];
   /** By service, how many replicas it has, whatever the compose file says. */
@@ -47,8 +52,8 @@ export interface ComposeOptions {
   /** Hosts outside the project that its containers may call, such as `api.pay.example`. They reach no others. */
   readonly outside?: readonly string[];
   /**
-   * Services that run as processes write to a private view of the machine's files, so your files stay as they
-   * are. Containers always get copies. Default: false.
+   * Services that run as processes, `prepare` and the customer's command write to a private view of the machine's
+   * files, so your files stay as they are. Containers always get copies. Default: false.
    */
   readonly privateFiles?: boolean;
   /**
@@ -74,6 +79,7 @@ const locationSchema = z.union([oneLocation, z.array(oneLocation).min(1)], 'expe
 const schema = z.strictObject({
   commands: z.record(z.string(), z.string().min(1)).optional(),
   prepare: z.string().trim().min(1).optional(),
+  mayReach: z.array(z.string().min(1)).optional(),
   without: z.array(z.string()).optional(),
   replicas: z.record(z.string(), z.int().min(1).max(20)).optional(),
   profiles: z.array(z.string().min(1)).optional(),
@@ -129,6 +135,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
       replicas,
       outside,
       mountAsIs,
+      mayReach: options.mayReach ?? [],
       variablesOf,
       ...(options.prepare !== undefined && { prepare: { command: options.prepare, directory, stores } }),
       inboxesOf: (values) =>

@@ -66,12 +66,12 @@ export async function sourceOfCommand(
   config: ExploreSettings['config'],
 ): Promise<JourneySource> {
   const { project } = target;
-  const exposure = await refuseUnfenced(target, config);
+  const exposure = await refuseUnfenced(target, config, argv);
   // While the tests are listed, nothing of the run listens yet, and neither does anything at port 1.
   const unfenced = exposure?.variablesFor(new Map(exposure.published.map(({ port }) => [port, 1])));
   const commands = await commandsIn(argv, {
     ...options,
-    ...defined({ application: project?.application && { ...project.application, unfenced } }),
+    listing: { folders: project?.application?.folders ?? [process.cwd()], unfenced },
   });
   const readBack = options.readBack?.split(' ') ?? [];
   const suite = commands[0]?.suite;

@@ -52,6 +52,7 @@ export async function openDeployment(target: Target, { basePort, lives = new Map
     protocols: [],
     atEnd: onTestFinished,
     runId: '',
+    isolate: () => Promise.resolve({ enter: [], variables: {} }),
     uses: new Map(),
     signal: new AbortController().signal,
     healthyMs: 30_000,

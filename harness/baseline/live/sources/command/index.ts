@@ -29,7 +29,7 @@ import { Pace } from './pace.ts';
 import { watchPolling } from './polling.ts';
 import { namedReads, seenReads } from './reads.ts';
 import { type SeenStep, stepsOf } from './steps.ts';
-import { fittingFor, setUpSuite, withOwnFiles } from './suites/in-run.ts';
+import { fittingFor, setUpSuite } from './suites/in-run.ts';
 import type { Command } from './suites/index.ts';
 import { withTimeOuts } from './suites/playwright-wrapper.ts';
 import { contactIn, type Known, type KnownPart, learnParts, passed, toldIn } from './told.ts';
@@ -69,7 +69,7 @@ export function commandSource(
     ],
     async open(run, deployment) {
       await setUp(run, deployment);
-      const usual = await withOwnFiles(run, fittingFor(run, commands[0]?.argv ?? [], deployment), lane);
+      const usual = await fittingFor(run, commands[0]?.argv ?? [], deployment, lane);
       const fitting = { ...usual, variables: { ...usual.variables, ...(await deployment.standIns.openToCommands()) } };
       await setUpSuite(run, fitting, ofSuite);
       const stage = await openStage(run, deployment, () => Promise.reject(new Error('a command has no performer')));

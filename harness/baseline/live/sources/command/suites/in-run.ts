@@ -1,8 +1,6 @@
 /** Fits a test command that was written for the team's own servers to those of the run. */
 import path from 'node:path';
 import { InfrastructureError } from '../../../../../../core/util/infrastructure-error.ts';
-import { messageOf } from '../../../../../../core/util/message-of.ts';
-import { runIdVariable } from '../../../../../../drivers/index.ts';
 import { isInside } from '../../../../../../drivers/networks/enter.ts';
 import { compileMs, type Deployment, type Run, runFiles } from '../../../../../run/index.ts';
 import { findPlaywrightConfig, namesWebServer } from '../../../../../targets/index.ts';
@@ -17,46 +15,37 @@ export interface Fitting extends Pick<Program, 'variables'> {
   readonly enter: readonly string[];
 }
 
-export function fittingFor(run: Run, argv: readonly string[], { unfenced }: Deployment): Fitting {
-  const fitting = fittingToNodes(run, argv);
+/** In a further lane, copies of one script may all keep their cookies in one file, so each gets files of its own. */
+export async function fittingFor(
+  run: Run,
+  argv: readonly string[],
+  { unfenced, isolate }: Deployment,
+  lane: ExploreOptions['lane'],
+): Promise<Fitting> {
+  const { enter, variables } = await isolate({ argv, isApart: lane !== undefined }).catch((error: unknown) => {
+    // A lane that the user has asked for does without, where the kernel refuses that.
+    if (lane === undefined || lane.isSpare) throw error;
+    return isolate({ argv, isApart: false });
+  });
   const ofPytest = pytest.runs(argv) && withPytestPlugin(path.join(run.directory, 'data', '.pytest'));
-  return { ...fitting, variables: { ...unfenced?.variables, ...fitting.variables, ...ofPytest } };
+  return { enter, variables: { ...unfenced?.variables, ...variables, ...variablesOfNodes(run, argv), ...ofPytest } };
 }
 
-function fittingToNodes({ target, driver, config, directory, runId }: Run, argv: readonly string[]): Fitting {
+function variablesOfNodes({ target, config, directory }: Run, argv: readonly string[]): Fitting['variables'] {
   const { project, clientRole } = target;
   const hosts = project?.hostsOf?.(config.targetOptions);
-  if (hosts === undefined) return { enter: [] };
+  if (hosts === undefined) return {};
   const folder = path.join(directory, 'data', '.playwright');
-  // Browsers and servers get sessions of their own. By this mark they end with the run, also if the harness is killed.
-  const mark = { [runIdVariable]: runId };
   if (project?.application !== undefined) {
     const port = hosts.get(clientRole)?.published[0]?.port;
     // Development servers refuse other origins.
     const url = port === undefined ? {} : { SEAMPROOF_URL: `http://localhost:${port}` };
-    // A fixture must reach neither the Unix socket of the team's database nor their SQLite file.
-    const enter = ('prepare' in driver && driver.addresses?.enterView) || [];
-    return { enter, variables: { ...mark, ...url, ...withoutWebServers(folder, 'all') } };
+    return { ...url, ...withoutWebServers(folder, 'all') };
   }
   const file = findPlaywrightConfig(process.cwd(), argv);
-  if (file === undefined || !namesWebServer(file)) return { enter: [] };
+  if (file === undefined || !namesWebServer(file)) return {};
   const ports = [...hosts.values()].flatMap(({ published }) => published.map(({ port }) => port));
-  return { enter: [], variables: { ...mark, ...withoutWebServers(folder, ports) } };
-}
-
-/** For a further lane. One that the user has asked for does without, where there can be no such view. */
-export async function withOwnFiles(run: Run, fitting: Fitting, lane: ExploreOptions['lane']): Promise<Fitting> {
-  // The view of an application is private already, and each lane has its own.
-  if (lane === undefined || fitting.enter.length > 0 || !isInside(process.env)) return fitting;
-  const { openOwnFiles } = await import('../../../../../../drivers/view/own-files.ts');
-  try {
-    const files = await openOwnFiles({ runId: run.runId, runDirectory: run.directory });
-    run.atEnd(files.close);
-    return { ...fitting, enter: files.enter };
-  } catch (error) {
-    if (!lane.isSpare) return fitting;
-    throw new InfrastructureError('deploy', `its command can't have files of its own: ${messageOf(error)}`);
-  }
+  return withoutWebServers(folder, ports);
 }
 
 export interface Listing {
@@ -67,15 +56,14 @@ export interface Listing {
 
 /** Listing tests loads their code before the run has a view, and that code may already connect. `folder` stays real. */
 export async function inViewOf<Result>(
-  application: Listing | undefined,
+  { folders, unfenced }: Listing,
   folder: string,
   work: (enter: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
-  if (application === undefined) return work([]);
-  if (application.unfenced !== undefined)
-    return work(['env', ...Object.entries(application.unfenced).map((pair) => pair.join('='))]);
+  if (!isInside(process.env))
+    return work(unfenced === undefined ? [] : ['env', ...Object.entries(unfenced).map((pair) => pair.join('='))]);
   const { openView } = await import('../../../../../../drivers/view/index.ts');
-  const files = { mounted: [], asIs: [], writable: application.folders, arePrivate: true };
+  const files = { mounted: [], asIs: [], writable: folders, arePrivate: true };
   const services = { hosts: new Map(), directories: [], files, runsDirectory: folder };
   const view = await openView({ runId: path.basename(folder), runDirectory: folder, services, insiders: () => [] });
   return work(view.enterHere).finally(() => view.close());

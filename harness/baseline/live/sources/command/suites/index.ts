@@ -32,7 +32,11 @@ const nameLengthMax = 60;
 
 export async function commandsIn(
   argv: readonly string[],
-  { test = [], application, ...naming }: Pick<ExploreOptions, 'test'> & Naming & { readonly application?: Listing },
+  {
+    test = [],
+    listing = { folders: [process.cwd()], unfenced: undefined },
+    ...naming
+  }: Pick<ExploreOptions, 'test'> & Naming & { readonly listing?: Listing },
   known = runners,
 ): Promise<readonly Command[]> {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';
@@ -43,7 +47,7 @@ export async function commandsIn(
   const folder = mkdtempSync(path.join(tmpdir(), 'seamproof-suite-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   process.once('exit', remove);
-  const tests = await inViewOf(application, folder, (enter) => runner.list(argv, folder, enter)).catch(messageOf);
+  const tests = await inViewOf(listing, folder, (enter) => runner.list(argv, folder, enter)).catch(messageOf);
   process.off('exit', remove);
   remove();
   const asWhole = (why: string): readonly Command[] => [
