@@ -14,7 +14,10 @@ export type Effect = 'none' | 'pending' | 'applied' | 'unknown';
 export interface RequestFacts {
   /** Without values: `INSERT orders`, `COMMIT(UPDATE orders, INSERT outbox)`, `POST /orders/:id/cancel`. */
   readonly name?: string;
-  /** Of an operation of GraphQL or a server action: its name in HTTP. Whatever aims by name takes both. */
+  /**
+   * Of an operation of GraphQL or a server action: its name in HTTP. Of a script of Redis: its command and key.
+   * Whatever aims by name takes both.
+   */
   readonly alias?: string;
   /** A digest of the request without its values. It tells different statements with one name apart. */
   readonly shape?: string;

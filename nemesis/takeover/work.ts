@@ -44,12 +44,7 @@ export function isClaimed({ job: { requests }, request }: PausePoint): boolean {
   return end !== -1 && end < requests.indexOf(request);
 }
 
-/** A client of Redis sends a script as text on each new connection, and by its digest from then on. */
-const segmentsOf = (name: string): readonly string[] =>
-  name
-    .replace(/^EVALSHA/, 'EVAL')
-    .replaceAll('/:id', '/*')
-    .split(/[ /:.]/);
+const segmentsOf = (name: string): readonly string[] => name.replaceAll('/:id', '/*').split(/[ /:.]/);
 
 /** Is `seen` this request, with whatever values? */
 export function isLike(known: JobRequest, to: string, seen: Pick<RequestFacts, 'name' | 'shape'>): boolean {

@@ -30,7 +30,10 @@ export interface PlacedFailure {
 export interface Trial {
   /** The same in every run: `place: lost-response api>payments POST /charges`. */
   readonly name: string;
-  /** Its name if operations of GraphQL go by their names in HTTP, as in `POST /graphql #2`. */
+  /**
+   * Its name if operations of GraphQL go by their names in HTTP, as in `POST /graphql #2`, and scripts of Redis by
+   * their keys alone.
+   */
   readonly alias?: string;
   readonly journey: string;
   /** One, or a second at a seam that only the first opens. */

@@ -91,7 +91,9 @@ function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf, { sh
     const choice = JSON.stringify([nemesis, options]);
     const own = byChoice.get(choice) ?? entriesOf(fault);
     byChoice.set(choice, own);
-    const step = own.filter(isStep).find(({ name }) => withOneNameForScripts(name) === withOneNameForScripts(trial));
+    const wanted = withOneNameForScripts(trial);
+    const steps = own.filter(isStep);
+    const step = steps.find(({ name }) => name === wanted) ?? steps.find(({ trial }) => trial?.alias === wanted);
     return step ?? omitted({ name: trial, nemesis, seam: trial }, 'not hit', 'this system has no such seam');
   });
   const entries = narrowed(all, defined({ shard }));

@@ -1,9 +1,17 @@
 /** The plan of `pause-leader`: each point of each job. At a write to a store, both nodes get to write first. */
 import { hasNoLease, outlastedLease, staleFirstSuffix, type TakeoverFacts } from '../../../core/evidence/takeover.ts';
+import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { PlannedFault } from '../../../nemesis/index.ts';
 import { isClaimed, pauseTimesOf } from '../../../nemesis/takeover/index.ts';
-import { failureKinds, type PlannedTrial, type RankedPoint, type StoreLeases, seamName } from '../../baseline/index.ts';
+import {
+  failureKinds,
+  type PlannedTrial,
+  type RankedPoint,
+  type StoreLeases,
+  seamName,
+  withAliasesOfScripts,
+} from '../../baseline/index.ts';
 import { defaults } from '../../config/index.ts';
 import type { Load, PlannedPause } from '../../scheduler/index.ts';
 import { anywhere, type Entry, omitted, type Step } from '../coverage/index.ts';
@@ -36,7 +44,9 @@ export class Pauses {
       const { job, seam, journey, rank } = point;
       const { from, to, request } = seam;
       const name = `${journey}: ${nemesis} ${seamName(seam)}${point.kind === 'begin' ? ' (BEGIN)' : ''}`;
-      const place = { name, nemesis, seam: rowOf(seam) };
+      const alias = withAliasesOfScripts(name, journeys.find((one) => one.name === journey)?.seams ?? []);
+      const names = { name, ...defined({ alias }) };
+      const place = { ...names, nemesis, seam: rowOf(seam) };
       if (instance.nodesOf(job.role) === 1) return omitted(place, 'does not apply', withOneNode(job.role));
       if (point.isUnqueued && isAll)
         return omitted(place, 'does not apply', 'no queue or poll brings this work, so no node could take it over');
@@ -47,7 +57,7 @@ export class Pauses {
       const planned = failureKinds.flatMap((kind) => (kind.name === nemesis ? { kind, seam } : []));
       // Behind a lock, only the lease that an earlier pause has measured says how long to wait.
       const series = mayLock(point) && { series: `pauses of job ${points.findIndex((one) => one.job === job)}` };
-      const trial: PlannedTrial = { name, journey, failures, planned, rank, tier: 'reduced', ...series };
+      const trial: PlannedTrial = { ...names, journey, failures, planned, rank, tier: 'reduced', ...series };
       const step = { ...place, options, trial };
       if (point.kind !== 'write') return step;
       const twin = withStaleFirst(step, trial);
@@ -96,13 +106,13 @@ export class Pauses {
 
 /** It stays in the lane of the usual trial, which shows what a takeover changes by itself. */
 function withStaleFirst(step: Step, usual: PlannedTrial): Step {
-  const name = usual.name + staleFirstSuffix;
+  const names = { name: usual.name + staleFirstSuffix, ...defined({ alias: usual.alias?.concat(staleFirstSuffix) }) };
   const failures = usual.failures.map((one) => ({
     ...one,
     inWords: `${one.inWords}, and woken just before its successor makes that write`,
   }));
   const rank = usual.rank + staleFirstRank;
-  return { ...step, name, trial: { ...usual, name, failures, rank, series: usual.series ?? usual.name } };
+  return { ...step, ...names, trial: { ...usual, ...names, failures, rank, series: usual.series ?? usual.name } };
 }
 
 const mayLock = ({ seam: { record } }: RankedPoint): boolean =>

@@ -1,13 +1,14 @@
 /** Finds the commands of a caller. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Part, RequestHead } from '../../messages/index.ts';
 import { argumentBytesMax, headOf, silencesResponses, wordsOf } from './command.ts';
 import { numberIn, readLine } from './line.ts';
-import type { Meanings } from './meaning.ts';
+import type { Meanings, Script } from './meaning.ts';
 
 /** A command is kept until its key has arrived, but not if that needs more than this. */
 const keptBytesMax = 64 * 1024;
 const shapeLength = 16;
+const shownDigits = 8;
 const array = '*';
 const value = '$';
 const lineEndBytes = 2;
@@ -91,7 +92,7 @@ export class Commands {
           continue;
         }
         const head = headOf(words);
-        const request = Object.assign(head, this.#meanings.of(head), scriptOf(head.method, opening));
+        const request = Object.assign(head, this.#meanings.of(head, scriptOf(head.method, opening)));
         this.#lastId += 1;
         this.awaited.push({ id: this.#lastId, method: request.method, request });
         begins = { request };
@@ -140,9 +141,11 @@ function openingAt(bytes: Buffer, at: number): Opening | 'incomplete' | 'malform
   return { words, end, argumentsLeft: Math.max(count, 0) - words.length, first: argument };
 }
 
-/** A client sends a script's text once, and then its SHA-1. Both have the same shape. */
-function scriptOf(method: string, { words, first }: Opening): Pick<RequestHead, 'shape'> | undefined {
-  if (method.startsWith('EVALSHA')) return { shape: (words[1] ?? '').toLowerCase().slice(0, shapeLength) };
-  if (first === undefined || !/^(?:EVAL|FCALL)/.test(method)) return undefined;
-  return { shape: createHash('sha1').update(first).digest('hex').slice(0, shapeLength) };
+/** A client sends a script's text once, and then its SHA-1. Both are the same script. */
+function scriptOf(method: string, { words: [, word = ''], first }: Opening): Script | undefined {
+  if (!/^(?:EVAL|FCALL)/.test(method)) return undefined;
+  const sha1 = method.startsWith('EVALSHA') ? word.toLowerCase() : first && hash('sha1', first);
+  if (sha1 === undefined) return undefined;
+  const label = method.startsWith('FCALL') ? `function:${word}` : `sha1:${sha1.slice(0, shownDigits)}`;
+  return { label: label.replace(/[^\w:]/g, '_'), shape: sha1.slice(0, shapeLength) };
 }

@@ -23,8 +23,11 @@ const single = [
   ['INCRBY n -1', ':0', 'INCRBY n', 'work', 'applied'],
   ['SETNX n 1', ':0', 'SETNX n', 'work', 'none'],
   ['LPUSH n 1', '-WRONGTYPE no', 'LPUSH n', 'work', 'none'],
-  ['EVAL script 1 n', '-ERR in line 3', 'EVAL n', 'work', 'unknown'],
-  ['EVAL script 1 n', '*0', 'EVAL n', 'work', 'unknown'],
+  ['EVAL return(1) 1 n', '-ERR in line 3', 'EVAL n (sha1:930269f3)', 'work', 'unknown'],
+  ['EVAL return(1) 1 n', '*0', 'EVAL n (sha1:930269f3)', 'work', 'unknown'],
+  ['EVALSHA A1 1 n', '-NOSCRIPT No matching script', 'EVAL n (sha1:a1)', 'setup', 'none'],
+  ['EVALSHA_RO a1 1 n', ':1', 'EVAL_RO n (sha1:a1)', 'work', 'none'],
+  ['FCALL reserve 1 n', ':1', 'FCALL n (function:reserve)', 'work', 'applied'],
   ['ZREMRANGEBYSCORE due 0 5', ':0', 'ZREMRANGEBYSCORE due', 'work', 'none'],
   ['ZPOPMIN due', '*0', 'ZPOPMIN due', 'idle', 'none'],
   ['LMOVE jobs taken LEFT LEFT', '$-1', 'LMOVE jobs', 'idle', 'none'],
@@ -65,8 +68,17 @@ describe('the meaning of commands', () => {
       'EVALSHA 930269f31393d0be681588b6ab08dccee7d6bb67 1 n',
       'EVAL return(2) 1 n',
     ];
-    const [text, digest, other] = found(scripts.map((command) => [command, ':1'])).map(({ shape }) => shape);
-    expect([text === digest, text === other]).toEqual([true, false]);
+    const [text, digest, other] = found(scripts.map((command) => [command, ':1']));
+    expect(digest).toMatchObject({ name: text?.name, shape: text?.shape, alias: 'EVALSHA n' });
+    expect([other?.name === text?.name, other?.shape === text?.shape]).toEqual([false, false]);
+  });
+
+  it('names a transaction by its scripts, however they come', () => {
+    const queued = ['MULTI', 'EVAL return(1) 1 n', 'EVALSHA b2 1 n', 'EXEC'];
+    expect(found(queued.map((command) => [command, '+OK'])).at(-1)).toMatchObject({
+      name: 'EXEC(EVAL n) (sha1:930269f3) (sha1:b2)',
+      alias: 'EXEC(EVAL n, EVALSHA n)',
+    });
   });
 
   it('has the key of a stream that is read', () => {

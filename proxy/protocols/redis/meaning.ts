@@ -36,12 +36,33 @@ const withHeading = /^(?:XAUTOCLAIM|XREADGROUP)$/;
 const nothing = setOf('_ $-1 *-1 *0 ~0');
 const namedInExecMax = 8;
 
+/** What `EVAL`, `EVALSHA` or `FCALL` runs. */
+export interface Script {
+  /** Such as `sha1:930269f3` or `function:reserve`. */
+  readonly label: string;
+  readonly shape: string;
+}
+
+/** The writes since MULTI, as they were sent, and the labels of the scripts among them. */
+interface Queued {
+  readonly writes: Set<string>;
+  readonly labels: Set<string>;
+}
+
+/** One key often has several scripts, such as one that takes a job and one that finishes it. */
+function namesOf(sent: readonly string[], labels: readonly string[], isExec = false): RequestMeaning {
+  const joined = (all: readonly string[]): string => (isExec ? `EXEC(${[...new Set(all)].join(', ')})` : all.join());
+  if (labels.length === 0) return { name: joined(sent) };
+  const name = joined(sent.map((one) => one.replace(/^EVALSHA/, 'EVAL')));
+  return { name: [name, ...labels.map((label) => `(${label})`)].join(' '), alias: joined(sent) };
+}
+
 /** Follows the commands of one connection. */
 export class Meanings {
   readonly #connection: number;
   #transactions = 0;
-  /** Names of the writes since MULTI. Absent: there was none. */
-  #queued: Set<string> | undefined;
+  /** Absent: there was no MULTI. */
+  #queued: Queued | undefined;
 
   constructor(connection: number) {
     this.#connection = connection;
@@ -51,22 +72,26 @@ export class Meanings {
     return this.#queued !== undefined;
   }
 
-  of({ method, path, key }: RequestHead): RequestMeaning {
+  of({ method, path, key }: RequestHead, script: Script | undefined): RequestMeaning {
     const { text, ids } = key === undefined ? { text: path, ids: [] } : masked(key, ':', '*');
     const mayWrite = key === undefined ? writesWithoutKey.has(method) : !reads.has(method) && !method.endsWith('_RO');
-    const name = text === '' ? method : `${method} ${text}`;
+    const sent = text === '' ? method : `${method} ${text}`;
     const purpose: Purpose = idle.has(method) ? 'idle' : setup.has(method) ? 'setup' : 'work';
+    const names = namesOf([sent], script ? [script.label] : []);
+    const meaning = { ...names, ...(script && { shape: script.shape }), purpose, mayWrite, ids };
     if (method === 'MULTI' && this.#queued === undefined) {
       this.#transactions += 1;
-      this.#queued = new Set();
+      this.#queued = { writes: new Set(), labels: new Set() };
     }
-    const queued = this.#queued;
-    if (queued === undefined) return { name, purpose, mayWrite, ids, isPoll: polls.test(method) };
-    const transaction = `${this.#connection}.${this.#transactions}`;
+    if (this.#queued === undefined) return { ...meaning, isPoll: polls.test(method) };
+    const { writes, labels } = this.#queued;
     if (method === 'EXEC' || method === 'DISCARD' || method === 'RESET') this.#queued = undefined;
-    else if (mayWrite && queued.size < namedInExecMax) queued.add(name);
-    const whole = method === 'EXEC' && queued.size > 0 ? `EXEC(${[...queued].join(', ')})` : name;
-    return { name: whole, purpose, mayWrite, ids, transaction };
+    else if (mayWrite && writes.size < namedInExecMax) {
+      writes.add(sent);
+      if (script && labels.size < namedInExecMax) labels.add(script.label);
+    }
+    const ofExec = method === 'EXEC' && writes.size > 0 && namesOf([...writes], [...labels], true);
+    return { ...meaning, ...ofExec, transaction: `${this.#connection}.${this.#transactions}` };
   }
 }
 
@@ -79,6 +104,8 @@ export function answerTo(
 ): ResponseSummary {
   const isNothing = nothing.has(first) || (texts === 1 && withHeading.test(request.method));
   const effect = effectOf(request, first, isNothing || failure !== undefined);
+  // The client goes on to send the script's text, and that request is the one that does the work.
+  if (failure?.problem === 'NOSCRIPT') return { ...failure, effect, purpose: 'setup' };
   if (failure !== undefined) return { ...failure, effect };
   if (isNothing && polls.test(request.method)) return { status: 200, effect, purpose: 'idle' };
   // A script that finds no job may still reply with numbers, such as when to ask again.

@@ -17,21 +17,26 @@ const idLengthLeast = 6;
 /** `POST /cart (buy)` was `POST /cart` before server actions had names, and files of users may still say that. */
 export const withoutActions = (text: string): string => text.replace(/(?<=POST \/\S*) \(\w+\)/g, '');
 
+/** `EVAL jobs (sha1:930269f3)` without what tells it from the other scripts on its key. */
+export const withoutScripts = (text: string): string => text.replace(/ \((?:sha1|function):\w*\)/g, '');
+
 export const withoutCodes = (name: string): string => (path.test(name) ? name.replace(code, anyId) : name);
 
 export class RequestNames {
   /** In the warm-up all names are kept as they are. Absent: a fault may send the customer elsewhere. */
   run: 'warm-up' | 'without faults' | undefined;
-  /** The names with ids, each with the lengths that these have had. */
+  /** The names with ids, each with the lengths that these have had, and those of scripts whose text varies. */
   readonly lessons = new Map<string, readonly number[]>();
   readonly #known = new Set<string>();
 
   adopt(lessons: RequestNames['lessons']): void {
-    for (const [name, lengths] of lessons) this.#addLengths(name, lengths);
+    for (const [name, lengths] of lessons)
+      this.lessons.set(name, [...new Set([...(this.lessons.get(name) ?? []), ...lengths])]);
   }
 
   /** `ids`: those that the proxy has taken out of it. */
   readonly steady = (name: string, ids: readonly string[] = []): string => {
+    if (name.includes(' (sha1:')) return this.#steadyScript(name);
     const plain = withoutActions(name);
     if (plain !== name) return this.steady(plain, ids) + name.slice(plain.length);
     if (!path.test(name)) return name;
@@ -45,6 +50,16 @@ export class RequestNames {
     if (this.run === 'without faults' && this.#templateOf(name) === undefined) this.#learnFrom(name);
     return this.#templateOf(name) ?? withoutCodes(name);
   };
+
+  /** Code that puts values into the text of a script sends another SHA-1 each time. Its key alone must name that. */
+  #steadyScript(name: string): string {
+    if (this.run === 'warm-up') this.#known.add(name);
+    if (this.#known.has(name)) return name;
+    const plain = withoutScripts(name);
+    if (this.run === 'without faults' && this.#known.values().some((known) => withoutScripts(known) === plain))
+      this.lessons.set(plain, []);
+    return this.lessons.has(plain) ? plain : name;
+  }
 
   #addLengths(name: string, lengths: readonly number[]): void {
     const long = lengths.filter((length) => length >= idLengthLeast);

@@ -2,7 +2,7 @@
 
 export * from './answers.ts';
 export type { Author, Change, Cursor, Epoch, Runs } from './change.ts';
-export { RequestNames, withoutActions, withoutCodes } from './codes.ts';
+export { RequestNames, withoutActions, withoutCodes, withoutScripts } from './codes.ts';
 export { digestOf, wordOf } from './digest.ts';
 export * from './effect.ts';
 export * from './formula.ts';

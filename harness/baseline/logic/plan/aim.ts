@@ -1,7 +1,7 @@
 /** Finds a seam again in a trial. */
 import type { RequestView, SeenResponse } from '../../../../core/contracts/links.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
-import { requestName, withOneNameForScripts } from '../../../load/index.ts';
+import { requestName } from '../../../load/index.ts';
 import type { PlannedFailure } from './plan.ts';
 import type { SeamWatch } from './seams.ts';
 
@@ -12,15 +12,14 @@ export function occurrencesAt(
 ): Occurrences {
   const { from, to, name, occurrence, isPoll, view, record, callees } = seam;
   let hasBegun = false;
-  const isNamed = (other: string): boolean => withOneNameForScripts(other) === withOneNameForScripts(name);
   const findsWork = (seen: SeenResponse | undefined): boolean =>
     record?.purpose === 'delivery'
       ? seen?.purpose === 'delivery'
       : seen?.effect === record?.effect && seen?.isEmpty === record?.isEmpty;
   const isTheOne = (request: RequestView): boolean => {
     const seen = watch.seamOf(request);
-    if (isPoll) return seen === undefined && isNamed(requestName(request)) && request.shape === view?.shape;
-    if (seen === undefined || !isNamed(seen.name)) return false;
+    if (isPoll) return seen === undefined && requestName(request) === name && request.shape === view?.shape;
+    if (seen?.name !== name) return false;
     return lasts === undefined ? seen.occurrence === occurrence : seen.occurrence >= occurrence;
   };
   return {
@@ -30,7 +29,7 @@ export function occurrencesAt(
       hasBegun ||= isTheOne(request);
       return lasts === 'link' ? hasBegun : isTheOne(request);
     },
-    counts: (_request, seen) => !isPoll || findsWork(seen),
+    counts: (_request, seen) => seen?.purpose !== 'setup' && (!isPoll || findsWork(seen)),
     ...(view === undefined && { unread: 'turns' }),
     isPoll,
     nth: isPoll || view === undefined ? occurrence : 1,

@@ -40,6 +40,7 @@ export {
   stepOf,
   turnName,
   turnsMax,
+  withAliasesOfScripts,
 } from './seams.ts';
 export * from './selection.ts';
 export { changedSince, type Earlier } from './since.ts';

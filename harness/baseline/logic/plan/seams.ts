@@ -7,8 +7,8 @@ import type { Seam } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { takesSessionLock } from '../../../../proxy/index.ts';
-import { type Background, requestName, withOneNameForScripts } from '../../../load/index.ts';
-import { withoutActions } from '../model/index.ts';
+import { type Background, requestName } from '../../../load/index.ts';
+import { withoutActions, withoutScripts } from '../model/index.ts';
 
 export interface SeenSeam extends Seam {
   /** Without the occurrence. */
@@ -65,21 +65,43 @@ const takesLock = (record: TrafficRecord): boolean =>
 
 export const seamName = ({ from, to, request }: Seam): string => `${from}>${to} ${request}`;
 
-const plainNameOf = ({ name, view }: SeenSeam): string =>
-  view?.alias !== undefined && name === view.name ? view.alias : withoutActions(name);
+const pollMark = ' (poll)';
 
-/** Its `request` if operations of GraphQL and server actions had no names, such as `POST / #2`. */
+const plainNameOf = ({ name, view }: SeenSeam): string =>
+  view?.alias !== undefined && name === view.name && view.protocol !== 'redis'
+    ? view.alias
+    : withoutScripts(withoutActions(name));
+
+/** Under load, a poll that is found by its customer's id is not `isPoll`, but keeps its name. */
+const markOf = ({ request, view }: SeenSeam): string =>
+  view?.protocol === 'redis' && request.includes(pollMark) ? pollMark : '';
+
+/** Its `request` if operations of GraphQL, server actions and scripts of Redis had no names, such as `POST / #2`. */
 export function aliasOf(seam: SeenSeam, all: readonly SeenSeam[]): string {
-  const plain = plainNameOf(seam);
-  if (plain === seam.name) return seam.request;
-  const alike = all.filter((one) => one.from === seam.from && one.to === seam.to && plainNameOf(one) === plain);
+  if (plainNameOf(seam) === seam.name) return seam.request;
+  const shownOf = (one: SeenSeam): string => plainNameOf(one) + markOf(one);
+  const plain = shownOf(seam);
+  const alike = all.filter((one) => one.from === seam.from && one.to === seam.to && shownOf(one) === plain);
   const at = alike.findIndex(({ request }) => request === seam.request);
   return at <= 0 ? plain : `${plain} #${at + 1}`;
 }
 
+/** The name of a trial with the alias of each of these seams that is a script. Absent: it has none of them. */
+export function withAliasesOfScripts(trial: string, all: readonly SeenSeam[]): string | undefined {
+  const aliased = all
+    .filter(({ name }) => withoutScripts(name) !== name)
+    // `#2` must be replaced before the name that it begins with.
+    .toSorted((a, b) => b.request.length - a.request.length)
+    .reduce(
+      (text, seam) => text.replaceAll(seamName(seam), () => seamName({ ...seam, request: aliasOf(seam, all) })),
+      trial,
+    );
+  return aliased === trial ? undefined : aliased;
+}
+
 /** The tables or keys in its name, such as `INCR requests` or `COMMIT(INSERT orders, UPDATE stock)`. */
 export const objectsOf = ({ name }: Pick<SeenSeam, 'name'>): readonly string[] =>
-  [...name.matchAll(/[A-Za-z]+ ([^\s,)]+)/g)].map(([, object = '']) => object);
+  [...withoutScripts(name).matchAll(/[A-Za-z]+ ([^\s,)]+)/g)].map(([, object = '']) => object);
 
 /** The name of a table may begin with its store, and with its database or schema. */
 export const isTableOf = (object: string, table: string): boolean =>
@@ -154,6 +176,7 @@ export class SeamWatch {
         ]);
       if (request === undefined) return;
       if (background.includes(record)) {
+        if (record.problem === 'NOSCRIPT') this.#uncount(request);
         if (takesLock(record) && background.isUsual(record)) this.#locks.set(record.from, { view: request, record });
         return;
       }
@@ -202,6 +225,13 @@ export class SeamWatch {
     return this.#ofRequest.get(request);
   }
 
+  /** Redis didn't have the script, so the client sends it again. That is the same occurrence, and not a further one. */
+  #uncount(request: RequestView): void {
+    const seam = this.#ofRequest.get(request);
+    const same = seam && this.#byName.get(seamName({ ...seam, request: seam.name }));
+    if (seam !== undefined && same?.at(-1) === seam) same.pop();
+  }
+
   /** A node that dies with its lock, or never hears that it has it, may keep all others from their work. */
   #countLockOf(node: string): void {
     const { view, record } = this.#locks.get(node) ?? {};
@@ -215,8 +245,8 @@ export class SeamWatch {
     const { roleOf, now } = this.#options;
     const from = roleOf(edge.from);
     const to = roleOf(edge.to);
-    const shown = isPoll ? `${name} (poll)` : name;
-    const key = seamName({ from, to, request: withOneNameForScripts(shown) });
+    const shown = isPoll ? name + pollMark : name;
+    const key = seamName({ from, to, request: shown });
     const earlier = this.#byName.get(key) ?? [];
     this.#byName.set(key, earlier);
     const isCopyOf = ({ view: first, callees }: SeenSeam): boolean =>

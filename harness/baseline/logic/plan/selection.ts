@@ -3,7 +3,7 @@ import type { Trial } from '../../../../core/evidence/exploration.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
-import { digestOf, type ExploreOptions, withoutPart } from '../model/index.ts';
+import { digestOf, type ExploreOptions, withoutPart, withoutScripts } from '../model/index.ts';
 import { failureKinds } from './failures.ts';
 import type { PlannedFailure, PlannedTrial } from './plan.ts';
 import { raceKinds } from './races/plan.ts';
@@ -28,14 +28,16 @@ const ofRace = /^[\w-]+: race\b/;
 
 export const isWholeName = (pattern: string): boolean => wholeName.test(pattern);
 
+const namesOf = ({ name, alias = withoutScripts(name) }: Names): readonly string[] =>
+  [name, alias, withoutPart(name), withoutPart(alias)].map(withOneNameForScripts);
+
 /** A whole name means that trial alone, and not also its `#2`. Anything else may stand anywhere in a name. */
-export function isNamed({ name, alias = name }: Names, pattern: string): boolean {
+export function isNamed(trial: Names, pattern: string): boolean {
   // It would also stand in `INSERT traces`.
-  if (pattern === 'race') return ofRace.test(name);
+  if (pattern === 'race') return ofRace.test(trial.name);
   const isWhole = wholeName.test(pattern);
-  return [name, alias, withoutPart(name)].some((one) =>
-    isWhole ? withOneNameForScripts(one) === withOneNameForScripts(pattern) : beginsLike(one, `*${pattern}`),
-  );
+  const wanted = withOneNameForScripts(pattern);
+  return namesOf(trial).some((one) => (isWhole ? one === wanted : beginsLike(one, `*${wanted}`)));
 }
 
 /**
@@ -68,8 +70,8 @@ export function refuseImpossible(only: readonly string[], journeys: readonly str
 }
 
 /** Is it this trial, or a pair that begins with it? */
-const leadsTo = ({ name, alias = name }: Names, pattern: string): boolean =>
-  [name, alias, withoutPart(name)].some((one) => pattern === one || pattern.startsWith(`${one} + `));
+const leadsTo = (trial: Names, pattern: string): boolean =>
+  namesOf(trial).some((one) => `${withOneNameForScripts(pattern)} + `.startsWith(`${one} + `));
 
 /** A gate's budget is only a limit. */
 export const fillsBudget = ({ budgetMs, changed }: ExploreOptions): boolean =>

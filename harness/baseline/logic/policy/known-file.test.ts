@@ -40,6 +40,15 @@ function recorded(exploration = doubling([lost('POST /charges #2')])) {
   };
 }
 
+it('knows a script of Redis by its SHA-1, or by its key if the entry has none', () => {
+  const isKnown = (entry: string, request: string): boolean =>
+    recorded(doubling([lost(entry)])).mark(doubling([lost(request)])).endings[0]?.knownBecause !== undefined;
+  expect(isKnown('EVALSHA jobs #2', 'EVAL jobs (sha1:b2)')).toBe(true);
+  expect(isKnown('EXEC(EVALSHA jobs)', 'EXEC(EVAL jobs) (sha1:b2)')).toBe(true);
+  expect(isKnown('EVAL jobs (sha1:b2)', 'EVAL jobs (sha1:b2)')).toBe(true);
+  expect(isKnown('EVAL jobs (sha1:a1)', 'EVAL jobs (sha1:b2)')).toBe(false);
+});
+
 describe('a known ending', () => {
   it.each<[string, Exploration, string]>([
     ['comes again', doubling([lost('POST /charges #2')]), 'valid'],

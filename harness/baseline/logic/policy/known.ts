@@ -18,7 +18,7 @@ import { findingsOf } from '../../../../core/evidence/findings/index.ts';
 import { staleFirstSuffix } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
-import { withoutActions, withoutDecline, withoutPart } from '../model/index.ts';
+import { withoutActions, withoutDecline, withoutPart, withoutScripts } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
 import { isOutageOf } from './known-outages.ts';
 
@@ -109,17 +109,22 @@ export class KnownEndings {
 
   /** Has this trial had any such ending? */
   readonly hasAnyAt = (trial: string): boolean =>
-    this.#entries.some(({ trials }) => trials.map(withoutNumbers).includes(withoutNumbers(trial)));
+    this.#entries.some(({ trials }) =>
+      [trial, withoutScripts(trial)].some((one) => trials.map(withoutNumbers).includes(withoutNumbers(one))),
+    );
 
   #entryOf(ending: Ending, trial: string, isAnyTrial = false): Entry | undefined {
     // Any pause shows a leader that doesn't step down, and chance decides which comes first.
     if (ending.checker !== undefined || ending.kind === 'deposed')
       return this.#entries.find(({ id }) => id === ending.id);
-    const plain = withoutActions(withoutDecline(withoutOrder(trial)));
+    const plain = withoutScripts(withoutActions(withoutDecline(withoutOrder(trial))));
     const own = this.#entryNaming(ending, trial) ?? this.#entryNaming(ending, plain, isAnyTrial);
     // Under load, chance decides which second faults are planned. The first is known to do this harm by itself.
     const [first = trial] = trial.split(' + ');
-    const ofFirst = own === undefined && first !== trial ? this.#entryNaming(ending, first) : undefined;
+    const ofFirst =
+      own === undefined && first !== trial
+        ? (this.#entryNaming(ending, first) ?? this.#entryNaming(ending, withoutScripts(first)))
+        : undefined;
     return own ?? (ofFirst?.['under-load'] && ofFirst);
   }
 
@@ -273,7 +278,9 @@ function isGone(entry: Entry, exploration: Exploration): boolean {
   const own = trials.filter(
     ({ name, leftOutBy }) =>
       leftOutBy !== 'sample' &&
-      [name, withoutActions(name)].some((one) => names.map(withoutNumbers).includes(withoutNumbers(one))),
+      [name, withoutScripts(withoutActions(name))].some((one) =>
+        names.map(withoutNumbers).includes(withoutNumbers(one)),
+      ),
   );
   const isHarm = kindsWith('breaksPromise').some((one) => one === kind);
   const isAlike = (ending: Ending): boolean =>

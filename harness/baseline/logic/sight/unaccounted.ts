@@ -1,7 +1,7 @@
 /** The writes that show in the traffic or in the files of a service, and of which no row tells. */
 import { isStatement } from '../../../../core/evidence/traffic.ts';
 import type { Masks } from '../effects/index.ts';
-import { type Change, tablesOf } from '../model/index.ts';
+import { type Change, tablesOf, withoutScripts } from '../model/index.ts';
 import { isTableOf, objectsOf, type SeenSeam, seamName } from '../plan/index.ts';
 import { namesLogFile } from '../policy/index.ts';
 import type { DropId } from './drops.ts';
@@ -37,7 +37,12 @@ export function unseenStatements(
   const hasUnnamedChange = tables.some((table) => !writes.flatMap(objectsOf).some((object) => isNameOf(object, table)));
   return writes.flatMap((seam): readonly Unseen[] => {
     const [object] = objectsOf(seam);
-    if (object === undefined || seam.name.includes('(') || tables.some((table) => isNameOf(object, table))) return [];
+    if (
+      object === undefined ||
+      withoutScripts(seam.name).includes('(') ||
+      tables.some((table) => isNameOf(object, table))
+    )
+      return [];
     const mishap = `${seamName(seam)} were lost`;
     const idle = stores.idle.find((name) => [name, name.replace(/\.[^.]+$/, '')].some((one) => isNameOf(object, one)));
     if (idle !== undefined) return [{ name: idle, mishap, drop: 'idle' }];

@@ -39,8 +39,8 @@ export function requestName({ protocol, kind, key, name, method }: SeenRequest):
   return kind === undefined || object === '*' ? (name ?? method) : `${kind} ${object}`;
 }
 
-/** A client of Redis sends a script as text on each new connection, and by its digest from then on. */
-export const withOneNameForScripts = (name: string): string => name.replace(/(?<=^| )EVALSHA/g, 'EVAL');
+/** The name of a script of Redis has `EVAL`, however it was sent. But flags and files of users may say `EVALSHA`. */
+export const withOneNameForScripts = (name: string): string => name.replace(/(?<=^|[ (])EVALSHA/g, 'EVAL');
 
 /** May it have changed anything? */
 export const isChange = ({ effect = 'none', purpose }: TrafficRecord): boolean =>
@@ -204,8 +204,7 @@ export class Background {
   /** Its link, and its text or script without values. */
   signatureOf(request: SeenRequest): string {
     const { from, to } = edgeOf(request);
-    const name = withOneNameForScripts(requestName(request));
-    return `${this.#roleOf(from)} → ${this.#roleOf(to)} ${name}\n${request.shape ?? ''}`;
+    return `${this.#roleOf(from)} → ${this.#roleOf(to)} ${requestName(request)}\n${request.shape ?? ''}`;
   }
 
   /** With the kind of its response. */

@@ -1,7 +1,6 @@
 /** What the requests of a crowd have shown: which of them tell whose they are, and what each customer has caused. */
 import type { EdgeName } from '../../../../core/contracts/links.ts';
 import type { Learned, SeenSeam } from '../../../baseline/index.ts';
-import { withOneNameForScripts } from '../../../load/index.ts';
 
 /** Plain data, so that another lane can take it over. */
 interface Sighted {
@@ -15,7 +14,7 @@ interface Sighted {
   readonly callers: Map<string, Set<string>>;
 }
 
-export const nameOf = ({ from, to }: EdgeName, name: string): string => `${from}>${to} ${withOneNameForScripts(name)}`;
+export const nameOf = ({ from, to }: EdgeName, name: string): string => `${from}>${to} ${name}`;
 export const signatureOf = (seam: SeenSeam): string => `${nameOf(seam, seam.name)}\n${seam.view?.shape}`;
 
 export const twinsOf = (seam: SeenSeam, { seams, unsteady }: Learned): readonly SeenSeam[] =>

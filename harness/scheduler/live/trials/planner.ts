@@ -23,6 +23,7 @@ import {
   whyNotNeeded,
   withPartsOfNames,
 } from '../../../baseline/index.ts';
+import { withOneNameForScripts } from '../../../load/index.ts';
 import type { Planned } from '../../verdict/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 import type { Recorder } from '../record/index.ts';
@@ -143,7 +144,7 @@ export class Planner {
     const isReduced = tier === 'reduced' || tier === 'untouched';
     const { only } = options;
     const seam = trial.planned[0]?.seam;
-    const isAskedFor = only.includes(name) || only.includes(alias ?? name);
+    const isAskedFor = only.map(withOneNameForScripts).some((pattern) => pattern === name || pattern === alias);
     const isSampled = group !== undefined && selection.why === undefined && !isAskedFor;
     if (isSampled && !this.#groups.has(group)) this.#groups.set(group, this.#groups.size);
     const unmade = { status: 'skipped', endings: [], tries: 0, reached: 0 } as const;

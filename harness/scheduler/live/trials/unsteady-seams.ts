@@ -12,6 +12,7 @@ import {
   traitsOf,
   trialsAt,
   withoutActions,
+  withoutScripts,
 } from '../../../baseline/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 
@@ -90,7 +91,9 @@ function writesOnlyBookkeeping({ to, name }: SeenSeam, { masks, changeLog, insta
   ];
   const isBookkeeping = (table: string): boolean =>
     masks.leavesOut(table) || (!masks.isWritten(table) && leftOut.some((one) => `${one}.`.startsWith(`${table}.`)));
-  const statements = name.replace(/^\w+\((.*)\)$/, '$1').split(', ');
+  const statements = withoutScripts(name)
+    .replace(/^\w+\((.*)\)$/, '$1')
+    .split(', ');
   return statements.every((statement) => {
     const table = statement.slice(statement.indexOf(' ') + 1);
     return isBookkeeping(table) || isBookkeeping(`${to}/${table}`);

@@ -2,6 +2,7 @@
 import type { SignalSample, TrafficRecord } from '../../../../core/evidence/index.ts';
 import { proxiesNode, proxySignals } from '../../../../core/evidence/signals.ts';
 import { isLike } from '../../../../nemesis/takeover/work.ts';
+import { withoutScripts } from '../../../baseline/index.ts';
 import { isChange } from '../../../load/index.ts';
 import type { Run } from '../../../run/index.ts';
 import { Recent } from './recent.ts';
@@ -22,7 +23,8 @@ export class QueueSampler {
     const lags = new Map<string, number>();
     // A broker may deliver a message before it confirms it.
     for (const record of ended.toSorted((a, b) => this.#timeOf(a) - this.#timeOf(b))) {
-      const { to, name = '', journeys, returned } = record;
+      const { to, journeys, returned } = record;
+      const name = withoutScripts(record.name ?? '');
       const store = this.#roleOf(to);
       if (!this.#bringsWork(record)) {
         for (const key of isChange(record) || record.published ? (journeys ?? []) : [])

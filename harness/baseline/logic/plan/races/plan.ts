@@ -4,7 +4,7 @@ import { clients } from '../../../../../nemesis/index.ts';
 import type { Ends, NodeCount } from '../failures.ts';
 import type { PlannedTrial } from '../plan.ts';
 import { type Ranking, rankOfRound } from '../ranking.ts';
-import { aliasOf, isTableOf, objectsOf, type SeenSeam, seamName } from '../seams.ts';
+import { aliasOf, isTableOf, objectsOf, type SeenSeam, seamName, withAliasesOfScripts } from '../seams.ts';
 import { actorsIn, changes, type Journey } from './actors.ts';
 import { overlapKinds, overlapsIn } from './overlaps.ts';
 import { isSentTwice, labelOf, otherSide, pointsIn, type Race, type Side, type Traced } from './race.ts';
@@ -58,10 +58,11 @@ export function automaticRaces(
   });
   // A request may have several rivals, and two actors that overlap without faults have some in both their traces.
   const distinct = [...Map.groupBy([...overlaps, ...repeats], ({ name }) => name).values()];
-  return distinct.map((same) => ({
-    ...(same.find(({ tier }) => tier === 'reduced') ?? (same[0] as PlannedTrial)),
-    isOptional: true,
-  }));
+  return distinct.map((same) => {
+    const trial = same.find(({ tier }) => tier === 'reduced') ?? (same[0] as PlannedTrial);
+    const alias = withAliasesOfScripts(trial.alias ?? trial.name, seams);
+    return { ...trial, ...(alias !== undefined && { alias }), isOptional: true };
+  });
 }
 
 function betweenSteps(race: Race, after: SeenSeam, rank: number): PlannedTrial {

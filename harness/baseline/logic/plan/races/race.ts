@@ -3,7 +3,6 @@ import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { withOneNameForScripts } from '../../../../load/index.ts';
 import { isDurable, type SeenSeam, seamName } from '../seams.ts';
 
 export type Side = 0 | 1;
@@ -70,8 +69,7 @@ export function labelOf(
 
 export const otherSide = (side: Side): Side => (side === 0 ? 1 : 0);
 
-export const keyOf = (from: string, to: string, name: string): string =>
-  seamName({ from, to, request: withOneNameForScripts(name) });
+export const keyOf = (from: string, to: string, name: string): string => seamName({ from, to, request: name });
 
 /** Two copies of one request have only one order. */
 export function serialSchedulesOf(race: Race): readonly Schedule[] {
