@@ -92,6 +92,24 @@ it.runIf(hasRedis())('a pending entry of a Redis stream', async () => {
   expect(await reader.held?.()).toEqual([]);
 });
 
+it.runIf(hasRedis())('an entry of a Redis stream that its consumer has given up as fatal', async () => {
+  const port = await freePort();
+  await serveRedis(port);
+  const { reader, pool } = await open(redis, port, []);
+  const client = (await pool()).client as Redis;
+  await client.xgroup('CREATE', 'paid', 'billing', '$', 'MKSTREAM');
+  await client.xadd('paid', '7-0', 'order', '1');
+  await client.xreadgroup('GROUP', 'billing', 'first', 'STREAMS', 'paid', '>');
+  // Before Redis 8.8, only a claim can leave an entry without a consumer, and with the largest count.
+  await client
+    .call('xnack', 'paid', 'billing', 'FATAL', 'IDS', 1, '7-0')
+    .catch(() => client.call('xclaim', 'paid', 'billing', '', 0, '7-0', 'RETRYCOUNT', String(2n ** 63n - 1n)));
+  expect((await reader.read()).tables.map(({ name }) => name)).toEqual(['db/paid']);
+  const held = (await reader.held?.()) ?? [];
+  expect(held.map(({ due, deliveries }) => [due, deliveries])).toEqual([['by a reaper', undefined]]);
+  expect(await reader.age(held.map(({ table, key }) => ({ table, key, isJob: true })))).toBe(0);
+});
+
 it.runIf(deep && hasMariadb())('MariaDB', async () => {
   const [port, directory] = [await freePort(), temporaryDirectory()];
   const stop = await startMysql(port, directory.path);

@@ -5,7 +5,7 @@ import { writes } from './writes.ts';
 
 /** As the proxies name them for AMQP, NATS, Kafka and Redis streams. */
 const isDelivery = ({ request }: Seam): boolean => /^(?:deliver|pull|Fetch|XREADGROUP)\b/.test(request);
-const isAck = ({ request }: Seam): boolean => /^(?:ack|OffsetCommit|XACK)\b/.test(request);
+const isAck = ({ request }: Seam): boolean => /^(?:ack|OffsetCommit|XACK|XACKDEL)\b/.test(request);
 const bringsWork = (seam: Seam): boolean => isDelivery(seam) || seam.request.includes('(poll)');
 
 /**

@@ -18,7 +18,7 @@ const withSecondWord = new Set(
 );
 /** Where the key stands, if not directly behind the command. */
 const positions: Readonly<Record<string, number>> = {
-  ...{ BITOP: 2, MEMORY: 2, OBJECT: 2, XGROUP: 2, XINFO: 2 },
+  ...{ BITOP: 2, MEMORY: 2, MSETEX: 2, OBJECT: 2, XGROUP: 2, XINFO: 2 },
   ...{ LMPOP: 2, SINTERCARD: 2, ZDIFF: 2, ZINTER: 2, ZINTERCARD: 2, ZMPOP: 2, ZUNION: 2 },
   ...{ BLMPOP: 3, BZMPOP: 3, EVAL: 3, EVAL_RO: 3, EVALSHA: 3, EVALSHA_RO: 3, FCALL: 3, FCALL_RO: 3 },
 };

@@ -16,19 +16,25 @@ const reads = setOf(
   SMISMEMBER SCARD SSCAN SRANDMEMBER SINTER SINTERCARD SUNION SDIFF ZRANGE ZRANGEBYSCORE ZRANGEBYLEX ZREVRANGE
   ZREVRANGEBYSCORE ZREVRANGEBYLEX ZSCORE ZMSCORE ZRANK ZREVRANK ZCARD ZCOUNT ZLEXCOUNT ZSCAN ZRANDMEMBER ZDIFF ZINTER
   ZINTERCARD ZUNION XRANGE XREVRANGE XLEN XINFO XPENDING XREAD PFCOUNT GEOPOS GEODIST GEOHASH GEOSEARCH WATCH SUBSCRIBE
-  PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE`,
+  PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE DIGEST SUBSTR HPTTL HEXPIRETIME HPEXPIRETIME ARCOUNT ARGET
+  ARGETRANGE ARGREP ARINFO ARLASTITEMS ARLEN ARMGET ARNEXT AROP ARSCAN VCARD VDIM VEMB VGETATTR VINFO VISMEMBER VLINKS
+  VRANDMEMBER VRANGE VSIM`,
 );
 /** Of the commands without a key, only these change data. */
 const writesWithoutKey = setOf('EXEC FLUSHALL FLUSHDB SWAPDB EVAL EVALSHA FCALL XREADGROUP');
 /** They reply with how much they changed. Others, such as INCRBY and HSET, may write and reply 0. */
 const counting = setOf(
   `SETNX MSETNX HSETNX RENAMENX COPY MOVE DEL UNLINK SADD SREM SMOVE HDEL ZREM ZREMRANGEBYSCORE ZREMRANGEBYRANK
-  ZREMRANGEBYLEX LREM LINSERT LPUSHX RPUSHX PFADD XACK XDEL XTRIM EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST`,
+  ZREMRANGEBYLEX LREM LINSERT LPUSHX RPUSHX PFADD XACK XDEL XTRIM EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST DELEX DELIFEQ
+  MSETEX HSETEX XNACK ARDEL ARDELRANGE VREM VSETATTR`,
 );
 /** These may have written before their error or their nil. */
 const opaque = /^(?:EVAL|FCALL|GETSET)|\./;
-/** The first line of their reply doesn't tell whether they wrote. A module's commands have a dot. */
-const untold = /^(?:SORT|GEORADIUS(?:BYMEMBER)?|GETEX|BITFIELD)$|\./;
+/** The first line of their reply doesn't tell whether they wrote. Many reply with a code for each field or entry. */
+const untold = setOf(
+  `SORT GEORADIUS GEORADIUSBYMEMBER GETEX BITFIELD INCREX HGETEX HGETDEL HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HPERSIST
+  XACKDEL XDELEX`,
+);
 const polls = /^(?:B?[LRZ]M?(?:POP|MOVE)|SPOP|XREAD|X(?:AUTO)?CLAIM)/;
 /** Without an entry, their reply still has one text: a cursor, or the name of the stream. */
 const withHeading = /^(?:XAUTOCLAIM|XREADGROUP)$/;
@@ -117,6 +123,7 @@ function effectOf({ method, name, mayWrite, transaction }: RequestHead, first: s
   if (mayWrite !== true || name === 'EXEC') return 'none';
   if (transaction !== undefined && method !== 'EXEC') return isNothing ? 'none' : 'pending';
   if (isNothing) return opaque.test(method) && !first.startsWith('-NOSCRIPT') ? 'unknown' : 'none';
-  if (first === ':0' && counting.has(method)) return 'none';
-  return untold.test(method) ? 'unknown' : 'applied';
+  if ((first === ':0' || first === ':-1') && counting.has(method)) return 'none';
+  // SET … GET replies with the old value, whether or not its condition was met. A module's commands have a dot.
+  return untold.has(method) || (method === 'SET' && first !== '+OK') || method.includes('.') ? 'unknown' : 'applied';
 }

@@ -17,6 +17,8 @@ export interface Stream {
 }
 
 export interface Pending extends Held {
+  /** After `XNACK … FATAL`. It is a dead letter, although a reaper can still claim it. */
+  readonly isFatal: boolean;
   makeDue(): Promise<number>;
 }
 
@@ -31,16 +33,23 @@ export async function pendingIn(client: Redis, { bytes, id, name }: Stream): Pro
   for (const info of (await ask('xinfo', 'groups', bytes)).map((one) => new Map(pairsOf(one)))) {
     const group = String(info.get('name'));
     const entries = Number(info.get('pending')) > 0 ? await ask('xpending', bytes, group, '-', '+', rowsMax) : [];
-    for (const [entry, consumer, , deliveries] of entries as [string, string, unknown, unknown][])
+    for (const [entry, consumer, , deliveries] of entries as [string, string, unknown, unknown][]) {
+      // Redis marks such an entry with the largest count that it has.
+      const isFatal = Number(deliveries) > Number.MAX_SAFE_INTEGER;
       found.push({
         table: `${name}/unacknowledged-by-${masked(group, '-', '*').text.replace(/\s/g, '_')}`,
         key: `${id} ${group} ${entry}`,
         due: 'by a reaper',
-        deliveries: Number(deliveries),
-        // It stays with its consumer, and JUSTID keeps this from counting as a delivery.
+        isFatal,
+        ...(!isFatal && { deliveries: Number(deliveries) }),
+        // It stays with its consumer, and JUSTID keeps this from counting as a delivery. After XNACK it has none, and
+        // is due already.
         makeDue: async () =>
-          (await ask('xclaim', bytes, group, consumer, 0, entry, 'idle', overdueMs, 'justid')).length,
+          consumer === ''
+            ? 0
+            : (await ask('xclaim', bytes, group, consumer, 0, entry, 'idle', overdueMs, 'justid')).length,
       });
+    }
   }
   return found;
 }

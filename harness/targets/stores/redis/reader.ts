@@ -153,7 +153,8 @@ export function keyValueReader({ store, pool, isIgnored, horizonMs }: StorePlace
           else for (const { name } of keys) unread.set(name, `its type is ${type}`);
         }
       }
-      for (const [name, entries] of Map.groupBy(await pending(), ({ table }) => table))
+      const waiting = (await pending()).filter(({ isFatal }) => !isFatal);
+      for (const [name, entries] of Map.groupBy(waiting, ({ table }) => table))
         tables.set(`queue ${name}`, { name, kind: 'queue', rows: new Map(entries.map(({ key }) => [key, {}])) });
       return { tables: [...tables.values()], unread: [...unread].map(([name, reason]) => ({ name, reason })) };
     },
