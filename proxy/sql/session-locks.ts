@@ -1,14 +1,23 @@
 /** The locks that last as long as their connection. A leader may take one at its start, and then stay silent there. */
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 
-const taking = /\b(?:pg_(?:try_)?advisory_lock|get_lock)\s*\(/i;
-const releasing = /\b(?:pg_advisory_unlock(_all)?|release_(?:(all_)locks|lock))\s*\(/i;
+const taking = /\b(?:pg_(?:try_)?advisory_lock(?:_shared)?|get_lock)\s*\(/gi;
+const releasing = /\b(?:pg_advisory_unlock(?:_shared)?|release_lock)\s*\(/gi;
+const releasingAll = /\b(?:pg_advisory_unlock_all|release_all_locks)\s*\(/i;
+
+const countOf = (calls: RegExp, sql: string): number => sql.match(calls)?.length ?? 0;
+
+/** A pool does this before it hands a connection to its next user. */
+const resetsSession = ({ method, path }: TrafficRecord): boolean =>
+  method === 'RESET_CONNECTION' ||
+  method === 'CHANGE_USER' ||
+  (method === 'DISCARD' && /\bdiscard\s+all\b/i.test(path));
 
 type Statement = Pick<TrafficRecord, 'protocol' | 'path'>;
 
 const isSql = ({ protocol }: Statement): boolean => protocol === 'postgres' || protocol === 'mysql';
 
-export const takesSessionLock = (record: Statement): boolean => isSql(record) && taking.test(record.path);
+export const takesSessionLock = (record: Statement): boolean => isSql(record) && countOf(taking, record.path) > 0;
 
 export class SessionLocks {
   /** By connection. */
@@ -16,12 +25,14 @@ export class SessionLocks {
 
   add(record: TrafficRecord): void {
     const { connection = 0, path, status, isEmpty, purpose } = record;
-    if (!isSql(record) || status !== 200 || isEmpty || purpose === 'setup') return;
-    const { count = 0 } = this.#held.get(connection) ?? {};
-    const [released, ...all] = count === 0 ? [] : (releasing.exec(path) ?? []);
-    if (released !== undefined && (count === 1 || all.some(Boolean))) this.#held.delete(connection);
-    else if (released !== undefined || taking.test(path))
-      this.#held.set(connection, { count: count + (released === undefined ? 1 : -1), record });
+    if (!isSql(record) || status !== 200) return;
+    // A statement that is only prepared has its text too.
+    const hasRun = purpose !== 'setup';
+    if (resetsSession(record) || (hasRun && releasingAll.test(path))) this.#held.delete(connection);
+    const change = hasRun && !isEmpty ? countOf(taking, path) - countOf(releasing, path) : 0;
+    const count = (this.#held.get(connection)?.count ?? 0) + change;
+    if (count <= 0) this.#held.delete(connection);
+    else if (change !== 0) this.#held.set(connection, { count, record });
   }
 
   /** One statement for each connection of this node that has a lock. */
