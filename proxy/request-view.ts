@@ -91,7 +91,9 @@ function copyDetails(to: Draft<RequestFacts>, asked: RequestFacts, told: Request
   if (ids !== undefined && ids.length > 0) to.ids = ids.slice(0, listedMax);
   if (messages !== undefined && messages.length > 0) to.messages = messages.slice(0, listedMax);
   if (told?.receipts !== undefined) to.receipts = told.receipts;
+  if (told?.invisibleMs !== undefined) to.invisibleMs = told.invisibleMs;
   if (asked.redelivery !== undefined) to.redelivery = asked.redelivery;
+  if (asked.isCumulative === true) to.isCumulative = true;
 }
 
 /** `mayHaveArrived`: some of the request was sent to the callee. */

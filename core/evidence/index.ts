@@ -24,6 +24,7 @@ export type { SignalSample } from './signals.ts';
 export {
   copyLabel,
   type Effect,
+  earlierCoveredBy,
   type Gist,
   type GraphqlAnswer,
   type PublishedMessage,

@@ -37,7 +37,23 @@ export interface RequestFacts {
   readonly messages?: readonly string[];
   /** Of a delivery by SQS: the receipt handle of each of its `messages`. */
   readonly receipts?: readonly string[];
+  /** Of SQS: for how long each of its `messages` is invisible from now on, if the request says that. */
+  readonly invisibleMs?: readonly number[];
   readonly redelivery?: Redelivery;
+  /** Of an acknowledgement under JetStream's `ack_policy: all`: it covers its consumer's earlier messages too. */
+  readonly isCumulative?: true;
+}
+
+/**
+ * Those of `open` that a cumulative acknowledgement covers besides its own. Each is `stream/consumer/sequence@time`.
+ */
+export function earlierCoveredBy({ isCumulative, messages }: RequestFacts, open: Iterable<string>): readonly string[] {
+  if (!isCumulative) return [];
+  const [, consumer, last] = /^(.*\/)(\d+)@/.exec(messages?.[0] ?? '') ?? [];
+  if (consumer === undefined) return [];
+  return [...open].filter(
+    (one) => one.startsWith(consumer) && Number.parseInt(one.slice(consumer.length), 10) < Number(last),
+  );
 }
 
 /** When a broker hands over the messages of a request (again), unless a later request settles them. */

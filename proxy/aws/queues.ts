@@ -4,7 +4,7 @@ import type { PublishedMessage, RequestFacts } from '../../core/evidence/index.t
 import { defined } from '../../core/util/defined.ts';
 import { masked } from '../masked.ts';
 import { RecentMap } from '../messages/recent-map.ts';
-import { type AwsRequest, meaningOfAws, stringsInJson } from './request.ts';
+import { type AwsRequest, type Entry, meaningOfAws, objectsInJson, stringsInJson } from './request.ts';
 
 /** By receipt handle: its message. */
 type Receipts = RecentMap<string, string>;
@@ -31,9 +31,13 @@ export class QueueCall {
   readonly #role: Role;
   readonly #queue: string;
   readonly #receipts: Receipts;
+  readonly #entries: readonly Entry[];
+  readonly #isBatch: boolean;
   readonly #response: Buffer[] = [];
   #responseBytes = 0;
-  #delivered: RequestFacts | undefined;
+  #told: RequestFacts | undefined;
+  /** The ids of the entries that its response lists as failed. */
+  #failed: readonly unknown[] = [];
 
   /** `undefined`: it is another call. A publish without a topic is a text message or a push, which no queue keeps. */
   static of(request: AwsRequest, path: string, plain: RequestMeaning, receipts: Receipts): QueueCall | undefined {
@@ -56,6 +60,8 @@ export class QueueCall {
     this.#role = role;
     this.#queue = key?.split(/[/:]/).at(-1) ?? '';
     this.#receipts = receipts;
+    this.#entries = request.entries();
+    this.#isBatch = request.operation.endsWith('Batch');
     const name = `${request.operation} ${masked(this.#queue, '-', '*').text}`.trim();
     const messages = request.valuesOf('ReceiptHandle').flatMap((handle) => receipts.get(handle) ?? []);
     const ofRole: Record<Role, RequestMeaning> = {
@@ -70,27 +76,52 @@ export class QueueCall {
 
   addToResponse(part: Buffer): void {
     this.#responseBytes += part.length;
-    if (this.#role === 'poll' && this.#responseBytes <= responseBytesMax) this.#response.push(Buffer.from(part));
+    if ((this.#role === 'poll' || this.#isBatch) && this.#responseBytes <= responseBytesMax)
+      this.#response.push(Buffer.from(part));
   }
 
   /** What its whole response has told. */
   told(status: number | undefined): RequestFacts | undefined {
-    if (this.#role !== 'poll' || status !== 200) return undefined;
-    this.#delivered ??= this.#readDelivery();
-    return this.#delivered;
+    if (status !== 200) return undefined;
+    const text = (): string => Buffer.concat(this.#response).toString();
+    this.#told ??= this.#role === 'poll' ? this.#readDelivery(text()) : this.#readResults(text());
+    return this.#told;
   }
 
   /** That of a delivery, which may have the ids of journeys. */
   get response(): readonly Buffer[] {
-    return this.#response;
+    return this.#role === 'poll' ? this.#response : [];
   }
 
+  /** Call it after `told`. `journeys`: those of the whole request. */
   published(journeys: readonly string[] | undefined): readonly PublishedMessage[] | undefined {
-    return this.#role === 'publish' ? [{ topic: this.#queue, ...defined({ journeys }) }] : undefined;
+    if (this.#role !== 'publish') return undefined;
+    const topic = this.#queue;
+    if (!this.#isBatch || this.#entries.length === 0) return [{ topic, ...defined({ journeys }) }];
+    const has = (entry: Entry, key: string): boolean => JSON.stringify(entry).includes(key);
+    return this.#succeeded.map((entry) => {
+      // An id in a header, or in a part that wasn't read, may belong to any entry.
+      const own = journeys?.filter((key) => has(entry, key) || !this.#entries.some((one) => has(one, key))) ?? [];
+      return { topic, ...(own.length > 0 && { journeys: own }) };
+    });
   }
 
-  #readDelivery(): RequestFacts {
-    const text = Buffer.concat(this.#response).toString();
+  get #succeeded(): readonly Entry[] {
+    return this.#entries.filter((entry) => !this.#failed.includes(entry['Id']));
+  }
+
+  /** A batch has the status 200 even if all of its entries have failed. */
+  #readResults(text: string): RequestFacts {
+    this.#failed = failedIn(text);
+    const isInVain = this.#failed.length > 0 && this.#failed.length === text.match(/<Id>|"Id"\s*:/g)?.length;
+    const effect = isInVain ? ({ effect: 'none' } as const) : {};
+    if (this.#role !== 'ack' && this.#role !== 'heartbeat') return effect;
+    const messageOf = (entry: Entry): string | undefined => this.#receipts.get(String(entry['ReceiptHandle']));
+    const known = this.#succeeded.filter((entry) => messageOf(entry) !== undefined);
+    return { ...effect, messages: known.flatMap((entry) => messageOf(entry) ?? []), ...invisibilityOf(known) };
+  }
+
+  #readDelivery(text: string): RequestFacts {
     // SNS wraps a message in JSON that has a `MessageId` too, but XML escapes the text, and JSON its quotes.
     const valuesOf = (name: string): readonly string[] =>
       text.trimStart().startsWith('<')
@@ -100,8 +131,21 @@ export class QueueCall {
         : stringsInJson(text, name);
     const [messages, receipts] = [valuesOf('MessageId'), valuesOf('ReceiptHandle')];
     for (const [at, handle] of receipts.entries()) this.#receipts.set(handle, messages[at] ?? handle);
-    if (receipts.length > 0) return { purpose: 'delivery', messages, receipts };
+    if (receipts.length > 0)
+      return { purpose: 'delivery', messages, receipts, ...invisibilityOf(messages.map(() => this.#entries[0] ?? {})) };
     // A compressed response may have messages.
     return /^\s*(?:[<{]|$)/.test(text) ? { purpose: 'idle' } : { purpose: 'delivery' };
   }
+}
+
+/** In XML, SQS has an element for each failed entry, and SNS one for them all. */
+function failedIn(response: string): readonly unknown[] {
+  if (!response.trimStart().startsWith('<')) return objectsInJson(response, 'Failed').map((entry) => entry['Id']);
+  const failed = response.match(/<(BatchResultErrorEntry|Failed)>.*?<\/\1>/gs) ?? [];
+  return [...failed.join('').matchAll(/<Id>([^<]*)</g)].map(([, id]) => id);
+}
+
+function invisibilityOf(entries: readonly Entry[]): Pick<RequestFacts, 'invisibleMs'> {
+  const invisibleMs = entries.map((entry) => Number(entry['VisibilityTimeout']) * 1000);
+  return invisibleMs.length > 0 && invisibleMs.every(Number.isFinite) ? { invisibleMs } : {};
 }

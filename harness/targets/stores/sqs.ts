@@ -4,6 +4,7 @@
  */
 import type { FaultPlane, RequestView } from '../../../core/contracts/links.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { nsOf } from '../../../core/util/nanoseconds.ts';
 import type { Held, StoreReader } from './state.ts';
 
 export interface SqsReader extends StoreReader {
@@ -16,8 +17,18 @@ interface Queue {
   readonly url: string;
   /** Those of a consumer. An emulator takes its account and region from them, and checks no signature. */
   readonly headers: Readonly<Record<string, string>>;
-  /** By id: the messages that were delivered and not deleted, the latest last. */
-  readonly open: Map<string, { readonly table: string; readonly receipt: string; readonly deliveries: number }>;
+  /** By id: the messages that were delivered and not deleted. */
+  readonly open: Map<string, Open>;
+}
+
+interface Open {
+  readonly table: string;
+  readonly receipt: string;
+  readonly deliveries: number;
+  /** When its visibility timeout began. */
+  readonly since: number;
+  /** `undefined`: it has the timeout of its queue. */
+  readonly invisibleMs: number | undefined;
 }
 
 const answerMs = 3000;
@@ -27,6 +38,7 @@ export function sqsReader(
   plane: Pick<FaultPlane, 'addRule' | 'onTraffic'>,
   roleOf: (node: string) => string,
   addresses: ReadonlyMap<string, string>,
+  now: () => number,
 ): SqsReader {
   const queues = new Map<string | undefined, Queue>();
   const servers = new Set<string>();
@@ -37,13 +49,16 @@ export function sqsReader(
     servers.add(roleOf(node));
   }
   plane.addRule({ id: 'sqs', read: note, decide: () => undefined, decideAtResponse: note });
-  plane.onTraffic(({ key, from, to, purpose, status, messages = [], receipts = [] }) => {
+  plane.onTraffic(({ key, from, to, purpose, status, messages = [], receipts = [], invisibleMs = [], endedAt }) => {
     const { open } = queues.get(key) ?? {};
-    if (open === undefined || status !== 200 || (purpose !== 'delivery' && purpose !== 'ack')) return;
+    if (open === undefined || status !== 200) return;
     for (const [at, message] of messages.entries()) {
-      const [receipt, deliveries] = [receipts[at], (open.get(message)?.deliveries ?? 0) + 1];
-      open.delete(message);
-      if (receipt) open.set(message, { table: `${roleOf(to)}/unacknowledged-by-${roleOf(from)}`, receipt, deliveries });
+      const [earlier, receipt] = [open.get(message), receipts[at]];
+      const timeout = { since: endedAt, invisibleMs: invisibleMs[at] };
+      const table = `${roleOf(to)}/unacknowledged-by-${roleOf(from)}`;
+      if (purpose === 'ack') open.delete(message);
+      else if (receipt) open.set(message, { table, receipt, deliveries: (earlier?.deliveries ?? 0) + 1, ...timeout });
+      else if (earlier) open.set(message, { ...earlier, ...timeout });
     }
   });
 
@@ -56,25 +71,45 @@ export function sqsReader(
       .catch(() => undefined);
   }
 
+  /** SQS only counts its messages. Which of them are invisible, or dead letters, follows from their timeouts. */
   async function heldIn(queue: Queue): Promise<readonly Held[]> {
+    const askedAt = now();
     const attributes = await call(queue, { Action: 'GetQueueAttributes', 'AttributeName.1': 'All' });
-    const known = [...queue.open].map(([key, { table, deliveries }]) => ({ table, key, deliveries })).reverse();
-    if (attributes === undefined) return known.map((one) => ({ ...one, due: 'later' }));
-    const countOf = (name: string): number =>
-      Number(new RegExp(`>ApproximateNumberOfMessages${name}</Name>\\s*<Value>(\\d+)`).exec(attributes)?.[1] ?? 0);
-    const [visible, invisible] = [countOf(''), countOf('NotVisible')];
+    if (attributes === undefined)
+      return [...queue.open].map(([key, { table, deliveries }]) => ({ table, key, deliveries, due: 'later' }));
+    const numberOf = (name: string): number =>
+      Number(new RegExp(`>${name}</Name>\\s*<Value>(\\d+)`).exec(attributes)?.[1] ?? 0);
+    const countOf = (name: string): number => numberOf(`ApproximateNumberOfMessages${name}`);
+    const [visible, invisible, usualMs] = [countOf(''), countOf('NotVisible'), numberOf('VisibilityTimeout') * 1000];
     const [, most] = /maxReceiveCount\D+(\d+)/.exec(attributes.replace(/&#\w+;/g, '')) ?? [];
-    const table = `${roleOf(queue.node)}/${queue.url.split('/').at(-1)}`;
-    // Those that it no longer counts are dead letters.
-    const held = known.slice(0, visible + invisible).map((one, at): Held => {
-      const deliveriesLeft = most === undefined ? undefined : Number(most) - one.deliveries;
-      return { ...one, due: at < invisible ? 'later' : 'now', deliveriesLeft };
+    const known = [...queue.open].map(([key, { table, deliveries, since, invisibleMs = usualMs }]) => {
+      const deliveriesLeft = most === undefined ? undefined : Number(most) - deliveries;
+      const leftNs = since + nsOf(invisibleMs) - askedAt;
+      const mayBeDead = leftNs <= 0 && deliveriesLeft !== undefined && deliveriesLeft <= 0;
+      return { held: { table, key, deliveries, deliveriesLeft }, leftNs, mayBeDead };
     });
+    // Those that it no longer counts are dead letters.
+    const alive = known
+      .toSorted((a, b) => Number(a.mayBeDead) - Number(b.mayBeDead) || b.leftNs - a.leftNs)
+      .slice(0, visible + invisible);
+    // If more are invisible than their timeouts explain, any of the others may be among them.
+    const isUnsure = invisible > alive.filter(({ leftNs }) => leftNs > 0).length;
+    const table = `${roleOf(queue.node)}/${queue.url.split('/').at(-1)}`;
     return [
-      ...held,
+      ...alive.map(({ held }, at): Held => ({ ...held, due: isUnsure || at < invisible ? 'later' : 'now' })),
       ...(invisible > known.length ? [{ table, key: 'invisible', due: 'later', isOfAny: true } as const] : []),
       ...(countOf('Delayed') > 0 ? [{ table, key: 'delayed', due: 'later', isDelay: true } as const] : []),
     ];
+  }
+
+  async function makeDue(queue: Queue, key: string): Promise<boolean> {
+    const message = queue.open.get(key);
+    if (message === undefined) return false;
+    const parameters = { Action: 'ChangeMessageVisibility', VisibilityTimeout: '0', ReceiptHandle: message.receipt };
+    if ((await call(queue, parameters)) === undefined) return false;
+    // A waiting poll may have got it meanwhile.
+    if (queue.open.get(key) === message) queue.open.set(key, { ...message, since: now(), invisibleMs: 0 });
+    return true;
   }
 
   return {
@@ -84,13 +119,9 @@ export function sqsReader(
     held: async () => (await Promise.all([...queues.values()].map(heldIn))).flat(),
     async age(rows) {
       const calls = [...queues.values()].flatMap((queue) =>
-        rows.flatMap(({ key, isJob }) => {
-          const ReceiptHandle = isJob && queue.open.get(key)?.receipt;
-          const parameters = { Action: 'ChangeMessageVisibility', VisibilityTimeout: '0' };
-          return ReceiptHandle ? [call(queue, { ...parameters, ReceiptHandle })] : [];
-        }),
+        rows.flatMap(({ key, isJob }) => (isJob ? makeDue(queue, key) : [])),
       );
-      return (await Promise.all(calls)).filter((response) => response !== undefined).length;
+      return (await Promise.all(calls)).filter(Boolean).length;
     },
   };
 }

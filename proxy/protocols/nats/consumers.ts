@@ -13,6 +13,7 @@ interface Settings {
   readonly deliveriesMax: number | undefined;
   /** A watch of keys and an ordered consumer get each message once, although they have a wait of 22 hours. */
   readonly neverAcks: boolean;
+  readonly acksAll: boolean;
 }
 
 const ofConsumer = /^\{"type":"io\.nats\.jetstream\.api\.v1\.consumer_(?:create|info)_response"/;
@@ -31,8 +32,14 @@ export class Consumers {
     this.#settings.set(`${stream}/${name}`, {
       waitsMs: waitsNs?.split(',').map((ns) => Number(ns) / 1e6) ?? [],
       neverAcks: text.includes('"ack_policy":"none"'),
+      acksAll: text.includes('"ack_policy":"all"'),
       deliveriesMax: most === undefined ? undefined : Number(most),
     });
+  }
+
+  /** Does this command settle the earlier messages of its consumer too? The server treats a term like an ack there. */
+  isCumulative(command: AckCommand, { stream, consumer }: StoredMessage): boolean {
+    return (command === 'ack' || command === 'term') && this.#settings.get(`${stream}/${consumer}`)?.acksAll === true;
   }
 
   /** `undefined`: this command settles the message. */

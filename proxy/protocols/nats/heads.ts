@@ -80,6 +80,7 @@ export class Heads {
       head.ids = [stored.sequence];
       head.messages = [stored.identity];
       head.mayWrite = command !== 'progress';
+      if (this.#consumers.isCumulative(command, stored)) head.isCumulative = true;
       return Object.assign(head, defined({ redelivery: this.#consumers.after(command, stored, payload) }));
     }
     const { call, stream = '' } = apiCallOf(subject) ?? {};

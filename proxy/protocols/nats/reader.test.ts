@@ -210,4 +210,14 @@ describe('the settings of a consumer', () => {
   ])('tell when a message comes again: %s', (_, config, last, expected) => {
     expect(read(...created(config), last).at(-1)?.head.redelivery).toEqual(expected);
   });
+
+  it.each([
+    ['all', '+ACK', true],
+    ['all', '+TERM', true],
+    ['all', '-NAK', undefined],
+    ['all', '+WPI', undefined],
+    ['explicit', '+ACK', undefined],
+  ])('tell whether an ack covers earlier messages: with the policy %s, %s', (policy, payload, expected) => {
+    expect(read(...created({ ack_policy: policy }), answered(payload)).at(-1)?.head.isCumulative).toBe(expected);
+  });
 });

@@ -83,7 +83,7 @@ export async function openState(
   );
   const roleOf = (node: string): string => nodes.find(({ name }) => name === node)?.role ?? node;
   const queues = brokerReader(links, roleOf, (record) => activity.background.includes(record), run.clock.now);
-  const sqs = sqsReader(links, roleOf, addresses);
+  const sqs = sqsReader(links, roleOf, addresses, run.clock.now);
   driver.onExit(queues.nodeEnded);
   const stored = together(readers);
   const read: StateReader['read'] = async () => {

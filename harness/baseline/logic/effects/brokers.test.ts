@@ -20,3 +20,28 @@ it.each([
     for (const listener of listeners) listener({ ...common, purpose, effect: 'applied' } as never);
   expect((await reader.read()).tables.map(({ name }) => name)).toEqual(expected);
 });
+
+it.each([
+  ['ack', { forwardedAt: 1 }, ['S/C/11@3', 'S/D/9@1']],
+  ['term', { forwardedAt: 1, redelivery: { inMs: 0, left: 0 } }, ['S/C/10@2', 'S/C/11@3', 'S/D/9@1']],
+  ['lost ack', {}, ['S/C/9@1', 'S/C/10@2', 'S/C/11@3', 'S/D/9@1']],
+])('a cumulative %s of JetStream leaves what it does not cover', async (method, rest, expected) => {
+  const listeners: ((record: TrafficRecord) => void)[] = [];
+  const plane = { onTraffic: (listener: (typeof listeners)[number]) => listeners.push(listener) };
+  const reader = brokerReader(
+    plane as never,
+    String,
+    () => false,
+    () => 0,
+  );
+  const tell = (record: object): void => {
+    const common = { protocol: 'nats', from: 'worker', to: 'broker', method: '', outcome: 'completed', endedAt: 0 };
+    for (const listener of listeners) listener({ ...common, ...record } as never);
+  };
+  tell({ purpose: 'ack', forwardedAt: 1 });
+  for (const message of ['S/C/9@1', 'S/C/10@2', 'S/C/11@3', 'S/D/9@1'])
+    tell({ purpose: 'delivery', messages: [message], redelivery: { inMs: 30_000 } });
+  tell({ purpose: 'ack', method, messages: ['S/C/10@2'], isCumulative: true, ...rest });
+  expect((await reader.read()).tables.flatMap(({ rows }) => [...rows.keys()])).toEqual(expected);
+  expect((await reader.held?.())?.map(({ key }) => key)).toEqual(expected);
+});

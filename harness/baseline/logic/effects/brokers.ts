@@ -3,7 +3,7 @@
  * acknowledged, because they wait or are dead letters. That needs no login and no library, and is the same for all.
  */
 import type { FaultPlane } from '../../../../core/contracts/links.ts';
-import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { earlierCoveredBy, type TrafficRecord } from '../../../../core/evidence/index.ts';
 import { masked } from '../../../../proxy/index.ts';
 import { watchPublished } from '../../../load/index.ts';
 import type { StoreReader, Table } from '../../../targets/index.ts';
@@ -51,7 +51,9 @@ export function brokerReader(
     if (purpose === 'delivery')
       for (const message of record.receipts ? messages : messages.slice(-1))
         if (!committed.has(message)) waiting.set(message, record);
-    if (purpose !== 'ack' || forwardedAt === undefined || status >= 400 || /nack|reject|term/.test(method)) return;
+    if (purpose !== 'ack' || forwardedAt === undefined || status >= 400) return;
+    for (const message of earlierCoveredBy(record, waiting.keys())) waiting.delete(message);
+    if (/nack|reject|term/.test(method)) return;
     acknowledging.add(roleOf(from));
     for (const message of messages) waiting.delete(message);
     if (protocol === 'kafka' && record.effect === 'applied') for (const message of messages) committed.add(message);

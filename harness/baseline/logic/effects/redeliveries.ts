@@ -1,5 +1,5 @@
 /** Follows what JetStream, RabbitMQ and Kafka will deliver by their own clocks. None of them can be hurried. */
-import type { Redelivery, TrafficRecord } from '../../../../core/evidence/traffic.ts';
+import { earlierCoveredBy, type Redelivery, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import type { Held } from '../../../targets/index.ts';
 
@@ -44,6 +44,7 @@ export class Redeliveries {
         this.#leasesMs.set(broker, Math.max(leaseMs, this.#leasesMs.get(broker) ?? 0));
       this.#nodes.set(broker, (this.#nodes.get(broker) ?? new Set()).add(from).add(to));
     } else if (forwardedAt === undefined) return;
+    for (const message of earlierCoveredBy(record, this.#awaited.keys())) this.#awaited.delete(message);
     const deliveries = (earlier?.deliveries ?? 0) + Number(purpose === 'delivery');
     if (redelivery !== undefined) {
       const { inMs, ...rest } = redelivery;

@@ -1,5 +1,5 @@
 /** Follows the work that spans several requests: transactions until their end, deliveries until their ack. */
-import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { earlierCoveredBy, type TrafficRecord } from '../../../../core/evidence/index.ts';
 
 /** A consumer that has never acknowledged anything after this time has automatic acknowledgements. */
 const firstAckNs = 2e9;
@@ -32,7 +32,8 @@ export class Unfinished {
       if (isWork && this.#acknowledges.get(edge) !== false)
         for (const one of messages) this.#deliveries.set(one, record);
     } else if (forwardedAt !== undefined && purpose !== 'idle' && (record.status ?? 0) < 400) {
-      for (const message of messages) this.#deliveries.delete(message);
+      for (const message of [...messages, ...earlierCoveredBy(record, this.#deliveries.keys())])
+        this.#deliveries.delete(message);
       if (messages.length >= listedMax) deleteWhere(this.#deliveries, (delivery) => delivery.edge === edge);
     }
   }

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { idLengths } from '../../../../core/evidence/journeys.ts';
 import { callTcp, openPlane, readAll, serveHttp } from './test-support/index.ts';
 
 interface Call {
@@ -72,6 +73,75 @@ test.each(Object.entries(protocols))('follows a message of SQS in the %s protoco
     ['ReceiveMessage orders', 'idle', undefined],
   ]);
   expect(records.map(({ published }) => published?.length)).toEqual([1, undefined, undefined, undefined, undefined]);
+});
+
+const [first, second] = ['qk3f9a2m'.padEnd(idLengths.key, 'a'), 'qk3f9a2m'.padEnd(idLengths.key, 'b')];
+const failedInXml = '<BatchResultErrorEntry><Id>1</Id></BatchResultErrorEntry>';
+const halfFailed = { Successful: [{ Id: '2' }], Failed: [{ Id: '1', Code: 'InternalError' }] };
+const Entries = [first, second].map((key, at) => ({ MessageBody: JSON.stringify({ Id: key }), Id: String(at + 1) }));
+const entriesOf = (prefix: string, name: string, values: readonly string[]): Record<string, string> =>
+  Object.fromEntries(
+    values.flatMap((value, at) => [
+      [`${prefix}.${at + 1}.Id`, String(at + 1)],
+      [`${prefix}.${at + 1}.${name}`, value],
+    ]),
+  );
+
+test.each([
+  ['JSON', inJson('AmazonSQS.SendMessageBatch', { QueueUrl, Entries }, halfFailed)],
+  [
+    'the query protocol',
+    inQuery(
+      'sqs',
+      { Action: 'SendMessageBatch', QueueUrl, ...entriesOf('Entry', 'MessageBody', [first, second]) },
+      `<Result>${failedInXml}<SendMessageBatchResultEntry><Id>2</Id></SendMessageBatchResultEntry></Result>`,
+    ),
+  ],
+  [
+    'SNS',
+    inQuery(
+      'sns',
+      { Action: 'PublishBatch', TopicArn: 'arn:orders', ...entriesOf('Entries.member', 'Message', [first, second]) },
+      '<Result><Failed><member><Id>1</Id></member></Failed><Successful><member><Id>2</Id></member></Successful></Result>',
+    ),
+  ],
+])('publishes no entry of a batch that has failed: %s', async (_, call) => {
+  expect(await recordsOf(call)).toMatchObject([
+    { effect: 'applied', published: [{ topic: 'orders', journeys: [second] }] },
+  ]);
+});
+
+test('publishes each entry of a batch, and has no effect if all have failed', async () => {
+  const results = [{ Successful: [{ Id: '1' }, { Id: '2' }], Failed: [] }, { Failed: [{ Id: '1' }, { Id: '2' }] }];
+  const records = await recordsOf(
+    ...results.map((result) => inJson('AmazonSQS.SendMessageBatch', { QueueUrl, Entries }, result)),
+  );
+  expect(records.map(({ effect, published }) => [effect, published?.map(({ journeys }) => journeys)])).toEqual([
+    ['applied', [[first], [second]]],
+    ['none', []],
+  ]);
+});
+
+test('deletes or hides no message whose entry has failed', async () => {
+  const Messages = ['a', 'b'].map((ReceiptHandle, at) => ({ MessageId: `m${at + 1}`, ReceiptHandle }));
+  const hiding = ['a', 'b'].map((ReceiptHandle, at) => ({ Id: String(at + 1), ReceiptHandle, VisibilityTimeout: at }));
+  const records = await recordsOf(
+    inJson('AmazonSQS.ReceiveMessage', { QueueUrl, VisibilityTimeout: 5 }, { Messages }),
+    inJson('AmazonSQS.ChangeMessageVisibilityBatch', { QueueUrl, Entries: hiding }, halfFailed),
+    inQuery(
+      'sqs',
+      { Action: 'DeleteMessageBatch', QueueUrl, ...entriesOf('Entry', 'ReceiptHandle', ['a', 'b']) },
+      `<Result>${failedInXml}<DeleteMessageBatchResultEntry><Id>2</Id></DeleteMessageBatchResultEntry></Result>`,
+    ),
+  );
+  expect(records.map(({ messages, invisibleMs }) => [messages, invisibleMs])).toEqual([
+    [
+      ['m1', 'm2'],
+      [5000, 5000],
+    ],
+    [['m2'], [1000]],
+    [['m2'], undefined],
+  ]);
 });
 
 test('takes a publish of SNS for a message only if it has a topic', async () => {

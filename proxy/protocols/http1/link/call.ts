@@ -136,7 +136,7 @@ export function objectEventsOf(call: ProxiedCall): readonly ObjectEvent[] | unde
   return s3.events(response.status, response.state === 'complete');
 }
 
-/** What the whole response to a poll of a queue has brought. */
+/** What the whole response to a call of a queue has said. */
 export const toldOf = ({ queue, response }: ProxiedCall): RequestFacts | undefined =>
   response.state === 'complete' ? queue?.told(response.status) : undefined;
 
@@ -162,7 +162,7 @@ export function recordOf(call: ProxiedCall, outcome: TrafficRecord['outcome'], e
     effect:
       response.status === undefined
         ? effectOf(request, undefined, call.begun)
-        : effectOfHttp(request, response.status, answer),
+        : (told?.effect ?? effectOfHttp(request, response.status, answer)),
     requestBytes: call.requestBytes,
     responseBytes: call.responseBytes,
     forwardedAt,

@@ -75,7 +75,7 @@ export class ReturnPath {
       else call.inbound.push(bytes);
       // Only its body tells whether a poll has found work.
       if (status === undefined || (call.request.isPoll && call.response.state === 'body')) return;
-      this.#choose(call, { ...toldOf(call), status, effect: effectOfHttp(call.request, status) });
+      this.#choose(call, { status, effect: effectOfHttp(call.request, status), ...toldOf(call) });
       return;
     }
     if (withholdsResponse(call.action)) return;
