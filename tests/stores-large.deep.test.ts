@@ -1,6 +1,8 @@
 /** A look reads only what has changed, and misses nothing. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { MongoClient } from 'mongodb';
 import pg from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -16,6 +18,12 @@ import { open, openPostgres, startPostgres, textsOf } from './test-support/store
 import { temporaryDirectory } from './test-support/whole-run.ts';
 
 type Opened = Awaited<ReturnType<typeof open>>;
+
+function heapAfterCollection(): number {
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  return process.memoryUsage().heapUsed;
+}
 
 describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
   const seed = `create table stock (id int primary key, n int, note text);
@@ -118,6 +126,26 @@ describe.runIf(findPostgresql() !== undefined)('PostgreSQL', () => {
     const between = (from: number, to: number) =>
       textsOf(changesBetween(snapshots[from] as Snapshot, snapshots[to] as Snapshot));
     expect([between(0, 3), between(2, 1)]).toEqual([['stock changed n=-3'], ['stock changed n=+1']]);
+  });
+
+  it('keeps seeded rows out of memory, and finds one by its key', async () => {
+    const { read, run } = await openPostgres(
+      'create table bookings (id text primary key, n int, note text)',
+      `insert into bookings select 'old "' || n, 9, repeat('x', 200) from generate_series(1, 300000) as n`,
+    );
+    const usedBytes = heapAfterCollection();
+    const before = await read();
+    await run(`update bookings set n = 2 where id = 'old "7'; delete from bookings where id = 'old "299999'`);
+    const after = await read();
+    const valuesIn = ({ tables }: Snapshot) =>
+      ['old "7', 'old "299999', 'old "5000'].map((id) => tables[0]?.rows.get(JSON.stringify([id]))?.['n']);
+    expect([valuesIn(before), valuesIn(after)]).toEqual([
+      [9, 9, 9],
+      [2, undefined, 9],
+    ]);
+    // The text of the rows has 70 MB.
+    expect(heapAfterCollection() - usedBytes).toBeLessThan(15e6);
+    expect([before, after].map(({ tables }) => tables[0]?.rows.size)).toEqual([300_000, 299_999]);
   });
 
   it('shows a transaction once it commits, also one that is older than the first look', async () => {

@@ -1,10 +1,12 @@
 /** One time of a row is aged in a real store, unless the application has changed it since. */
+
 import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { stampsIn } from '../harness/baseline/live/leases/stamps.ts';
 import { mongodb } from '../harness/targets/stores/mongodb/index.ts';
 import { mysql } from '../harness/targets/stores/mysql/index.ts';
+import { allRows } from '../harness/targets/stores/pages.ts';
 import { redis } from '../harness/targets/stores/redis/index.ts';
 import type { StoreReader } from '../harness/targets/stores/state.ts';
 import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
@@ -17,7 +19,9 @@ import { temporaryDirectory } from './test-support/whole-run.ts';
 
 async function expectAgeing(reader: StoreReader, count: number): Promise<void> {
   const rowsOf = async () =>
-    (await reader.read()).tables.flatMap(({ name, rows }) => [...rows].map(([key, row]) => ({ name, key, row })));
+    (await reader.read()).tables.flatMap((table) =>
+      [...allRows(table)].map(([key, row]) => ({ name: table.name, key, row })),
+    );
   const before = await rowsOf();
   const stamps = before.flatMap(({ name, key, row }) => stampsIn(name, key, row, Date.now()));
   expect(stamps).toHaveLength(count);
@@ -63,7 +67,7 @@ it.runIf(hasRedis())('a lock in Redis loses the time that a job skips', async ()
   const { tables } = await reader.read();
   const rowIn = (table: string) => ({
     table,
-    key: [...(tables.find(({ name }) => name === table)?.rows.keys() ?? [])].join(),
+    key: [...allRows(tables.find(({ name }) => name === table)).keys()].join(),
   });
   const rows = [{ ...rowIn('db/lock'), keepsPace: true } as const, { ...rowIn('db/retry'), isJob: true } as const];
   // The second time, the job is due already.

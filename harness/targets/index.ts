@@ -48,11 +48,11 @@ export type { StoreKind, StorePlace } from './stores/kind.ts';
 export { kindAtPort } from './stores/login.ts';
 export { objectReader } from './stores/objects.ts';
 export { type StoreNode, whyForeign, withoutWrites } from './stores/origin.ts';
+export { allRows, differingRows, recentRows, rowsThatMayHave } from './stores/pages.ts';
 export { openReader } from './stores/reader.ts';
 export { sqliteReader } from './stores/sqlite/index.ts';
 export { sqsReader } from './stores/sqs.ts';
 export {
-  differingRows,
   type ExpiringKey,
   type Held,
   type Row,

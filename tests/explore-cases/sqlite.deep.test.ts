@@ -1,16 +1,12 @@
 /** SQLite as the only store, wherever its file lies. */
-import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hasCompose } from '../test-support/engine.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { patient, projectOf, type Report } from './support/project.ts';
 import { expectFinding, expectVerdict } from './support/verdicts.ts';
 
-const library = 'node_modules/node-sqlite3-wasm';
-
 async function explore(options: Record<string, string>, ...more: string[]): Promise<Report> {
   const project = await projectOf('sqlite');
-  cpSync(new URL(`../../${library}`, import.meta.url), project.file(library), { recursive: true });
   const only = ['lost-response api>pay.example'];
   return project.explore({
     target: 'target.ts',

@@ -6,6 +6,7 @@ import { breaksPromise, questionsOf } from '../../../core/evidence/exploration.t
 import { deep } from '../../../tests/test-support/cases.ts';
 import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
 import { wordLists } from '../../baseline/logic/policy/names.ts';
+import { allRows } from '../../targets/index.ts';
 import { type Mistake, mistakes, plainShop, shopsWith } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, teamRulings } from './test-support/index.ts';
 
@@ -32,7 +33,7 @@ const renaming =
       const tables = snapshot.tables.map((table) => ({
         ...table,
         name: nameOf(table.name),
-        rows: new Map([...table.rows].map(([key, row]) => [key, renamed(row)])),
+        rows: new Map([...allRows(table)].map(([key, row]) => [key, renamed(row)])),
       }));
       return { ...snapshot, tables };
     };

@@ -1,7 +1,9 @@
 /** Simulated shops that keep a receipt of each order, as an object of S3 or as a file. */
+
 import { describe, expect, test } from 'vitest';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
+import { allRows } from '../../targets/index.ts';
 import type { Row, Table } from '../../targets/stores/state.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated } from './test-support/index.ts';
@@ -43,11 +45,11 @@ function withReceipts(
   const named = (table: Table): Table => ({
     ...table,
     name,
-    rows: new Map([...table.rows].map(([key, row]) => [key, { ...row, receipt: `r${String(row['id'])}.pdf` }])),
+    rows: new Map([...allRows(table)].map(([key, row]) => [key, { ...row, receipt: `r${String(row['id'])}.pdf` }])),
   });
   const read: RunningSystem['state']['read'] = async () => {
     const { tables, ...rest } = await system.state.read();
-    const orders = [...(tables.find((table) => table.name === 'orders')?.rows.values() ?? [])];
+    const orders = [...allRows(tables.find((table) => table.name === 'orders')).values()];
     const paid = orders.filter(({ state }) => state !== 'pending').map(({ id }) => `receipts/r${String(id)}.pdf`);
     const receipts = (moment === 'once paid' ? paid : written).map((place) => rowOf(place, 900));
     const log = kind === 'file' ? [rowOf('access.log', requests)] : [];

@@ -1,6 +1,8 @@
 /** The waits that a run of `harness test` shortens or shares, through the real scheduler on a simulated shop. */
+
 import { deserialize, serialize } from 'node:v8';
 import { describe, expect, it } from 'vitest';
+import { allRows } from '../../targets/index.ts';
 import { entriesOf } from '../verdict/index.ts';
 import { checksOf } from '../verdict/log.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
@@ -34,7 +36,7 @@ describe('the confirmation of a double', () => {
     async function read() {
       const { tables, ...rest } = await system.state.read();
       const tidied = tables.map((one) =>
-        one.name === 'invoices' ? { ...one, rows: new Map([...one.rows].filter(isKept)) } : one,
+        one.name === 'invoices' ? { ...one, rows: new Map([...allRows(one)].filter(isKept)) } : one,
       );
       return { ...rest, tables: tidied };
     }

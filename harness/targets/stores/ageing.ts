@@ -1,5 +1,6 @@
 /** Ageing is a write of the harness, and must not look like a difference between two trials. */
-import { type Ageing, differingRows, type Row, type Snapshot, type StoreReader } from './state.ts';
+import { differingRows } from './pages.ts';
+import type { Ageing, Row, Snapshot, StoreReader } from './state.ts';
 import { hourMs, isStep, liesAhead, timeIn, typedTime } from './times.ts';
 
 /** Its snapshots say which times it has set back, and how far. */

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import type { ObjectEvent } from '../../../core/contracts/objects.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { objectReader } from './objects.ts';
+import { allRows } from './pages.ts';
 
 const object = 'files/a';
 const put: ObjectEvent = { does: 'put', object, content: { size: 3 } };
@@ -25,7 +26,7 @@ async function rowsAfter(events: readonly ObjectEvent[], times: readonly number[
     },
     String,
   );
-  return (await read()).tables.flatMap(({ rows }) => [...rows.values()]);
+  return (await read()).tables.flatMap((table) => [...allRows(table).values()]);
 }
 
 const there = [{ key: 'a', size: 3 }];

@@ -1,6 +1,7 @@
 /** What the readers of SQL servers share: rows from the values of columns, and ageing. */
 import { maskValues, type Dialect as Syntax, scriptOf } from '../../../proxy/sql/index.ts';
 import type { OtherLogin, StorePlace } from './kind.ts';
+import type { RowFormat } from './pages.ts';
 import type { Cell, Row, RowToAge, StoreReader, Table } from './state.ts';
 import { typedTime, withoutType } from './times.ts';
 
@@ -109,7 +110,7 @@ export function selectedOf({ quoted, textOf }: Dialect, columns: readonly Column
 }
 
 /** `found`: for each row, the values of `selectedOf`. */
-export function rowsOf(columns: readonly Column[], found: readonly (readonly unknown[])[]): Table['rows'] {
+export function rowsOf(columns: readonly Column[], found: readonly (readonly unknown[])[]): ReadonlyMap<string, Row> {
   const rows = new Map<string, Row>();
   const equals = new Map<string, number>();
   for (const values of found) {
@@ -124,6 +125,20 @@ export function rowsOf(columns: readonly Column[], found: readonly (readonly unk
   }
   return rows;
 }
+
+/** Of a key that `rowsOf` has made: the last value of `selectedOf`. `undefined`: the row has no key of its own. */
+export const lastKeyText = (key: string): string | undefined =>
+  key.startsWith('[') ? (JSON.parse(key) as string[]).at(-1) : undefined;
+
+/** For rows whose text is a JSON array of the values of `selectedOf`. */
+export const jsonFormatOf = (columns: readonly Column[]): RowFormat => ({
+  rowsOf: (texts) =>
+    rowsOf(
+      columns,
+      texts.map((text) => JSON.parse(text) as unknown[]),
+    ),
+  hintOf: (key) => (lastKeyText(key) === undefined ? '' : `${JSON.stringify(lastKeyText(key))}]`),
+});
 
 function plainValue(value: unknown, column: Column): unknown {
   const { meaning } = column;

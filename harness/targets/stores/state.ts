@@ -1,4 +1,5 @@
 /** The durable state of a system, in one form for every kind of store. */
+import type { PagedRows } from './pages.ts';
 
 /**
  * Plain JSON, nested where the store nests. Numbers are numbers, also those that a driver gives as strings. `times.ts`
@@ -20,20 +21,10 @@ export interface Table {
    * expire after the horizon, and a `queue` a row for each waiting message.
    */
   readonly kind: 'rows' | 'call' | 'mail' | 'object' | 'file' | 'cache' | 'queue' | 'topic';
-  /** By primary key. Without one, by content and a number among equals. */
-  readonly rows: ReadonlyMap<string, Row>;
+  /** By primary key. Without one, by content and a number among equals. `pages.ts` has the ways to go through them. */
+  readonly rows: ReadonlyMap<string, Row> | PagedRows;
   readonly isKeyless?: true;
-  /** If it has these, it may be huge, and `rows` is computed when it is first used. Prefer `differingRows`. */
-  readonly pages?: Pages;
 }
-
-export interface Pages {
-  /** Each has the texts of some rows, joined by `rowSeparator`. Most are the same in two snapshots. */
-  readonly texts: readonly (string | undefined)[];
-  rowsOf(texts: readonly string[]): Table['rows'];
-}
-
-export const rowSeparator = '\0';
 
 /** By column: the time that the harness has left in a row, and how far it has set it back in all. */
 export type Ageing = ReadonlyMap<string, { readonly toMs: number; readonly byMs: number }>;
@@ -168,25 +159,6 @@ export const tooLarge = (name: string, reason: string): Snapshot['unread'][numbe
   reason: `${reason}, so start with less data in it if you can`,
   isTooLarge: true,
 });
-
-/** The rows of one table in two snapshots. Those that are equal in both may be left out. */
-export function differingRows(was: Table | undefined, is: Table | undefined): readonly [Table['rows'], Table['rows']] {
-  if (was === is) return [new Map(), new Map()];
-  if (was?.pages === undefined || is?.pages === undefined) return [was?.rows ?? new Map(), is?.rows ?? new Map()];
-  const [old, now] = [was.pages.texts, is.pages.texts];
-  const surplus = new Map<string, number>();
-  const count = (page: string | undefined, by: number): void => {
-    for (const text of page?.split(rowSeparator) ?? []) surplus.set(text, (surplus.get(text) ?? 0) + by);
-  };
-  for (let at = 0; at < Math.max(old.length, now.length); at += 1) {
-    if (old[at] === now[at]) continue;
-    count(old[at], -1);
-    count(now[at], 1);
-  }
-  const textsOf = (sign: number): readonly string[] =>
-    [...surplus].flatMap(([text, times]) => Array<string>(Math.max(0, sign * times)).fill(text));
-  return [was.pages.rowsOf(textsOf(-1)), is.pages.rowsOf(textsOf(1))];
-}
 
 export function together(readers: readonly StoreReader[]): Required<StoreReader> {
   return {

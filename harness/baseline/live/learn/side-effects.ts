@@ -2,7 +2,7 @@
  * A service that starts may register itself, and a new leader raises a token. Neither is an effect of a customer. A
  * control finds such changes: the same disturbance with no customer.
  */
-import type { Snapshot } from '../../../targets/index.ts';
+import { type Row, rowsThatMayHave, type Snapshot } from '../../../targets/index.ts';
 import { type Change, changesBetween, hasBalance, namesQuantity } from '../../logic/index.ts';
 import { carriesId, type Instance } from '../system/index.ts';
 import type { LearningContext } from './clean-run.ts';
@@ -28,8 +28,9 @@ export function mayBeSideEffect(context: LearningContext, change: Change): boole
 function isLikeFirstStart({ masks, changeLog }: LearningContext, change: Change): boolean {
   const words = change.is === 'added' && change.kind === 'rows' ? masks.words.unusualIn(change) : [];
   if (words.length === 0 || hasBalance(change) || [...change.cells.keys()].some(namesQuantity)) return false;
-  const rows = changeLog.first.tables.find(({ name }) => name === change.table)?.rows.values() ?? [];
-  return [...rows].some((row) => words.every(([column, value]) => row[column] === value));
+  const table = changeLog.first.tables.find(({ name }) => name === change.table);
+  const isAlike = (row: Row): boolean => words.every(([column, value]) => row[column] === value);
+  return table !== undefined && rowsThatMayHave(table, words[0]?.[1] ?? '').some(isAlike);
 }
 
 /**

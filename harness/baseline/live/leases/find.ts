@@ -3,7 +3,14 @@
  * times must stay: an order that is six hours older may be cancelled, and without its key a job may be done twice.
  */
 import { recordedSqlLength, type TrafficRecord } from '../../../../core/evidence/traffic.ts';
-import { differingRows, type ExpiringKey, type Snapshot, type Table } from '../../../targets/index.ts';
+import {
+  differingRows,
+  type ExpiringKey,
+  type Row,
+  recentRows,
+  type Snapshot,
+  type Table,
+} from '../../../targets/index.ts';
 import { isTableOf, objectsOf } from '../../logic/index.ts';
 import { rowOf } from '../system/index.ts';
 import type { Write } from './node-writes.ts';
@@ -43,7 +50,7 @@ const wordLeast = 4;
 export function findLease(search: Search): { readonly ofJob: readonly Stamp[]; readonly ofNode: readonly Stamp[] } {
   const { before, now, nowMs, heartbeats, customers } = search;
   const { tables } = now.snapshot;
-  const stampsOf = ({ name }: Table, rows: Table['rows']): readonly Stamp[] =>
+  const stampsOf = ({ name }: Table, rows: ReadonlyMap<string, Row>): readonly Stamp[] =>
     [...rows].flatMap(([key, row]) => stampsIn(name, key, row, nowMs));
   const keys = now.expiring.flatMap((key) => stampOfKey(key, nowMs));
 
@@ -63,7 +70,7 @@ export function findLease(search: Search): { readonly ofJob: readonly Stamp[]; r
 
   const renewed = tables.filter(({ name }) => heartbeats.some((write) => mayWriteTo(name, write, search)));
   const taken = new Set(ofJob.map(identityOf));
-  const ofNode = [...keys, ...renewed.flatMap((table) => stampsOf(table, table.rows))].filter(
+  const ofNode = [...keys, ...renewed.flatMap((table) => stampsOf(table, recentRows(table)))].filter(
     (stamp) => !taken.has(identityOf(stamp)) && heartbeats.some((write) => renews(write, stamp, search)),
   );
   return { ofJob, ofNode };

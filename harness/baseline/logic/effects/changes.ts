@@ -4,6 +4,7 @@ import type { StandInCall } from '../../../../core/contracts/stand-ins.ts';
 import { mailMethod } from '../../../../core/evidence/mails.ts';
 import { masked } from '../../../../proxy/index.ts';
 import {
+  allRows,
   anyTime,
   differingRows,
   isTypedTime,
@@ -126,15 +127,15 @@ function byId({ tables }: Snapshot): ReadonlyMap<string, Table> {
   for (const table of tables) {
     const id = `${table.kind} ${table.name}`;
     const other = named.get(id);
-    named.set(id, other === undefined ? table : { ...table, rows: new Map([...other.rows, ...table.rows]) });
+    named.set(id, other === undefined ? table : { ...table, rows: new Map([...allRows(other), ...allRows(table)]) });
   }
   return named;
 }
 
 function differencesOf(
   table: Table,
-  was: Table['rows'],
-  is: Table['rows'],
+  was: ReadonlyMap<string, Row>,
+  is: ReadonlyMap<string, Row>,
   valuesAt: (key: string, earlier: Row | undefined, row: Row) => RowDifference['values'],
 ): readonly RowDifference[] {
   const { kind, isKeyless } = table;

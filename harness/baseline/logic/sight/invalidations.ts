@@ -3,7 +3,7 @@
  * If its DEL is then lost, nothing has changed, so the harness must look whether it is still there.
  */
 import type { ToldStep } from '../../../load/index.ts';
-import type { Snapshot } from '../../../targets/index.ts';
+import { recentRows, type Snapshot } from '../../../targets/index.ts';
 import { type Change, type Effect, isAmong, isRecord, minus, withoutPolls } from '../model/index.ts';
 import type { Baseline } from '../oracle/index.ts';
 import { objectsOf, type SeenSeam, stepOf } from '../plan/index.ts';
@@ -31,7 +31,8 @@ export const isOfKey = (row: Pick<Change, 'table' | 'key'>, { table, key }: Inva
 const isIn = ({ tables }: Snapshot, removed: Invalidation): boolean =>
   tables.some(
     (one) =>
-      one.name === removed.table && [...one.rows.keys()].some((key) => isOfKey({ table: one.name, key }, removed)),
+      one.name === removed.table &&
+      [...recentRows(one).keys()].some((key) => isOfKey({ table: one.name, key }, removed)),
   );
 
 /** `after`: the state in which the last of the runs has ended. */

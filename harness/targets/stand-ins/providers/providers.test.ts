@@ -1,4 +1,5 @@
 /** Each provider, as its official SDK for Node.js sees it. */
+
 import Anthropic from '@anthropic-ai/sdk';
 import sendgrid from '@sendgrid/mail';
 import OpenAI from 'openai';
@@ -6,14 +7,15 @@ import { ServerClient } from 'postmark';
 import { Resend } from 'resend';
 import { expect, it } from 'vitest';
 import { tablesOfCalls } from '../../../baseline/logic/effects/changes.ts';
+import { allRows } from '../../stores/pages.ts';
 import { openStandIn } from '../test-support/open.ts';
 import { providerStandIn } from './index.ts';
 
 async function open(name: string) {
   const opened = await openStandIn('api.example', providerStandIn(name));
   const effects = () =>
-    tablesOfCalls(opened.calls).flatMap(({ kind, rows }) =>
-      [...rows.values()].map((row) => [kind, ...Object.values(row)].join(' ')),
+    tablesOfCalls(opened.calls).flatMap((table) =>
+      [...allRows(table).values()].map((row) => [table.kind, ...Object.values(row)].join(' ')),
     );
   return { ...opened, effects };
 }

@@ -1,9 +1,7 @@
-/**
- * The harness's copy of one table, page by page. It has the old values, which the log doesn't. Rows stay text until
- * they differ, so a million of them take little memory, and two looks share all pages that have not changed.
- */
-import { type Column, pathOf, type Query, rowsOf, selectedOf, shapeOf } from '../sql.ts';
-import { type Pages, rowSeparator, type Table } from '../state.ts';
+/** The harness's copy of one table, page by page. It has the old values, which the log doesn't. */
+import { type Page, PagedRows, type RowFormat } from '../pages.ts';
+import { type Column, lastKeyText, pathOf, type Query, rowsOf, selectedOf, shapeOf } from '../sql.ts';
+import type { Table } from '../state.ts';
 import { dialect } from './dialect.ts';
 
 export interface Relation {
@@ -17,6 +15,8 @@ export interface Relation {
   readonly storage: 'logged' | 'unlogged' | 'other';
   /** Policies of row-level security apply to the harness's user. */
   readonly is_filtered: boolean;
+  /** Before version 14, PostgreSQL scans the whole table for a range of places. */
+  readonly has_ranges: boolean;
 }
 
 export interface Copy {
@@ -24,7 +24,7 @@ export interface Copy {
   /** For each page, the sum of `rowHash`. */
   readonly sums: readonly (number | undefined)[];
   /** Absent: it is too large, so only the sums are kept. */
-  readonly table?: Table & { readonly pages: Pages };
+  readonly table?: Table & { readonly rows: PagedRows };
   readonly bytes: number;
 }
 
@@ -35,7 +35,7 @@ export type ParserOf = (type: number) => (text: string) => unknown;
  * PostgreSQL 11 lacks.
  */
 const rowHash = "hashtext(encode(tidsend(ctid) || xidsend(xmin), 'hex'))";
-const fetchedRows = 20_000;
+const fetchedPages = 100;
 
 export const sourceOf = ({ columns }: Relation): string => pathOf(dialect, columns[0] as Column);
 
@@ -44,68 +44,74 @@ export const totalQuery = (source: string, place: number): string =>
 
 export const totalOf = ({ sums }: Copy): number => sums.reduce<number>((total, sum = 0) => total + sum, 0);
 
-/** By all places that they can have, because PostgreSQL 13 would scan the whole table for a range. */
-const within = (pages: readonly number[] | undefined): string =>
-  pages === undefined
-    ? ''
-    : `where ctid = any(array(select format('(%s,%s)', page, item)::tid from unnest('{${pages}}'::bigint[]) as page,
-        generate_series(1, current_setting('block_size')::int / 28) as item))`;
+/** Returns `page`, `total` and the further aggregates for each of these pages, or of all, that has rows. */
+function pagesQuery(relation: Relation, pages: readonly number[] | undefined, ...aggregates: string[]): string {
+  const list = ['count(*) as size', ...aggregates];
+  const source = sourceOf(relation);
+  if (relation.storage === 'other') return `select 0 as page, 0 as total, ${list} from ${source} having count(*) > 0`;
+  const pageBytes = "current_setting('block_size')::int";
+  const bytes = `(select max(pg_relation_size(id)) from unnest('{${relation.oids}}'::oid[]) as id)`;
+  const numbers = pages ? `unnest('{${pages}}'::bigint[])` : `generate_series(0, ${bytes} / ${pageBytes} - 1)`;
+  // Qualified, because the table may have a column with any name.
+  const placeOf = (item: string): string => `format('(%s,%s)', pages.page, ${item})::tid`;
+  const isOnPage = relation.has_ranges
+    ? `ctid between ${placeOf('0')} and ${placeOf('65535')}`
+    : `ctid = any(array(select ${placeOf('item')} from generate_series(1, ${pageBytes} / 28) as item))`;
+  return `select pages.page, found.* from ${numbers} as pages (page),
+    lateral (select sum(${rowHash})::float8 as total, ${list} from ${source} as source where ${isOnPage}) as found
+    where found.size > 0`;
+}
 
 /** Of these pages, or of all. */
 export async function sumsOf(query: Query, relation: Relation, pages?: readonly number[]): Promise<Copy['sums']> {
   const sums: number[] = [];
-  const list = `(ctid::text::point)[0] as page, sum(${rowHash})::float8 as total`;
-  for (const { page, total } of await query(`select ${list} from ${sourceOf(relation)} ${within(pages)} group by 1`))
-    sums[Number(page)] = Number(total);
+  for (const { page, total } of await query(pagesQuery(relation, pages))) sums[Number(page)] = Number(total);
   return sums;
 }
 
-export function emptyCopy(relation: Relation, parserOf: ParserOf, bytes: number): Required<Copy> {
-  const parsers = relation.columns.map(({ type, meaning }) => (meaning === 'other' ? parserOf(type) : String));
+/** The server joins the rows of a page, so the client has nothing to do for each. Fills in `sums`. */
+async function* readPages(
+  query: Query,
+  relation: Relation,
+  sums: (number | undefined)[],
+  pages?: readonly number[],
+): AsyncIterable<Page> {
+  const content = `array_to_json(array_agg(row(${selectedOf(dialect, relation.columns)})::text))::text as content`;
+  for (let start = `declare copied no scroll cursor for ${pagesQuery(relation, pages, content)}; `; ; start = '') {
+    const found = await query(`${start}fetch ${fetchedPages} from copied`);
+    for (const { page, total, size, content } of found) {
+      sums[Number(page)] = Number(total);
+      yield { number: Number(page), size: Number(size), content: String(content) };
+    }
+    if (found.length < fetchedPages) return;
+  }
+}
+
+export async function copyOf(query: Query, relation: Relation, parserOf: ParserOf, bytes: number): Promise<Copy> {
+  const sums: number[] = [];
+  const rows = await PagedRows.of(formatOf(relation, parserOf), readPages(query, relation, sums));
+  return { relation, sums, bytes, table: { ...shapeOf(relation.name, relation.columns), rows } };
+}
+
+/** With these pages as they are now. */
+export async function refreshed(query: Query, copy: Required<Copy>, pages: readonly number[]): Promise<Copy> {
+  const sums = copy.sums.slice();
+  for (const page of pages) sums[page] = undefined;
+  const found: Page[] = [];
+  for await (const page of readPages(query, copy.relation, sums, pages)) found.push(page);
+  return { ...copy, sums, table: { ...copy.table, rows: copy.table.rows.with(pages, found) } };
+}
+
+function formatOf({ columns }: Relation, parserOf: ParserOf): RowFormat {
+  const parsers = columns.map(({ type, meaning }) => (meaning === 'other' ? parserOf(type) : String));
   const valuesOf = (text: string): readonly unknown[] =>
     fieldsOf(text).map((field, at) => (field === null ? null : (parsers[at] ?? String)(field)));
-  const pages: Pages = { texts: [], rowsOf: (texts) => rowsOf(relation.columns, texts.map(valuesOf)) };
-  return { relation, sums: [], table: tableOf(relation, pages), bytes };
-}
-
-/** With these pages, or all, as they are now. */
-export async function refreshed(query: Query, copy: Required<Copy>, pages?: readonly number[]): Promise<Copy> {
-  const { relation, table } = copy;
-  const [texts, sums] = pages === undefined ? [[], []] : [table.pages.texts.slice(), copy.sums.slice()];
-  for (const page of pages ?? []) [texts[page], sums[page]] = [undefined, undefined];
-  const [place, hash] = relation.storage === 'other' ? ["'(0,0)'", '0'] : ['ctid', rowHash];
-  const list = `${place} as place, ${hash} as hash, row(${selectedOf(dialect, relation.columns)})::text as content`;
-  const select = `select ${list} from ${sourceOf(relation)} ${within(pages)}`;
-  for await (const rows of batchesOf(query, select, pages === undefined)) {
-    const contents = new Map<number, unknown[]>();
-    for (const row of rows) {
-      const page = Number.parseInt(String(row['place']).slice(1), 10);
-      if (!contents.has(page)) contents.set(page, texts[page] === undefined ? [] : [texts[page]]);
-      contents.get(page)?.push(row['content']);
-      sums[page] = (sums[page] ?? 0) + Number(row['hash']);
-    }
-    for (const [page, content] of contents) texts[page] = content.join(rowSeparator);
-  }
-  return { ...copy, sums, table: tableOf(relation, { ...table.pages, texts }) };
-}
-
-async function* batchesOf(query: Query, select: string, mayBeMany: boolean): AsyncIterable<Awaited<ReturnType<Query>>> {
-  if (!mayBeMany) return yield await query(select);
-  for (let start = `declare copied no scroll cursor for ${select}; `; ; start = '') {
-    const rows = await query(`${start}fetch ${fetchedRows} from copied`);
-    yield rows;
-    if (rows.length < fetchedRows) return;
-  }
-}
-
-function tableOf({ name, columns }: Relation, pages: Pages): Table & { readonly pages: Pages } {
-  let rows: Table['rows'] | undefined;
   return {
-    ...shapeOf(name, columns),
-    pages,
-    get rows() {
-      rows ??= pages.rowsOf(pages.texts.flatMap((text) => text?.split(rowSeparator) ?? []));
-      return rows;
+    rowsOf: (texts) => rowsOf(columns, texts.map(valuesOf)),
+    hintOf(key) {
+      const last = lastKeyText(key) ?? '';
+      // A field with other characters may be quoted.
+      return /^[\w-]+$/.test(last) ? `,${last})` : (last.match(/[\w -]+/)?.[0] ?? '');
     },
   };
 }

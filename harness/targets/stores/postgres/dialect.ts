@@ -47,7 +47,7 @@ export const storageQuery = `with recursive parts as (
   select root, array_agg(part order by part) as oids, array_agg(relfilenode order by part) as files,
     case when bool_or(relkind = 'f' or relkind = 'r' and amname <> 'heap') then 'other'
       when bool_or(relpersistence <> 'p') then 'unlogged' else 'logged' end as storage,
-    row_security_active(root) as is_filtered
+    row_security_active(root) as is_filtered, current_setting('server_version_num')::int >= 140000 as has_ranges
   from parts join pg_class on pg_class.oid = part left join pg_am on pg_am.oid = relam group by root`;
 
 /** Those on which the two queries depend. */

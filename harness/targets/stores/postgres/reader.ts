@@ -9,7 +9,7 @@ import { rowsMax, type Snapshot, type StoreReader, tooLarge } from '../state.ts'
 import { type Catalog, catalogOf } from './catalog.ts';
 import {
   type Copy,
-  emptyCopy,
+  copyOf,
   type ParserOf,
   type Relation,
   refreshed,
@@ -86,7 +86,7 @@ async function lookAgain(look: Look, earlier: Seen): Promise<Seen> {
   const relations = new Set(catalog.relations);
   const known = [...earlier.copies.values()].filter(({ relation }) => relations.has(relation));
   for (const [copy, pages] of await changedPages(query, known, writes)) {
-    const now = pages.length === 0 ? copy : await updated(query, copy, pages);
+    const now = pages.length === 0 ? copy : await updated(look, copy, pages);
     if (now !== undefined) copies.set(copy.relation.name, now);
   }
   for (const [name, { table }] of earlier.copies)
@@ -102,10 +102,11 @@ async function lookAgain(look: Look, earlier: Seen): Promise<Seen> {
 }
 
 /** `undefined`: it has changed, and only its checksums were kept. */
-async function updated(query: Query, copy: Copy, pages: readonly number[]): Promise<Copy | undefined> {
+async function updated({ query, parserOf }: Look, copy: Copy, pages: readonly number[]): Promise<Copy | undefined> {
   const { relation, table, sums } = copy;
   const areMost = pages.length > Math.max(10, sums.length / 2);
-  if (table !== undefined) return refreshed(query, { ...copy, table }, areMost ? undefined : pages);
+  if (table !== undefined)
+    return areMost ? copyOf(query, relation, parserOf, copy.bytes) : refreshed(query, { ...copy, table }, pages);
   // The log also names pages on which a row was only locked, or written in vain.
   const now = await sumsOf(query, relation, pages);
   return pages.every((page) => now[page] === sums[page]) ? copy : undefined;
@@ -150,12 +151,12 @@ async function firstCopy(
 ): Promise<Copy | string> {
   if (relation.storage === 'other') {
     const beyond = await query(`select from ${sourceOf(relation)} offset ${rowsMax} limit 1`);
-    return beyond.length > 0 ? `it has more than ${rowsMax} rows` : refreshed(query, emptyCopy(relation, parserOf, 0));
+    return beyond.length > 0 ? `it has more than ${rowsMax} rows` : copyOf(query, relation, parserOf, 0);
   }
   const [size] = await query(`select sum(pg_table_size(id)) as bytes from unnest('{${relation.oids}}'::oid[]) as id`);
   const bytes = Number(size?.['bytes']);
   if (bytes <= smallBytes || bytes + bytesOf(others.filter(({ table }) => table)) <= copiedBytesMax)
-    return refreshed(query, emptyCopy(relation, parserOf, bytes));
+    return copyOf(query, relation, parserOf, bytes);
   if (bytes > summedBytesMax) return `it has more than ${summedBytesMax / megabyte} MB`;
   return { relation, bytes, sums: await sumsOf(query, relation) };
 }

@@ -10,7 +10,7 @@ import type { ParserOf } from './copy.ts';
  */
 const begin = `begin isolation level repeatable read, read only; set local lock_timeout = 500;
   set local timezone = 0; set local datestyle = 'ISO'; set local extra_float_digits = 3; set local row_security = off;
-  set local synchronize_seqscans = off;
+  set local synchronize_seqscans = off; set local enable_tidscan = on;
   select set_config('jit', 'off', true) where current_setting('jit', true) is not null; savepoint unlocked`;
 
 export async function inSnapshot<T>(pool: pg.Pool, work: (query: Query, parserOf: ParserOf) => Promise<T>): Promise<T> {

@@ -42,8 +42,9 @@ export async function copyOf(file: SqliteFile, latest: Stamps): Promise<Copy> {
 const journalMagic = 'd9d505f920a163d7';
 
 /**
- * Puts back the pages that an open or killed transaction has overwritten. The library doesn't, because it takes its own
- * lock for that of a live writer.
+ * Puts back the pages that an open or killed transaction has overwritten. SQLite must not do that for the copy: the
+ * journal of a transaction over several databases names a file of the application, which it would look up and may
+ * delete.
  */
 function rolledBack(database: Buffer, journal: Buffer): Buffer {
   const hasHeaderAt = (at: number): boolean => journal.toString('hex', at, at + 8) === journalMagic;

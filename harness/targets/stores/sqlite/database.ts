@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { SqliteFile } from '../../../../core/contracts/sqlite-files.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
-import { rowsMax, type Snapshot, tooLarge } from '../state.ts';
+import { rowsMax, type Snapshot, type Table, tooLarge } from '../state.ts';
 import { copyOf, type Stamps, stampsOf } from './copy.ts';
 import { type Content, contentOf } from './tables.ts';
 
@@ -39,11 +39,15 @@ export class SqliteDatabase {
       this.#obstacle = 'other lanes write to the same file of SQLite, so use `privateFiles` or --lanes 1';
   }
 
+  get tables(): readonly Table[] {
+    return [...(this.content?.copies.values() ?? [])];
+  }
+
   /** Never rejects. */
-  async read(): Promise<Snapshot> {
+  async read(hasNamesake: boolean): Promise<Snapshot> {
     const { name } = this;
     try {
-      await this.#refresh();
+      await this.#refresh(hasNamesake);
     } catch (error) {
       const reason = `its file of SQLite can't be read (${messageOf(error)})`;
       if (this.content !== undefined) return { tables: [], unread: [{ name, reason }] };
@@ -52,12 +56,12 @@ export class SqliteDatabase {
     if (this.#obstacle !== undefined)
       return { tables: [], unread: this.isUsed ? [{ name, reason: this.#obstacle, isTooLarge: true }] : [] };
     return {
-      tables: this.content?.tables ?? [],
+      tables: this.tables,
       unread: [...this.#tooLarge].map((table) => tooLarge(table, `it has changed, and has more than ${rowsMax} rows`)),
     };
   }
 
-  async #refresh(): Promise<void> {
+  async #refresh(hasNamesake: boolean): Promise<void> {
     const stamps = await stampsOf(this.file);
     if (isDeepStrictEqual(stamps, this.#stamps)) return;
     this.isUsed ||= this.#stamps !== undefined || stamps.some((one) => one && one.changedMs >= this.#options.startedMs);
@@ -68,7 +72,12 @@ export class SqliteDatabase {
       if ((stamps[0]?.size ?? 0) > megabytesMax * 2 ** 20) throw new Error(`it has more than ${megabytesMax} MB`);
     }
     const copy = await copyOf(this.file, stamps);
-    const content = await contentOf(copy, this.name, this.#options.isIgnored);
+    const content = await contentOf(copy, {
+      store: this.name,
+      earlier,
+      hasNamesake,
+      isIgnored: this.#options.isIgnored,
+    });
     for (const table of earlier === undefined ? [] : [...earlier.large.keys(), ...content.large.keys()])
       if (earlier?.large.get(table) !== content.large.get(table)) this.#tooLarge.add(table);
     this.content = content;

@@ -7,6 +7,7 @@ import type { SqliteFile } from '../../../../core/contracts/sqlite-files.ts';
 import { within } from '../../../../core/util/deadline.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { tableOfVolume } from '../files.ts';
+import { allRows, recentRows } from '../pages.ts';
 import { type Snapshot, type SqliteState, type StoreReader, type Table, unreadable } from '../state.ts';
 import { isTypedTime } from '../times.ts';
 import { type DatabaseOptions, SqliteDatabase } from './database.ts';
@@ -36,7 +37,7 @@ export function sqliteReader(find: () => Promise<readonly SqliteFile[]>, options
   const { roleOf, isIgnored, hasServers } = options;
   const databases = new Map<string, SqliteDatabase>();
   const used = (): readonly SqliteDatabase[] => [...databases.values()].filter(({ isUsed }) => isUsed);
-  const tablesIn = ({ content }: SqliteDatabase): readonly Table[] => content?.tables ?? [];
+  const tablesIn = ({ tables }: SqliteDatabase): readonly Table[] => tables;
   const isLeftOut = (file: SqliteFile): boolean =>
     ofTestTools.test(file.id) ||
     isIgnored(nameOf(file)) ||
@@ -61,7 +62,9 @@ export function sqliteReader(find: () => Promise<readonly SqliteFile[]>, options
     if (isSearchDue) await search();
     const all = await Promise.all(
       [...databases.values()].map(async (database, at, others) => {
-        const { tables, unread } = await database.read();
+        const { tables, unread } = await database.read(
+          others.some((one) => one !== database && one.name === database.name),
+        );
         const isNamesake = others.findIndex(({ name }) => name === database.name) < at;
         return { tables: isNamesake ? tables.map((table) => withOwnKeys(table, at)) : tables, unread };
       }),
@@ -114,7 +117,10 @@ export function sqliteReader(find: () => Promise<readonly SqliteFile[]>, options
 /** Files of one name, as those of replicas, share their tables. */
 const withOwnKeys = (table: Table, place: number): Table => ({
   ...table,
-  rows: new Map([...table.rows].map(([key, row]) => [`${key} in ${place}`, row])),
+  rows: new Map([...allRows(table)].map(([key, row]) => [`${key} in ${place}`, row])),
 });
 
-const hasTimes = ({ rows }: Table): boolean => [...rows.values()].some((row) => Object.values(row).some(isTypedTime));
+const hasTimes = (table: Table): boolean =>
+  recentRows(table)
+    .values()
+    .some((row) => Object.values(row).some(isTypedTime));

@@ -1,25 +1,22 @@
 // Its only store is SQLite, in a file that the first customer makes. Unless FIX is on, a retried charge adds an order.
-import { rmSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { DatabaseSync } from 'node:sqlite';
 import { json } from 'node:stream/consumers';
-import library from 'node-sqlite3-wasm';
 
 const file = `${process.env.FOLDER}/shop.dat`;
 let database;
 
 function open() {
-  // The library's lock outlasts a kill.
-  rmSync(`${file}.lock`, { recursive: true, force: true });
-  const opened = new library.Database(file);
+  const opened = new DatabaseSync(file);
   const unique = process.env.FIX === 'on' ? 'unique on conflict ignore' : '';
-  opened.exec(`pragma locking_mode = exclusive; pragma journal_mode = wal;
+  opened.exec(`pragma journal_mode = wal;
     create table if not exists orders (id integer primary key, cart text ${unique}, at default current_timestamp)`);
   return opened;
 }
 
 async function place(cart) {
   database ??= open();
-  database.run('insert into orders (cart) values (?)', [cart]);
+  database.prepare('insert into orders (cart) values (?)').run(cart);
   await fetch('http://pay.example/charges', {
     method: 'POST',
     headers: { 'Idempotency-Key': cart },
