@@ -199,7 +199,7 @@ describe.each([
   ['MariaDB', hasMariadb],
   ['MySQL', hasMysql],
 ] as const)('%s', (flavour, isThere) => {
-  it.runIf(isThere())('has a large table unread only once it has changed', async () => {
+  it.runIf(isThere())('shows every kind of change in a large table, and reads few of its rows', async () => {
     const [port, directory] = [await freePort(), temporaryDirectory()];
     const stop = await startMysql(port, directory.path, flavour);
     onTestFinished(() => stop().then(directory.remove));
@@ -210,9 +210,31 @@ describe.each([
       'create table numbers (i int primary key)',
       `insert into numbers values ${Array.from({ length: 300 }, (_, at) => `(${at})`)}`,
       create('large', 50_001),
-      create('medium', 500),
+      "create table bare select id % 9 as n, x'ff00' as bytes from large",
     ]);
-    await expectOnlyChangesToBeRead(opened, (table) => opened.run(`update ${table} set n = n + 1 where id = 7`));
+    const first = await opened.read();
+    const query = vi.spyOn(await opened.pool({ asRoot: true }), 'query');
+    for (const [statement, effects] of [
+      ['update large set n = n + 1 where id in (7, 40000)', ['large changed n=+1', 'large changed n=+1']],
+      ['update large set n = 1 - n where id in (7, 8)', ['large changed n=+1', 'large changed n=-1']],
+      ['delete from large where id = 40000', ['large removed id=* n=1']],
+      [
+        `insert into large (id, note, place, n) values (-1, null, point(1, 2), 5)`,
+        ['large id=* n=5 place.x=1 place.y=2'],
+      ],
+      ['delete from bare where n = 3 limit 1', ['bare removed bytes=ff00 n=3']],
+    ] as const) {
+      query.mockClear();
+      expect(await opened.effectsOf(statement), statement).toEqual(effects);
+      // Beside the checksums.
+      const read = query.mock.settledResults.flatMap(({ value }) => value).filter((row) => 'c0' in row);
+      expect(read.length).toBeGreaterThan(0);
+      expect(read.length).toBeLessThan(10_000);
+    }
+    const large = first.tables.find(({ name }) => name === 'large');
+    expect(large?.rows.get('["40000"]')).toMatchObject({ id: 40_000, n: 0 });
+    expect(await opened.changesOf(() => opened.run('update large set n = n + 1'))).toHaveLength(50_001);
+    expect((await opened.read()).unread).toEqual([]);
   });
 });
 

@@ -33,8 +33,23 @@ export const schemaStampQuery = `select count(*), sum(crc32(crc32(concat_ws(',',
   from ${ownColumns}`;
 
 /** The server prints a FLOAT with six digits, and a DOUBLE with all. */
-export const exactOf = ({ name, meaning }: Column): string =>
-  meaning === 'float' ? `(${quoted(name)} + 0e0)` : quoted(name);
+const exactOf = ({ name, meaning }: Column): string => (meaning === 'float' ? `(${quoted(name)} + 0e0)` : quoted(name));
+
+/**
+ * An expression: all values of a row in one string. Not by QUOTE, which in MySQL fails for bytes that are no UTF-8.
+ * Long values are hashed, because HEX and CONCAT_WS give null for more than `max_allowed_packet`.
+ */
+export function contentOf(columns: readonly Column[]): string {
+  const digitsOf = (column: Column): string =>
+    column.is_long ? `sha2(${exactOf(column)}, 256)` : `hex(cast(${exactOf(column)} as binary))`;
+  return `concat_ws(',', ${columns.map((column) => `ifnull(${digitsOf(column)}, '-')`)})`;
+}
+
+/**
+ * Not CHECKSUM TABLE: a CRC is linear, so equal changes of two rows can cancel out in its sum. The second CRC is of the
+ * first one's decimal digits, which prevents that.
+ */
+export const crcOf = (columns: readonly Column[]): string => `crc32(crc32(${contentOf(columns)}))`;
 
 export const dialect: Dialect = {
   quoted,

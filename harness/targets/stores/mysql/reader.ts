@@ -3,23 +3,34 @@ import type { StorePlace } from '../kind.ts';
 import { ageingOf, type Column, inBatches, pathOf, type Query, rowsOf, schemaOf, selectedOf, shapeOf } from '../sql.ts';
 import { rowsMax, type StoreReader, type Table } from '../state.ts';
 import { stampedRowsMax, tableCache } from '../table-cache.ts';
-import { columnsQuery, dialect, exactOf, schemaStampQuery } from './dialect.ts';
+import { type Copy, copyOf } from './buckets.ts';
+import { columnsQuery, crcOf, dialect, schemaStampQuery } from './dialect.ts';
+
+/** A table with more is not read as a whole again. */
+const smallRowsMax = 20_000;
+
+interface Stamp {
+  readonly size: number;
+  readonly text: string;
+}
 
 export function mysqlReader(query: Query, { prefix, isIgnored }: StorePlace): StoreReader {
   let schema: ReadonlyMap<string, readonly Column[]> = new Map();
   let listed = '';
   const look = tableCache();
+  let copies: ReadonlyMap<string, Copy> = new Map();
+  let unread = new Set<string>();
   const columnsOf = (name: string): readonly Column[] => schema.get(name) ?? [];
-  async function stampsOf(names: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  async function stampsOf(names: readonly string[]): Promise<ReadonlyMap<string, Stamp>> {
     const selects = names.map((name, at) => checksumOf(columnsOf(name), at));
     const found = (await Promise.all(inBatches(selects).map((text) => query(text)))).flat();
-    const stamps = new Map<string, string>();
+    const stamps = new Map<string, Stamp>();
     for (const { place, size, summed, total } of found) {
       const name = names[Number(place)] as string;
       // The content of a row is null if it exceeds `max_allowed_packet`, and the sum leaves that row out.
       const isComplete = Number(size) <= stampedRowsMax && Number(summed) === Number(size);
       // After a column was renamed, the checksum is the same.
-      if (isComplete) stamps.set(name, JSON.stringify([size, total, columnsOf(name)]));
+      if (isComplete) stamps.set(name, { size: Number(size), text: JSON.stringify([size, total, columnsOf(name)]) });
     }
     return stamps;
   }
@@ -30,27 +41,26 @@ export function mysqlReader(query: Query, { prefix, isIgnored }: StorePlace): St
       if (now !== listed) schema = schemaOf((await query(columnsQuery)) as unknown as Column[], prefix);
       listed = now;
       const names = [...schema.keys()].filter((name) => !isIgnored(name));
-      return look({ names, stampsOf, read: (name) => readTable(query, name, columnsOf(name)) });
+      const earlier = copies;
+      const stamps = await stampsOf(names.filter((name) => !earlier.has(name) && !unread.has(name)));
+      const large = new Map<string, Copy>();
+      for (const name of names)
+        if (earlier.has(name) || (stamps.get(name)?.size ?? 0) > smallRowsMax)
+          large.set(name, await copyOf(query, name, columnsOf(name), earlier.get(name)));
+      copies = large;
+      const small = await look({
+        names: names.filter((name) => !large.has(name)),
+        stampsOf: async () => new Map([...stamps].map(([name, { text }]) => [name, text])),
+        read: (name) => readTable(query, name, columnsOf(name)),
+      });
+      unread = new Set(small.unread.map(({ name }) => name));
+      return { ...small, tables: [...small.tables, ...large.values().map(({ table }) => table)] };
     },
   };
 }
 
-/**
- * An expression: all values of a row in one string. Not by QUOTE, which in MySQL fails for bytes that are no UTF-8.
- * Long values are hashed, because HEX and CONCAT_WS give null for more than `max_allowed_packet`.
- */
-export function contentOf(columns: readonly Column[]): string {
-  const digitsOf = (column: Column): string =>
-    column.is_long ? `sha2(${exactOf(column)}, 256)` : `hex(cast(${exactOf(column)} as binary))`;
-  return `concat_ws(',', ${columns.map((column) => `ifnull(${digitsOf(column)}, '-')`)})`;
-}
-
-/**
- * Not CHECKSUM TABLE: a CRC is linear, so equal changes of two rows can cancel out in its sum. The second CRC is of the
- * first one's decimal digits, which prevents that.
- */
 export function checksumOf(columns: readonly Column[], place: number): string {
-  const rows = `select crc32(crc32(${contentOf(columns)})) as crc from ${pathOf(dialect, columns[0] as Column)}`;
+  const rows = `select ${crcOf(columns)} as crc from ${pathOf(dialect, columns[0] as Column)}`;
   return `select ${place} as place, count(*) as size, count(crc) as summed, sum(crc) as total
     from (${rows} limit ${stampedRowsMax + 1}) as t`;
 }

@@ -4,8 +4,8 @@ import type { StorePlace } from '../kind.ts';
 import { type Column, pathOf, type Query, schemaOf } from '../sql.ts';
 import { type SavedTable, saveTables } from '../sql-save.ts';
 import type { Row, Saved } from '../state.ts';
-import { columnsQuery, dialect } from './dialect.ts';
-import { checksumOf, contentOf } from './reader.ts';
+import { columnsQuery, contentOf, dialect } from './dialect.ts';
+import { checksumOf } from './reader.ts';
 
 interface Table extends SavedTable, Pick<Column, 'space' | 'relation'> {
   readonly written: readonly Column[];
