@@ -275,6 +275,16 @@ test('recovering all runs recovers each once, leaves a run alone whose harness l
   expect([await processOf(left), (await processOf(pid))?.state]).toEqual([undefined, 'running']);
 });
 
+test('recovers each part of a run wherever it lies, but believes no journal that a node may have written', async () => {
+  const runs = temporaryDirectory();
+  const parts = ['', 'control', 'lane-2/all/2/copy-2', 'lane-2/all/3/with-hooks/lane-3/all/4', 'copy-1-with-hooks'];
+  const directoryOf = (part: string) => path.join(runs, 'data', '1', part);
+  for (const part of [...parts, 'data/api', 'machines/api/tmp'])
+    writeJournal(directoryOf(part), [{ entry: 'run', schemaVersion: 1, runId: randomUUID(), ...deadHarness }]);
+  const recovered = (await recoverAll(runs)).map(({ runDirectory }) => runDirectory);
+  expect(recovered.toSorted()).toEqual(parts.map(directoryOf).toSorted());
+});
+
 test('a run directory can have only one journal', () => {
   const runDirectory = temporaryDirectory();
   openJournal(runDirectory);

@@ -2,13 +2,12 @@
  * Undoes a run whose harness was killed. It ends the processes of the run that still live, also paused ones, and
  * touches no other process.
  */
-import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { DriverKind, RecoveredElsewhere } from './driver-kind.ts';
 import { appendToJournal, type JournalEntry, readWhatIsLeft } from './journal.ts';
 import { becomes, ProcessGroup, terminate } from './process-group.ts';
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
-import { controlDirectoryName, journalFileName } from './run-entries.ts';
+import { filesOfRuns, journalFileName } from './run-entries.ts';
 import { findStrays, killStrays } from './strays.ts';
 
 export interface RecoveredProcess {
@@ -50,11 +49,6 @@ const defaultGraceMs = 2_000;
 const harnessEndsMs = 30_000;
 /** More time than a guardian needs, unless a host or a container engine doesn't respond. */
 const guardianEndsMs = 60_000;
-/**
- * How deep to look for runs: they are in `runs/<name>/<timestamp>/`, which may hold a control, or lanes with their
- * copies.
- */
-const runDepth = 6;
 
 export async function recoverRun(runDirectory: string, options: RecoverOptions = {}): Promise<Recovery> {
   const { graceMs = defaultGraceMs, kinds = [] } = options;
@@ -159,27 +153,14 @@ async function recoverElsewhere(
   };
 }
 
-/**
- * Recovers every run below a directory. It doesn't follow links, because `latest` is a link to a run that it finds
- * anyway.
- */
+/** Recovers every run in or below a directory, with all its parts. */
 export async function recoverAll(runsDirectory: string, options: RecoverOptions = {}): Promise<readonly Recovery[]> {
-  return Promise.all(runDirectories(runsDirectory, runDepth).map((directory) => recoverRun(directory, options)));
+  const journals = filesOfRuns(runsDirectory).filter((file) => path.basename(file) === journalFileName);
+  return Promise.all(journals.map((file) => recoverRun(path.dirname(file), options)));
 }
 
 type Started = Extract<JournalEntry, { readonly entry: 'started' }>;
 
 function startedNodes(entries: readonly JournalEntry[]): readonly Started[] {
   return entries.filter((entry) => entry.entry === 'started');
-}
-
-function runDirectories(directory: string, depth: number): readonly string[] {
-  const entries = readdirSync(directory, { withFileTypes: true });
-  const isRun = entries.some((entry) => entry.isFile() && entry.name === journalFileName);
-  if (!isRun && depth === 0) return [];
-  const own = isRun ? [directory] : [];
-  // A run's directory may hold more runs: its control, and further copies of its system.
-  const isPart = (name: string): boolean => name === controlDirectoryName || /^copy-\d+$/.test(name);
-  const further = entries.filter((entry) => entry.isDirectory() && (!isRun || isPart(entry.name)));
-  return [...own, ...further.flatMap((entry) => runDirectories(path.join(directory, entry.name), depth - 1))];
 }

@@ -1,8 +1,35 @@
-/** Names of what drivers leave or look for in the directory of a run. */
+/** What drivers leave or look for in the directory of a run. */
+import { type Dirent, readdirSync } from 'node:fs';
+import path from 'node:path';
+
 export const journalFileName = 'journal.jsonl';
 
+/** The folders of a run to which its nodes write what they like. They are not searched, as they may be huge. */
+const nodeFolders: readonly string[] = ['data', 'disks', 'machines'];
+
+/** A directory with one of these is a run. Elsewhere a folder `data` may hold the runs of `--name data`. */
+const runMarks: readonly string[] = [journalFileName, 'begun.json', 'trials.jsonl'];
+
 /**
- * Directory inside a run's directory that holds the run's control: a second run to compare it with, which has its own
- * journal.
+ * The files of the runs in or below a directory, without those of their nodes. A run may hold more runs at any depth:
+ * its control, its lanes, and further copies of its system. Links are not followed.
  */
-export const controlDirectoryName = 'control';
+export function* filesOfRuns(directory: string): Generator<string> {
+  const entries = entriesIn(directory);
+  const isRun = entries.some(({ name }) => runMarks.includes(name));
+  for (const entry of entries) {
+    const file = path.join(directory, entry.name);
+    if (entry.isFile()) yield file;
+    else if (entry.isDirectory() && !(isRun && nodeFolders.includes(entry.name))) yield* filesOfRuns(file);
+  }
+}
+
+function entriesIn(directory: string): readonly Dirent[] {
+  try {
+    return readdirSync(directory, { withFileTypes: true });
+  } catch (error) {
+    // A run that is still going may have removed it meanwhile.
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
+    throw error;
+  }
+}

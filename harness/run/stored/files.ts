@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { controlDirectoryName } from '../../../drivers/index.ts';
 
 /** Names of the files in a run's directory. */
 export const runFiles = {
@@ -45,7 +44,7 @@ export const runFiles = {
   /** What an exploration has learned. */
   lessons: 'data/.learned',
   /** With `--control`: the directory of the second run, with which this one is compared. */
-  control: controlDirectoryName,
+  control: 'control',
 } as const;
 
 /** A run that is planned to last longer has gigabytes of traffic and signals, so these files are compressed. */
