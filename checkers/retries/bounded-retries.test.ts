@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { defined } from '../../core/util/defined.ts';
 import { composeVerdict } from '../compose.ts';
 import { clausesOf, noLimits } from '../test-support/evidence.ts';
+import { stormOver } from '../test-support/link-storm.ts';
 import {
   millisecond,
   second,
@@ -17,6 +18,17 @@ import { controlFigures } from './control.ts';
 import { boundedRetries, checkBoundedRetries } from './index.ts';
 
 const judge = (...plan: Parameters<typeof storm>) => checkBoundedRetries(storm(...plan));
+
+it('misses no storm that another lane, or the run that this one continues, has made', () => {
+  const { faults, ...others } = stormOver([]);
+  const withParts = (faultsOfParts: typeof faults) =>
+    boundedRetries.applies?.({
+      ...others,
+      faults: [],
+      coverage: { isAll: true, entries: [], scope: [], faultsOfParts },
+    });
+  expect([withParts(faults), withParts([])]).toEqual([false, true]);
+});
 
 describe('bounded-retries, with a correct target', () => {
   it('is valid when retries stayed within the budget and goodput came back', () => {

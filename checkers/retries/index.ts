@@ -9,6 +9,7 @@
  * They need a retry storm, except for the limit of attempts, which `attempt-limit.ts` judges under every fault.
  */
 
+import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import type { RunEvidence } from '../../core/evidence/index.ts';
 import { isFault, nodesOfRole, requestKinds } from '../../core/evidence/index.ts';
 import { retryStorm } from '../../core/evidence/retries.ts';
@@ -43,10 +44,10 @@ export const boundedRetries: Checker = {
 };
 
 /** A storm that was drawn at random among other faults is too small, and has too little time after it, to show both. */
-function asksForStorm({ nemeses, faults }: RunEvidence): boolean {
-  // The checker `storms` judges those of a target without a promise.
-  if (faults.some((fault) => isFault(fault, observedStorm))) return false;
-  return nemeses.some((name) => name.split(':', 1)[0] === nemesis);
+function asksForStorm(evidence: RunEvidence): boolean {
+  // The checker `storms` judges those of a target without a promise, in the part of the plan that has made them.
+  if (faultsOfWhole(evidence).some((fault) => isFault(fault, observedStorm))) return false;
+  return evidence.nemeses.some((name) => name.split(':', 1)[0] === nemesis);
 }
 
 function showsLimit(counted: CountedAttempts | undefined): counted is CountedAttempts {
