@@ -69,7 +69,7 @@ export function openJournal(runDirectory: string, guardian?: ProcessIdentity): J
   const startTime = startTimeOf(process.pid);
   if (startTime === undefined)
     throw new Error(`Cannot find the harness's own process ${process.pid} in the process table.`);
-  const append = (entry: JournalEntry): void => appendFileSync(file, `${JSON.stringify(entry)}\n`);
+  const append = (entry: JournalEntry): void => write(file, entry);
   const runId = randomUUID();
   append({ entry: 'run', schemaVersion: 1, runId, pid: process.pid, startTime, ...defined({ guardian }) });
   return { runId, append };
@@ -113,5 +113,14 @@ export function readWhatIsLeft(
 export function appendToJournal(runDirectory: string, entry: JournalEntry): void {
   const file = path.join(runDirectory, journalFileName);
   truncateSync(file, readFileSync(file).lastIndexOf('\n') + 1);
-  appendFileSync(file, `${JSON.stringify(entry)}\n`);
+  write(file, entry);
+}
+
+function write(file: string, entry: JournalEntry): void {
+  try {
+    appendFileSync(file, `${JSON.stringify(entry)}\n`);
+  } catch (error) {
+    // These follow a clean-up, which has not failed just because the disk is full. `harness recover` looks again.
+    if (entry.entry !== 'disposed' && entry.entry !== 'recovered') throw error;
+  }
 }

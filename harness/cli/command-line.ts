@@ -102,5 +102,5 @@ export async function runCommandLine(host: NodeJS.Process): Promise<number> {
   crashes.stop();
   interruption.stop();
   await terminal.drain();
-  return crashes.crashed() ? exitCodes.internal.code : exitCode;
+  return crashes.exitCode() ?? exitCode;
 }

@@ -12,7 +12,7 @@ function watched({ ownsNodes }: { readonly ownsNodes: boolean }) {
     source,
     reportError: ({ message }) => {
       calls.push(`report ${message}`);
-      return 70;
+      return message === 'disk full' ? 6 : 70;
     },
     ownsNodes: () => ownsNodes,
     heal: ({ message }) => calls.push(`heal ${message}`),
@@ -28,7 +28,13 @@ describe('an uncaught exception', () => {
     const { source, calls, watch } = watched({ ownsNodes: false });
     source.emit('uncaughtException', new Error('one'));
     expect(calls).toEqual(['report one', 'exit 70']);
-    expect(watch.crashed()).toBe(false);
+    expect(watch.exitCode()).toBeUndefined();
+  });
+
+  it('gives a run its exit code, whatever fails because of it', () => {
+    const { source, watch } = watched({ ownsNodes: true });
+    for (const message of ['disk full', 'two']) source.emit('uncaughtException', new Error(message));
+    expect(watch.exitCode()).toBe(6);
   });
 
   it('makes a run heal its faults; a second one is printed but does not stop the healing', () => {
@@ -37,7 +43,7 @@ describe('an uncaught exception', () => {
     source.emit('uncaughtException', new Error('two'));
     vi.advanceTimersByTime(29_999);
     expect(calls).toEqual(['report one', 'heal one', 'report two']);
-    expect(watch.crashed()).toBe(true);
+    expect(watch.exitCode()).toBe(70);
   });
 
   it('ends the command if the healing takes too long, counted from the first exception', () => {

@@ -23,12 +23,14 @@ export interface CrashOptions {
 }
 
 export interface CrashWatch {
-  readonly crashed: () => boolean;
+  /** That of the first exception, since later ones usually follow from it. `undefined`: there was none. */
+  readonly exitCode: () => number | undefined;
   stop(): void;
 }
 
 export function watchForCrashes(options: CrashOptions): CrashWatch {
   let deadline: NodeJS.Timeout | undefined;
+  let firstExitCode: number | undefined;
   const handle = (error: Error): void => {
     if (claimStrayError(error)) return;
     const exitCode = options.reportError(error);
@@ -36,7 +38,8 @@ export function watchForCrashes(options: CrashOptions): CrashWatch {
       options.exit(exitCode);
       return;
     }
-    if (deadline !== undefined) return;
+    if (firstExitCode !== undefined) return;
+    firstExitCode = exitCode;
     deadline = setTimeout(() => {
       options.onHealingTooSlow();
       options.exit(exitCode);
@@ -46,7 +49,7 @@ export function watchForCrashes(options: CrashOptions): CrashWatch {
   };
   options.source.on('uncaughtException', handle);
   return {
-    crashed: () => deadline !== undefined,
+    exitCode: () => firstExitCode,
     stop: () => {
       clearTimeout(deadline);
       options.source.off('uncaughtException', handle);

@@ -27,6 +27,7 @@ import type { DeploymentOptions } from '../targets/index.ts';
 import { clientBytesOf } from './clients/bypass.ts';
 import type { PublishedPorts } from './deploy/shared-ports.ts';
 import { type EvidenceWatch, watchEvidence } from './evidence-watch.ts';
+import { watchFreeSpace } from './free-space.ts';
 import { guard } from './guard.ts';
 import type { RunObserver } from './io.ts';
 import type { PreparedRun } from './prepare/index.ts';
@@ -207,7 +208,7 @@ export function openRun(prepared: PreparedRun, place: RunPlace, first?: Run): Ru
   const windows = createWindows(clock.now);
   const remarks = first?.remarks ?? createRemarks(({ text }) => observer.note(text));
   const doubt = (text: string): void => remarks.add({ text, preventsValid: true });
-  const cleanUps: (() => void | Promise<void>)[] = [];
+  const cleanUps: (() => void | Promise<void>)[] = [watchFreeSpace(directory, evidence.lose)];
   let hasFailed = false;
   return {
     ...prepared,
