@@ -22,6 +22,7 @@ import {
   settings,
   type TargetEntry,
   targetFileIn,
+  usualValuesOf,
 } from '../config/index.ts';
 import {
   defaultTimeMsFor,
@@ -71,10 +72,13 @@ export async function configOf(
     readText: (file) => decodeText(readFileSync(path.resolve(context.workingDirectory, file))),
     readSchedule: (file) => scheduleSettings(readSchedule(file, registry)),
   });
-  const { driver, network, basePort, time, schedule } = readSettings(sources).values;
+  const { values } = readSettings(sources);
+  const { driver, network, basePort, time, schedule } = values;
+  const named = Object.keys(values).filter((key) => key in usualValuesOf(resolved));
   const hasDefaultTime = (time ?? schedule) === undefined;
   const config: ResolvedConfig = {
     ...resolved,
+    ...(named.length > 0 && { named }),
     ...(hasDefaultTime && own !== undefined && { timeMs: defaultTimeMsFor(own.target, resolved, registry) }),
     ...(hasDefaultTime && mayHavePlan(resolved, registry) && { isTimeOpen: true }),
   };

@@ -33,6 +33,11 @@ describe('the command that repeats a run', () => {
     expect(resolveForTest({ flags: flagsOf(command), readSchedule })).toEqual(config);
   });
 
+  it('has a setting that it has never heard of', () => {
+    const config = { ...resolveForTest({ flags: {} }), warmUpMs: 1500, dropsCaches: true, region: 'eu west' };
+    expect(commandOf(config)).toMatch(/ --warm-up 1500ms --drops-caches --region 'eu west'$/);
+  });
+
   it.each([
     {},
     { nemesis: 'pause-leader:hold=9s:strict,none', time: '1500ms', 'nemesis-interval': '90s' },

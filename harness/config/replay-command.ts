@@ -10,95 +10,102 @@ import { formatDuration } from './duration.ts';
 import { membersOfAll } from './nemesis-choice.ts';
 import type { NemesisChoice, ResolvedConfig } from './resolved.ts';
 import { flagOf } from './setting-names.ts';
-import type { SettingKey } from './settings.ts';
+import { settingKeys } from './settings.ts';
+
+/** A setting, or another flag by its name in camel case. A list stands for a flag that is given several times. */
+type Part = readonly [key: string, value: string | number | boolean | readonly string[] | undefined];
 
 /**
- * Returns one line to paste into a shell. It has every setting that influences the run, unless that is the default. It
- * leaves out where the run is stored and how it is shown.
+ * Returns one line to paste into a shell. It has every setting that influences the run, unless that is the default and
+ * the user has not named it. It leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
-  const { command, test, acceptFile, discovery, only, skip, budgetMs, shard, changed } = config;
-  const budget = budgetMs === undefined ? undefined : formatDuration(budgetMs);
-  const narrowing =
-    config.schedule === undefined ? { only, skip, changed, shard: shard && `${shard.index}/${shard.of}` } : {};
-  const words = [
-    ...Object.entries({ ...discovery, test, acceptFile, ...narrowing, budget }).flatMap(([key, value = []]) =>
-      [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),
-    ),
-    ...(config.findsLines === false ? ['--no-lines'] : []),
-    ...(config.ages === false ? ['--no-ageing'] : []),
-    ...(command === undefined ? [] : ['--', ...command]),
-  ];
-  return [commandOf('test', partsOf(config, known)), ...words.map(quoted)].join(' ');
+  const command = config.command === undefined ? [] : ['--', ...config.command];
+  return [commandOf('test', partsOf(config, known)), ...command.map(quoted)].join(' ');
 }
 
+/** A field that is not named here is repeated as the flag of its name, so a new setting needs no change. */
 export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
-  const majority = majorityOf(config.replicas);
-  return [
-    ['target', targetOf(config)],
-    ['use', config.use?.join(',')],
-    ['workload', config.command === undefined ? config.workload : undefined],
+  // How often it runs, in which order, where it is stored and how it is shown.
+  const { repeat, keepGoing, since, runsDirectory, name, reporters, json, quiet, verbose, ...influential } = config;
+  const { nemeses, isAll, nemesisIntervalMs, timeMs, isTimeOpen, schedule, ...besideFaults } = influential;
+  const { target, use, workload, command, seed, checkers, thresholds, targetOptions, scale, ssh, ...rest } =
+    besideFaults;
+  const { discovery, only, skip, changed, shard, findsLines, ages, named = [], ...others } = rest;
+  const narrowing = schedule === undefined ? { only, skip, changed, shard: shard && `${shard.index}/${shard.of}` } : {};
+  const all = {
+    // With a command, the default is the system in the working directory.
+    target: discovery === undefined ? target : undefined,
+    use: use?.join(','),
+    workload: command === undefined ? workload : undefined,
     ...faultsOf(config, known),
-    ['seed', config.seed],
-    ['bug', config.bug],
-    ['control', config.control || undefined],
-    ['failFast', config.failFast || undefined],
-    ['rate', config.rate],
-    ['arrivals', config.arrivals],
-    ['concurrency', config.concurrency],
-    ['opDeadline', config.opDeadlineMs === undefined ? undefined : formatDuration(config.opDeadlineMs)],
-    ['horizon', config.horizonMs === undefined ? undefined : formatDuration(config.horizonMs)],
-    ['recoverWithin', config.recoverWithinMs === undefined ? undefined : formatDuration(config.recoverWithinMs)],
-    ['checkers', config.checkers?.join(',')],
-    ['thresholds', config.thresholds.length === 0 ? undefined : config.thresholds.join(',')],
-    ['driver', unlessDefault(defaults.driver, config.driver)],
-    ...hostParts(config),
-    ['replicas', unlessDefault(defaults.replicas, config.replicas)],
-    ['readQuorum', unlessDefault(majority, config.readQuorum)],
-    ['writeQuorum', unlessDefault(majority, config.writeQuorum)],
-    ['lease', config.leaseMs === defaults.leaseMs ? undefined : formatDuration(config.leaseMs)],
-    ['inventoryConsistency', unlessDefault(defaults.inventoryConsistency, config.inventoryConsistency)],
-    ['targetOption', assignments(config.targetOptions)],
-    ['scale', assignments(config.scale ?? {})],
-    ['network', config.network],
-    ['basePort', config.basePort],
-    ['attach', config.attach],
-    ['kubeContext', config.kubeContext],
-    ['kubeImage', config.kubeImage],
-    ['dockerBase', config.dockerBase],
-    ['nodeMemoryMb', unlessDefault(defaults.nodeMemoryMb, config.nodeMemoryMb)],
-    ['nodeCpus', unlessDefault(defaults.nodeCpus, config.nodeCpus)],
-  ];
+    seed,
+    ...Object.fromEntries(
+      Object.entries(others)
+        .map(asFlag)
+        .toSorted(([a], [b]) => rankOf(a) - rankOf(b)),
+    ),
+    checkers: checkers?.join(','),
+    thresholds: thresholds.join(',') || undefined,
+    ...hostsOf(config),
+    targetOption: assignments(targetOptions),
+    scale: assignments(scale ?? {}),
+    ...discovery,
+    ...narrowing,
+    lines: findsLines,
+    ageing: ages,
+  };
+  const usual = usualValuesOf(config);
+  return Object.entries(all).filter(
+    ([key, value]) => value !== undefined && (value !== usual[key] || named.includes(key)),
+  );
 }
+
+/**
+ * What a flag stands for if nobody gives it. That holds only by default: `--driver local` keeps a compose project out
+ * of containers, and `--replicas 3` overrides the configuration file.
+ */
+export function usualValuesOf({ replicas, command }: ResolvedConfig): Readonly<Record<string, unknown>> {
+  const { driver, inventoryConsistency, nodeMemoryMb, nodeCpus, sshNetwork, sshNode } = defaults;
+  return {
+    ...{ driver, inventoryConsistency, nodeMemoryMb, nodeCpus, sshNetwork, sshNode },
+    ...{ control: false, failFast: false, allowUnknown: false, sshTrustAnyHost: false },
+    ...{ replicas: defaults.replicas, readQuorum: majorityOf(replicas), writeQuorum: majorityOf(replicas) },
+    lease: formatDuration(defaults.leaseMs),
+    ...(command === undefined && { target: defaults.target }),
+  };
+}
+
+const asFlag = ([field, value]: Part): Part =>
+  field.endsWith('Ms') && typeof value === 'number'
+    ? [field.slice(0, -'Ms'.length), formatDuration(value)]
+    : [field, value];
+
+/** As in the help, since the order of the fields differs between a new run and a stored one. */
+const rankOf = (key: string): number => (settingKeys as readonly string[]).concat(key).indexOf(key);
 
 export function commandOf(command: string, parts: readonly Part[]): string {
-  const flags = parts
-    .filter(([, value]) => value !== undefined)
-    .map(([key, value]) => (value === true ? `--${flagOf(key)}` : `--${flagOf(key)} ${quoted(String(value))}`));
-  return [`npx harness ${command}`, ...flags].join(' ');
+  const words = parts.flatMap(([key, value = []]) =>
+    typeof value === 'boolean'
+      ? `--${value ? '' : 'no-'}${flagOf(key)}`
+      : [value].flat().flatMap((one) => [`--${flagOf(key)}`, quoted(String(one))]),
+  );
+  return [`npx harness ${command}`, ...words].join(' ');
 }
-
-type Part = readonly [SettingKey, string | number | true | undefined];
 
 /**
  * A schedule file already contains the faults and the length of the run. Without one, both follow from the settings and
  * the seed.
  */
-function faultsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
-  if (config.schedule !== undefined) return [['schedule', config.schedule]];
+function faultsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): Readonly<Record<string, Part[1]>> {
+  if (config.schedule !== undefined) return { schedule: config.schedule };
   const choices = config.nemeses.map((choice) => describeChoice(choice, known));
   const time = config.timeMs % 1_000 === 0 ? config.timeMs / 1_000 : formatDuration(config.timeMs);
-  return [
-    ['nemesis', (config.isAll ? ['all', ...choices.filter((one) => !membersOfAll.includes(one))] : choices).join(',')],
-    ['nemesisInterval', config.nemesisIntervalMs === undefined ? undefined : formatDuration(config.nemesisIntervalMs)],
-    ['time', config.isTimeOpen ? undefined : time],
-  ];
-}
-
-/** With a command, the default is the system in the working directory. */
-function targetOf({ target, command, discovery }: ResolvedConfig): string | undefined {
-  if (command === undefined) return unlessDefault(defaults.target, target);
-  return discovery === undefined ? target : undefined;
+  return {
+    nemesis: (config.isAll ? ['all', ...choices.filter((one) => !membersOfAll.includes(one))] : choices).join(','),
+    nemesisInterval: config.nemesisIntervalMs === undefined ? undefined : formatDuration(config.nemesisIntervalMs),
+    time: config.isTimeOpen ? undefined : time,
+  };
 }
 
 function assignments(options: ResolvedConfig['targetOptions']): string | undefined {
@@ -106,20 +113,14 @@ function assignments(options: ResolvedConfig['targetOptions']): string | undefin
   return all.length === 0 ? undefined : all.join(',');
 }
 
-function hostParts({ ssh }: ResolvedConfig): readonly Part[] {
-  if (ssh === undefined) return [];
-  return [
-    ['nodes', ssh.hosts.map(describeHost).join(',')],
-    ['sshKey', ssh.key],
-    ['sshKnownHosts', ssh.knownHosts],
-    ['sshTrustAnyHost', ssh.trustAnyHost || undefined],
-    ['sshNetwork', unlessDefault(defaults.sshNetwork, ssh.network)],
-    ['sshNode', unlessDefault(defaults.sshNode, ssh.node)],
-  ];
-}
-
-function unlessDefault<Value>(defaultValue: Value, value: Value): Value | undefined {
-  return value === defaultValue ? undefined : value;
+function hostsOf({ ssh }: ResolvedConfig): Readonly<Record<string, Part[1]>> {
+  if (ssh === undefined) return {};
+  const { hosts, ...others } = ssh;
+  const flags = Object.entries(others).map(([key, value]) => [
+    `ssh${key.charAt(0).toUpperCase()}${key.slice(1)}`,
+    value,
+  ]);
+  return { nodes: hosts.map(describeHost).join(','), ...Object.fromEntries(flags) };
 }
 
 function describeChoice({ name, options }: NemesisChoice, known: readonly NemesisEntry[]): string {

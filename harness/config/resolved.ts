@@ -92,6 +92,8 @@ export const resolvedConfigSchema = z
     /** Stop the load at the first violation that can be seen while it runs. */
     failFast: z.boolean(),
     driver: name,
+    /** Settings that the user has given, and that the command to run again thus keeps even at their defaults. */
+    named: z.array(name).min(1).readonly().exactOptional(),
     /** Hosts for the driver ssh, and how to log in to them. */
     ssh: sshSchema.exactOptional(),
     bug: name.exactOptional(),

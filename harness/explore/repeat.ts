@@ -1,12 +1,12 @@
 /** Writes the command and the test that repeat an exploration, or one trial of it. */
 import { inspect } from 'node:util';
 import { type ExploreOptions, usualAcceptFile } from '../baseline/index.ts';
-import { commandOf, defaults, flagOf, ofLoad, partsOf, quoted, type ResolvedConfig } from '../config/index.ts';
+import { commandOf, defaults, ofLoad, partsOf, quoted, type ResolvedConfig } from '../config/index.ts';
 import { withRelativePaths } from '../run/index.ts';
 
 function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {
-  const without: readonly string[] = [...ofLoad, 'seed', ...(hasNoTargetFile ? ['target'] : [])];
-  return partsOf(withRelativePaths(config), []).filter(([key, value]) => value !== undefined && !without.includes(key));
+  const without: readonly string[] = [...ofLoad, 'seed', 'lanes', ...(hasNoTargetFile ? ['target'] : [])];
+  return partsOf(withRelativePaths(config), []).filter(([key]) => !without.includes(key));
 }
 
 /**
@@ -42,24 +42,13 @@ function shapingOptionsOf(options: ExploreOptions): Readonly<Record<string, stri
 export function commandFor(config: ResolvedConfig, options: ExploreOptions, trial?: string): string {
   const { command, only, skip, budgetMs, shard, recheck, changed } = options;
   if (recheck !== undefined && trial === undefined) return `npx harness explore --recheck ${recheck.ids.join(',')}`;
-  const chosen = [
-    ...only.flatMap((pattern) => ['--only', pattern]),
-    ...skip.flatMap((pattern) => ['--skip', pattern]),
-    ...(changed === undefined ? [] : ['--changed', changed]),
-    ...(config.failFast ? ['--fail-fast'] : []),
-    ...(budgetMs === undefined ? [] : ['--budget', `${budgetMs / 1000}s`]),
-    ...(shard === undefined ? [] : ['--shard', `${shard.index}/${shard.of}`]),
-  ];
-  const words = [
-    ...Object.entries(shapingOptionsOf(options)).flatMap(([key, value]) =>
-      typeof value === 'boolean'
-        ? `--${value ? '' : 'no-'}${flagOf(key)}`
-        : [value].flat().flatMap((one) => [`--${flagOf(key)}`, one]),
-    ),
-    ...(trial === undefined ? chosen : ['--only', trial]),
-    ...(command === undefined ? [] : ['--', ...command]),
-  ];
-  return [commandOf('explore', settingsOf(config, options)), ...words.map(quoted)].join(' ');
+  const ofWhole = {
+    ...{ only, skip, changed, failFast: config.failFast || undefined, allowUnknown: config.allowUnknown || undefined },
+    ...{ budget: budgetMs && `${budgetMs / 1000}s`, shard: shard && `${shard.index}/${shard.of}`, lanes: config.lanes },
+  };
+  const flags = Object.entries({ ...shapingOptionsOf(options), ...(trial === undefined ? ofWhole : { only: trial }) });
+  const words = command === undefined ? [] : ['--', ...command];
+  return [commandOf('explore', [...settingsOf(config, options), ...flags]), ...words.map(quoted)].join(' ');
 }
 
 export function testFor(config: ResolvedConfig, options: ExploreOptions, journey: string, only: string): string {

@@ -9,6 +9,7 @@ import { readJournal, stillHeldIn } from '../../scheduler/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';
+import { lanesWanted } from '../lanes/command.ts';
 import { shardOf } from '../shard.ts';
 import { budgetMsIn, discoverSystem, journeyOptionsIn, listOf, sinceIn, wrong } from '../system/options.ts';
 
@@ -72,5 +73,5 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     compareLibraries: args['compare-libraries'] === true,
     allowWrites: args['allow-writes'] === true,
   };
-  return { config: given, options, done: [] };
+  return { config: { ...given, ...defined({ lanes: lanesWanted(args) }) }, options, done: [] };
 }

@@ -39,7 +39,7 @@ export async function openCustomers(
   const load = new CustomerLoad(run, copies, share, times, (one) => !isRecheck && known.hasViolation(one));
   const commandFor = (trial: string): string => {
     const step = load.stepOf(trial);
-    const { shard: _, changed: __, ...whole } = withRelativePaths(config);
+    const { shard: _, changed: __, lanes: ___, ...whole } = withRelativePaths(config);
     return replayCommand({ ...whole, ...(step && !run.isReplay && { only: [step.name] }) }, registry.nemeses);
   };
   let shown = '';
