@@ -66,6 +66,19 @@ describe('the points of a pause', () => {
     expect(pointsOf(poll, ['Bank/Pay', { ...call, to: 'bank' }])).toEqual(['call Bank/Pay']);
   });
 
+  it('leave out the request for a next job, in which the node has no work to be taken over', () => {
+    const script = { protocol: 'redis', shape: 'take' };
+    const lines: readonly Line[] = [
+      ['BRPOPLPUSH wait', { protocol: 'redis', isPoll: true }],
+      ['EVAL wait', script],
+      ['INSERT payouts'],
+      ['EVAL active', { ...script, shape: 'finish', isEmpty: true }],
+      // So soon after the first that it is no heartbeat.
+      ['EVAL wait', { ...script, effect: 'unknown', isEmpty: true, receivedAt: 1.01e9 }],
+    ];
+    expect(pointsOf(...lines)).toEqual(['write INSERT payouts', 'write EVAL wait', 'write EVAL active']);
+  });
+
   it('leave out heartbeats', () => {
     const beat: Line = ['UPDATE jobs', { shape: 'beat', path: 'update jobs set alive_at = now() where id = $1' }];
     expect(pointsOf(claim, beat, beat, ['POST /pay', { protocol: 'http1' }])).toEqual(['call POST /pay']);

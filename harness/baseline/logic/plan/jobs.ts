@@ -148,11 +148,17 @@ function isOfQueue(step: Step, steps: readonly Step[]): boolean {
 const isOpaqueReport = ({ to, record, namesCustomer }: Step, steps: readonly Step[]): boolean =>
   record.protocol === 'http2' && !namesCustomer && steps.some((one) => one.does === 'start' && one.to === to);
 
+/** The script or function that has returned this job is called again, and returns none. The job is done by then. */
+const asksForNext = (step: Step, steps: readonly Step[]): boolean =>
+  step.record.isEmpty === true &&
+  !step.namesCustomer &&
+  steps.slice(0, steps.indexOf(step)).some((one) => isAlike(one, step) && one.record.isEmpty !== true);
+
 function kindsOf(step: Step, steps: readonly Step[]): readonly PointKind[] {
   const { does, record } = step;
   const unit = unitOf(step, steps);
   const writes = writesIn(unit);
-  if (does === 'start' || writes.length === 0 || isOpaqueReport(step, steps)) return [];
+  if (does === 'start' || writes.length === 0 || isOpaqueReport(step, steps) || asksForNext(step, steps)) return [];
   if (record.purpose === 'ack') return ['ack'];
   if (!isStatement(record)) return does === 'write' ? ['call'] : [];
   const hasOnlyRead = steps
