@@ -3,7 +3,7 @@
  * trial causes it. But its attempt may have been hurried, or have met the late work of another. So it is repeated, also
  * if another trial has confirmed the harm.
  */
-import { type Ending, type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import type { Ending, Trial } from '../../../core/evidence/exploration.ts';
 import { type Standing, standingIn } from './endings.ts';
 import { attemptIn, type Check, entriesOf, isUnderLoad, type Log } from './log.ts';
 
@@ -52,7 +52,7 @@ export function toConfirmAtTrial(lane: Log, isKnown: IsKnown | undefined): Check
   const asked = entriesOf(lane, 'checked').flatMap(({ check }) => ('isOfTrial' in check ? check.of.trial : []));
   const first = standingIn(lane).find(
     ({ ending, trial }) =>
-      wouldBeInvalid(ending) &&
+      ending.ruling?.is !== 'accepted' &&
       // The harm of a crowd has had a repeat of that crowd.
       ending.customers === undefined &&
       !asked.includes(trial) &&

@@ -10,25 +10,29 @@ export const tablesIn = (ending: Ending): string[] => [
 export const movesMoney = (ending: Ending): boolean =>
   ending.harm === 'money' || tablesIn(ending).some(isAtPaymentProvider);
 
+type Direction = 'missing' | 'extra';
+
+export const directed = (line: string, direction: Direction): string => `${line} (${direction})`;
+
 /**
- * `users.logins` for a row with another value. A whole row more or less is `orders.*`, so that a new column makes
- * nothing new, with what tells it from the other rows of its table: `payments.* kind=refund`.
+ * `users.logins` for a row with another value. A whole row is `orders.* (missing)`, so that a new column makes
+ * nothing new, with what tells it from the other rows of its table: `payments.* kind=refund (extra)`.
  */
 export function columnsIn(ending: Ending): string[] {
   const [more, less] = [ending.with.map(parseLine), ending.without.map(parseLine)];
   const lists = movesMoney(ending) ? (['sort', 'amount'] as const) : (['sort'] as const);
-  const namesOf = (form: Form, other: Form | undefined): readonly string[] => {
+  const namesOf = (form: Form, other: Form | undefined, direction: Direction): readonly string[] => {
     const { table, is, cells } = form;
     const columns = other ? columnsBetween(form, other) : is === 'changed' ? [...cells.keys()] : [];
     if (columns.length > 0) return columns.map((column) => `${table}.${column}`);
     const telling = [...cells].filter(([column]) => isWordOf(column, ...lists));
-    return [[`${table}.*`, ...telling.map((cell) => cell.join('='))].join(' ')];
+    return [directed([`${table}.*`, ...telling.map((cell) => cell.join('='))].join(' '), direction)];
   };
   const pairs = pairsOf(more, less);
   const paired = new Set(pairs.values());
   const names = [
-    ...more.flatMap((form, at) => namesOf(form, less[pairs.get(at) ?? -1])),
-    ...less.flatMap((form, at) => (paired.has(at) ? [] : namesOf(form, undefined))),
+    ...more.flatMap((form, at) => namesOf(form, less[pairs.get(at) ?? -1], 'extra')),
+    ...less.flatMap((form, at) => (paired.has(at) ? [] : namesOf(form, undefined, 'missing'))),
   ];
   return [...new Set(names)];
 }

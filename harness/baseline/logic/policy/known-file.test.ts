@@ -207,22 +207,47 @@ it.each([
   expect(mark(doubling([pair], {}, rest)).endings[0]?.knownBecause).toBe(because);
 });
 
-it.each([
-  ['lost', ''],
-  ['doubled', undefined],
-] as const)(
-  'takes an excused ending at another request for a known loss unless it is a double (%s)',
-  (kind, because) => {
-    const underLoad = { isUnderLoad: true } as const;
-    const { mark } = recorded(doubling([lost('POST /charges')], { kind: 'lost' }, underLoad));
-    const { isConfirmed: _, ...excused } = endingOf(lost('POST /refunds'), {
-      kind: 'review',
-      excuses: [{ id: 'compensation', kind, because: '' }],
-    });
-    const later = explorationOf([lost('POST /refunds')], { ...underLoad, endings: [excused] });
-    expect(mark(later).endings[0]?.knownBecause).toBe(because);
-  },
-);
+describe.each([{}, { isUnderLoad: true } as const])('a known loss of invoices, with %j,', (rest) => {
+  const trial = lost('POST /charges');
+  const missing = { harm: 'record', summary: 'invoices is missing', with: [], without: ['invoices id=1'] } as const;
+  const extra = { harm: 'record', with: ['invoices id=1'], without: [] } as const;
+  const changed = { harm: 'record', with: ['users balance=2'], without: ['users balance=1'] } as const;
+  const excused = (kind) => ({ kind: 'review', excuses: [{ id: 'compensation', kind, because: '' }] }) as const;
+  const seen = (ending, at = trial) => explorationOf([at], { ...rest, endings: [endingOf(at, ending)] });
+
+  it.each([
+    ['itself', { ...missing, kind: 'lost', isConfirmed: true }, ''],
+    ['itself with an excuse', { ...missing, ...excused('lost') }, ''],
+    ['an excused double', { ...extra, ...excused('doubled') }, undefined],
+    ['a double that has not come again', { ...extra, kind: 'doubled', isConfirmed: false }, undefined],
+    ['a further row that no rule names', { ...extra, kind: 'review' }, undefined],
+  ])('is held against %s, also as version 0.6.0 has written it', (_, later, because) => {
+    const { file, mark } = recorded(seen({ ...missing, kind: 'lost', isConfirmed: true }));
+    const now = mark(seen(later)).endings[0]?.knownBecause;
+    writeFileSync(file, readFileSync(file, 'utf8').replace('invoices.* (missing)', 'invoices.*'));
+    expect(readFileSync(file, 'utf8')).toContain('- invoices.*\n');
+    expect([now, mark(seen(later)).endings[0]?.knownBecause]).toEqual([because, because]);
+  });
+
+  it('keeps the extra row of another table that an older entry was recorded with', () => {
+    const withJob = seen({ ...missing, with: ['jobs state=dead'], kind: 'lost', isConfirmed: true });
+    const { file, mark } = recorded(withJob);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/ \((?:missing|extra)\)/g, ''));
+    expect(mark(withJob).endings[0]?.knownBecause).toBe('');
+  });
+
+  it.each([{ kind: 'lost', isConfirmed: true }, excused('lost')])('as %j hides no double of a column', (known) => {
+    const { mark } = recorded(seen({ ...changed, ...known }));
+    const knownAs = (kind) => mark(seen({ ...changed, ...excused(kind) })).endings[0]?.knownBecause;
+    expect([knownAs('lost'), knownAs('doubled')]).toEqual(['', undefined]);
+  });
+
+  it('hides no excused loss at another request', () => {
+    const { mark } = recorded(seen({ ...missing, kind: 'lost', isConfirmed: true }));
+    const later = seen({ ...missing, ...excused('lost') }, lost('POST /refunds'));
+    expect(mark(later).endings[0]?.knownBecause).toBeUndefined();
+  });
+});
 
 it('knows the harm of a pause also with the stale write first, but not the other way round', () => {
   const paused = (suffix: string) => doubling([trialOf('pause-leader', `UPDATE jobs${suffix}`, { endings: ['a'] })]);
@@ -281,15 +306,14 @@ it.each([
 });
 
 it.each([
-  ['lost-requests worker>api POST /status', 'kill-caller api>db UPDATE orders', {}, ''],
-  ['retry-storm fail api', 'kill-callee worker>api POST /status', {}, ''],
-  ['retry-storm fail api', 'kill-caller worker>api POST /status', {}, undefined],
-  ['lost-request worker>api POST /status', 'kill-caller api>db UPDATE orders', {}, undefined],
-  ['retry-storm fail api', 'kill-caller api>db UPDATE orders', { harm: 'money' }, undefined],
-] as const)('holds a loss under %s against one under %s, with %j', (known, later, more, because) => {
+  ['lost-requests worker>api POST /status', 'kill-callee worker>api POST /status', ''],
+  ['lost-requests worker>api POST /status', 'kill-caller api>db UPDATE orders', undefined],
+  ['retry-storm fail api', 'kill-callee worker>api POST /status', undefined],
+  ['retry-storm fail api', 'kill-caller api>db UPDATE orders', undefined],
+] as const)('holds a loss under %s against one under %s', (known, later, because) => {
   const loss = (name: string) => {
     const trial = lost('', { name: `order: ${name}` });
-    const ending = { kind: 'lost', harm: 'record', with: [], without: ['shipments'], ...more } as never;
+    const ending = { kind: 'lost', harm: 'record', with: [], without: ['shipments'] } as never;
     return doubling([trial], ending, { isUnderLoad: true });
   };
   expect(recorded(loss(known)).mark(loss(later)).endings[0]?.knownBecause).toBe(because);

@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs';
 import type { Document } from 'yaml';
 import { z } from 'zod';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
-import { entrySchema, KnownEndings } from './known.ts';
+import { KnownEndings } from './known.ts';
+import { entrySchema } from './known-entry.ts';
 import { openYaml } from './yaml-file.ts';
 
 const fileSchema = z.strictObject({

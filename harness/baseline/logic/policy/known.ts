@@ -3,11 +3,10 @@
  * no verdict, only the exit code. An entry names trials without their numbers, and columns without their values, so it
  * outlasts a change of either.
  */
-import { z } from 'zod';
 import {
+  breaksPromise,
   type Ending,
   type Exploration,
-  endingKinds,
   kindsWith,
   type Question,
   questionsOf,
@@ -20,27 +19,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
 import { withoutActions, withoutDecline, withoutPart, withoutScripts } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
-import { isOutageOf } from './known-outages.ts';
-
-export const entrySchema = z.strictObject({
-  what: z.string().optional(),
-  kind: z.enum(Object.keys(endingKinds)),
-  /** Under load, of endings that are only to review: what they would have been without their excuses. */
-  'may-be': z.array(z.enum(Object.keys(endingKinds))).optional(),
-  trials: z.array(z.string().regex(/^[\w-]+: /, 'expected the name of a trial')).min(1),
-  tables: z.array(z.string()),
-  /** Files of version 0.2.0 lack them. */
-  columns: z.array(z.string()).optional(),
-  /** The columns that only some of its trials harm, with those trials. */
-  'only-at': z.record(z.string(), z.array(z.string())).optional(),
-  /** `harness test` has recorded it. */
-  'under-load': z.literal(true).optional(),
-  checker: z.string().optional(),
-  /** Under load, that of an ending without columns, which nothing else tells from others. */
-  id: z.string().optional(),
-  because: z.string().nullish(),
-});
-type Entry = Readonly<z.infer<typeof entrySchema>>;
+import { type Entry, excusedIn, mayBeOf } from './known-entry.ts';
 
 const withoutNumbers = (trial: string): string => withOneNameForScripts(trial.replace(/ #\d+/g, ''));
 /**
@@ -59,19 +38,13 @@ const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): stri
 ];
 
 /**
- * Under load, chance decides which fault meets a bystander, or leads to an ending that doesn't come again. A harm that
- * was not repeated, because the run had confirmed a like one, may well be another bug. So may a double that has an
- * excuse: a loss in the same columns must not make it known.
+ * Under load, chance decides which fault meets a bystander, or leads to an ending that doesn't come again. An ending
+ * that was not repeated may well be another bug, even if it is only to review.
  */
-function isByChance(ending: Ending, trial: string, { isUnderLoad, trials }: Exploration): boolean {
+function isByChance({ id, isConfirmed }: Ending, trial: string, { isUnderLoad, trials }: Exploration): boolean {
   if (!isUnderLoad) return false;
-  const {
-    id,
-    excuses = [],
-    isConfirmed = wouldBeInvalid(ending) || excuses.some(({ kind }) => kind === 'doubled'),
-  } = ending;
   const own = trials.filter(({ name, endings }) => withoutNumbers(name) === trial && endings.includes(id));
-  return !isConfirmed || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
+  return isConfirmed === false || (own.length > 0 && own.every(({ byChance }) => byChance?.includes(id)));
 }
 
 /**
@@ -142,11 +115,8 @@ export class KnownEndings {
       entry.trials
         .map(withoutNumbers)
         .includes(withoutNumbers(entry.columns ? trial : trial.replace(/^[^:]+/, withoutPart)));
-    const trialsOfOutage = ({ kind, trials, 'under-load': isUnderLoad }: Entry): readonly string[] =>
-      isUnderLoad && kind !== 'doubled' ? trials.filter((name) => journeyOf(name) === journeyOf(trial)) : [];
     const hasRequest = (entry: Entry): boolean =>
       entry.trials.map(requestOf).includes(requestOf(trial)) ||
-      isOutageOf(trialsOfOutage(entry), trial) ||
       // Version 0.2.0 did not record the further requests that led to a known ending.
       (entry.columns === undefined && entry.trials.map(journeyOf).includes(withoutPart(ending.journey)));
     const hasPlace = columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest;
@@ -156,8 +126,11 @@ export class KnownEndings {
       (!ending.isOfTakeover || trials.some((name) => name.includes(': pause-leader')));
     const fits = (entry: Entry): boolean => hasPlace(entry) || (isAnyTrial && mayHaveHarm(entry));
     // Among many customers, chance also decides whether an excuse applies, such as that a job still waits.
+    const mayLackExcuse = (entry: Entry): boolean =>
+      entry['under-load'] === true && entry['may-be']?.includes(ending.kind) === true;
     const hasKind = (entry: Entry): boolean =>
-      isOfKind(entry, ending) || !isHarm || (isAnyTrial && entry['may-be']?.includes(ending.kind) === true);
+      (breaksPromise(ending) && isOfKind(entry, ending)) ||
+      (isHarm ? isOfKind(entry, ending) || (isAnyTrial && mayLackExcuse(entry)) : mayBeOf(entry, ending));
     const fitting = this.#entries.filter((entry) => entry.checker === undefined && hasKind(entry) && fits(entry));
     const covers = (entry: Entry, column: string): boolean =>
       (entry.columns?.includes(column) ?? coversByTable(entry, column, ending)) &&
@@ -206,7 +179,7 @@ export class KnownEndings {
     const entries = byFinding(open, exploration).map((endings): Entry => {
       const first = endings[0] as Ending;
       const { summary: what, checker, id } = first;
-      const allOf = (own: (ending: Ending) => string[]): string[] => [...new Set(endings.flatMap(own))];
+      const allOf = <One>(own: (ending: Ending) => One[]): One[] => [...new Set(endings.flatMap(own))];
       const [columns, trials] = [allOf(columnsIn), allOf((ending) => trialsOf(ending, exploration))];
       const onlyAt = columns
         .map(
@@ -214,14 +187,11 @@ export class KnownEndings {
             [column, allOf((one) => (columnsIn(one).includes(column) ? trialsOf(one, exploration) : []))] as const,
         )
         .filter(([, own]) => own.length < trials.length);
-      // Whether each try has a row is a matter of design, and not of chance.
-      const excused = allOf(({ excuses = [] }) =>
-        excuses.some((excuse) => excuse.id === 'abandoned-try') ? [] : excuses.map((excuse) => excuse.kind),
-      );
+      const excused = allOf(excusedIn);
       return {
         what,
         kind: exploration.isUnderLoad ? kindUnderLoad(first) : first.kind,
-        ...(exploration.isUnderLoad && excused.length > 0 && { 'may-be': excused }),
+        ...(excused.length > 0 && { 'may-be': excused }),
         trials,
         tables: allOf(tablesIn),
         columns,
