@@ -3,7 +3,13 @@
  * Each has in memory only the pages that have changed since, and a row is parsed only when it differs or is asked for.
  */
 import { type FiledPage, PageFile } from './page-file.ts';
-import type { Row, Table } from './state.ts';
+import type { Row } from './row.ts';
+
+export type Rows = ReadonlyMap<string, Row> | PagedRows;
+
+interface Table {
+  readonly rows: Rows;
+}
 
 export interface Page {
   /** By whatever the store divides its rows. A row may move to another page. */

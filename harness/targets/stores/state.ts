@@ -1,11 +1,8 @@
 /** The durable state of a system, in one form for every kind of store. */
-import type { PagedRows } from './pages.ts';
+import type { Rows } from './pages.ts';
+import type { Row } from './row.ts';
 
-/**
- * Plain JSON, nested where the store nests. Numbers are numbers, also those that a driver gives as strings. `times.ts`
- * has the form of times.
- */
-export type Row = Readonly<Record<string, unknown>>;
+export type { Row };
 
 export const rowsMax = 50_000;
 
@@ -22,7 +19,7 @@ export interface Table {
    */
   readonly kind: 'rows' | 'call' | 'mail' | 'object' | 'file' | 'cache' | 'queue' | 'topic';
   /** By primary key. Without one, by content and a number among equals. `pages.ts` has the ways to go through them. */
-  readonly rows: ReadonlyMap<string, Row> | PagedRows;
+  readonly rows: Rows;
   readonly isKeyless?: true;
 }
 
