@@ -30,11 +30,10 @@ export class PageFile {
   }
 
   append(text: string): FiledPage {
-    const content = Buffer.from(text);
-    writeFileSync(this.#descriptor, content);
-    const offset = this.#bytes;
-    this.#bytes += content.length;
-    return { file: this, offset, bytes: content.length, digest: hash('sha1', content, 'base64') };
+    writeFileSync(this.#descriptor, text);
+    const [offset, bytes] = [this.#bytes, Buffer.byteLength(text)];
+    this.#bytes += bytes;
+    return { file: this, offset, bytes, digest: hash('sha1', text, 'base64') };
   }
 
   read({ offset, bytes }: FiledPage): string {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { allRows } from '../../../targets/index.ts';
 import { brokerReader } from './brokers.ts';
 
 it.each([
@@ -42,6 +43,6 @@ it.each([
   for (const message of ['S/C/9@1', 'S/C/10@2', 'S/C/11@3', 'S/D/9@1'])
     tell({ purpose: 'delivery', messages: [message], redelivery: { inMs: 30_000 } });
   tell({ purpose: 'ack', method, messages: ['S/C/10@2'], isCumulative: true, ...rest });
-  expect((await reader.read()).tables.flatMap(({ rows }) => [...rows.keys()])).toEqual(expected);
+  expect((await reader.read()).tables.flatMap((table) => [...allRows(table).keys()])).toEqual(expected);
   expect((await reader.held?.())?.map(({ key }) => key)).toEqual(expected);
 });
