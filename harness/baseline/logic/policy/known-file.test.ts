@@ -212,8 +212,9 @@ describe.each([{}, { isUnderLoad: true } as const])('a known loss of invoices, w
   const missing = { harm: 'record', summary: 'invoices is missing', with: [], without: ['invoices id=1'] } as const;
   const extra = { harm: 'record', with: ['invoices id=1'], without: [] } as const;
   const changed = { harm: 'record', with: ['users balance=2'], without: ['users balance=1'] } as const;
-  const excused = (kind) => ({ kind: 'review', excuses: [{ id: 'compensation', kind, because: '' }] }) as const;
-  const seen = (ending, at = trial) => explorationOf([at], { ...rest, endings: [endingOf(at, ending)] });
+  const excused = (kind: Ending['kind']) =>
+    ({ kind: 'review', excuses: [{ id: 'compensation', kind, because: '' }] }) as const;
+  const seen = (ending: object, at = trial) => explorationOf([at], { ...rest, endings: [endingOf(at, ending)] });
 
   it.each([
     ['itself', { ...missing, kind: 'lost', isConfirmed: true }, ''],
@@ -238,7 +239,7 @@ describe.each([{}, { isUnderLoad: true } as const])('a known loss of invoices, w
 
   it.each([{ kind: 'lost', isConfirmed: true }, excused('lost')])('as %j hides no double of a column', (known) => {
     const { mark } = recorded(seen({ ...changed, ...known }));
-    const knownAs = (kind) => mark(seen({ ...changed, ...excused(kind) })).endings[0]?.knownBecause;
+    const knownAs = (kind: Ending['kind']) => mark(seen({ ...changed, ...excused(kind) })).endings[0]?.knownBecause;
     expect([knownAs('lost'), knownAs('doubled')]).toEqual(['', undefined]);
   });
 
