@@ -49,13 +49,13 @@ runs:
         runs=${DIRECTORY:+${DIRECTORY%/}/}runs
         printf '%s\n' "command=$command" "runs=$runs" "key=explore-$NAME" "kept=$runs/.since/$NAME/exploration.json" \
           "artifact=$NAME${SHARD:+-shard-${SHARD%/*}}" >> "$GITHUB_OUTPUT"
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       if: ${{ steps.plan.outputs.command != 'merge' }}
       with:
         path: ${{ steps.plan.outputs.kept }}
         key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
         restore-keys: ${{ steps.plan.outputs.key }}-
-    - uses: actions/cache/restore@v5
+    - uses: actions/cache/restore@v6
       if: ${{ steps.plan.outputs.command == 'test' }}
       with:
         path: ${{ steps.plan.outputs.runs }}/trend.jsonl
@@ -84,7 +84,7 @@ runs:
         if [ -f "runs/.since/$NAME/exploration.json" ]; then ours+=(--since "runs/.since/$NAME"); fi
         # The user's flags come last, because they may end with -- and a command.
         exec npx --no-install harness "$COMMAND" --name "$NAME" "${ours[@]}" "${flags[@]}"
-    - uses: actions/download-artifact@v7
+    - uses: actions/download-artifact@v8
       if: ${{ steps.plan.outputs.command == 'merge' }}
       with:
         pattern: ${{ inputs.name }}-shard-*
@@ -118,19 +118,19 @@ runs:
         # A run of `harness test` has the same among its effects.
         judged='const { judged } = JSON.parse(fs.readFileSync(0, "utf8")); if (judged) fs.writeFileSync(process.env.KEPT, JSON.stringify(judged))'
         for file in "$RUNS"/*/effects.json; do mkdir -p -- "${KEPT%/*}"; node -e "$judged" < "$file"; done
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' && inputs.changed == '' }}
       with:
         path: ${{ steps.plan.outputs.kept }}
         key: ${{ steps.plan.outputs.key }}-${{ github.run_id }}-${{ github.run_attempt }}
-    - uses: actions/cache/save@v5
+    - uses: actions/cache/save@v6
       if: ${{ !cancelled() && steps.plan.outputs.command == 'test' && inputs.shard == '' && inputs.changed == '' }}
       with:
         path: ${{ steps.plan.outputs.runs }}/trend.jsonl
         key: trend-${{ inputs.name }}-${{ github.run_id }}-${{ github.run_attempt }}
     # The disks and the logs of the nodes have their secrets in clear, and so has the log of a client if the run is killed.
     # With trend.jsonl, even if there is none, the paths in the artifact begin at the runs directory.
-    - uses: actions/upload-artifact@v6
+    - uses: actions/upload-artifact@v7
       if: ${{ !cancelled() && steps.plan.outcome == 'success' }}
       with:
         name: ${{ steps.plan.outputs.artifact }}

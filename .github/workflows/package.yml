@@ -15,7 +15,7 @@ jobs:
     env:
       CI_REQUIRE_ALL: "1"
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: ./.github/actions/prepare
@@ -27,7 +27,7 @@ jobs:
       - run: npm ci
       - run: npm run test:deep -- package released
       - run: npm pack
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: seamproof-${{ github.ref_name }}
           path: seamproof-*.tgz

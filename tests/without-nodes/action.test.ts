@@ -170,3 +170,15 @@ it('is part of the package, and keeps what the reporters write, without the data
     expect(guide).toContain(`- runs/${pattern}${pattern.endsWith('**') ? '/*' : ''}\n`);
   }
 });
+
+it("gives each job of the guide's workflows Node.js 26 before it installs", () => {
+  type Job = { readonly steps: readonly { readonly run?: string; readonly with?: object }[] };
+  const jobs = [...guide.matchAll(/```yaml\n(on:.*?)```/gs)].flatMap(([, text = '']) =>
+    Object.values<Job>(parse(text).jobs),
+  );
+  expect(jobs).toHaveLength(3);
+  for (const { steps: all } of jobs) {
+    const install = all.findIndex((one) => one.run === 'npm ci');
+    expect(all.slice(0, install).map((one) => one.with)).toContainEqual({ 'node-version': 26 });
+  }
+});

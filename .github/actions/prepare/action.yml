@@ -9,6 +9,6 @@ runs:
         git config --global --add safe.directory '*'
         if mountpoint -q /var/run/docker.sock; then umount /var/run/docker.sock && rm /var/run/docker.sock; fi
     # For the programs that Debian lacks.
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
