@@ -92,7 +92,15 @@ function startPlain(stage: Stage, file: string): string {
 async function startRelayed(stage: Stage, file: string): Promise<string> {
   const runDirectory = stage.directory();
   const journal = openJournal(runDirectory);
-  const project = { files: [file], profiles: [], without: [], outside: [], mountAsIs: [], variablesOf: () => ({}) };
+  const project = {
+    files: [file],
+    profiles: [],
+    invocation: { directory: path.dirname(file), variables: { COMPOSE_FILE: file } },
+    without: [],
+    outside: [],
+    mountAsIs: [],
+    variablesOf: () => ({}),
+  };
   const driver = new ComposeDriver({
     project,
     runDirectory,

@@ -50,6 +50,10 @@ export interface ComposeProject {
   readonly files: readonly string[];
   /** The profiles that are switched on. */
   readonly profiles: readonly string[];
+  /**
+   * In this directory and with these variables, `docker compose` reads those files, profiles and their `.env` files.
+   */
+  readonly invocation: { readonly directory: string; readonly variables: Readonly<Record<string, string>> };
   /** Services that the run leaves out. */
   readonly without: readonly string[];
   /** Hosts outside the project that its containers may call. */

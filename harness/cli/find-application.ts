@@ -26,10 +26,15 @@ export function startOptionsIn(args: Arguments): { start?: string[]; prepare?: s
 }
 
 /** `--start 'COMPOSE_FILE=infra/compose.yaml next dev'` names a file that is not in the usual place. */
-export const composeFileOf = (directory: string, { start = [] }: ApplicationOptions): string | undefined =>
-  /\bCOMPOSE_FILE=["']?([^\s"';]+)/.exec([start].flat().join('\n'))?.[1] ??
-  filesChosenIn(directory)[0] ??
-  composeFiles.find((name) => existsSync(path.join(directory, name)));
+export function composeFileOf(directory: string, { start = [] }: ApplicationOptions): string | undefined {
+  const assigned = [start].flat().flatMap((command) => [...command.matchAll(/\b(COMPOSE_\w+)=["']?([^\s"';]+)/g)]);
+  try {
+    const [chosen] = filesChosenIn(directory, Object.fromEntries(assigned.map(([, name, value]) => [name, value])));
+    return chosen ?? composeFiles.find((name) => existsSync(path.join(directory, name)));
+  } catch (cause) {
+    throw new UsageError({ code: 'target-file-unreadable', happened: messageOf(cause) }, { cause });
+  }
+}
 
 /** `argv`: the test command. */
 export function findApplication(

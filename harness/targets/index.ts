@@ -16,7 +16,7 @@ export { readVariables } from './compose/env-file.ts';
 export { compose } from './compose/index.ts';
 export { type Obstacle, obstaclesIn } from './compose/obstacles.ts';
 export { hostIn } from './compose/outside-hosts.ts';
-export { filesChosenIn } from './compose/project.ts';
+export { filesChosenIn } from './compose/shell-settings.ts';
 export { type ProjectSurvey, surveyProject } from './compose/survey.ts';
 export type { TargetConventions } from './conventions.ts';
 export { type Correction, correctionIn, FailedStart } from './failed-start.ts';

@@ -31,20 +31,17 @@ export async function runCompose(
   model?: Model,
 ): Promise<ComposeResult> {
   const { execa } = await import('execa');
-  const project = model === undefined ? [] : ['--project-name', model.name, '--file', '-'];
-  const child = execa(
-    'docker',
-    ['compose', '--ansi', 'never', '--project-directory', directory, ...project, ...words],
-    {
-      cwd: directory,
-      env: { ...variables, DOCKER_HOST: address, DOCKER_CONTEXT: undefined, [runIdVariable]: runId },
-      input: model === undefined ? '' : JSON.stringify(model),
-      all: true,
-      reject: false,
-      // The plugin is a child of `docker`, and must end with it.
-      detached: true,
-    },
-  );
+  const project =
+    model === undefined ? [] : ['--project-directory', directory, '--project-name', model.name, '--file', '-'];
+  const child = execa('docker', ['compose', '--ansi', 'never', ...project, ...words], {
+    cwd: directory,
+    env: { ...variables, DOCKER_HOST: address, DOCKER_CONTEXT: undefined, [runIdVariable]: runId },
+    input: model === undefined ? '' : JSON.stringify(model),
+    all: true,
+    reject: false,
+    // The plugin is a child of `docker`, and must end with it.
+    detached: true,
+  });
   const end = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');

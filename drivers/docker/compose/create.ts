@@ -106,11 +106,7 @@ function withStores(model: Model, { application }: ComposeProject): Model {
 
 async function readModel({ settings, project, signal }: Creation): Promise<Model> {
   if (project.files.length === 0) return { name: 'application', services: {}, networks: {}, volumes: {} };
-  const chosen = [
-    ...project.files.flatMap((file) => ['--file', file]),
-    ...project.profiles.flatMap((profile) => ['--profile', profile]),
-  ];
-  const { failed, stdout, all } = await runCompose(settings, [...chosen, 'config', '--format', 'json'], signal);
+  const { failed, stdout, all } = await runCompose(settings, ['config', '--format', 'json'], signal);
   signal.throwIfAborted();
   if (!failed) return modelSchema.parse(JSON.parse(stdout));
   throw new InfrastructureError(

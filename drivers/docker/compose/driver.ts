@@ -3,7 +3,6 @@
  * connections reach the harness through relays.
  */
 
-import path from 'node:path';
 import type Docker from 'dockerode';
 import type {
   NodeExit,
@@ -85,7 +84,8 @@ export class ComposeDriver implements ProjectDriver {
     const { address } = engine;
     journal.append({ entry: 'made', driver: this.name, thing: { runId, engine: address, holds: 'project' } });
     this.#engine = engine;
-    const settings = { address, directory: path.dirname(project.files[0] ?? '.'), variables, runId };
+    const { invocation } = project;
+    const settings = { ...invocation, address, variables: { ...invocation.variables, ...variables }, runId };
     const relays = new Relays({
       arrive,
       onUnknownName: outside?.onUnknownName,

@@ -1,7 +1,7 @@
 /** Works out what an application lacks, from the ports of localhost at which its connections were refused. */
 import type { AbsentService } from '../../../core/contracts/project.ts';
 import { catchesMail } from '../compose/outside-hosts.ts';
-import { openProject, type Project } from '../compose/project.ts';
+import type { Project } from '../compose/project.ts';
 import type { Correction } from '../failed-start.ts';
 import { isBacking, publishedBy } from './replaced.ts';
 
@@ -14,13 +14,13 @@ export interface Diagnosis {
 
 /** The services that the run doesn't start, because their profile is off or the user has left them out. */
 export function absentFrom(
-  { files, profiles, read }: Omit<Project, 'directory'>,
+  { profiles, read }: Omit<Project, 'directory'>,
   without: readonly string[],
 ): readonly AbsentService[] {
   const { started, names } = read({});
   let all = started;
   try {
-    if (names.length > started.length) all = openProject(files, ['*']).read({}).started;
+    if (names.length > started.length) all = read({}, ['*']).started;
   } catch {
     // A service that is off may lack its `env_file`, and that must not stop the run.
   }

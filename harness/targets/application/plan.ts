@@ -7,6 +7,7 @@ import { serverOf } from '../compose/images/index.ts';
 import { catchesMail } from '../compose/outside-hosts.ts';
 import { openProject, type Project } from '../compose/project.ts';
 import { type Service, servicesIn } from '../compose/services.ts';
+import { shellIn } from '../compose/shell-settings.ts';
 import { dotenvsOf } from './dotenv.ts';
 import { canBeFenced } from './fence.ts';
 import { absentFrom } from './missing.ts';
@@ -34,6 +35,7 @@ export interface Plan extends Processes {
 const noProject: Omit<Project, 'directory'> = {
   files: [],
   profiles: [],
+  invocation: { directory: '.', variables: {} },
   defaults: new Map(),
   variablesOf: () => ({}),
   read: () => ({ started: [], names: [] }),
@@ -112,10 +114,18 @@ export function planOf(directory: string, options: ApplicationOptions): Plan | u
   const { processes, prepare, leftOut } = found;
   const { compose, without = [] } = options;
   const profiles = processes.flatMap((one) => assignedIn(one)['COMPOSE_PROFILES']?.split(',') ?? []);
+  const ofShell = processes.flatMap((one) => Object.entries(assignedIn(one)));
+  const shell = Object.fromEntries(
+    ofShell.filter(([name, value]) => name.startsWith('COMPOSE_') && !value.includes('$')),
+  );
   const base =
     compose === undefined
       ? noProject
-      : openProject(path.resolve(directory, compose), profiles.length > 0 ? profiles : undefined);
+      : openProject(
+          path.resolve(directory, compose),
+          profiles.length > 0 ? profiles : undefined,
+          shellIn(directory, shell),
+        );
   const isKept = ({ name }: { readonly name: string }): boolean => !without.includes(name);
   const given = base.read({}).started;
   const replaced = replacedAmong(given.filter(isKept), processes);

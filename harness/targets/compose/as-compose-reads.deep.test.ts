@@ -4,11 +4,14 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { runCompose } from '../../../drivers/docker/compose/command.ts';
 import { hasSharedData, lacking, sharedData } from '../../../tests/test-support/needs.ts';
 import { lifeOf } from './life.ts';
 import { openProject } from './project.ts';
 import type { Service } from './services.ts';
+import { shellIn } from './shell-settings.ts';
+import { matrix } from './test-support/matrix.ts';
 import { projects } from './test-support/projects.ts';
 
 const hasCompose =
@@ -65,24 +68,40 @@ function ours(service: Service): object {
   };
 }
 
-async function compare(file: string): Promise<void> {
-  const cwd = path.dirname(file);
-  const { stdout } = await promisify(execFile)('docker', ['compose', 'config', '--format', 'json'], { cwd });
+/** Compares both drivers with what the user gets from `docker compose config` in `cwd`. */
+async function compare(file: string, cwd = path.dirname(file), flags: readonly string[] = []): Promise<void> {
+  const words = ['config', '--format', 'json'];
+  const { stdout } = await promisify(execFile)('docker', ['compose', ...flags, ...words], { cwd });
   const { services } = JSON.parse(stdout.replaceAll('$$', '$')) as { services: Record<string, Printed> };
-  const { started } = openProject(file).read({});
-  expect(Object.fromEntries(started.map((service) => [service.name, ours(service)]))).toEqual(
-    Object.fromEntries(Object.entries(services).map(([name, one]) => [name, theirs(one, cwd, Object.keys(services))])),
+  const project = openProject(file, undefined, shellIn(cwd));
+  expect(Object.fromEntries(project.read({}).started.map((service) => [service.name, ours(service)]))).toEqual(
+    Object.fromEntries(
+      Object.entries(services).map(([name, one]) => [name, theirs(one, path.dirname(file), Object.keys(services))]),
+    ),
   );
+  const settings = { ...project.invocation, address: '', runId: '' };
+  expect((await runCompose(settings, words, new AbortController().signal)).stdout).toBe(stdout.trimEnd());
+}
+
+function written(files: Readonly<Record<string, string | Buffer>>): string {
+  const directory = mkdtempSync(path.join(root, 'My.Shop'));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+    writeFileSync(path.join(directory, name), content);
+  }
+  return directory;
 }
 
 describe.runIf(hasCompose)('a project is read as compose reads it', () => {
-  it.each(Object.entries(projects))('%s', async (_, files) => {
-    const directory = mkdtempSync(path.join(root, 'My.Shop'));
-    for (const [name, content] of Object.entries(files)) {
-      mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
-      writeFileSync(path.join(directory, name), content);
-    }
-    await compare(path.join(directory, Object.keys(files)[0] ?? ''));
+  it.each(Object.entries(projects))('%s', (_, files) =>
+    compare(path.join(written(files), Object.keys(files)[0] ?? '')),
+  );
+
+  it.each(matrix)('$title', async ({ files, variables, first, flags }) => {
+    for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const directory = written(files);
+    await compare(path.join(directory, first), directory, flags);
   });
 
   // Without `one-shot-wipes-data`, whose services have no image, so that compose refuses the file.

@@ -89,6 +89,26 @@ describe('the services of a compose file', () => {
     expect([profilesOf({}), profilesOf({ profiles: ['c'] })]).toEqual([['a', 'b'], ['c']]);
   });
 
+  it("keep the rest of the working directory's .env if that names a file in another folder", () => {
+    const { directory } = composed('services: {}', undefined, {
+      '.env': 'COMPOSE_FILE=docker/compose.yaml\nCOMPOSE_PROFILES=jobs\nA=root',
+      'docker/.env': 'A=inner\nB=inner',
+      'ci.env': 'COMPOSE_FILE=docker/compose.yaml\nCOMPOSE_PROFILES=jobs\nA=ci',
+      'docker/compose.yaml': 'services: { app: { profiles: [jobs], command: echo $A $B } }',
+    });
+    const cwd = vi.spyOn(process, 'cwd').mockReturnValue(directory);
+    onTestFinished(() => {
+      cwd.mockRestore();
+      vi.unstubAllEnvs();
+    });
+    const printed = (): string => printedBy({ directory, ...compose('docker/compose.yaml') });
+    expect(printed()).toBe('root inner');
+    vi.stubEnv('COMPOSE_ENV_FILES', 'ci.env');
+    expect(printed()).toBe('ci');
+    vi.stubEnv('COMPOSE_ENV_FILES', 'none.env');
+    expect(printed).toThrow(/COMPOSE_ENV_FILES names .*none\.env, which doesn't exist/);
+  });
+
   it.each([
     ['restart: "no"', undefined],
     ['restart: unless-stopped', { afterSuccess: true, attemptsMax: Number.POSITIVE_INFINITY }],

@@ -102,7 +102,7 @@ export function compose(location: Location | readonly Location[], options: Compo
 
 export function partsOf(project: Project, options: ComposeOptions): Parts {
   const { commands = {}, without = [], replicas = {}, outside = [], privateFiles = false } = options;
-  const { files, profiles, variablesOf, directory, defaults, read } = project;
+  const { files, profiles, invocation, variablesOf, directory, defaults, read } = project;
   const mountAsIs = (options.mountAsIs ?? []).map((source) => path.resolve(directory, source));
   const { names } = read({});
   const unknown = [...Object.keys({ ...commands, ...replicas }), ...without].find((name) => !names.includes(name));
@@ -131,6 +131,7 @@ export function partsOf(project: Project, options: ComposeOptions): Parts {
     project: {
       files,
       profiles,
+      invocation,
       without,
       replicas,
       outside,

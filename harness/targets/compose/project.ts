@@ -4,30 +4,46 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ComposeProject } from '../../../core/contracts/project.ts';
-import { messageOf } from '../../../core/util/message-of.ts';
 import type { OptionValues } from '../option-values.ts';
-import { readVariables } from './env-file.ts';
+import { explained } from './explained.ts';
 import { isMapping, merge, parseFile } from './merge.ts';
 import { type ReadServices, servicesIn } from './services.ts';
+import { filesChosenBy, profilesIn, type Shell, shellIn, valuesIn } from './shell-settings.ts';
 import { defaultsIn, interpolate, mapTexts, type Values } from './variables.ts';
 
 export type Location = string | URL;
 
-export interface Project extends Pick<ComposeProject, 'files' | 'profiles' | 'variablesOf'> {
+export interface Project extends Pick<ComposeProject, 'files' | 'profiles' | 'invocation' | 'variablesOf'> {
   readonly directory: string;
   /**
    * Variables that have a default. They become options of the target, so that a run records the values that it was
    * given.
    */
   readonly defaults: ReadonlyMap<string, string>;
-  read(options: OptionValues): ReadServices;
+  /** `profiles`: in place of those that are switched on. */
+  read(options: OptionValues, profiles?: readonly string[]): ReadServices;
 }
 
-export function openProject(location: Location | readonly Location[], chosenProfiles?: readonly string[]): Project {
-  const isOne = typeof location === 'string' || location instanceof URL;
-  const files = isOne ? filesWith(pathOf(location)) : location.map(pathOf);
+/** `caller`: where the user would call `docker compose`. */
+export function openProject(
+  location: Location | readonly Location[],
+  chosenProfiles?: readonly string[],
+  caller: Shell = shellIn(process.cwd()),
+): Project {
+  const { files, shell } = choose(location, caller);
   const directory = path.dirname(files[0] ?? '');
-  const profiles = chosenProfiles ?? listIn(valuesIn(directory)['COMPOSE_PROFILES'], ',');
+  const profiles = chosenProfiles ?? profilesIn(valuesIn(shell, directory));
+  // With `--file` or `--project-directory`, Compose would skip the `.env` of the working directory.
+  const invocationWith = (active: readonly string[], variables: Shell['variables'] = {}): Shell => ({
+    directory: shell.directory,
+    variables: {
+      ...shell.variables,
+      ...variables,
+      COMPOSE_FILE: files.join('\n'),
+      COMPOSE_PATH_SEPARATOR: '\n',
+      COMPOSE_PROFILES: active.join(','),
+    },
+  });
   const parsed = files.map((file) => explained([file], () => parseFile(readFileSync(file, 'utf8'))));
   const defaults = new Map<string, string>();
   mapTexts(parsed, (text) => {
@@ -40,8 +56,8 @@ export function openProject(location: Location | readonly Location[], chosenProf
         value === '' || !defaults.has(name) ? [] : [[name, String(value)]],
       ),
     );
-  const readWith = (variables: Values): ReadServices => {
-    const given = valuesIn(directory, variables);
+  const readWith = (variables: Shell['variables'], active: readonly string[]): ReadServices => {
+    const given = valuesIn({ ...shell, variables: { ...shell.variables, ...variables } }, directory);
     const values = { COMPOSE_PROJECT_NAME: nameOf(parsed, directory, given), ...given };
     const merged = (all: readonly unknown[]): unknown =>
       all.reduce<unknown>(
@@ -53,20 +69,21 @@ export function openProject(location: Location | readonly Location[], chosenProf
         undefined,
       );
     const own = merged(parsed);
-    const whole = refersToOthers(own) ? merged([readByCompose(files, profiles, variables)]) : own;
-    return servicesIn(whole, { directory, profiles, values });
+    const whole = refersToOthers(own) ? merged([readByCompose(invocationWith(active, variables))]) : own;
+    return servicesIn(whole, { directory, profiles: active, values });
   };
   const known = new Map<string, ReadServices>();
   return {
     files,
     profiles,
+    invocation: invocationWith(profiles),
     directory,
     defaults,
     variablesOf,
-    read(options) {
+    read(options, active = profiles) {
       const variables = variablesOf(options);
-      const key = JSON.stringify(variables);
-      const services = known.get(key) ?? explained(files, () => readWith(variables));
+      const key = JSON.stringify([variables, active]);
+      const services = known.get(key) ?? explained(files, () => readWith(variables, active));
       known.set(key, services);
       return services;
     },
@@ -75,26 +92,6 @@ export function openProject(location: Location | readonly Location[], chosenProf
 
 const pathOf = (location: Location): string =>
   typeof location === 'string' ? path.resolve(location) : fileURLToPath(location);
-
-const listIn = (text: string | undefined, separator: string): readonly string[] =>
-  (text ?? '')
-    .split(separator)
-    .map((item) => item.trim())
-    .filter((item) => item !== '');
-
-function explained<Result>(files: readonly string[], work: () => Result): Result {
-  try {
-    return work();
-  } catch (cause) {
-    throw new Error(`compose: ${files.join(', ')}: ${messageOf(cause)}`, { cause });
-  }
-}
-
-function valuesIn(directory: string, variables: Values = {}): Values {
-  const file = path.join(directory, '.env');
-  const outer = { ...process.env, ...variables };
-  return { ...explained([file], () => readVariables(file, { outer })), ...outer };
-}
 
 function nameOf(parsed: readonly unknown[], directory: string, values: Values): string {
   const name = parsed.map((file) => (isMapping(file) ? file['name'] : undefined)).findLast(Boolean);
@@ -107,20 +104,27 @@ const usualName = /^(?:docker-)?compose\.ya?ml$/;
 /** Compose takes the first that exists, whatever the main file is called. */
 const overrides = ['compose', 'docker-compose'].flatMap((name) => [`${name}.override.yml`, `${name}.override.yaml`]);
 
-/** Those that `COMPOSE_FILE` names, in the environment or in the `.env` of this directory. */
-export function filesChosenIn(directory: string): readonly string[] {
-  const { COMPOSE_FILE: list, COMPOSE_PATH_SEPARATOR: separator } = valuesIn(directory);
-  return listIn(list, separator || path.delimiter);
+/**
+ * If `COMPOSE_FILE` names the file, all its files are read, from the directory in which it does so. Other files are
+ * read as with `--file`, from their own folder.
+ */
+function choose(
+  location: Location | readonly Location[],
+  caller: Shell,
+): { readonly files: readonly string[]; readonly shell: Shell } {
+  const isOne = typeof location === 'string' || location instanceof URL;
+  const given = isOne ? [pathOf(location)] : location.map(pathOf);
+  const [first = ''] = given;
+  const beside = { ...caller, directory: path.dirname(first) };
+  for (const shell of [caller, beside]) {
+    const listed = filesChosenBy(shell).map((name) => path.resolve(shell.directory, name));
+    if (listed.includes(first)) return { files: isOne ? listed : given, shell };
+  }
+  return { files: isOne ? withOverride(first) : given, shell: beside };
 }
 
-/** What `docker compose up` reads in the folder of this file. If that is not this file, only this file. */
-function filesWith(file: string): readonly string[] {
+function withOverride(file: string): readonly string[] {
   const directory = path.dirname(file);
-  // A shell names the files from its working directory, which need not be their folder.
-  for (const base of [directory, process.cwd()]) {
-    const listed = filesChosenIn(base).map((name) => path.resolve(base, name));
-    if (listed.includes(file)) return listed;
-  }
   if (!usualName.test(path.basename(file))) return [file];
   const override = overrides.map((name) => path.join(directory, name)).find((candidate) => existsSync(candidate));
   return override === undefined ? [file] : [file, override];
@@ -135,19 +139,16 @@ function refersToOthers(file: unknown): boolean {
 const configWithinMs = 60_000;
 
 /** Needs no engine. The result is a compose file again, in which each `$` is doubled. */
-function readByCompose(files: readonly string[], profiles: readonly string[], variables: Values): unknown {
+function readByCompose({ directory, variables }: Shell): unknown {
   const compose = (...words: readonly string[]) =>
     spawnSync('docker', ['compose', ...words], {
-      cwd: path.dirname(files[0] ?? ''),
-      env: { ...process.env, ...variables, COMPOSE_PROFILES: profiles.join(',') },
+      cwd: directory,
+      env: { ...process.env, ...variables },
       encoding: 'utf8',
       timeout: configWithinMs,
       maxBuffer: 64 * 1024 ** 2,
     });
-  const { status, stdout, stderr, error } = compose(
-    ...files.flatMap((file) => ['--file', file]),
-    ...['config', '--format', 'json'],
-  );
+  const { status, stdout, stderr, error } = compose('config', '--format', 'json');
   if (status === 0) return JSON.parse(stdout);
   if (compose('version').status === 0)
     throw new Error(`\`docker compose config\` failed: ${error?.message ?? stderr.trim()}`);
