@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { decodeText, readText } from './text-file.ts';
+import { decodeText } from '../util/decode-text.ts';
+import { readText } from './text-file.ts';
 
 async function textOf(bytes: Buffer, chunkBytes: number): Promise<string> {
   const directory = mkdtempSync(path.join(tmpdir(), 'text-file-'));

@@ -7,15 +7,10 @@ import { closeSync, createReadStream, constants as fileFlags, fstatSync, openSyn
 import { pipeline, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { constants, createGunzip } from 'node:zlib';
-import { type Decoder, decoderFor } from './decode.ts';
+import { type Decoder, decoderFor } from '../util/decode-text.ts';
 
 /** The name that stands for standard input, as for other commands. */
 export const standardInput = '-';
-
-export function decodeText(bytes: Buffer): string {
-  const decoder = decoderFor(bytes);
-  return decoder.write(bytes) + decoder.end();
-}
 
 /** Yields the text of a file in pieces. */
 export async function* readText(path: string, chunkBytes = 64 * 1024): AsyncGenerator<string> {

@@ -2,13 +2,15 @@
  * Checks a host's key and logs in to it. Each kind of failure has a message of its own, because the user must do
  * something different.
  */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import ssh2, { type Client, type ServerHostKeyAlgorithm } from 'ssh2';
 import { describeHost, type SshConfig, type SshHost } from '../../core/contracts/ssh.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
+import { readUserFile } from '../../core/util/user-file.ts';
 import { type Credentials, expandHome, readCredentials } from './credentials.ts';
 import { fingerprintOf, hostKeyStatus, type KnownHost, knownKeyTypes, parseKnownHosts, typeOf } from './known-hosts.ts';
 
@@ -234,7 +236,7 @@ function explain(error: unknown, host: SshHost, username: string, { tried }: Cre
 /** Returns an empty string if the file doesn't exist: then no host is known. */
 function readIfThere(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return readUserFile(file, 'credentials');
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return '';
     throw new InfrastructureError(

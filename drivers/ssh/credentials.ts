@@ -2,13 +2,14 @@
  * Collects the keys to log in with, from the SSH agent and from files. Passwords are not supported, because a run can't
  * ask for one.
  */
-import { readFileSync } from 'node:fs';
+
 import { homedir } from 'node:os';
 import path from 'node:path';
 import ssh2, { type AnyAuthMethod } from 'ssh2';
 import type { SshConfig } from '../../core/contracts/ssh.ts';
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../core/util/message-of.ts';
+import { readUserFile } from '../../core/util/user-file.ts';
 
 const defaultKeyFiles = ['id_ed25519', 'id_ecdsa', 'id_rsa'];
 
@@ -63,7 +64,7 @@ function readKey(
 ): { readonly ok: true; readonly text: string } | { readonly ok: false; readonly reason: string } {
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = readUserFile(file, 'credentials');
   } catch (error) {
     return { ok: false, reason: messageOf(error) };
   }

@@ -4,10 +4,9 @@
  */
 
 import { randomInt } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { decodeText } from '../../core/history/text-file.ts';
 import { defined } from '../../core/util/defined.ts';
+import { readUserFile } from '../../core/util/user-file.ts';
 import {
   type ConfigSources,
   definitionFilesIn,
@@ -69,7 +68,7 @@ export async function configOf(
     customers,
     catalogue: await loadCatalogue(registry, context.known.catalogue.bugs),
     drawSeed: () => randomInt(2 ** 32),
-    readText: (file) => decodeText(readFileSync(path.resolve(context.workingDirectory, file))),
+    readText: (file) => readUserFile(path.resolve(context.workingDirectory, file), 'startup'),
     readSchedule: (file) => scheduleSettings(readSchedule(file, registry)),
   });
   const { values } = readSettings(sources);

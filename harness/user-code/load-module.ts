@@ -1,6 +1,8 @@
 /** Loads a user's TypeScript or JavaScript file and returns its default export. */
+
 import path from 'node:path';
 import { types } from 'node:util';
+import { refuseTooLarge } from '../../core/util/user-file.ts';
 
 /** By the name that a file imports, the URL of a module. Unlike a module, a URL can be passed to a worker thread. */
 export type PackageModules = Readonly<Record<string, string>>;
@@ -22,6 +24,7 @@ export async function loadExports(file: string, modules: PackageModules): Promis
 }
 
 async function load(file: string, modules: PackageModules): Promise<unknown> {
+  refuseTooLarge(file, 'code');
   const { createJiti } = await import('jiti');
   // jiti gets these modules directly, so that a file can import them even where this package isn't installed.
   const virtualModules: Record<string, unknown> = {};

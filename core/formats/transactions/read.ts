@@ -1,6 +1,8 @@
 /** Reads a file of transactions, in any format that this folder knows. */
-import { decodeText, readBytes } from '../../history/text-file.ts';
+
+import { readBytes } from '../../history/text-file.ts';
 import type { TransactionModel, TransactionTable } from '../../history/transactions/table.ts';
+import { decodeText } from '../../util/decode-text.ts';
 import { HistoryFormatError } from '../raw-operation.ts';
 import { ClientTextReader } from './client-text.ts';
 import { EntryReader } from './entries.ts';

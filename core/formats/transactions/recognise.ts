@@ -1,7 +1,7 @@
 /** Tells whether a file holds transactions, and in which format, from its beginning alone. */
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { gunzipSync } from 'node:zlib';
-import { decodeText } from '../../history/text-file.ts';
+import { decodeText } from '../../util/decode-text.ts';
 
 export type TransactionFormat = 'elle-edn' | 'elle-json' | 'plume' | 'awdit';
 

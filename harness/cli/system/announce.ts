@@ -1,6 +1,8 @@
 /** A run says what it tests, so that nobody takes the verdict on the reference pipeline for one on their own system. */
-import { existsSync, readFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { readUserFile } from '../../../core/util/user-file.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { commandOf, describeTested, type NemesisEntry, partsOf, type ResolvedConfig } from '../../config/index.ts';
 import { secretsOf } from '../../run/index.ts';
@@ -78,7 +80,7 @@ function wordsFor(directory: string): string | undefined {
 
 function startScriptIn(directory: string): string | undefined {
   try {
-    const { scripts = {} } = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8')) as {
+    const { scripts = {} } = JSON.parse(readUserFile(path.join(directory, 'package.json'), 'manifest')) as {
       scripts?: object;
     };
     return ['dev', 'start'].find((name) => name in scripts);

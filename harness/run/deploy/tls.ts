@@ -1,9 +1,10 @@
 /** The keys with which proxies open TLS: those that the target names, or one that the run makes for its nodes. */
-import { readFileSync } from 'node:fs';
+
 import path from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
+import { readUserFile } from '../../../core/util/user-file.ts';
 import type { NodePlace, RunDriver } from '../../../drivers/index.ts';
 import { issueCertificate, type RunCertificate, type TlsIdentity } from '../../../proxy/index.ts';
 import { type Port, portsByName, type Target, type TargetNode, type TlsFiles } from '../../targets/index.ts';
@@ -30,7 +31,7 @@ export function identities(ofRun?: RunCertificate): IdentityOf {
 
 function load({ key, cert }: { readonly key: string; readonly cert: string }): TlsIdentity {
   try {
-    const identity = { key: readFileSync(key, 'utf8'), cert: readFileSync(cert, 'utf8') };
+    const identity = { key: readUserFile(key, 'credentials'), cert: readUserFile(cert, 'credentials') };
     if (identity.key === '' || identity.cert === '') throw new Error('a file is empty');
     createSecureContext(identity);
     return identity;

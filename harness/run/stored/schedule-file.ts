@@ -1,6 +1,8 @@
 /** Reads and writes `schedule.json`, the planned faults of a run. Another run can inject the same faults from it. */
-import { readFileSync, writeFileSync } from 'node:fs';
+
+import { writeFileSync } from 'node:fs';
 import { z } from 'zod';
+import { FileTooLargeError, readUserFile } from '../../../core/util/user-file.ts';
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
 import { type ScheduleSettings, UsageError } from '../../config/index.ts';
 import type { Registry } from '../registry.ts';
@@ -80,8 +82,9 @@ function unknownPickIn({ faults }: SchedulePlan, failures: readonly string[]): s
 
 function textOf(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return readUserFile(file, 'schedule');
   } catch (cause) {
+    if (cause instanceof FileTooLargeError) throw refusal(file, cause.message, { cause });
     throw new UsageError(
       {
         code: 'schedule-not-found',

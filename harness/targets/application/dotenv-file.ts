@@ -1,8 +1,11 @@
 /** Reads one dotenv file of an application. Compose's files have a dialect of their own (`compose/env-file.ts`). */
-import { parse } from 'dotenv';
-import { readStartupFile } from '../../../core/history/small-file.ts';
+import { parse as parseWithDotenv } from 'dotenv';
+import { readStartupFile } from '../../../core/util/user-file.ts';
 import { interpolate } from '../compose/variables.ts';
 import type { Variables } from './process.ts';
+
+/** The library takes quadratic time for a long run of blank lines. */
+export const parse = (text: string): Record<string, string> => parseWithDotenv(text.replace(/\n\s{200,}/g, '\n'));
 
 /**
  * Many loaders expand `${DB_USER}`, so a URL can't be understood without that. A `$` that names no variable stays, as

@@ -1,9 +1,8 @@
 /** The dotenv files of an application. Only its framework knows which of them it reads. */
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
-import { parse } from 'dotenv';
 import { entriesOf } from '../../../drivers/volumes/entries.ts';
-import { readDotenv, unambiguousIn } from './dotenv-file.ts';
+import { parse, readDotenv, unambiguousIn } from './dotenv-file.ts';
 import { type Command, foldersOf, textOf, type Variables, withScripts } from './process.ts';
 import { foldersIn, workspacesOf } from './workspaces.ts';
 

@@ -87,6 +87,7 @@ describe('the lines of a Procfile', () => {
 it.each([
   ['.env', /\.env has 782 KiB, and the limit is 128 KiB/, 'V=x\n'.repeat(200_000)],
   ['.env.local', /\.env\.local is in UTF-16/, Buffer.from('\uFEFFA=1', 'utf16le')],
+  ['package.json', /package\.json has 2048 KiB, and the limit is 1024 KiB/, ' '.repeat(2 ** 21)],
   ['Procfile', /Procfile has 2048 KiB/, '#'.repeat(2 ** 21)],
   ['Procfile', /Procfile is in UTF-16/, Buffer.from('web: serve', 'utf16le')],
   ['Procfile', /line 4 of Procfile/, 'web: serve\n\n# jobs\nworker bin/jobs'],

@@ -1,6 +1,8 @@
 /** One command of an application, and what its words tell. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { readOptionalFile } from '../../../core/util/user-file.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -25,21 +27,19 @@ export interface Process {
 
 export type Command = Pick<Process, 'command' | 'directory'>;
 
-const textBytesMax = 1024 ** 2;
-
-/** Empty unless it is a small file that can be read. */
+/** For hints. Empty unless it is a small file that can be read. */
 export function textOf(file: string): string {
   try {
-    const stats = statSync(file);
-    return stats.isFile() && stats.size < textBytesMax ? readFileSync(file, 'utf8') : '';
+    return readOptionalFile(file, 'manifest');
   } catch {
     return '';
   }
 }
 
 export function scriptsIn(directory: string): ReadonlyMap<string, string> {
+  const text = readOptionalFile(path.join(directory, 'package.json'), 'manifest');
   try {
-    const { scripts = {} } = JSON.parse(textOf(path.join(directory, 'package.json'))) as { scripts?: Variables };
+    const { scripts = {} } = JSON.parse(text) as { scripts?: Variables };
     return new Map(Object.entries(scripts));
   } catch {
     return new Map();

@@ -1,7 +1,7 @@
 /** Reads the lines of a Procfile. `--start` has the same form, in which the name is optional. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { readStartupFile } from '../../../core/history/small-file.ts';
+import { readStartupFile } from '../../../core/util/user-file.ts';
 import { type Process, portIn, withScripts } from './process.ts';
 
 export type Line = Pick<Process, 'name' | 'command'>;

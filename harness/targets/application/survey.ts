@@ -1,7 +1,7 @@
 /** Finds out whether a directory has an application outside its compose file, and which files describe it. */
 import path from 'node:path';
-import { readStartupFile } from '../../../core/history/small-file.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { readStartupFile } from '../../../core/util/user-file.ts';
 import { serverOf, usualPortOf } from '../compose/images/index.ts';
 import { type OutsideHost, outsideHostsOf } from '../compose/outside-hosts.ts';
 import { isViewer, type ProjectSurvey, surveyProject } from '../compose/survey.ts';

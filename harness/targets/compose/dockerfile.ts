@@ -2,8 +2,9 @@
  * Reads from a Dockerfile how its image starts. The engine judges the file when it builds, so mistakes are passed over
  * here. What a base image sets is unknown.
  */
-import { readFileSync } from 'node:fs';
+
 import path from 'node:path';
+import { readOptionalFile } from '../../../core/util/user-file.ts';
 import { linesOfHereDocuments } from './here-documents.ts';
 import { type Service, wordsIn } from './services.ts';
 import { interpolate, type Values } from './variables.ts';
@@ -44,13 +45,24 @@ export const emptyStage: Stage = {
   copies: [],
 };
 
+/** By `build`. Many steps ask for the stage of a service. */
+const stagesRead = new WeakMap<object, Stage | undefined>();
+
 /** The stage that `build.target` names, or else the last. `undefined`: the service has no Dockerfile here. */
 export function stageOf({ given: { build }, directory }: Service): Stage | undefined {
   if (!build) return undefined;
-  const text = build.dockerfile_inline ?? textOf(path.resolve(directory, build.dockerfile ?? 'Dockerfile'));
+  if (!stagesRead.has(build)) stagesRead.set(build, readStage(build, directory));
+  return stagesRead.get(build);
+}
+
+function readStage(build: NonNullable<Service['given']['build']>, directory: string): Stage | undefined {
+  // Containers may be built from a URL, so a file that can't be read is no mistake.
+  const text =
+    build.dockerfile_inline ?? readOptionalFile(path.resolve(directory, build.dockerfile ?? 'Dockerfile'), 'startup');
   const given = Object.fromEntries(Object.entries(build.args ?? {}).filter(([, value]) => value !== null)) as Values;
   const [preamble = [], ...parts] = splitAtStages(instructionsIn(text));
-  const global = preamble.reduce<Values>((known, [, rest]) => withArguments(known, rest, { given, global: known }), {});
+  const global: Values = {};
+  for (const [, rest] of preamble) Object.assign(global, argumentsIn(rest, global, { given, global }));
   /** By number and by name. */
   const stages = new Map<string, Stage>();
   for (const [index, [[, from] = ['', ''], ...instructions]] of parts.entries()) {
@@ -63,27 +75,19 @@ export function stageOf({ given: { build }, directory }: Service): Stage | undef
   return stages.get(build.target?.toLowerCase() || String(parts.length - 1));
 }
 
-/** Containers may be built from a URL, so a file that can't be read is no mistake. */
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
-}
-
 function instructionsIn(text: string): readonly Instruction[] {
   const continued = /^(?:#.*\n)*#\s*escape\s*=\s*`/i.test(text) ? /`\s*$/ : /\\\s*$/;
   const instructions: Instruction[] = [];
   const lines = text.split(/\r?\n/);
   let whole = '';
-  for (let line = lines.shift(); line !== undefined; line = lines.shift()) {
+  for (let at = 0; at < lines.length; at++) {
+    const line = lines[at] ?? '';
     if (/^\s*(?:#|$)/.test(line)) continue;
     whole += line.replace(continued, '');
     if (continued.test(line)) continue;
     const [, keyword = '', rest = ''] = /^(\S*)\s*(.*)$/s.exec(whole.trim()) ?? [];
     instructions.push([keyword.toUpperCase(), rest]);
-    lines.splice(0, linesOfHereDocuments(whole.trim(), lines));
+    at += linesOfHereDocuments(whole.trim(), lines, at + 1);
     whole = '';
   }
   return instructions;
@@ -108,15 +112,22 @@ interface Around {
 }
 
 function built(base: Stage, instructions: readonly Instruction[], around: Around): Stage {
-  let stage = base;
+  // These grow in place, because a copy for each instruction takes quadratic time.
+  const [args, environment, copies] = [{ ...base.args }, { ...base.environment }, [...base.copies]];
+  const values = { ...args, ...environment };
+  let stage: Stage = { ...base, args, environment, copies };
   const change = ([keyword, rest]: Instruction): Partial<Stage> => {
-    const values = { ...stage.args, ...stage.environment };
     const words = (): readonly string[] => expanded(rest, values);
     switch (keyword) {
       case 'ARG':
-        return { args: withArguments(stage.args, rest, around) };
+        for (const [name, value] of Object.entries(argumentsIn(rest, args, around))) {
+          args[name] = value;
+          values[name] = environment[name] ?? value;
+        }
+        return {};
       case 'ENV':
-        return { environment: { ...stage.environment, ...variablesIn(words()) } };
+        for (const [name, value] of Object.entries(variablesIn(words()))) values[name] = environment[name] = value;
+        return {};
       case 'WORKDIR':
         return { workdir: path.posix.resolve(stage.workdir, words().join(' ')) };
       case 'EXPOSE':
@@ -135,7 +146,8 @@ function built(base: Stage, instructions: readonly Instruction[], around: Around
         };
       case 'COPY':
       case 'ADD':
-        return { copies: [...stage.copies, ...copiesIn(rest, values, stage.workdir, around.stages)] };
+        copies.push(...copiesIn(rest, values, stage.workdir, around.stages));
+        return {};
       default:
         return {};
     }
@@ -152,12 +164,12 @@ function expanded(text: string, values: Values): readonly string[] {
   return wordsIn(literal).map((word) => interpolate(word.replace(/(\$\{\w+):?\?[^}]*/g, '$1'), values));
 }
 
-function withArguments(known: Values, rest: string, { given, global }: Omit<Around, 'stages'>): Values {
+function argumentsIn(rest: string, known: Values, { given, global }: Omit<Around, 'stages'>): Values {
   const declared = expanded(rest, known).map((word) => {
     const [name = '', value] = word.split(/=(.*)/s);
     return [name, given[name] ?? value ?? global[name] ?? known[name]] as const;
   });
-  return { ...known, ...Object.fromEntries(declared) };
+  return Object.fromEntries(declared);
 }
 
 /** `A=1 B=2`, or the older `A 1`. */

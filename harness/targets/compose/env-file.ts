@@ -2,7 +2,7 @@
  * Reads `.env` and `env_file` in the dialect of compose. Libraries for dotenv files differ from it: they expand nothing
  * or also in single quotes, and take the `#` in `pass#word` for a comment.
  */
-import { readStartupFile } from '../../../core/history/small-file.ts';
+import { readStartupFile } from '../../../core/util/user-file.ts';
 import { interpolate, type Values } from './variables.ts';
 
 const entry =

@@ -5,8 +5,8 @@ import { wordsIn } from './services.ts';
 const words = /(?:<<\s*|[^\s"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/g;
 const opening = /^\d*<<(-?)\s*([^<]+)$/;
 
-/** How many of the lines that follow an instruction belong to its here-documents, and so are no instructions. */
-export function linesOfHereDocuments(instruction: string, following: readonly string[]): number {
+/** How many lines after an instruction, beginning at `from`, belong to its here-documents and are no instructions. */
+export function linesOfHereDocuments(instruction: string, lines: readonly string[], from: number): number {
   if (!/^(?:ONBUILD\s+)?(?:RUN|COPY|ADD)\s/i.test(instruction)) return 0;
   let count = 0;
   for (const word of instruction.match(words) ?? []) {
@@ -15,7 +15,7 @@ export function linesOfHereDocuments(instruction: string, following: readonly st
     const [delimiter] = wordsIn(quoted);
     const isEnd = (line: string): boolean => (dash === '-' ? line.replace(/^\t+/, '') : line) === delimiter;
     // What never ends is none: older builders pass the `<< 2` of `$((1 << 2))` to the shell, and newer ones refuse it.
-    count += following.slice(count).findIndex(isEnd) + 1;
+    count += lines.slice(from + count).findIndex(isEnd) + 1;
   }
   return count;
 }

@@ -1,5 +1,5 @@
 /** The images of databases take each part of their login also from a file, as with `POSTGRES_PASSWORD_FILE`. */
-import { readFileSync } from 'node:fs';
+import { FileTooLargeError, readUserBytes } from '../../../core/util/user-file.ts';
 import { type Service, sourceOf } from './services.ts';
 
 const ofLogin =
@@ -21,8 +21,10 @@ export function withLoginFiles(service: Service): Service {
 function contentOf(service: Service, inside: string): string | undefined {
   const source = sourceOf(service, inside);
   try {
-    return source === undefined ? service.mounts.get(inside)?.content : readFileSync(source, 'utf8');
-  } catch {
+    // The store takes the bytes as they are, also a byte-order mark or a carriage return.
+    return source === undefined ? service.mounts.get(inside)?.content : readUserBytes(source, 'credentials').toString();
+  } catch (error) {
+    if (error instanceof FileTooLargeError) throw error;
     // The engine may read what this user can't. The run then says that it can't log in.
     return undefined;
   }

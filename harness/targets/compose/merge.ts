@@ -1,22 +1,19 @@
 /** Parses compose files, and merges them by the rules of the Compose specification ("Merge and override"). */
-import { isNode, isScalar, parseDocument, visit } from 'yaml';
+import { isNode, isScalar, visit } from 'yaml';
+import { parseYaml, plainDataOf } from '../../../core/util/parse-yaml.ts';
 
 type Mapping = Readonly<Record<string, unknown>>;
 
-/** The library's default of 100 is less than a file needs in which 30 services share nested anchors. */
-const aliasesMax = 1_000_000;
-
 /** Plain data has no tags, so `ports: !reset []` becomes the key `!reset ports`. */
 export function parseFile(text: string): unknown {
-  const document = parseDocument(text, { merge: true, logLevel: 'error' });
-  if (document.errors[0] !== undefined) throw document.errors[0];
+  const document = parseYaml(text, { merge: true });
   visit(document, {
     Pair(_, { key, value }) {
       if (isScalar(key) && isNode(value) && (value.tag === '!reset' || value.tag === '!override'))
         key.value = `${value.tag} ${String(key.value)}`;
     },
   });
-  return document.toJS({ maxAliasCount: aliasesMax });
+  return plainDataOf(document);
 }
 
 export const isMapping = (value: unknown): value is Mapping =>

@@ -1,8 +1,10 @@
 /** What keeps each service from running as a process of this machine, and what would fix it. */
+
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
+import { readOptionalFile } from '../../../core/util/user-file.ts';
 import { hasNoCommand, obstacleTo, portsMax } from './as-processes.ts';
 import { stageOf } from './dockerfile.ts';
 import { isProgram, startInComposeFile, startInDockerfile, toInstall } from './from-dockerfile.ts';
@@ -66,8 +68,9 @@ function whyUninstalled(service: Service): string | undefined {
 }
 
 function dependenciesIn(file: string): readonly string[] {
+  const text = readOptionalFile(file, 'manifest');
   try {
-    return Object.keys((JSON.parse(readFileSync(file, 'utf8')) as { dependencies?: object }).dependencies ?? {});
+    return Object.keys((JSON.parse(text) as { dependencies?: object }).dependencies ?? {});
   } catch {
     // The service has no such file, or will say itself what is wrong with it.
     return [];

@@ -1,12 +1,15 @@
 /** Finds the files, profiles and variables that `docker compose up` would use, and reads the services from them. */
+
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ComposeProject } from '../../../core/contracts/project.ts';
+import { readUserFile } from '../../../core/util/user-file.ts';
 import type { OptionValues } from '../option-values.ts';
 import { explained } from './explained.ts';
 import { isMapping, merge, parseFile } from './merge.ts';
+import { checkReferred, refersToOthers } from './referred-files.ts';
 import { type ReadServices, servicesIn } from './services.ts';
 import { filesChosenBy, profilesIn, type Shell, shellIn, valuesIn } from './shell-settings.ts';
 import { defaultsIn, interpolate, mapTexts, type Values } from './variables.ts';
@@ -44,7 +47,7 @@ export function openProject(
       COMPOSE_PROFILES: active.join(','),
     },
   });
-  const parsed = files.map((file) => explained([file], () => parseFile(readFileSync(file, 'utf8'))));
+  const parsed = files.map((file) => explained([file], () => parseFile(readUserFile(file, 'yaml'))));
   const defaults = new Map<string, string>();
   mapTexts(parsed, (text) => {
     for (const [name, value] of defaultsIn(text)) if (!defaults.has(name)) defaults.set(name, value);
@@ -69,6 +72,7 @@ export function openProject(
         undefined,
       );
     const own = merged(parsed);
+    if (refersToOthers(own)) for (const file of parsed) checkReferred(file, directory, values);
     const whole = refersToOthers(own) ? merged([readByCompose(invocationWith(active, variables))]) : own;
     return servicesIn(whole, { directory, profiles: active, values });
   };
@@ -128,12 +132,6 @@ function withOverride(file: string): readonly string[] {
   if (!usualName.test(path.basename(file))) return [file];
   const override = overrides.map((name) => path.join(directory, name)).find((candidate) => existsSync(candidate));
   return override === undefined ? [file] : [file, override];
-}
-
-function refersToOthers(file: unknown): boolean {
-  if (!isMapping(file)) return false;
-  const services = isMapping(file['services']) ? Object.values(file['services']) : [];
-  return 'include' in file || services.some((service) => isMapping(service) && 'extends' in service);
 }
 
 const configWithinMs = 60_000;

@@ -53,10 +53,15 @@ interface Context {
   readonly values: Values;
 }
 
+/** Many steps compare each service with all others. */
+const servicesMax = 500;
+
 /** Throws if the file has a mistake. */
 export function servicesIn(merged: unknown, context: Context): ReadServices {
   const { directory, profiles } = context;
   const file = validated(merged);
+  const count = Object.keys(file.services).length;
+  if (count > servicesMax) throw new Error(`there are ${count} services, and the limit is ${servicesMax}`);
   const all = new Map(Object.entries(file.services).map(([name, given]) => [name, withBuild(given, file)]));
   const isOn = (given: GivenService | undefined): boolean =>
     given !== undefined &&
@@ -190,9 +195,8 @@ function mountsOf(given: GivenService, file: GivenFile, { directory, values }: C
 
 /** The file or folder of this machine that a path in the container leads to, if a mount says so. */
 export function sourceOf({ mounts }: Service, inside: string): string | undefined {
-  const [target] = [...mounts.keys()]
-    .filter((candidate) => `${inside}/`.startsWith(`${candidate}/`))
-    .sort((a, b) => b.length - a.length);
-  const source = mounts.get(target ?? '')?.source;
-  return source === undefined ? undefined : path.resolve(source, `.${inside.slice(target?.length)}`);
+  let target = inside;
+  while (target !== '' && !mounts.has(target)) target = target.slice(0, Math.max(0, target.lastIndexOf('/')));
+  const source = mounts.get(target)?.source;
+  return source === undefined ? undefined : path.resolve(source, `.${inside.slice(target.length)}`);
 }

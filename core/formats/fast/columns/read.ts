@@ -5,7 +5,7 @@
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { EventColumns } from '../../../history/columns/event-columns.ts';
-import { decodeText } from '../../../history/text-file.ts';
+import { decodeText } from '../../../util/decode-text.ts';
 import { EntryParser } from '../../entries.ts';
 import { HistoryFormatError } from '../../raw-operation.ts';
 import { LINE_END, OPEN_BRACE, RETURN } from '../characters.ts';

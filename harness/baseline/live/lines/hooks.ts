@@ -1,9 +1,11 @@
 /** The files in `hooks/`, and the variables that make Node.js and Python load them. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { HookFolders, Hooks } from '../../../../core/contracts/hooks.ts';
 import { InfrastructureError } from '../../../../core/util/infrastructure-error.ts';
+import { readOptionalFile } from '../../../../core/util/user-file.ts';
 
 /** Of a start that has failed. Node.js may be kept from reading the hook, and a script may set a path only if unset. */
 export const mayBeDueToHooks = (error: unknown): boolean =>
@@ -15,9 +17,9 @@ export const tryingWithoutHooks =
 
 /** A variable that is set wins over that of a file, so the team's own value would be lost. */
 function isInDotenv(variable: string): boolean {
-  const pattern = new RegExp(`^\\s*(?:export\\s+)?${variable}\\s*=`, 'm');
+  const pattern = new RegExp(`^[ \\t]*(?:export\\s+)?${variable}\\s*=`, 'm');
   return readdirSync('.', { withFileTypes: true }).some(
-    (entry) => entry.isFile() && entry.name.startsWith('.env') && pattern.test(readFileSync(entry.name, 'utf8')),
+    (entry) => entry.isFile() && entry.name.startsWith('.env') && pattern.test(readOptionalFile(entry.name, 'code')),
   );
 }
 

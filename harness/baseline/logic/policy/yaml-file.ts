@@ -1,9 +1,10 @@
 /** Opens a YAML file that people edit and the harness adds to. Its `Document` keeps their comments. */
 import { existsSync } from 'node:fs';
-import { type Document, parseDocument } from 'yaml';
+import type { Document } from 'yaml';
 import { z } from 'zod';
-import { readSmallFile } from '../../../../core/history/small-file.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
+import { parseYaml, plainDataOf } from '../../../../core/util/parse-yaml.ts';
+import { readUserFile } from '../../../../core/util/user-file.ts';
 import { UsageError } from '../../../config/index.ts';
 
 export interface YamlFile<Content> {
@@ -11,17 +12,12 @@ export interface YamlFile<Content> {
   readonly content: Content;
 }
 
-const kibMax = 512;
-
 /** A file that doesn't exist is empty. Throws a `UsageError` that says what was `expected` if it can't be read. */
 export function openYaml<Content>(file: string, schema: z.ZodType<Content>, expected: string): YamlFile<Content> {
   try {
-    const text = existsSync(file) ? readSmallFile(file, kibMax) : '';
-    // YAML allows a bare CR as a line end, but the parser doesn't.
-    const document: Document = parseDocument(text.replace(/\r(?!\n)/g, '\n'));
-    if (document.errors[0] !== undefined) throw document.errors[0];
-    if (document.toJS() === null) document.contents = document.createNode({});
-    return { document, content: schema.parse(document.toJS()) };
+    const document = parseYaml(existsSync(file) ? readUserFile(file, 'yaml') : '');
+    if (plainDataOf(document) === null) document.contents = document.createNode({});
+    return { document, content: schema.parse(plainDataOf(document)) };
   } catch (cause) {
     const issue = cause instanceof z.ZodError ? cause.issues[0] : undefined;
     const problem = issue === undefined ? messageOf(cause).split('\n')[0] : [...issue.path, issue.message].join(': ');

@@ -1,6 +1,7 @@
 /** Finds the providers that a service uses, by its variables and its packages. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+
 import path from 'node:path';
+import { readOptionalFile } from '../../../../core/util/user-file.ts';
 import { providers } from './index.ts';
 
 const manifests = [
@@ -17,8 +18,7 @@ const manifests = [
 
 function wordsIn(file: string): readonly string[] {
   // A mount may be a file, or a folder that only its service can read.
-  if (!existsSync(file) || !statSync(file).isFile()) return [];
-  const text = readFileSync(file, 'utf8').replace(/^\s*(?:#|\/\/|"?description\b).*/gm, '');
+  const text = readOptionalFile(file, 'manifest').replace(/^[ \t]*(?:#|\/\/|"?description\b).*/gm, '');
   // A module of Go has its host before its name, and its version behind.
   return (text.toLowerCase().match(/[\w@/.-]+/g) ?? []).map((word) => word.replace(/^github\.com\/|\/v\d+$/g, ''));
 }

@@ -16,6 +16,11 @@ export function decoderFor(beginning: Buffer): Decoder {
     : new InPieces(utf16Length(order), decodeUtf16(order));
 }
 
+export function decodeText(bytes: Buffer): string {
+  const decoder = decoderFor(bytes);
+  return decoder.write(bytes) + decoder.end();
+}
+
 type ByteOrder = 'little' | 'big';
 
 /** How many bytes show whether every second one is 0. */
