@@ -3,11 +3,7 @@ import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { allRows } from '../../../targets/index.ts';
 import { brokerReader } from './brokers.ts';
 
-it.each([
-  ['kafka', []],
-  // There, equal messages have one name.
-  ['amqp', ['broker/unacknowledged-by-worker']],
-])('in %s, a delivery of what was acknowledged before leaves %j', async (protocol, expected) => {
+function openReader() {
   const listeners: ((record: TrafficRecord) => void)[] = [];
   const plane = { onTraffic: (listener: (typeof listeners)[number]) => listeners.push(listener) };
   const reader = brokerReader(
@@ -16,6 +12,15 @@ it.each([
     () => false,
     () => 0,
   );
+  return { reader, listeners };
+}
+
+it.each([
+  ['kafka', []],
+  // There, equal messages have one name.
+  ['amqp', ['broker/unacknowledged-by-worker']],
+])('in %s, a delivery of what was acknowledged before leaves %j', async (protocol, expected) => {
+  const { reader, listeners } = openReader();
   const common = { protocol, from: 'worker', to: 'broker', method: '', messages: ['7'], forwardedAt: 1 };
   for (const purpose of ['delivery', 'ack', 'delivery'])
     for (const listener of listeners) listener({ ...common, purpose, effect: 'applied' } as never);
@@ -27,14 +32,7 @@ it.each([
   ['term', { forwardedAt: 1, redelivery: { inMs: 0, left: 0 } }, ['S/C/10@2', 'S/C/11@3', 'S/D/9@1']],
   ['lost ack', {}, ['S/C/9@1', 'S/C/10@2', 'S/C/11@3', 'S/D/9@1']],
 ])('a cumulative %s of JetStream leaves what it does not cover', async (method, rest, expected) => {
-  const listeners: ((record: TrafficRecord) => void)[] = [];
-  const plane = { onTraffic: (listener: (typeof listeners)[number]) => listeners.push(listener) };
-  const reader = brokerReader(
-    plane as never,
-    String,
-    () => false,
-    () => 0,
-  );
+  const { reader, listeners } = openReader();
   const tell = (record: object): void => {
     const common = { protocol: 'nats', from: 'worker', to: 'broker', method: '', outcome: 'completed', endedAt: 0 };
     for (const listener of listeners) listener({ ...common, ...record } as never);
