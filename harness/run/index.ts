@@ -59,7 +59,7 @@ export { migratedExploration } from './stored/earlier-explorations.ts';
 export { isLongRun, runFiles } from './stored/files.ts';
 export { readRunOutline } from './stored/outline.ts';
 export { locatedConfig, type StoredConfig, storedConfig, withRelativePaths } from './stored/project-paths.ts';
-export { copyEvidence, createRunDirectory } from './stored/run-directory.ts';
+export { copyEvidence, createRunDirectory, createRunsDirectory } from './stored/run-directory.ts';
 export {
   type FilesInstead,
   type FinishedRun,

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { type ComparedRun, compareRun, comparisonHtml, comparisonText } from '../../../reports/index.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { readRun, readRunSetup } from '../../run/index.ts';
+import { createRunsDirectory, readRun, readRunSetup } from '../../run/index.ts';
 import type { Command, CommandContext, Flag } from '../command.ts';
 import { type Compared, planComparison } from '../compare-plan.ts';
 import { settingFlags } from '../config-of.ts';
@@ -143,6 +143,7 @@ async function show(
     'compare',
     new Date().toISOString().replaceAll(/[:.]/g, '-'),
   );
+  createRunsDirectory(path.resolve(workingDirectory, runsDirectory));
   await mkdir(directory, { recursive: true });
   const result = {
     schemaVersion: 1,

@@ -1,7 +1,7 @@
 /** `harness test --live`: shows the run in a browser while it is under way, and its report when it has ended. */
 import { spawn } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createRunsDirectory } from '../../run/index.ts';
 import type { CommandContext } from '../command.ts';
 import { startServer } from './start.ts';
 
@@ -17,7 +17,7 @@ export async function withLivePage(
   { io, registry }: CommandContext,
   run: () => Promise<number>,
 ): Promise<number> {
-  mkdirSync(runsDirectory, { recursive: true });
+  createRunsDirectory(runsDirectory);
   const server = await startServer(runsDirectory, undefined, registry);
   io.stderr(`live: ${server.url}\n`);
   if (io.isTty) openBrowser(server.url);

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -75,11 +75,5 @@ describe('the target of a command without a target file', () => {
   it('keeps the folder that it makes out of git', () => {
     writeTarget(directory, 'runs');
     expect(readFileSync(path.join(directory, 'runs/.gitignore'), 'utf8')).toBe('*\n');
-  });
-
-  it("doesn't hide a folder of the user's own", () => {
-    mkdirSync(path.join(directory, 'runs'));
-    writeTarget(directory, 'runs');
-    expect(existsSync(path.join(directory, 'runs/.gitignore'))).toBe(false);
   });
 });

@@ -6,6 +6,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { UsageError } from '../../config/index.ts';
+import { createRunsDirectory } from '../../run/index.ts';
 import {
   type ApplicationOptions,
   hasOnlyStores,
@@ -62,11 +63,8 @@ export function writeTarget(
   // A run loads its target many times, so another run with other flags must not overwrite it.
   const digest = createHash('sha256').update(text).digest('hex').slice(0, 8);
   const file = path.resolve(directory, runsDirectory, generatedTargets, `.${digest}`, `${name}.ts`);
-  const runs = path.resolve(directory, runsDirectory);
-  const isNew = !existsSync(runs);
+  createRunsDirectory(path.resolve(directory, runsDirectory));
   mkdirSync(path.dirname(file), { recursive: true });
-  // Runs have secrets in clear, and without `harness init` nothing else keeps them out of the user's repository.
-  if (isNew) writeFileSync(path.join(runs, '.gitignore'), '*\n');
   if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   return file;
 }

@@ -1,13 +1,43 @@
 /** The directory of a run: `runs/<name>/<timestamp>/`. The link `runs/latest` leads to the newest run. */
-import { constants, cpSync, existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  constants,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { runFiles } from './files.ts';
 
+const ignoreAll = '*\n';
+/** What the harness puts beside the folders of runs. */
+const ignoreOwn = ['# Written by Seamproof.', '/.gitignore', '/.targets/', '/latest', '/trend.jsonl', ''].join('\n');
+
+/**
+ * Runs have secrets in `data/`, so git must not see them. A folder that has files already may be the user's own, or
+ * the project itself, and these files stay visible. Returns whether git ignores all of the folder.
+ */
+export function createRunsDirectory(runsDirectory: string): boolean {
+  const file = path.join(runsDirectory, '.gitignore');
+  mkdirSync(runsDirectory, { recursive: true });
+  // One listing, since another run may begin at the same time.
+  const names = readdirSync(runsDirectory);
+  if (!names.includes('.gitignore')) writeFileSync(file, names.length === 0 ? ignoreAll : ignoreOwn);
+  return readFileSync(file, 'utf8') === ignoreAll;
+}
+
 export function createRunDirectory(runsDirectory: string, name: string, startedAtIso: string): string {
   const stamp = startedAtIso.replaceAll(/[:.]/g, '-');
   const parent = path.resolve(runsDirectory, name);
+  let isIgnored: boolean;
   try {
+    isIgnored = createRunsDirectory(runsDirectory);
     mkdirSync(parent, { recursive: true });
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
@@ -27,6 +57,7 @@ export function createRunDirectory(runsDirectory: string, name: string, startedA
       if (error instanceof Error && 'code' in error && error.code === 'EEXIST') continue;
       throw error;
     }
+    if (!isIgnored) writeFileSync(path.join(directory, '.gitignore'), ignoreAll);
     linkLatest(path.resolve(runsDirectory), directory);
     return directory;
   }
