@@ -40,4 +40,5 @@ export { listenOutside } from './networks/outer-ports.ts';
 export { runTool } from './networks/tools.ts';
 export { runIdVariable, systemProcessTable } from './process-table.ts';
 export { type RecoveredProcess, type Recovery, recoverAll } from './recover.ts';
+export { filesOfRuns } from './run-entries.ts';
 export { nextFoldersIn } from './view/next-folders.ts';

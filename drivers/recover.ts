@@ -2,12 +2,13 @@
  * Undoes a run whose harness was killed. It ends the processes of the run that still live, also paused ones, and
  * touches no other process.
  */
+import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { DriverKind, RecoveredElsewhere } from './driver-kind.ts';
 import { appendToJournal, type JournalEntry, readWhatIsLeft } from './journal.ts';
 import { becomes, ProcessGroup, terminate } from './process-group.ts';
 import { type ProcessTable, systemProcessTable } from './process-table.ts';
-import { filesOfRuns, journalFileName } from './run-entries.ts';
+import { filesOfRuns, journalFileName, machinesFolder } from './run-entries.ts';
 import { findStrays, killStrays } from './strays.ts';
 
 export interface RecoveredProcess {
@@ -83,6 +84,9 @@ export async function recoverRun(runDirectory: string, options: RecoverOptions =
   ]);
   ended.push(...[...endedOutside].map((pid) => ({ pid })));
   left.push(...strays.left.filter((pid) => !left.some((listed) => listed.pid === pid)).map((pid) => ({ pid })));
+  // It may have secrets. What a node has made read-only stays.
+  if (left.length === 0)
+    await rm(path.join(runDirectory, machinesFolder), { recursive: true, force: true }).catch(() => undefined);
   const elsewhere = await recoverElsewhere(entries, kinds);
   const undone = [...elsewhere.removed, ...(elsewhere.healed ?? [])];
 

@@ -1,12 +1,18 @@
-/** Each secret of `tests/secrets` has `SECRET` in it. None may leave a run, except in `data/` and `logs/`. */
-import { readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+/** Each secret of `tests/secrets` has `SECRET` in it. None may leave a run, except in `data/`. */
+import { existsSync, readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { start } from 'seamproof';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Exploration } from '../core/evidence/exploration.ts';
 import { checked } from './secrets/target.ts';
 import { deep } from './test-support/cases.ts';
-import { type FinishedRun, runHarness, temporaryDirectory } from './test-support/whole-run.ts';
+import {
+  type FinishedRun,
+  killWithGuardian,
+  runHarness,
+  startHarness,
+  temporaryDirectory,
+} from './test-support/whole-run.ts';
 
 const target = path.join(import.meta.dirname, 'secrets/target.ts');
 const shop = `--target ${target} --target-option API_KEY=SECRETkey`;
@@ -20,7 +26,7 @@ function folder(): string {
 /** With some text around them. */
 function leaksIn(directory: string, ...runs: readonly FinishedRun[]): readonly string[] {
   const files = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter(
-    (file) => !/(?:^|\/)(?:data|logs)\//.test(file) && statSync(path.join(directory, file)).isFile(),
+    (file) => !/(?:^|\/)data\//.test(file) && statSync(path.join(directory, file)).isFile(),
   );
   const texts = [
     ...files.map((file) => [file, readFileSync(path.join(directory, file), 'utf8')]),
@@ -28,6 +34,9 @@ function leaksIn(directory: string, ...runs: readonly FinishedRun[]): readonly s
   ];
   return texts.flatMap(([place, text]) => text?.match(/.{0,40}SECRET\w*/)?.map((leak) => `${place}: ${leak}`) ?? []);
 }
+
+const logIn = (directory: string, part = ''): string =>
+  readFileSync(path.join(directory, 'runs/latest', part, 'logs/api-1.log'), 'utf8');
 
 describe('the secrets of a system', () => {
   it('are masked by `test` and `report`, but not for checkers and replays', async () => {
@@ -65,6 +74,40 @@ describe('the secrets of a system', () => {
       { ruling: { is: 'accepted' } },
     ]);
     expect(leaksIn(directory, accepted)).toEqual([]);
+  });
+
+  if (deep)
+    it('are masked in the lanes of a plan, which is repeated from its schedule', async () => {
+      const directory = folder();
+      const plan = '--workload order --nemesis lost-response,lost-request --only pay.example --lanes 2 --json';
+      const run = await runHarness(directory, `test ${shop} ${plan}`);
+      expect([run.code, leaksIn(directory, run)]).toEqual([1, []]);
+      const replayed = await runHarness(directory, 'replay runs/latest --json');
+      expect([replayed.code, leaksIn(directory, replayed)]).toEqual([1, []]);
+    });
+
+  it.each(['test --workload order', 'explore'])('are masked if `%s` fails to start', async (command) => {
+    const directory = folder();
+    const run = await runHarness(directory, `${command} --target ${target} --target-option API_KEY=SECRETrevoked`);
+    expect([run.code, leaksIn(directory, run)]).toEqual([4, []]);
+  });
+
+  it.each(['SIGINT', 'SIGKILL', 'SIGKILL with its guardian'])('are masked after %s', async (end) => {
+    const directory = folder();
+    const running = startHarness(directory, `test ${shop} --workload checked --time 300 --rate 5`);
+    onTestFinished(() => void running.child.kill());
+    await running.seen(/warm-up/);
+    await expect.poll(() => logIn(directory), { timeout: 60_000 }).toContain('charging');
+    if (end === 'SIGINT' || end === 'SIGKILL') running.child.kill(end);
+    else await killWithGuardian(directory, running);
+    const run = await running.finished;
+    // Only the run knew the key, which `start` gives the node.
+    if (end.endsWith('guardian')) expect((await runHarness(directory, 'recover')).code).toBe(0);
+    await expect
+      .poll(() => existsSync(path.join(directory, 'runs/latest/data/.unmasked/.secrets.json')), { timeout: 60_000 })
+      .toBe(false);
+    expect(leaksIn(directory, run)).toEqual([]);
+    expect(logIn(directory)).toContain('starting with ***STRIPE_KEY***');
   });
 
   if (deep)

@@ -42,6 +42,8 @@ export class Secrets {
   readonly #originals: Map<string, string>;
   #salt: Buffer | undefined;
   readonly #publicNames: readonly string[];
+  /** Is called when `learn` has found a new value. */
+  onLearned: (() => void) | undefined;
 
   /**
    * `publicNames` are those of nodes and the like: a password that is also such a name is no secret, and evidence is
@@ -61,8 +63,14 @@ export class Secrets {
     return this.#originals;
   }
 
+  /** The masks of the values that it has learned, by value. It is secret. */
+  get known(): ReadonlyMap<string, string> {
+    return this.#named;
+  }
+
   /** Takes the values of variables with secret names, and the secrets in the others, such as the password of a URL. */
   learn(variables: Readonly<Record<string, unknown>>): void {
+    const before = this.#named.size;
     for (const [name, value] of Object.entries(variables)) {
       if (typeof value !== 'string' || name === 'PWD') continue;
       // The secret of a webhook's URL is its path.
@@ -75,6 +83,7 @@ export class Secrets {
       for (const secret of likelySecretsIn(name, value, this.#strict))
         for (const form of [secret, decoded(secret)]) this.#add(name, form, 'guessed');
     }
+    if (this.#named.size > before) this.onLearned?.();
   }
 
   /**

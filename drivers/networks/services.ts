@@ -7,6 +7,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import type { OwnAddresses, ServicesPreparation } from '../../core/contracts/driver.ts';
 import type { User } from '../ordinary-user.ts';
+import { machinesFolder } from '../run-entries.ts';
 import { type HostNames, hostsFileOf } from './host-names.ts';
 import { listenAtIpv6 } from './loopback.ts';
 import type { Wire } from './names.ts';
@@ -36,7 +37,7 @@ export interface Services extends Required<Pick<OwnAddresses, 'redirectUnlisted'
 
 export function composeServices(options: ServicesOptions): Services {
   const { runDirectory, wires, directories, user, into, namesOf, mayReach } = options;
-  const root = path.resolve(runDirectory, 'machines');
+  const root = path.resolve(runDirectory, machinesFolder);
   const folders = new Map<string, OwnFolders>();
   const endings: (() => unknown)[] = [];
 

@@ -22,6 +22,7 @@ import {
 import { defaults } from '../config/index.ts';
 import {
   createRunDirectory,
+  expectOutput,
   partsWithoutEffect,
   type Registry,
   type RunIo,
@@ -88,6 +89,7 @@ export async function runExploration(
   const directory = createRunDirectory(folderOfLane(options) ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
   const journal = openJournal(directory, { config, options }, secrets);
+  expectOutput(directory, secrets);
   let unused: readonly string[] | undefined;
   let phase = 'deploy';
   let phaseAt = 0;

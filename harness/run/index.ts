@@ -58,6 +58,7 @@ export type { Clock, HorizonWait, Settler, Waited } from './stage/settle.ts';
 export { migratedExploration } from './stored/earlier-explorations.ts';
 export { isLongRun, runFiles } from './stored/files.ts';
 export { readRunOutline } from './stored/outline.ts';
+export { expectOutput, maskAbandonedOutput, maskOutput } from './stored/output.ts';
 export { locatedConfig, type StoredConfig, storedConfig, withRelativePaths } from './stored/project-paths.ts';
 export { copyEvidence, createRunDirectory, createRunsDirectory } from './stored/run-directory.ts';
 export {
@@ -69,6 +70,6 @@ export {
   readStoredConfig,
   secretsOfStored,
 } from './stored/saved-run.ts';
-export { lengthMs, readSchedule, scheduleSettings, writeSchedule } from './stored/schedule-file.ts';
-export { carryOverSettings, maskedSettings, readOriginals, realSettings } from './stored/unmasked.ts';
+export { lengthMs, readSchedule, scheduleSettings, withRealRequests, writeSchedule } from './stored/schedule-file.ts';
+export { carryOverSettings, maskedSettings, readOriginals, realSettings, runOf } from './stored/unmasked.ts';
 export { startRunClock } from './time.ts';

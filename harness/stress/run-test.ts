@@ -8,9 +8,11 @@ import { type ResolvedConfig, UsageError } from '../config/index.ts';
 import {
   createRunDirectory,
   exercise,
+  expectOutput,
   gather,
   isLongRun,
   judge,
+  maskOutput,
   openRun,
   type PreparedRun,
   partsWithoutEffect,
@@ -94,6 +96,7 @@ export async function carryOut(
       const failed = run;
       await share?.end(failed, true);
       failed.observer.stop();
+      await maskOutput(failed.directory, failed.secrets);
       run = begin(prepared, io, share);
       renameSync(failed.directory, path.join(run.directory, 'with-hooks'));
       await share?.begin(run);
@@ -137,8 +140,9 @@ function begin(prepared: PreparedRun, io: RunIo, share: Share | undefined, hooks
   const clock = startRunClock();
   const directory = createRunDirectory(share?.folderOfLane ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
-  writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan });
+  writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan }, prepared.secrets);
   writeBeginning(directory, prepared, clock.startedAtIso);
+  expectOutput(directory, prepared.secrets);
   const run = openRun(prepared, {
     directory,
     clock,

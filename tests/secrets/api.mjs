@@ -4,6 +4,9 @@ import { json } from 'node:stream/consumers';
 
 const { API_KEY_MAPS, CHAT_WEBHOOK_URL, PORT, PROVIDER, SHOP, STRIPE_KEY } = process.env;
 
+console.log(`starting with ${STRIPE_KEY}`);
+if (SHOP === 'SECRETrevoked') throw new Error(`${SHOP} is refused`);
+
 createServer(async (request, response) => {
   if (request.method === 'GET') return response.end();
   const { order } = await json(request);

@@ -1,7 +1,7 @@
 /**
  * `harness recover` cleans up after killed runs. It ends their nodes, and undoes their changes to containers that they
  * only attached to. It touches only what the journal of a run names, and ends a process only if its ID hasn't been
- * reused by another process.
+ * reused by another process. Then it masks the secrets in their logs.
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -33,6 +33,7 @@ export const recoverCommand: Command = {
     const { recoverAll } = await import('../../../drivers/index.ts');
     const recoveries = existsSync(directory) ? await recoverAll(directory, { kinds: registry.drivers }) : [];
     io.stdout(describeRecoveries(recoveries, workingDirectory));
+    await maskOutputAfter(recoveries);
     return recoveries.some(
       ({ outcome, left, elsewhere }) => outcome === 'unreadable' || left.length + elsewhere.left.length > 0,
     )
@@ -40,6 +41,15 @@ export const recoverCommand: Command = {
       : exitCodes.valid.code;
   },
 };
+
+/** Each start of a system has a journal, and several may belong to one run. */
+async function maskOutputAfter(recoveries: readonly Recovery[]): Promise<void> {
+  const { maskAbandonedOutput, runOf } = await import('../../run/index.ts');
+  for (const [run, parts] of Map.groupBy(recoveries, ({ runDirectory }) => runOf(runDirectory))) {
+    const mayGoOn = parts.some(({ outcome }) => outcome === 'harness-alive' || outcome === 'no-journal');
+    if (run !== undefined && !mayGoOn) await maskAbandonedOutput(run);
+  }
+}
 
 export function describeRecoveries(recoveries: readonly Recovery[], workingDirectory: string): string {
   const lines = recoveries.flatMap(({ runDirectory, outcome, reason, ended, left, notOurs, elsewhere }) => {

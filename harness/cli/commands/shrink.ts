@@ -116,7 +116,7 @@ export const shrinkCommand: Command = {
       reproduction,
       runs: runsDone,
       tookMs: performance.now() - startedAtMs,
-      command: secretsOf(subject.config).shown(commandFor(best)),
+      command: secrets.shown(commandFor(best)),
     });
     const scheduleFile = path.join(shrunkDirectory(subject.directory), 'schedule.json');
     const commandFor = (best: Candidate): string =>
@@ -127,6 +127,7 @@ export const shrinkCommand: Command = {
         },
         registry.nemeses,
       );
+    const secrets = secretsOf(subject.config);
     const unmeasured = { failures: 0, runs: 0 };
 
     const result = await shrink({
@@ -152,10 +153,15 @@ export const shrinkCommand: Command = {
         if (canContinue()) printProgress(`[${runsDone}/${maxRuns} runs] ${what}: ${describeSize(candidate)}`);
       },
       onSmaller: (best) =>
-        saveShrunk(subject.directory, best, resultFor(best, { original: unmeasured, reproduction: unmeasured })),
+        saveShrunk(
+          subject.directory,
+          best,
+          resultFor(best, { original: unmeasured, reproduction: unmeasured }),
+          secrets,
+        ),
     });
     const shrunk = resultFor(result.best, result);
-    if (result.reproduction.failures > 0) saveShrunk(subject.directory, result.best, shrunk);
+    if (result.reproduction.failures > 0) saveShrunk(subject.directory, result.best, shrunk, secrets);
     const isCutShort = runsDone >= maxRuns || performance.now() - startedAtMs >= maxTimeMs;
     if (args['json'] === true)
       io.stdout(`${JSON.stringify({ schemaVersion: 1, ...shrunk, faults: result.best.plan.faults })}\n`);

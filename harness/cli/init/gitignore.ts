@@ -1,5 +1,5 @@
 /**
- * Keeps the runs, whose data and logs have secrets in clear, and the installed packages out of the user's repository.
+ * Keeps the runs, whose data have secrets in clear, and the installed packages out of the user's repository.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';

@@ -9,6 +9,7 @@ import { scanOutput } from '../../../checkers/log-pattern/index.ts';
 import { assertionReader, type LogRecord, type RunEvidence } from '../../../core/evidence/index.ts';
 import type { Target } from '../../targets/index.ts';
 import { runFiles } from '../stored/files.ts';
+import { asPrinted } from '../stored/unmasked.ts';
 import { excusedLines } from './excused-crashes.ts';
 
 /** Longer lines are cut, in characters. Otherwise a node that prints without line breaks would fill the memory. */
@@ -27,9 +28,10 @@ export async function readNodeLogs(
     const node = file.slice(0, -'.log'.length);
     const scan = scanOutput(node);
     const assertionIn = assertionReader(node);
-    const excused = await excusedLines(runDirectory, node, path.join(directory, file));
+    const log = asPrinted(path.join(directory, file));
+    const excused = await excusedLines(runDirectory, node, log);
     let number = 0;
-    for await (const line of linesOf(path.join(directory, file))) {
+    for await (const line of linesOf(log)) {
       number += 1;
       scan.line(line, excused.has(number));
       const record = assertionIn(line) ?? parseLog(node, line);
@@ -40,7 +42,7 @@ export async function readNodeLogs(
   const ofClients = assertionReader('client');
   const clientLog = path.join(runDirectory, runFiles.clientLog);
   if (existsSync(clientLog)) {
-    for await (const line of linesOf(clientLog)) {
+    for await (const line of linesOf(asPrinted(clientLog))) {
       const record = ofClients(line);
       if (record !== undefined) logs.push(record);
     }
@@ -48,7 +50,7 @@ export async function readNodeLogs(
   return { logs, output };
 }
 
-async function* linesOf(file: string): AsyncGenerator<string> {
+export async function* linesOf(file: string): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of createReadStream(file, { encoding: 'utf8', highWaterMark: 64 * 1024 })) {
     const lines = String(chunk).split('\n');

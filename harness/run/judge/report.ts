@@ -9,7 +9,7 @@ import { type ReporterEntry, type ReportInput, reportAborted, runReporters } fro
 import type { RunIo } from '../io.ts';
 import type { Run } from '../run.ts';
 import { maskedResults, secretsOf } from '../secrets.ts';
-import { maskProgramLogs } from '../stored/program-logs.ts';
+import { maskOutput } from '../stored/output.ts';
 import { saveRun } from '../stored/saved-run.ts';
 import { keepOriginals } from '../stored/unmasked.ts';
 import type { Judgement } from './index.ts';
@@ -45,7 +45,7 @@ export async function writeReports(
 ): Promise<RunResult> {
   const { config, registry, directory: runDirectory, secrets = secretsOf(config) } = run;
   const input = maskedResults(results, secrets);
-  await maskProgramLogs(runDirectory, secrets);
+  await maskOutput(runDirectory, secrets);
   await saveRun({ config, report: input }, secrets);
   const { colour, stdout, stderr } = io;
   const summary: ReporterEntry = {
@@ -86,7 +86,7 @@ export async function reportError(
   observer.stop();
   const aborted = secrets.shown({ ...identify(run), error: `${messageOf(thrown)}${advice}` });
   // The error that ended the run must not be replaced, and it may be that of a full disk.
-  await maskProgramLogs(runDirectory, secrets).catch(() => undefined);
+  await maskOutput(runDirectory, secrets).catch(() => undefined);
   if (await restartsAfter?.(thrown)) return;
   await reportAborted(registry.reporters, config.reporters, aborted, { runDirectory, colour, stdout, stderr });
 }

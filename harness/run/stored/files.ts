@@ -41,6 +41,7 @@ export const runFiles = {
   /** What is masked in the other files. The name of a node can't begin with a dot. */
   settings: 'data/.settings.json',
   originals: 'data/.masked.json',
+  unmasked: 'data/.unmasked',
   /** What an exploration has learned. */
   lessons: 'data/.learned',
   /** With `--control`: the directory of the second run, with which this one is compared. */

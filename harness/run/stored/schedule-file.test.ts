@@ -2,10 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { Secrets } from '../../../core/secrets/index.ts';
 import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
 import { planFor } from '../prepare/schedule.ts';
-import { readSchedule, scheduleSettings, writeSchedule } from './schedule-file.ts';
+import { readSchedule, scheduleSettings, withRealRequests, writeSchedule } from './schedule-file.ts';
 
 const { nemeses } = registry;
 
@@ -21,8 +22,20 @@ const config = { ...resolveForTest(), timeMs: 60_000, nemeses: [{ name: 'random-
 const plan = planFor({ config, nemeses });
 
 describe('a schedule', () => {
+  it('has masks in the names of its requests, which a replay takes off', () => {
+    const secrets = new Secrets();
+    secrets.learn({ API_KEY: 'sk_test_51Hx9' });
+    const pick = { failure: 'lost-response', from: 'api', to: 'pay', request: 'POST /sk_test_51Hx9' };
+    const faults = plan.faults.map((fault) => ({ ...fault, trial: pick.request, ...('number' in fault && { pick }) }));
+    writeSchedule(file, { seed: 7, plan: { ...plan, faults } }, secrets);
+    const stored = readSchedule(file, { nemeses, pickableFailures: ['lost-response'] }).plan.faults;
+    expect(stored.flatMap(({ pick }) => pick?.request ?? [])).toContain('POST /***API_KEY***');
+    expect(JSON.stringify(stored)).not.toContain('sk_test');
+    expect(stored.map((fault) => withRealRequests(fault, secrets))).toEqual(faults);
+  });
+
   it('is read back as it was written', () => {
-    writeSchedule(file, { seed: 7, plan });
+    writeSchedule(file, { seed: 7, plan }, new Secrets());
     expect(plan.faults.length).toBeGreaterThanOrEqual(4);
     expect(readSchedule(file, { nemeses, pickableFailures: ['lost-response'] })).toEqual({ seed: 7, plan });
   });

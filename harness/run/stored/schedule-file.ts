@@ -2,8 +2,9 @@
 
 import { writeFileSync } from 'node:fs';
 import { z } from 'zod';
+import type { Secrets } from '../../../core/secrets/index.ts';
 import { FileTooLargeError, readUserFile } from '../../../core/util/user-file.ts';
-import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
+import type { Nemesis, PlannedFault, SchedulePlan } from '../../../nemesis/index.ts';
 import { type ScheduleSettings, UsageError } from '../../config/index.ts';
 import type { Registry } from '../registry.ts';
 
@@ -44,8 +45,25 @@ export function scheduleText({ seed, plan }: SavedSchedule): string {
   return `${JSON.stringify({ schemaVersion: 1, seed, ...plan }, undefined, 2)}\n`;
 }
 
-export function writeSchedule(file: string, schedule: SavedSchedule): void {
-  writeFileSync(file, scheduleText(schedule));
+/** Names of requests may have secrets. A replay finds its requests by the masks, which are the same in every run. */
+export function writeSchedule(file: string, { seed, plan }: SavedSchedule, secrets: Secrets): void {
+  const faults = plan.faults.map((fault) => withRequests(fault, (name) => secrets.storedValues(name)));
+  writeFileSync(file, scheduleText({ seed, plan: { ...plan, faults } }));
+}
+
+/** Call it once the nodes have started, when all secrets are known. */
+export const withRealRequests = (fault: PlannedFault, { known }: Secrets): PlannedFault =>
+  withRequests(fault, (name) =>
+    known.entries().reduce((text, [value, mask]) => text.replaceAll(mask, () => value), name),
+  );
+
+function withRequests(fault: PlannedFault, change: (name: string) => string): PlannedFault {
+  const { trial, pick } = fault;
+  return {
+    ...fault,
+    ...(trial && { trial: change(trial) }),
+    ...(pick && { pick: { ...pick, request: change(pick.request) } }),
+  };
 }
 
 /** Throws a `UsageError` when the file doesn't exist, or when it contains no valid schedule. */

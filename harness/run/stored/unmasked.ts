@@ -1,6 +1,6 @@
 /**
- * Keeps what was masked in a run's settings and evidence, so that `replay`, `--resume` and `check` get the real values.
- * It lies in `data/`, which has the nodes' secrets anyway, and which CI doesn't upload.
+ * Keeps what was masked in a run's settings, evidence and output, so that `replay`, `--resume` and `check` get the real
+ * values. It lies in `data/`, which has the nodes' secrets anyway, and which CI doesn't upload.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,6 +23,25 @@ export function keepOriginals(directory: string, { originals }: Secrets): void {
 /** Empty if nothing was masked, or the run came without its `data/`. */
 export function readOriginals(directory: string): readonly (readonly [string, string])[] {
   return (kept(path.join(directory, runFiles.originals)) ?? []) as [string, string][];
+}
+
+/** The run to which a file or folder belongs. `undefined`: none that masks its output. */
+export function runOf(file: string): string | undefined {
+  const place = path.resolve(file);
+  if (existsSync(path.join(place, runFiles.unmasked))) return place;
+  return path.dirname(place) === place ? undefined : runOf(path.dirname(place));
+}
+
+/** Where a program's output lies once it is masked. All are in one folder, as a full disk allows no new one. */
+export function unmaskedPlaceOf(file: string): string | undefined {
+  const run = runOf(file);
+  return run && path.join(run, runFiles.unmasked, encodeURIComponent(path.relative(run, file)));
+}
+
+/** The file with what the program has really printed, as far as the run still has it. */
+export function asPrinted(file: string): string {
+  const original = unmaskedPlaceOf(file);
+  return original !== undefined && existsSync(original) ? original : file;
 }
 
 interface Settings {

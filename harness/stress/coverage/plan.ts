@@ -39,7 +39,7 @@ export function planOf(
   entriesOf: EntriesOf = () => [],
   narrow = (entries: readonly Entry[]): readonly Entry[] => entries,
 ): Plan {
-  if (run.isReplay) return replayOf(scheduled, entriesOf, run.config);
+  if (run.isReplay) return replayOf(scheduled, entriesOf, run);
   const { config, registry, inapplicable = [], remarks } = run;
   const all: Entry[] = inapplicable.map(({ nemesis, why }) => omitted(anywhere(nemesis), 'does not apply', why));
   let timed = scheduled;
@@ -83,7 +83,7 @@ function inOrder(steps: readonly Step[]): readonly Step[] {
 }
 
 /** The faults of a stored schedule find their seams again by their names. */
-function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf, { shard }: Run['config']): Plan {
+function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf, { config: { shard }, secrets }: Run): Plan {
   const byChoice = new Map<string, readonly Entry[]>();
   const byTrial = new Map(scheduled.flatMap((fault) => (fault.trial ? [[fault.trial, fault] as const] : [])));
   const all = [...byTrial].map(([trial, fault]): Entry => {
@@ -93,7 +93,8 @@ function replayOf(scheduled: readonly PlannedFault[], entriesOf: EntriesOf, { sh
     byChoice.set(choice, own);
     const wanted = withOneNameForScripts(trial);
     const steps = own.filter(isStep);
-    const step = steps.find(({ name }) => name === wanted) ?? steps.find(({ trial }) => trial?.alias === wanted);
+    const isWanted = (name: string | undefined): boolean => name === wanted || secrets.storedValues(name) === wanted;
+    const step = steps.find(({ name }) => isWanted(name)) ?? steps.find(({ trial }) => isWanted(trial?.alias));
     return step ?? omitted({ name: trial, nemesis, seam: trial }, 'not hit', 'this system has no such seam');
   });
   const entries = narrowed(all, defined({ shard }));

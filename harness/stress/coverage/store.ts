@@ -12,7 +12,7 @@ export type Made = Pick<CoverageEntry, 'state' | 'why' | 'faults' | 'elsewhere'>
 
 /** `unaimed`: the faults that were made one after the other, at their times in a window of `faultsMs`. */
 export function storeCoverage(
-  { config, plan: planned, seen, directory, isReplay }: Run,
+  { config, plan: planned, seen, directory, isReplay, secrets }: Run,
   { entries, steps, timed }: Plan,
   madeOf: (step: Step) => Made,
   unaimed: { readonly schedule: readonly PlannedFault[]; readonly faultsMs: number },
@@ -40,5 +40,9 @@ export function storeCoverage(
   });
   const faults = [...ofSteps, ...timed, ...unaimed.schedule].sort((a, b) => a.atMs - b.atMs);
   const faultsMs = Math.max(unaimed.faultsMs, config.isTimeOpen && timed.length === 0 ? 0 : planned.faultsMs);
-  writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...planned, faultsMs, faults } });
+  writeSchedule(
+    path.join(directory, runFiles.schedule),
+    { seed: config.seed, plan: { ...planned, faultsMs, faults } },
+    secrets,
+  );
 }

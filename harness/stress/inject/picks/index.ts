@@ -3,7 +3,15 @@ import path from 'node:path';
 import { corrected } from '../../../../nemesis/faults/random-pair.ts';
 import type { Nemesis, PlannedFault } from '../../../../nemesis/index.ts';
 import { Activity, type Background } from '../../../load/index.ts';
-import { contextFor, type Deployment, entryNamed, type Run, runFiles, writeSchedule } from '../../../run/index.ts';
+import {
+  contextFor,
+  type Deployment,
+  entryNamed,
+  type Run,
+  runFiles,
+  withRealRequests,
+  writeSchedule,
+} from '../../../run/index.ts';
 import { isStoreProtocol } from '../../../targets/index.ts';
 import { goesWith, type Shown, withPossiblePartners } from './partners.ts';
 import { awaitsPick, watchWork, withPicks } from './work.ts';
@@ -14,8 +22,8 @@ export type Learn = () => () => readonly PlannedFault[];
 /** The system must be idle, unless its background is `known`. */
 export async function prepareToLearn(run: Run, deployment: Deployment, known?: Background): Promise<Learn> {
   const { nodes } = deployment;
-  const { plan, links, config, directory } = run;
-  if (!plan.faults.some(awaitsPick)) return () => () => plan.faults;
+  const { plan, links, config, directory, secrets } = run;
+  if (!plan.faults.some(awaitsPick)) return () => () => plan.faults.map((fault) => withRealRequests(fault, secrets));
   const roles = new Map(nodes.map(({ name, role }) => [name, role]));
   const roleOf = (node: string): string => roles.get(node) ?? node;
   const background = known ?? (await watchIdle(run, roleOf));
@@ -51,7 +59,7 @@ export async function prepareToLearn(run: Run, deployment: Deployment, known?: B
         (fault) => nemesisOf(fault).actsOnCalls?.(fault.options) === true,
         (seam, partner) => goesWith(seam, partner, shown),
       );
-      writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...plan, faults } });
+      writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan: { ...plan, faults } }, secrets);
       return faults;
     };
   };

@@ -4,6 +4,7 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Secrets } from '../../../../core/secrets/index.ts';
 import { writeSchedule } from '../../../run/index.ts';
 import type { Candidate } from './candidate.ts';
 import type { Tally } from './judge.ts';
@@ -36,10 +37,10 @@ export function shrunkDirectory(runDirectory: string): string {
 }
 
 /** Writes `schedule.json`, from which another run can take its faults, and `shrink.json`. */
-export function saveShrunk(runDirectory: string, best: Candidate, shrunk: Shrunk): void {
+export function saveShrunk(runDirectory: string, best: Candidate, shrunk: Shrunk, secrets: Secrets): void {
   const directory = shrunkDirectory(runDirectory);
   mkdirSync(directory, { recursive: true });
-  writeSchedule(path.join(directory, 'schedule.json'), { seed: shrunk.seed, plan: best.plan });
+  writeSchedule(path.join(directory, 'schedule.json'), { seed: shrunk.seed, plan: best.plan }, secrets);
   writeFileSync(
     path.join(directory, 'shrink.json'),
     `${JSON.stringify({ schemaVersion: 1, ...shrunk }, undefined, 2)}\n`,
