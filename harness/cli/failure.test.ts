@@ -57,3 +57,9 @@ describe('the exit code after an error', () => {
     );
   });
 });
+
+it('blames a full disk, and not the engine whose log could not be stored', () => {
+  const cause = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  const error = new InfrastructureError('deploy', 'the logs could not be collected', 'docker info', { cause });
+  expect(describeFailure(error, { verbose: false, runDirectory: undefined }).exitCode).toBe(6);
+});

@@ -17,7 +17,9 @@ export interface FailureContext {
 
 export function describeFailure(error: unknown, context: FailureContext): Failure {
   if (error instanceof UsageError) return { text: describeUsageError(error), exitCode: exitCodes.usage.code };
-  if (error instanceof InfrastructureError) {
+  const trouble = machineTrouble(error);
+  // A driver reports a log that it can't store as a failure of its engine or host.
+  if (error instanceof InfrastructureError && !trouble?.isOfSpace) {
     const lines = [
       `harness: ${error.message}`,
       ...evidenceLine(context),
@@ -25,7 +27,6 @@ export function describeFailure(error: unknown, context: FailureContext): Failur
     ];
     return { text: `${lines.join('\n')}\n`, exitCode: exitCodes[error.failure].code };
   }
-  const trouble = machineTrouble(error);
   if (trouble !== undefined) {
     const lines = [
       `harness: ${trouble.happened}: ${trouble.detail}`,

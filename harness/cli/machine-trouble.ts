@@ -6,6 +6,7 @@
 interface Trouble {
   readonly happened: string;
   readonly advice: string;
+  readonly isOfSpace?: true;
 }
 
 /** By the code of the system, or of Node.js. */
@@ -13,10 +14,12 @@ const troubles: Readonly<Record<string, Trouble>> = {
   ENOSPC: {
     happened: 'the disk is full',
     advice: 'free some space, or --runs-directory with a folder on another disk',
+    isOfSpace: true,
   },
   EDQUOT: {
     happened: 'the quota of the disk is used up',
     advice: 'free some space, or --runs-directory with a folder on another disk',
+    isOfSpace: true,
   },
   EROFS: { happened: 'the file system is read-only', advice: '--runs-directory with a folder that can be written' },
   EACCES: {

@@ -208,7 +208,8 @@ export function openRun(prepared: PreparedRun, place: RunPlace, first?: Run): Ru
   const windows = createWindows(clock.now);
   const remarks = first?.remarks ?? createRemarks(({ text }) => observer.note(text));
   const doubt = (text: string): void => remarks.add({ text, preventsValid: true });
-  const cleanUps: (() => void | Promise<void>)[] = [watchFreeSpace(directory, evidence.lose)];
+  const endWatchOfDisk = watchFreeSpace(directory, evidence.lose);
+  const cleanUps: (() => void | Promise<void>)[] = [endWatchOfDisk];
   let hasFailed = false;
   return {
     ...prepared,
@@ -265,6 +266,8 @@ export function openRun(prepared: PreparedRun, place: RunPlace, first?: Run): Ru
     atEnd: (stop) => void cleanUps.unshift(stop),
     cleanUps,
     endEarly(error) {
+      // A node may have failed to start for lack of space.
+      endWatchOfDisk();
       try {
         evidence.throwIfLost();
         if (!evidence.signal.aborted) throw error;
