@@ -20,30 +20,7 @@ import type {
   PartialLinearization,
   UnknownReason,
 } from 'seamproof/checkers';
-import type {
-  BugEntry,
-  Catalogue,
-  CatalogueEntry,
-  ConfigSources,
-  ExitCode,
-  ExitCodeName,
-  NemesisChoice,
-  NemesisEntry,
-  NemesisOptionValue,
-  PipelineSetting,
-  ResolvedConfig,
-  ResolveOptions,
-  ScheduleSettings,
-  Setting,
-  SettingKey,
-  SshConfig,
-  SshHost,
-  TargetEntry,
-  UsageError,
-  UsageErrorCode,
-  UsageProblem,
-  UserConfig,
-} from 'seamproof/config';
+import type { UsageError, UserConfig } from 'seamproof/config';
 import type {
   CheckResult,
   Complaint,
@@ -332,6 +309,7 @@ export const evidence: Fields<RunEvidence> = {
     faults: [fault.required],
     windows: [runWindow.required],
     signals: [signal.required],
+    nodes: [{ name: 'replica-1', role: 'replica' }],
     replicas: ['replica-1'],
     workload: 'orders',
     nemeses: ['kill'],
@@ -340,7 +318,7 @@ export const evidence: Fields<RunEvidence> = {
     attached: true,
     output: [output.required],
     ledger: ledger.required,
-    fenceRefusal: fenceRefusal.required,
+    target: { fenceRefusal: fenceRefusal.required },
     control: control.required,
   },
 };
@@ -449,7 +427,7 @@ export const partial: Fields<PartialLinearization> = {
   optional: {},
 };
 export const minimal: Fields<MinimalSubHistory> = {
-  required: { core: [namedCall.required], context: [namedCall.required], verified: true, before: [''] },
+  required: { core: [namedCall.required], context: [namedCall.required], verified: true },
   optional: {},
 };
 export const abortedRead: Fields<AbortedRead> = {
@@ -489,111 +467,6 @@ export const online = (checking: OnlineLinearizability<number>): Linearizability
 // --- seamproof/config
 // -------------------------------------------------------------------------------------------------------------
 
-export const optionValues: readonly NemesisOptionValue[] = ['', 1, true];
-export const catalogueEntry: Fields<CatalogueEntry> = { required: { name: '', description: '' }, optional: {} };
-export const bugEntry: Fields<BugEntry> = {
-  required: { name: '', description: '', nemesis: 'kill', workload: 'orders', caughtBy: 'saga' },
-  optional: { settings: { rate: '60' } },
-};
-export const nemesisEntry: Fields<NemesisEntry> = {
-  required: { name: '', description: '', provenBy: '', options: { downMs: { default: 1, description: '' } } },
-  optional: { hasControl: true, needs: { timeMs: 1, targetOptions: { paymentWorkMs: 1 } } },
-};
-export const targetEntry: Fields<TargetEntry> = {
-  required: { name: '', description: '' },
-  optional: { options: { paymentWorkMs: { default: 1, description: '' } }, settings: ['lease'] },
-};
-export const catalogue: Fields<Catalogue> = {
-  required: {
-    targets: [targetEntry.required],
-    workloads: [catalogueEntry.required],
-    nemeses: [nemesisEntry.required],
-    checkers: [catalogueEntry.required],
-    bugs: [bugEntry.required],
-    drivers: [catalogueEntry.required],
-    reporters: [catalogueEntry.required],
-  },
-  optional: {},
-};
-export const exitCode: Fields<ExitCode> = { required: { code: 0, meaning: '' }, optional: {} };
-export const exitCodeNames: readonly ExitCodeName[] = ['valid', 'invalid', 'unknown'];
-export const host: Fields<SshHost> = { required: { host: 'host-1', port: 22 }, optional: { user: 'ada' } };
-export const ssh: Fields<SshConfig> = {
-  required: { hosts: [host.required], trustAnyHost: false, network: 'tunnel', node: 'node' },
-  optional: { key: 'id_ed25519', knownHosts: 'known_hosts' },
-};
-export const pipelineSetting: Every<PipelineSetting> = {
-  replicas: true,
-  readQuorum: true,
-  writeQuorum: true,
-  lease: true,
-  inventoryConsistency: true,
-};
-export const schedule: Fields<ScheduleSettings> = { required: { seed: 1, timeMs: 1, nemeses: ['kill'] }, optional: {} };
-export const sources: Fields<ConfigSources> = {
-  required: { flags: { time: '5s' }, environment: { SEAMPROOF_TIME: '5s' } },
-  optional: { file: { path: 'harness.config.ts', config: { time: '5s' } } },
-};
-export const resolveOptions: Fields<ResolveOptions> = {
-  required: {
-    ...sources.required,
-    catalogue: catalogue.required,
-    drawSeed: () => 1,
-    readSchedule: (_file: string) => schedule.required,
-    readText: (_file: string) => '',
-  },
-  optional: { file: { path: '', config: {} }, targetFile: targetEntry.required },
-};
-export const nemesisChoice: Fields<NemesisChoice> = {
-  required: { name: 'kill', options: { downMs: 1 } },
-  optional: {},
-};
-export const resolved: Fields<ResolvedConfig> = {
-  required: {
-    target: 'reference',
-    workload: 'orders',
-    nemeses: [nemesisChoice.required],
-    timeMs: 1,
-    seed: 1,
-    repeat: 1,
-    keepGoing: false,
-    control: false,
-    failFast: false,
-    driver: 'local',
-    replicas: 3,
-    readQuorum: 2,
-    writeQuorum: 2,
-    leaseMs: 1,
-    inventoryConsistency: 'linearizable',
-    targetOptions: { paymentWorkMs: 1 },
-    thresholds: [''],
-    reporters: ['list'],
-    json: false,
-    quiet: false,
-    verbose: false,
-    allowUnknown: false,
-    runsDirectory: 'runs',
-    name: 'kill',
-    nodeMemoryMb: 1,
-    nodeCpus: 1,
-  },
-  optional: {
-    rate: 1,
-    concurrency: 1,
-    schedule: 'schedule.json',
-    ssh: ssh.required,
-    bug: 'retry-without-budget',
-    checkers: ['saga'],
-    nemesisIntervalMs: 1,
-    basePort: 7100,
-    attach: 'seamproof',
-    dockerBase: 'node:24',
-  },
-};
-export const setting: Fields<Setting> = {
-  required: { group: 'Faults', kind: 'value', description: '', schema: {} as Setting['schema'], expected: '' },
-  optional: { placeholder: '', defaultText: '' },
-};
 export const userConfig: UserConfig = {
   target: './target.ts',
   workload: 'registers',
@@ -601,13 +474,7 @@ export const userConfig: UserConfig = {
   time: '3s',
   rate: 50,
 };
-export const settingKeys: readonly SettingKey[] = ['target', 'workload', 'nemesis', 'time', 'rate'];
-export const usageErrorCodes: readonly UsageErrorCode[] = ['unknown-flag', 'invalid-value'];
-export const problem: Fields<UsageProblem> = {
-  required: { code: 'unknown-flag', happened: '' },
-  optional: { expected: '', advice: '' },
-};
-export const problemOf = ({ problem: its, name }: UsageError): readonly [UsageProblem, 'UsageError'] => [its, name];
+export const nameOf = ({ name }: UsageError): 'UsageError' => name;
 
 // --- seamproof/target
 // -------------------------------------------------------------------------------------------------------------

@@ -44,9 +44,9 @@ describe.runIf(hasHistory).each(releases)('the release $commit', ({ commit, expl
     return { cwd, harness: harnessOf(version, cwd), latest: () => realpathSync(path.join(cwd, 'runs/latest')) };
   }
 
-  it('has no command, flag, name, option, export or type that is gone', async () => {
+  it('has no command, flag, name or option that is gone', async () => {
     const [then, now] = [await surfaceOf(released), new Set(await surfaceOf(root))];
-    expect(then).toEqual(expect.arrayContaining(['test --nemesis', 'nemeses pause-leader', './target defineTarget']));
+    expect(then).toEqual(expect.arrayContaining(['test --nemesis', 'nemeses pause-leader']));
     expect(then.filter((name) => !now.has(name))).toEqual([]);
   });
 

@@ -85,8 +85,6 @@ export interface MinimalSubHistory {
    * ran out first, and sometimes if several clients did more than one operation at the same time.
    */
   readonly verified: boolean;
-  /** @deprecated Always empty. `longestPartials` names states that were possible. */
-  readonly before: readonly string[];
 }
 
 /** A completed read returned a value that only a failed write can have written. */

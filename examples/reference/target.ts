@@ -3,7 +3,6 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { request } from 'undici';
 import { withDeadline } from '../../core/util/deadline.ts';
-import { pipelineSettings } from '../../harness/api/exports/config.ts';
 import {
   type Addresses,
   type DeploymentOptions,
@@ -242,7 +241,7 @@ export const reference = defineTarget({
   description: 'The reference Order/Payment/Inventory pipeline that comes with Seamproof.',
   files: [entry],
   options,
-  settings: pipelineSettings,
+  settings: ['replicas', 'readQuorum', 'writeQuorum', 'lease', 'inventoryConsistency'],
   retries: referenceRetries,
   orders: { declinesAboveCents, scarceSkus, waitsForEndMs, announcesEnds: true },
   work: { payment: declinedCapture },

@@ -14,10 +14,10 @@ import { type CheckSettings, formats, modelNames, orders, partitionings, transac
 type Optional<Options> = { readonly [Name in keyof Options]?: Options[Name] | undefined };
 
 /** Each option has the meaning of the flag of `harness check` with that name. */
-export type CheckOptions<OwnChecker = Checker> = Optional<
+export type CheckOptions = Optional<
   Omit<CheckSettings, 'model' | 'anyInitial'> & {
     model: ModelName | TransactionModel;
-    checker: string | OwnChecker;
+    checker: string | Checker;
     isolation: IsolationLevel;
     /** `--initial any` */
     anyInitial: boolean;

@@ -36,7 +36,6 @@ export interface NemesisEntry extends CatalogueEntry {
   readonly needs?: {
     readonly timeMs?: number;
     readonly arrivals?: Arrivals;
-    readonly targetOptions?: Readonly<Record<string, NemesisOptionValue>>;
   };
 }
 

@@ -150,7 +150,6 @@ export function resolveConfig({
       given: values.targetOption ?? [],
       target: targetEntry,
       nemeses,
-      known: catalogue.nemeses,
       origin: originOf('targetOption'),
     }),
     thresholds: (values.thresholds ?? []).map((written) => thresholdOf(written, originOf('thresholds'))),

@@ -9,7 +9,7 @@ const catalogue = {
       name: 'reference',
       description: 'About reference.',
       options: {
-        workMs: { default: 5, description: 'How long.' },
+        workMs: { default: 5, under: { storm: 60 }, description: 'How long.' },
         queue: { default: 64, description: 'How many.' },
         strict: { default: false, description: 'Whether.' },
         acks: { default: 'all', values: ['1', 'all'], description: 'Which.' },
@@ -24,7 +24,7 @@ const catalogue = {
       description: 'Storms.',
       provenBy: 'Wind.',
       options: {},
-      needs: { timeMs: 75_000, targetOptions: { workMs: 60, unheardOf: 1 } },
+      needs: { timeMs: 75_000 },
     },
   ],
 };
@@ -40,7 +40,7 @@ describe('options of the target', () => {
     expect(resolve({}).targetOptions).toEqual({});
   });
 
-  it('have the values that a nemesis needs, if the target has them and the user does not set them', () => {
+  it('have the values that the target names for a nemesis, if the user does not set them', () => {
     expect(resolve({ nemesis: ['storm'] }).targetOptions).toEqual({ workMs: 60 });
     expect(resolve({ nemesis: ['storm'], 'target-option': ['workMs=9'] }).targetOptions).toEqual({ workMs: 9 });
   });

@@ -2,7 +2,7 @@
  * Reads options such as `--target-option paymentConcurrency=2`. Each target defines its own, and they change how it is
  * started.
  */
-import type { NemesisEntry, NemesisOptionValue, TargetEntry } from './catalogue.ts';
+import type { NemesisOptionValue, TargetEntry } from './catalogue.ts';
 import type { NemesisChoice } from './resolved.ts';
 import { suggest } from './suggest.ts';
 import { UsageError } from './usage-error.ts';
@@ -13,7 +13,6 @@ export interface TargetOptionSources {
   readonly target: TargetEntry | undefined;
   /** A nemesis may need options other than the target's defaults. Options that the user gives win. */
   readonly nemeses: readonly NemesisChoice[];
-  readonly known: readonly NemesisEntry[];
   /** Names the source in messages, for example `--target-option`. */
   readonly origin: string;
 }
@@ -23,7 +22,6 @@ export function resolveTargetOptions({
   given,
   target,
   nemeses,
-  known,
   origin,
 }: TargetOptionSources): Readonly<Record<string, NemesisOptionValue>> {
   const options = target?.options ?? {};
@@ -33,11 +31,6 @@ export function resolveTargetOptions({
       const value = under?.[name];
       if (value !== undefined) resolved.set(option, value);
     }
-    // In earlier releases, a nemesis and not the target named these values.
-    const needed = known.find((nemesis) => nemesis.name === name)?.needs?.targetOptions ?? {};
-    // An option that this target doesn't have is skipped.
-    for (const [option, value] of Object.entries(needed))
-      if (Object.hasOwn(options, option)) resolved.set(option, value);
   }
   for (const assignment of given) {
     const [, option = '', text = ''] = /^([^=]+)=(.+)$/.exec(assignment) ?? [];

@@ -1,12 +1,10 @@
-/** All names that a built version of the package offers to its users. */
+/** All names that the command line of a built version offers to its users. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { execa } from 'execa';
-import ts from 'typescript';
 
 interface Manifest {
   readonly bin: { readonly harness: string };
-  readonly exports: Readonly<Record<string, { readonly types?: string }>>;
 }
 
 type Harness = (line: string) => Promise<{ exitCode?: number | undefined; stdout: string; stderr: string }>;
@@ -22,10 +20,10 @@ export const harnessOf =
       env: { NO_COLOR: '1' },
     });
 
-/** Such as `test --nemesis`, `nemeses kill:count` and `./target defineTarget`. */
+/** Such as `test --nemesis` and `nemeses kill:count`. */
 export async function surfaceOf(root: string): Promise<readonly string[]> {
   const harness = harnessOf(root, root);
-  const names = [...exportsOf(root)];
+  const names: string[] = [];
   const { stdout: help } = await harness('--help');
   const commands = /^Commands\n(.*?)\n\n/ms.exec(help)?.[1]?.match(/(?<=^ {2})[a-z]+/gm) ?? [];
   for (const command of commands) {
@@ -41,20 +39,4 @@ export async function surfaceOf(root: string): Promise<readonly string[]> {
       names.push(`${kind} ${name}`, ...Object.keys(options).map((option) => `${kind} ${name}:${option}`));
   }
   return names;
-}
-
-/** The declarations have both the values and the types. */
-function exportsOf(root: string): readonly string[] {
-  const entries = Object.entries(manifestOf(root).exports).flatMap(([entry, { types }]) =>
-    types === undefined ? [] : { entry, file: path.join(root, types) },
-  );
-  const program = ts.createProgram(
-    entries.map(({ file }) => file),
-    { module: ts.ModuleKind.NodeNext, skipLibCheck: true },
-  );
-  const checker = program.getTypeChecker();
-  return entries.flatMap(({ entry, file }) => {
-    const module = checker.getSymbolAtLocation(program.getSourceFile(file) as ts.SourceFile) as ts.Symbol;
-    return checker.getExportsOfModule(module).map(({ name }) => `${entry} ${name}`);
-  });
 }

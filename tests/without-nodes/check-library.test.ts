@@ -11,7 +11,7 @@ import { eventsOf } from '../../harness/check/test-support/check-text.ts';
 import { runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const built = pathToFileURL(path.resolve(import.meta.dirname, '../../dist/harness/api/exports/checkers.js')).href;
-const { checkFile, checkers } = (await import(built)) as typeof Library;
+const { checkFile } = (await import(built)) as typeof Library;
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());
@@ -28,7 +28,7 @@ const lostAdd = (): string =>
 it('checks with a model and with a checker, and refuses what is no history', async () => {
   const { verdict, notes, result } = await checkFile(lostAdd(), { model: 'set' });
   expect([verdict, notes, result.firstImpossible?.description]).toEqual(['invalid', [], 'read() → []']);
-  expect((await checkFile(lostAdd(), { checker: checkers['set'] })).verdict).toBe('invalid');
+  expect((await checkFile(lostAdd(), { checker: 'set' })).verdict).toBe('invalid');
   await expect(checkFile(lostAdd(), { isolation: 'serializable' })).rejects.toMatchObject({
     problem: { code: 'history-unreadable' },
   });

@@ -61,7 +61,7 @@ export function withIndexes(core: readonly NamedCall[], context: readonly NamedC
     completion === undefined ? [invocation] : [invocation, completion],
   );
   return {
-    minimal: { core: core.toSorted(chronological), context: context.toSorted(chronological), verified, before: [] },
+    minimal: { core: core.toSorted(chronological), context: context.toSorted(chronological), verified },
     minimalSubHistory: indexes.sort((a, b) => a - b),
   };
 }

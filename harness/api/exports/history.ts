@@ -8,6 +8,7 @@ export type {
   LogRecord,
   NodeOutput,
   RunControl,
+  RunEvidence,
   RunWindow,
   SignalSample,
   TrafficRecord,
@@ -56,5 +57,4 @@ export {
   readHistory,
   readJsonLines,
 } from '../../../core/history/index.ts';
-export type { RunEvidence } from './evidence.ts';
 export type { Ledger } from './ledger.ts';
