@@ -84,10 +84,7 @@ export interface EffectsEvidence {
 
   /** What could not be judged, as clauses. */
   readonly doubts: readonly string[];
-  /**
-   * What is needed to judge again, and its endings and questions. Runs of 0.4.0 lack both. A recording of 0.5.0 has all
-   * that its judge was given; a later one only names the faults, and the rest is in the journal.
-   */
+  /** The names of its faults, and its endings and questions. Runs of 0.4.0 lack both. */
   readonly recording?: object;
   readonly judged?: Exploration;
   /** Runs up to 0.5.0 have none. */

@@ -1,16 +1,15 @@
 /**
  * `harness test`. Begin with `run-test.ts`. Each folder imports only those before it:
  *
- * 1. `verdict/`: judges the loads that version 0.5.0 has stored.
- * 2. `budget/`: when a run must end.
- * 3. `coverage/`: which faults the flags ask for, and what became of each.
- * 4. `inject/`: the faults that aim by themselves, in one window of a load.
- * 5. `drive/`: a load of operations, and what is measured of any load.
- * 6. `findings/`: from the journal to findings, known ones, rechecks and a second judgement.
- * 7. `parts/`: one plan in several runs: lanes, shards, and a run that continues another.
- * 8. `plan/`: the trials of each nemesis.
- * 9. `customers/`: runs those through the scheduler, for a command or journeys.
- * 10. `several/`: commands that make several runs.
+ * 1. `budget/`: when a run must end.
+ * 2. `coverage/`: which faults the flags ask for, and what became of each.
+ * 3. `inject/`: the faults that aim by themselves, in one window of a load.
+ * 4. `drive/`: a load of operations, and what is measured of any load.
+ * 5. `findings/`: from the journal to findings, known ones, rechecks and a second judgement.
+ * 6. `parts/`: one plan in several runs: lanes, shards, and a run that continues another.
+ * 7. `plan/`: the trials of each nemesis.
+ * 8. `customers/`: runs those through the scheduler, for a command or journeys.
+ * 9. `several/`: commands that make several runs.
  */
 
 export type { Wishes } from './parts/index.ts';

@@ -8,11 +8,12 @@ import type { RunVerdict } from '../../core/history/index.ts';
 import type { Entry, Log } from '../../harness/scheduler/verdict/log.ts';
 import { entriesOf, lanesIn } from '../../harness/scheduler/verdict/log.ts';
 import type { Recording } from './recording.ts';
-import { checkersOfLoad } from './replay.ts';
 
 /** They have the application's source, or say nothing to a judge. */
 const droppedEntries = ['logged', 'sighted', 'notice'];
 const droppedFields = ['sites', 'statement', 'spentMs', 'phasesMs', 'expectedMs', 'commit'];
+/** Of a load. They go by its journal. */
+const replayedCheckers = ['effects', 'recovery'];
 /** A usual folder of a machine, or any that has runs. */
 const ofMachine = /(?<![\w.:/-])\/(?:var\/tmp|tmp|opt|home|root|Users|[^\s"']+\/runs)\/[^\s"']*/g;
 
@@ -50,7 +51,7 @@ function ofLoad(run: string): Recording {
     .split('\n')
     .map((line) => JSON.parse(line, portable));
   const unreplayed = Object.entries(checkers)
-    .filter(([name, { verdict }]) => verdict !== 'valid' && !checkersOfLoad.some((one) => one.name === name))
+    .filter(([name, { verdict }]) => verdict !== 'valid' && !replayedCheckers.includes(name))
     .map(([name, { verdict }]) => [name, verdict]);
   return {
     accepted: textIfAny(path.resolve(run, workingDirectory, judged?.acceptFile ?? '')),

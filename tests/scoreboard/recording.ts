@@ -8,28 +8,17 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import type { Verdict } from '../../core/history/index.ts';
 import type { Log } from '../../harness/scheduler/verdict/index.ts';
-import type { LoadRecording } from '../../harness/stress/verdict/index.ts';
 
 export type Group = 'applications' | 'cases';
 
-export type Recording = OfExploration | OfLoad;
-
-interface OfAnyRun {
+export interface Recording {
+  readonly log: Log;
   /** The text of its accept file. */
   readonly accepted: string;
   /** Of a case: the verdicts that are right. */
   readonly right?: readonly Verdict[];
   /** A load's other checkers that were not `valid`. They need its traffic or logs, so a replay takes their word. */
   readonly unreplayed?: Readonly<Record<string, Verdict>>;
-}
-
-interface OfExploration extends OfAnyRun {
-  readonly log: Log;
-}
-
-/** Of version 0.5.0. A later one has a log. */
-interface OfLoad extends OfAnyRun {
-  readonly load: LoadRecording;
 }
 
 const label = z.strictObject({ is: z.enum(['real', 'by design', 'noise', 'wrong', 'UNLABELLED']), why: z.string() });

@@ -2,10 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { effects } from '../../checkers/effects/index.ts';
 import { endings } from '../../checkers/endings/index.ts';
-import { recovery } from '../../checkers/recovery/index.ts';
-import { evidenceOf, historyOf, noLimits } from '../../checkers/test-support/evidence.ts';
+import { evidenceOf, noLimits } from '../../checkers/test-support/evidence.ts';
 import { type Exploration, type Question, wouldBeInvalid } from '../../core/evidence/exploration.ts';
 import { dueQuestionsOf, type Finding, findingsOf } from '../../core/evidence/findings/index.ts';
 import { mergeVerdicts, type Verdict } from '../../core/history/index.ts';
@@ -19,7 +17,6 @@ import {
 } from '../../harness/baseline/logic/index.ts';
 import { explorationOf } from '../../harness/scheduler/verdict/exploration.ts';
 import { entriesOf, type Log, lanesIn } from '../../harness/scheduler/verdict/log.ts';
-import { judgeLoad, type LoadRecording } from '../../harness/stress/verdict/index.ts';
 import type { Recording } from './recording.ts';
 
 export interface Replayed {
@@ -36,29 +33,12 @@ interface Judged {
 
 export async function replay(recording: Recording): Promise<Replayed> {
   const rulings = rulingsIn(recording.accepted);
-  const { verdict, exploration } = await ('load' in recording
-    ? replayLoad(recording.load, rulings)
-    : replayExploration(recording.log, rulings));
+  const { verdict, exploration } = await replayExploration(recording.log, rulings);
   return {
     verdict: mergeVerdicts([verdict, ...Object.values(recording.unreplayed ?? {})]),
     findings: findingsOf(exploration).filter(({ isSettled }) => !isSettled),
     questions: dueQuestionsOf(exploration),
   };
-}
-
-export const checkersOfLoad = [effects, recovery];
-
-/** A recording has no history. With this one, `recovery` goes only by the customers and their outages. */
-const servedToTheEnd = {
-  history: historyOf([{ f: 'any', from: 0, outcome: 'ok' }]),
-  recovery: { withinMs: 0, overtime: { from: 2, to: 2, isUsedUp: false } },
-};
-
-async function replayLoad(load: LoadRecording, rulings: Rulings): Promise<Judged> {
-  const judged = judgeLoad(load, rulings, 'accepted.yaml');
-  const evidence = evidenceOf({ ...servedToTheEnd, effects: judged });
-  const results = await Promise.all(checkersOfLoad.map(async (checker) => checker.check(evidence, noLimits)));
-  return { verdict: mergeVerdicts(results.map(({ verdict }) => verdict)), exploration: judged.judged };
 }
 
 async function replayExploration(log: Log, rulings: Rulings): Promise<Judged> {

@@ -1,8 +1,8 @@
 /** A shop in memory, whose rows refer to each other by serial keys and by a UUID, and share a stock. */
 import { randomUUID } from 'node:crypto';
+import type { ExploredJourney } from '../../core/evidence/exploration.ts';
 import {
   type Assessment,
-  type Change,
   changesBetween,
   journeyOf,
   type Learned,
@@ -11,14 +11,11 @@ import {
   Oracle,
   type Rulings,
   readRulings,
-  storeObservation,
   withNames,
 } from '../../harness/baseline/index.ts';
-import { unplaced } from '../../harness/scheduler/index.ts';
 import type { CrowdCustomer } from '../../harness/scheduler/live/attempt/crowd/crowd.ts';
-import { type Observed, Observer } from '../../harness/scheduler/live/attempt/crowd/effects/index.ts';
+import { Observer } from '../../harness/scheduler/live/attempt/crowd/effects/index.ts';
 import { CrowdJudge, type CrowdLook } from '../../harness/scheduler/live/attempt/crowd/judge.ts';
-import { type JudgedLoad, judgeLoad, type LoadRecording } from '../../harness/stress/verdict/index.ts';
 import type { Row, Snapshot } from '../../harness/targets/stores/state.ts';
 
 const idPrefix = 'qshop000';
@@ -27,12 +24,7 @@ const step = { name: 'POST /orders', outcome: 'ok', status: 201, attempts: 1 } a
 /** How often each write of one customer happens. Default: once. */
 export interface Purchase extends Partial<Record<'orders' | 'payments' | 'receipts' | 'stock' | 'parcels', number>> {
   readonly outcome?: CrowdCustomer['outcome'];
-  /** It runs at the same time as the one before it. */
-  readonly overlaps?: true;
-  /** The name of the fault that hits it. */
-  readonly fault?: string;
   readonly cents?: number;
-  readonly batch?: number;
 }
 
 export class Shop {
@@ -41,10 +33,6 @@ export class Shop {
   readonly #customers: CrowdCustomer[] = [];
   readonly #observer: Observer;
   readonly #before: Snapshot;
-  readonly #faults: LoadRecording['faults'][number][] = [];
-  readonly #periods: LoadRecording['periods'][number][] = [];
-  /** By customer: the fault that has hit it, or else the last one before it. A control has none. */
-  readonly #blames = new Map<string, NonNullable<LoadRecording['customers'][number]['blame']>>();
   readonly #rulings: Rulings;
   readonly #masks: Masks;
   readonly #baseline!: Learned;
@@ -79,6 +67,11 @@ export class Shop {
     this.#customers.length = 0;
   }
 
+  /** As a journal has it. */
+  get journey(): ExploredJourney {
+    return journeyOf(this.#baseline);
+  }
+
   buy({
     orders = 1,
     payments = 1,
@@ -86,10 +79,7 @@ export class Shop {
     stock = 1,
     parcels = 1,
     outcome = 'served',
-    overlaps,
-    fault,
     cents = 500,
-    batch = 1,
   }: Purchase = {}): CrowdCustomer {
     const from = 10 * ++this.#visits;
     const key = idPrefix + this.#visits.toString(36).padStart(5, '0');
@@ -99,7 +89,7 @@ export class Shop {
       { email: `${key}000@shop.example`, token, label: `standard-parcel ${token}` },
       orders,
     );
-    this.insert('payments', { [this.#reference]: order, cents, batch }, payments);
+    this.insert('payments', { [this.#reference]: order, cents }, payments);
     this.insert('receipts', { about: token }, receipts);
     this.insert('parcels', { size: 'standard-parcel' }, parcels);
     this.#left -= 20 * stock;
@@ -108,7 +98,7 @@ export class Shop {
     const customer = {
       key,
       journey: 'buy',
-      from: overlaps ? from - 10 : from,
+      from,
       to: from + 5,
       outcome,
       answers,
@@ -117,14 +107,7 @@ export class Shop {
       learned: this.#baseline,
     };
     this.#customers.push(customer);
-    if (fault !== undefined) this.#faults.push(faultOf(fault, this.#faults.length + 1));
-    const last = this.#faults.at(-1);
-    if (last !== undefined) this.#blames.set(key, { fault: last.id, is: fault === undefined ? 'later' : 'hit' });
     return customer;
-  }
-
-  sendControls(count: number): void {
-    for (let at = 0; at < count; at += 1) this.#blames.delete(this.buy().key);
   }
 
   /** Returns the last key. With 0 `times` it only uses one up, as a rollback does. */
@@ -137,7 +120,7 @@ export class Shop {
   }
 
   /** As a crowd is judged. */
-  look(): CrowdLook {
+  look({ hasHadFault = false } = {}): CrowdLook {
     const context = {
       ...{ masks: this.#masks, rulings: this.#rulings, journeys: [this.#baseline], source: {} },
       oracle: new Oracle(new Map([['buy', this.#baseline]]), this.#rulings),
@@ -145,32 +128,9 @@ export class Shop {
       instance: { system: { state: {}, settler: { activity: { background: { polls: [] } } } } },
     };
     const besides = { crowd: {}, leftOut: [], of: () => ({}) };
-    return new CrowdJudge(context as never, this.#observer).judge(this.#observe(), this.#customers, besides);
-  }
-
-  /** Ends a period, and judges what version 0.5.0 would have recorded so far. */
-  async judge(rulings = this.#rulings): Promise<JudgedLoad> {
-    const observed = this.#observe();
-    const { sums, unowned } = this.#observer;
-    const { crowd, leftOut, orphans, questions, totals } = observed;
-    const all = this.#customers;
-    if (this.#periods.at(-1)?.customers === all.length) this.#periods.pop();
-    this.#periods.push({ at: 0, customers: all.length, faults: this.#faults.length, totals });
-    const recording = {
-      ...{ horizonMs: 1000, journeys: [journeyOf(this.#baseline)], checked: [], masks: [], notCompared: [] },
-      ...{ ignored: rulings.ignored, rejected: rulings.rejected, unowned, leftOut, orphans, crowd, questions },
-      ...{ faults: this.#faults, missed: [], sums: sums.all, periods: this.#periods },
-      ...{ crashes: [], outages: [], doubts: [], stories: {} },
-      customers: all.map(({ key, journey, from, to, outcome, lastWriteAt }, sighting) => ({
-        ...{ key, journey, from, to, outcome, lastWriteAt, sighting, blame: this.#blames.get(key) },
-      })),
-      sightings: all.map((one) => ({
-        seen: storeObservation({ journey: 'buy', steps: one.answers.flat(), effects: observed.effectsOf(one.key) }),
-        otherAnswers: [],
-        shares: sums.sharesOf(one),
-      })),
-    };
-    return judgeLoad(JSON.parse(JSON.stringify(recording)), rulings, 'explore.accepted.yaml');
+    const changes = changesBetween(this.#before, this.#snapshot());
+    const observed = this.#observer.observe(() => changes, this.#customers, hasHadFault);
+    return new CrowdJudge(context as never, this.#observer).judge(observed, this.#customers, besides);
   }
 
   /** As the explorer sees it: the only customer between two snapshots. */
@@ -185,25 +145,8 @@ export class Shop {
     });
   }
 
-  #observe(): Observed {
-    const changes: readonly Change[] = changesBetween(this.#before, this.#snapshot());
-    return this.#observer.observe(() => changes, this.#customers, this.#faults.length > 0);
-  }
-
   #snapshot(): Snapshot {
     const tables = new Map(this.#tables).set('stock', new Map([['["widget"]', { left: this.#left }]]));
     return { unread: [], tables: [...tables].map(([name, rows]) => ({ name, kind: 'rows', rows: new Map(rows) })) };
   }
-}
-
-function faultOf(name: string, number: number): LoadRecording['faults'][number] {
-  const nemesis = 'lost-response';
-  return {
-    id: `${nemesis}-${number}`,
-    nemesis,
-    name: `buy: ${name}`,
-    journey: 'buy',
-    failure: unplaced(nemesis, name),
-    command: '',
-  };
 }

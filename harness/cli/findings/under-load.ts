@@ -99,7 +99,7 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
   );
 }
 
-/** From the newest one that has a recording. A shrink or a recheck has made only some faults, so it must be named. */
+/** From the newest one that can be judged. A shrink or a recheck has made only some faults, so it must be named. */
 async function loadsFor(
   flag: string,
   args: Arguments,
@@ -112,7 +112,9 @@ async function loadsFor(
   for (const [at, run] of runs.entries()) {
     const { recording, judged } = (await effectsOf(run)) ?? {};
     const isWhole = isNamed || flag === 'recheck' || judged?.rechecked === undefined;
-    if (recording !== undefined && isWhole) return [run, ...runs.slice(at + 1)];
+    // A recheck needs only the names of the faults.
+    const hasEnough = recording !== undefined && (flag === 'recheck' || existsSync(path.join(run, runFiles.attempts)));
+    if (hasEnough && isWhole) return [run, ...runs.slice(at + 1)];
   }
   const [newest] = runs;
   const has = (file: string): boolean => newest !== undefined && existsSync(path.join(newest, file));

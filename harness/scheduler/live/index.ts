@@ -8,17 +8,14 @@
  */
 export {
   type AttemptContext,
-  asIfByOne,
   type Crowd,
   groupOf,
   isOfCustomer,
-  nameOfSum,
   type PlannedPause,
   type PlayedFault,
   pausePointsOf,
   type Share,
   type Sum,
-  sumInWords,
 } from './attempt/index.ts';
 export {
   awaitFile,
@@ -53,5 +50,5 @@ export {
   tellerOf,
   type Work,
 } from './record/index.ts';
-export { type FailurePath, type Load, questionsOnVariation, type Rehearsal, unplaced } from './trials/index.ts';
+export { type FailurePath, type Load, type Rehearsal, unplaced } from './trials/index.ts';
 export { type WiredExploration, type Wiring, wireExploration } from './wiring.ts';

@@ -5,7 +5,7 @@ import { bestExamples } from '../../../core/evidence/proof-examples.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { entriesOf, explorationOf, type Log, lanesIn, standingIn } from '../../scheduler/index.ts';
 
-/** The `recording` of a run that has a journal. One of version 0.5.0 has these, and more. */
+/** The `recording` of a run. */
 export interface NamedFaults {
   readonly faults: readonly Readonly<Record<'id' | 'nemesis' | 'name' | 'command', string>>[];
 }

@@ -9,7 +9,7 @@ import { noEvidence, type RunEvidence } from '../../../core/evidence/run.ts';
 import { Secrets } from '../../../core/secrets/index.ts';
 import { type Purchase, Shop } from '../../../tests/test-support/crowded-shop.ts';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
-import { knownFileOf, readKnown, readRulings, recordKnown } from '../../baseline/index.ts';
+import { judgementIn, knownFileOf, readKnown, recordKnown } from '../../baseline/index.ts';
 import { membersOfAll } from '../../config/index.ts';
 import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
@@ -24,8 +24,9 @@ import {
   startRunClock,
   writeReports,
 } from '../../run/index.ts';
-import { judgeLoad, type LoadRecording } from '../verdict/index.ts';
-import { idOfStorm, type JudgedStorm, judgeStorm, narrowedTo, StoredLoad, withFindings } from './index.ts';
+import { type Log, openJournalOfLoad, unplaced } from '../../scheduler/index.ts';
+import type { Fact } from '../../scheduler/verdict/index.ts';
+import { effectsIn, idOfStorm, type JudgedStorm, judgeStorm, narrowedTo, StoredLoad, withFindings } from './index.ts';
 
 const io = { stdout() {}, stderr() {}, colour: false } as unknown as RunIo;
 const checkers = registry.checkers.filter(({ name }) => ['effects', 'storms', 'log-pattern'].includes(name));
@@ -33,9 +34,13 @@ const secret = 'sk_test_51Hx9Qw7Zr2';
 
 interface Load extends Purchase {
   readonly evidence?: Partial<RunEvidence>;
-  readonly recording?: Partial<LoadRecording>;
+  /** The name of its fault. */
+  readonly fault?: string;
+  readonly facts?: readonly Fact[];
+  readonly ignored?: readonly string[];
   readonly isBystander?: true;
-  readonly once?: Purchase;
+  /** A further trial, which is not repeated. */
+  readonly once?: Load;
   /** Its storm was made in a further lane. */
   readonly ofLane?: Load;
 }
@@ -43,6 +48,49 @@ interface Load extends Purchase {
 async function judgedAtOnce({ evidence }: Load): Promise<JudgedStorm> {
   const seen = { nodes: [], traffic: { load: () => evidence?.linkLoad } };
   return (await judgeStorm({ seen, config: {} } as never, evidence?.faults ?? [])) as JudgedStorm;
+}
+
+/** `attempt` is the number of its first attempt. */
+function factsOfTrial(shop: Shop, load: Load, attempt: number, isRepeated: boolean): readonly Fact[] {
+  const { fault = 'loss', isBystander } = load;
+  const name = `buy: ${fault}`;
+  const of = { trial: name, retries: false, attempt };
+  const { finding } = shop.buyAlone(load);
+  const ofCrowd = isBystander && { customers: 3, isConfirmed: true };
+  const ending = finding && { ...judgementIn(finding), ...of, command: '', test: '', foundAfterMs: 0, ...ofCrowd };
+  const customer = { key: name, journey: 'buy', from: 0, to: 1, outcome: 'served' } as const;
+  const attempted = { is: 'attempted', purpose: 'trial', seen: {}, customer } as Fact<'attempted'>;
+  const observed = { is: 'observed', ...of, beganMs: 0, suspects: [], ...(ending && { ending }) } as const;
+  const failures = [unplaced('lost-response', fault)];
+  const trial = { name, journey: 'buy', failures, isRequired: true, endings: [], tries: 0, reached: 0 };
+  const repetition: readonly Fact[] = [
+    { ...attempted, attempt: attempt + 1, purpose: 'repetition' },
+    { ...observed, attempt: attempt + 1 },
+    { is: 'checked', check: { is: 'confirmation', of }, again: attempt + 1 },
+  ];
+  return [
+    { is: 'planned', trials: [{ trial: { ...trial, status: 'skipped' } }] },
+    { ...attempted, attempt },
+    observed,
+    { is: 'tried', ...of, ms: 1, isDisturbed: false, mayRetry: false, isAged: false },
+    ...(isRepeated ? repetition : []),
+  ];
+}
+
+function journalOf(load: Load, acceptFile: string): Log {
+  const shop = new Shop();
+  const settings = { horizonMs: 1000, acceptFile, ignored: load.ignored ?? [], isUnderLoad: true } as const;
+  const facts: readonly Fact[] = [
+    { is: 'began', settings, held: [] },
+    { is: 'learned', journeys: [shop.journey], masks: [] },
+    ...factsOfTrial(shop, load, 1, true),
+    ...(load.once ? factsOfTrial(shop, load.once, 3, false) : []),
+    ...(load.facts ?? []),
+    { is: 'ended' },
+  ];
+  return JSON.parse(
+    JSON.stringify(facts.map((fact) => ({ ...fact, atMs: 0 }))).replaceAll('cents=7', `cents=${secret}`),
+  );
 }
 
 function team() {
@@ -54,20 +102,13 @@ function team() {
   secrets.learn({ API_KEY: secret });
 
   async function test(load: Load, earlier?: Exploration) {
-    const shop = new Shop();
-    for (let repeat = 0; repeat < 3; repeat += 1) shop.buy({ fault: 'loss', ...load });
-    if (load.once) shop.buy(load.once);
-    shop.sendControls(12);
-    const text = JSON.stringify({ ...(await shop.judge()).recording, ...load.recording }).replaceAll(
-      'cents=7',
-      `cents=${secret}`,
-    );
-    const recording = JSON.parse(load.isBystander ? text.replaceAll('"is":"hit"', '"is":"exposed"') : text);
+    const log = journalOf(load, acceptFile);
+    const recording = { faults: [{ name: `buy: ${load.fault ?? 'loss'}`, nemesis: 'lost-response' }] };
     const given = {
       ...noEvidence,
       workload: 'buy',
       ...load.evidence,
-      effects: judgeLoad(recording, readRulings(acceptFile), acceptFile),
+      effects: { ...effectsIn(log), compared: ['payments'], summed: [], recording },
     };
     const ofLane = load.ofLane && (await judgedAtOnce(load.ofLane));
     const asJoined = ofLane && {
@@ -87,6 +128,7 @@ function team() {
       judgement: { exitCode },
     } = await withFindings(run as never, given, { verdict, thresholds: [], exitCode: -1 }, recheck, ofLane?.violations);
     writeFileSync(path.join(directory, runFiles.history), '');
+    openJournalOfLoad(directory, secrets)(log);
     const summary = { ...identify(run), stats: countOperations([], 0, 0), thresholds: [], remarks: [], exitCode };
     await writeReports(run, { verdict, evidence, run: summary }, io, []);
     return {
@@ -119,7 +161,7 @@ const printed = (node: string, meaning = 'a panic'): Load => ({
     ],
   },
 });
-const asked = (name: string): Load => ({ recording: { questions: [{ name, text: `${name} is not read` }] } });
+const asked = (name: string): Load => ({ facts: [{ is: 'question', name, text: `${name} is not read` }] });
 
 describe('after --record-known', () => {
   it.each<[string, number, Load, Load]>([
@@ -133,7 +175,7 @@ describe('after --record-known', () => {
     ['its harm from another aimed fault', 1, twice, { ...twice, fault: 'kill' }],
     ['its harm to a bystander of another fault', 0, twice, { ...twice, fault: 'kill', isBystander: true }],
     ['another harm to a bystander', 1, twice, { receipts: 2, isBystander: true }],
-    ['a doubt beside it', 2, twice, { ...twice, recording: { doubts: ['it never became quiet'] } }],
+    ['a doubt beside it', 2, twice, { ...twice, facts: [{ is: 'doubt', text: 'it never became quiet' }] }],
     ['a finding with a secret', 0, { ...twice, cents: 7 }, { ...twice, cents: 7 }],
     ['the same question', 0, asked('audit'), asked('audit')],
     ['another question', 2, asked('audit'), asked('jobs')],
@@ -190,7 +232,7 @@ describe('--rejudge', () => {
     ['{}', 'invalid', twice],
     ['at-least-once: { receipts: fine }', 'valid', { receipts: 2 }],
     ['ignore: { "*": fine }', 'unknown', twice],
-    ['{}', 'unknown', { recording: { ignored: ['audit'] } }],
+    ['{}', 'unknown', { ignored: ['audit'] }],
   ])('by %s gives a new run that is %s', async (file, verdict, load) => {
     const { test, acceptFile } = team();
     const { stored, directory } = await test(load);
@@ -201,13 +243,13 @@ describe('--rejudge', () => {
     expect(await readRun(directory, registry)).toEqual(before);
   });
 
-  it('writes no secret, and refuses a finding whose secret is lost', async () => {
+  it('writes no secret, and keeps a finding whose secret is lost', async () => {
     const { stored, directory } = await team().test({ cents: 7 });
     const { runDirectory } = await (await stored()).publish({}, registry, io);
     for (const file of [runFiles.effects, runFiles.verdict])
       expect(readFileSync(path.join(runDirectory, file), 'utf8')).not.toContain(secret);
     rmSync(path.join(directory, runFiles.originals));
-    await expect((await stored()).publish({}, registry, io)).rejects.toThrow('has a secret');
+    expect((await stored()).judge().judged.endings).toHaveLength(1);
   });
 });
 

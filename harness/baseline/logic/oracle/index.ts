@@ -14,4 +14,4 @@ export { type Answers, answerOf, hasFailed, type Order } from './serial-orders.t
 export { judgementIn, loadBaseline, loadObservation, type Stored, storeBaseline, storeObservation } from './stored.ts';
 export { times } from './summary.ts';
 export { sideWorkIn } from './unawaited.ts';
-export { asOfTakeover, deviationsIn, isOnlyTurnedAway } from './under-load.ts';
+export { deviationsIn } from './under-load.ts';

@@ -29,13 +29,13 @@ function hasLostResult({ hasOutwaitedPause, steps }: Observation): boolean {
   return isRead(before.name) && before.outcome === 'ok' && isRead(last.name) && isRefusal(last);
 }
 
-export const asOfTakeover = (ending: JudgedEnding): JudgedEnding =>
+const asOfTakeover = (ending: JudgedEnding): JudgedEnding =>
   (ending.harmed === undefined && ending.kind !== 'deposed') || ending.kind === 'stuck'
     ? ending
     : { ...ending, id: digestOf(`${ending.id} takeover`), isOfTakeover: true };
 
 /** Under load, a system may well turn customers away. But it must not refuse a write, and then do all the work. */
-export function isOnlyTurnedAway(ending: JudgedEnding, isAllDone: boolean): boolean {
+function isOnlyTurnedAway(ending: JudgedEnding, isAllDone: boolean): boolean {
   const { kind, ruling, seen, told, excuses } = ending;
   const isRefused =
     told === 'another answer' && seen.steps.some(({ name, outcome }) => outcome === 'refused' && !isRead(name));

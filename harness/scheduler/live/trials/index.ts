@@ -1,6 +1,6 @@
 /** Does what the log says is due, from the first trial to the last confirmation. */
 
-export { questionsOnVariation, unplaced } from './crowds/index.ts';
+export { unplaced } from './crowds/index.ts';
 export { exploreLane } from './explorer.ts';
 export type { ExplorerOptions, Repeat } from './lane.ts';
 export { limitsOf } from './limits.ts';

@@ -1,14 +1,19 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type Purchase, Shop } from '../../../../../tests/test-support/crowded-shop.ts';
+import { rulingsOf } from '../../../../baseline/logic/oracle/test-support/order.ts';
 
 const turnedAway = { orders: 0, payments: 0, receipts: 0, stock: 0, parcels: 0, outcome: 'failed' } as const;
 
-function lookAfter(purchases: readonly Purchase[]) {
-  const shop = new Shop();
+function lookAfter(purchases: readonly Purchase[], shop = new Shop(), hasHadFault = false) {
   for (const purchase of [{}, ...purchases, {}]) shop.buy(purchase);
-  const { customers, ofAll, inexact } = shop.look();
-  return { findings: [...customers, ...ofAll].flatMap(({ finding }) => finding ?? []), inexact };
+  const { customers, ofAll, inexact, observed } = shop.look({ hasHadFault });
+  const findings = [...customers, ...ofAll].flatMap(({ finding }) => finding ?? []);
+  // A `?` marks a finding with an excuse.
+  const found = findings.flatMap(({ kind, harmed, excuses, ruling }) =>
+    ruling ? [] : `${excuses?.[0]?.kind ?? kind} ${harmed?.table}${excuses ? '?' : ''}`,
+  );
+  return { findings, found, inexact, customers, observed };
 }
 
 it.each<[Purchase[], string[], string[]]>([
@@ -28,6 +33,32 @@ it.each<[Purchase[], string[], string[]]>([
     expected,
     inexact,
   ]);
+});
+
+it.each(['order_id', 'purchase'])('follows a serial key in %s after the sequences have parted', (column) => {
+  const shop = new Shop(column);
+  for (const table of ['orders', 'orders', 'payments']) shop.insert(table, {}, 0);
+  const { customers } = lookAfter([{ payments: 2 }], shop);
+  expect(customers.map(({ finding }) => finding?.kind)).toEqual([undefined, 'doubled', undefined]);
+});
+
+it('calls nothing lost for certain while its table has a row without an owner', () => {
+  const shop = new Shop();
+  shop.insert('payments', { order_id: 999, cents: 500 });
+  expect(lookAfter([{ payments: 0 }], shop, true).found).toEqual(['lost payments?', 'doubled payments?']);
+});
+
+it('asks about a row without an owner only before any fault, since it may be a double afterwards', () => {
+  const shop = new Shop();
+  shop.insert('payments', { order_id: 999, cents: 500 });
+  const [before, after] = [lookAfter([], shop), lookAfter([], shop, true)];
+  expect([before.found, before.observed.questions.map(({ name }) => name)]).toEqual([[], ['payments']]);
+  expect([after.found, after.observed.questions]).toEqual([['doubled payments?'], []]);
+});
+
+it.each(['ignore', 'at-least-once'])('follows `%s` of the accept file', (part) => {
+  const shop = new Shop('order_id', rulingsOf(`${part}: { receipts: harmless, parcels: harmless }`));
+  expect(lookAfter([{ receipts: 2, parcels: 2 }, { payments: 2 }], shop).found).toEqual(['doubled payments']);
 });
 
 it('gives a customer among others the ending that it has alone', async () => {

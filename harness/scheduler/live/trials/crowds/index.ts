@@ -5,4 +5,3 @@ export { unplaced } from './harms.ts';
 export { outlastTrials, tryLoad } from './loads.ts';
 export { rehearseAndPlan } from './rehearsal.ts';
 export { recordUnrepeated, repeatCrowd } from './repeat.ts';
-export { questionsOnVariation } from './variation.ts';
