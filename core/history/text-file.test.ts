@@ -23,12 +23,13 @@ describe('text is the same when it is read at once and in pieces that split char
     ['UTF-8', Buffer.from(text), text],
     ['UTF-8 with a replacement character', Buffer.from('ä \uFFFD 😀'), 'ä \uFFFD 😀'],
     ['UTF-16', Buffer.from(`\uFEFF${text}`, 'utf16le'), text],
-    ['UTF-16 without a byte-order mark', Buffer.from(text, 'utf16le'), text],
     ['UTF-16 with the larger byte first', bigEndian(`\uFEFF${text}`), text],
-    ['UTF-16 with the larger byte first, without a byte-order mark', bigEndian(text), text],
-    ['Latin-1', Buffer.from('aäböü1', 'latin1'), 'aäböü1'],
   ])('in %s', async (_, bytes, expected) => {
-    expect((await textOf(bytes, 3)).replace('\uFEFF', '')).toBe(expected);
-    expect(decodeText(bytes).replace('\uFEFF', '')).toBe(expected);
+    expect(await textOf(bytes, 3)).toBe(expected);
+    expect(decodeText(bytes)).toBe(expected);
   });
+});
+
+it('refuses a history in Latin-1, in which replacement characters would make values equal', async () => {
+  await expect(textOf(Buffer.from('aäböü1', 'latin1'), 64)).rejects.toThrow('iconv');
 });

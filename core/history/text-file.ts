@@ -6,20 +6,34 @@
 import { closeSync, createReadStream, constants as fileFlags, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
+import type { TextDecoder } from 'node:util';
 import { constants, createGunzip } from 'node:zlib';
-import { type Decoder, decoderFor } from '../util/decode-text.ts';
+import { refuseBinary } from '../formats/binary.ts';
+import { decoderFor, decodeText } from '../util/decode-text.ts';
 
 /** The name that stands for standard input, as for other commands. */
 export const standardInput = '-';
 
-/** Yields the text of a file in pieces. */
+/** Yields the text of a file in pieces. A last character that a crash has cut off is left out. */
 export async function* readText(path: string, chunkBytes = 64 * 1024): AsyncGenerator<string> {
-  let decoder: Decoder | undefined;
+  let decoder: TextDecoder | undefined;
   for await (const chunk of readBytes(path, chunkBytes)) {
-    decoder ??= decoderFor(chunk);
-    yield decoder.write(chunk);
+    // Replacement characters would make different values equal, and so change the verdict.
+    decoder ??= decoderFor(chunk, { fatal: true });
+    yield decoded(decoder, chunk);
   }
-  yield decoder?.end() ?? '';
+}
+
+function decoded(decoder: TextDecoder, chunk: Buffer): string {
+  try {
+    return decoder.decode(chunk, { stream: true });
+  } catch (cause) {
+    refuseBinary(decodeText(chunk));
+    throw new Error(
+      'it is neither UTF-8, nor UTF-16 with a byte-order mark. Convert it, as with iconv -f latin1 -t utf-8',
+      { cause },
+    );
+  }
 }
 
 /** Yields the bytes of a file in pieces, unpacked if it is a gzip file. */

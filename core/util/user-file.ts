@@ -47,10 +47,7 @@ export function readUserBytes(file: string, kind: FileKind): Buffer {
 /** Without a byte-order mark, and with `\n` for each kind of line end. */
 export const readUserFile = (file: string, kind: FileKind): string => textOf(readUserBytes(file, kind));
 
-const textOf = (bytes: Buffer): string =>
-  decodeText(bytes)
-    .replace(/^\uFEFF/, '')
-    .replace(/\r\n?/g, '\n');
+const textOf = (bytes: Buffer): string => decodeText(bytes).replace(/\r\n?/g, '\n');
 
 /** Empty if the file is missing or can't be read. One that is too large is still refused. */
 export function readOptionalFile(file: string, kind: FileKind): string {

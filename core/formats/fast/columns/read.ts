@@ -3,9 +3,9 @@
  * go to the full parser. A file that begins in any other way, or has a mistake, is left to `readHistoryChunks`, which
  * knows all forms and all messages.
  */
+import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { EventColumns } from '../../../history/columns/event-columns.ts';
-import { decodeText } from '../../../util/decode-text.ts';
 import { EntryParser } from '../../entries.ts';
 import { HistoryFormatError } from '../../raw-operation.ts';
 import { LINE_END, OPEN_BRACE, RETURN } from '../characters.ts';
@@ -112,10 +112,10 @@ class ColumnReader {
   #takeOther(columns: EventColumns, from: number, lineEnd: number): boolean {
     const to = this.#buffer[lineEnd - 1] === RETURN ? lineEnd - 1 : lineEnd;
     if (to <= from) return true;
-    if (this.#buffer[from] !== OPEN_BRACE) return false;
+    if (this.#buffer[from] !== OPEN_BRACE || !isUtf8(this.#buffer.subarray(from, to))) return false;
     try {
       for (const event of this.#entries.parse({
-        text: decodeText(this.#buffer.subarray(from, to)),
+        text: this.#buffer.toString('utf8', from, to),
         line: this.#line,
       })) {
         // Only `readHistoryChunks` compares such an entry with all others.
