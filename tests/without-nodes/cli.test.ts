@@ -181,3 +181,12 @@ describe('the rest of the command', () => {
     );
   });
 });
+
+it.each(['rejudge', 'review', 'record-known'])(
+  'asks for a new run if --%s finds a load without a journal',
+  async (flag) => {
+    writeFileSync(path.join(directory, 'effects.json'), JSON.stringify({ recording: { faults: [] }, judged: {} }));
+    const { code, stderr } = await harness(`test --${flag} --resume .`);
+    expect([code, stderr]).toEqual([64, expect.stringContaining(`run the test first, without --${flag}`)]);
+  },
+);
