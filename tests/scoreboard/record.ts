@@ -106,15 +106,12 @@ export function withoutTexts(recording: Recording): Recording {
       return value.map((field) => (typeof field === 'string' ? field.replace(/=.*/s, masked) : field));
     // A request to a database is named by its whole statement there. The oracle looks only for tables.
     if (key === 'failedCalls') return value.map((call: string) => (/\s/.test(call) ? digestOf(call) : call));
-    // After the harness's own words, these may quote a response, or what the command has printed.
-    if (key === 'doubts') return value.map((doubt: string) => doubt.replace(/: .*/s, masked));
-    if (key === 'symptom' && !value.startsWith('the work on '))
-      return value.replace(value.includes(' is no longer served (') ? /\(.*/s : /.*/s, masked);
+    // After the harness's own words, it may quote a response, or what the command has printed.
+    if (key === 'text' && 'is' in this && this.is === 'doubt') return value.replace(/: .*/s, masked);
     if (typeof value !== 'string') return value;
     // Its fields have spaces in their values too.
     if (key === 'said') return value.replace(/=.*?(?= \S+=|$)/gs, masked);
-    // The `usual` of a sum is a line, which must stay equal to that of its journey.
-    const isText = ['failedTest', 'seen'].includes(key) || (key === 'usual' && !('journey' in this));
+    const isText = ['failedTest', 'seen', 'usual'].includes(key);
     return isText ? masked(value) : value.replace(/=\S+/g, masked);
   });
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { endings } from '../../checkers/endings/index.ts';
 import { evidenceOf, noLimits } from '../../checkers/test-support/evidence.ts';
-import { type Exploration, type Question, wouldBeInvalid } from '../../core/evidence/exploration.ts';
+import { type Exploration, type Question, type Trial, wouldBeInvalid } from '../../core/evidence/exploration.ts';
 import { dueQuestionsOf, type Finding, findingsOf } from '../../core/evidence/findings/index.ts';
 import { mergeVerdicts, type Verdict } from '../../core/history/index.ts';
 import {
@@ -41,13 +41,20 @@ export async function replay(recording: Recording): Promise<Replayed> {
   };
 }
 
+/** `endings` asks for a trial, but a load without faults passes without any. */
+const loadAlone: Trial = {
+  ...{ name: 'the load', journey: '', failures: [], endings: [] },
+  ...{ isRequired: true, status: 'made', tries: 1, reached: 1 },
+};
+
 async function replayExploration(log: Log, rulings: Rulings): Promise<Judged> {
   const judged = explorationOf(lanesIn(log).flatMap((lane) => judgeLane(lane, rulings)));
   // A live run would repeat a broken promise that is new. Without this, no change could show as a wrong `invalid`.
   const confirmed = judged.endings.map((ending) =>
     wouldBeInvalid(ending) ? { isConfirmed: true, ...ending } : ending,
   );
-  const exploration = { ...judged, endings: confirmed };
+  const trials = judged.isUnderLoad && judged.trials.length === 0 ? [loadAlone] : judged.trials;
+  const exploration = { ...judged, trials, endings: confirmed };
   const { verdict } = await endings.check(evidenceOf({ exploration }), noLimits);
   return { verdict, exploration };
 }

@@ -31,13 +31,9 @@ it('replaces a text, and keeps names, states, numbers and masks', () => {
   });
 });
 
-it('replaces what the outages and doubts of a load quote, and keeps the names in its sums', () => {
-  const quote = 'Please come back later';
-  const load = {
-    outages: [{ symptom: `POST /orders is no longer served (${quote})` }, { symptom: quote }],
-    sums: [{ journey: 'order', usual: 'stock_level changed on_hand=-1' }],
-    doubts: [`the last customers were not served: ${quote}`],
-  };
-  const masked = JSON.stringify(withoutTexts({ load } as unknown as Recording));
-  expect(masked.replace(/text[a-z]{6}/g, '…')).toBe(JSON.stringify({ load }).replaceAll(quote, '…'));
+it('replaces what a doubt quotes', () => {
+  const log = [{ is: 'doubt', text: 'the last customers were not served: Please come back later' }];
+  expect(withoutTexts({ log } as unknown as Recording).log).toEqual([
+    { is: 'doubt', text: expect.stringMatching(/^the last customers were not served: text[a-z]{6}$/) },
+  ]);
 });
