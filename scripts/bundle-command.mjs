@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { build } from 'esbuild';
 import { withDirectImports } from './direct-imports.mjs';
@@ -39,6 +39,11 @@ function inOwnPlace(text, file, root) {
 const sources = (root, unmoved) => ({
   name: 'sources',
   setup(builder) {
+    // `harness check` needs one small function of it, and loading the whole package takes a fifth of a short check.
+    builder.onResolve({ filter: /^@exodus\/bytes\// }, ({ path: name }) => ({
+      path: fileURLToPath(import.meta.resolve(name)),
+      sideEffects: false,
+    }));
     builder.onLoad({ filter: /\.ts$/ }, ({ path: file }) => {
       const text = withDirectImports(readFileSync(file, 'utf8'), file);
       return { contents: file === unmoved ? text : inOwnPlace(text, file, root), loader: 'ts' };
