@@ -30,7 +30,7 @@ export type { Registry } from './registry.ts';
 export { entryNamed } from './registry.ts';
 export { mindingMistakes, type Remark } from './remarks.ts';
 export { openRun, type Run, type RunPlace, runLimits } from './run.ts';
-export { maskedResults, secretsOf } from './secrets.ts';
+export { learnFromCommands, maskedResults, secretsOf } from './secrets.ts';
 export { pendingWorkIn, settle } from './settle/index.ts';
 export { heal } from './settle/start-all-nodes.ts';
 export { hasNoRoute, isBrokenStep, pastBrokenPools } from './stage/broken-steps.ts';

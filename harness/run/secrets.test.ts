@@ -28,6 +28,17 @@ it('knows the variables and commands of services, and all of `.env`', () => {
   );
 });
 
+it('knows the other dotenv files that commands may read', () => {
+  mkdirSync(file('shop'));
+  writeFileSync(file('shop/.env.local'), 'MAPS_KEY=Local-1234');
+  writeFileSync(file('shop/seed.env'), 'DB_PASSWORD=Named-1234');
+  writeFileSync(file('shop/compose.yaml'), 'services: { db: { image: postgres }, api: { image: a } }');
+  const { project } = compose(file('shop/compose.yaml'), { prepare: 'node --env-file=seed.env seed.js' });
+  expect(secretsOf(resolveForTest(), { project }).shown('Local-1234 Named-1234')).toBe(
+    '***MAPS_KEY*** ***DB_PASSWORD***',
+  );
+});
+
 it('gives checkers the traffic as it was sent, and reports as it is stored', async () => {
   const secrets = new Secrets();
   const sent = ['/lock?token=one', '/lock?token=two'].map((one) => ({ path: one }));

@@ -4,10 +4,10 @@ import path from 'node:path';
 import type { EffectsEvidence } from '../../core/evidence/effects.ts';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Operation } from '../../core/history/index.ts';
-import { Secrets } from '../../core/secrets/index.ts';
+import { hasMask, Secrets } from '../../core/secrets/index.ts';
 import type { ReportInput } from '../../reports/index.ts';
 import { isTargetFile, type ResolvedConfig } from '../config/index.ts';
-import { optionValuesOf, readVariables, type Target } from '../targets/index.ts';
+import { optionValuesOf, readVariables, type Target, variablesOfCommands } from '../targets/index.ts';
 
 /**
  * Without the target, it knows only the settings and the environment. What `start` gives the nodes, and what attached
@@ -32,18 +32,29 @@ export function secretsOf(
   for (const directory of new Set([...files.map((file) => path.dirname(file)), '.']))
     secrets.learn(dotEnvIn(directory));
   secrets.learn(process.env);
+  learnFromCommands(secrets, target, config.command);
   return secrets;
+}
+
+/** An application, `--prepare` and the customer's command load files such as `.env.local` by themselves. */
+export function learnFromCommands(secrets: Secrets, target?: Partial<Target>, customer?: readonly string[]): void {
+  // The target of a stored run has masks in place of its secrets.
+  for (const variables of unlessUnreadable(() => variablesOfCommands(target?.project, customer), []))
+    secrets.learn(Object.fromEntries(Object.entries(variables).filter(([, value]) => !hasMask(value))));
 }
 
 const servicesOf = ({ targetOptions }: ResolvedConfig, target: Partial<Target> | undefined) =>
   target?.services?.(optionValuesOf(target, targetOptions)).settings;
 
-function dotEnvIn(directory: string): Readonly<Record<string, unknown>> {
+const dotEnvIn = (directory: string): Readonly<Record<string, unknown>> =>
+  unlessUnreadable(() => readVariables(path.join(directory, '.env'), { outer: process.env }), {});
+
+/** A dotenv file may be another program's, in another dialect or with other owners, and must not end the run. */
+function unlessUnreadable<Result>(read: () => Result, otherwise: Result): Result {
   try {
-    return readVariables(path.join(directory, '.env'), { outer: process.env });
+    return read();
   } catch {
-    // It may be another program's, in another dialect or with other owners, and must not end the run.
-    return {};
+    return otherwise;
   }
 }
 

@@ -6,7 +6,7 @@ export { canBeFenced, fitsOwnLoopback, refuseUnfenced, takenPorts } from './appl
 export type { ApplicationOptions } from './application/index.ts';
 export { type Diagnosis, diagnoseRefusals } from './application/missing.ts';
 export { firstTestFileFor, runnerIn } from './application/npm-scripts.ts';
-export { hasCommands } from './application/on-host.ts';
+export { hasCommands, variablesOfCommands } from './application/on-host.ts';
 export { findPlaywrightConfig, namesWebServer, playwrightConfigs } from './application/playwright.ts';
 export { linesOfStart } from './application/procfile.ts';
 export { mayRunInProcess, proposalFor } from './application/proposal.ts';

@@ -6,6 +6,7 @@ import { Secrets } from '../../../core/secrets/index.ts';
 import { excuseCrash } from '../gather/excused-crashes.ts';
 import { longestLine, readNodeLogs } from '../gather/node-logs.ts';
 import { expectOutput, maskAbandonedOutput, maskOutput } from './output.ts';
+import { readOriginals } from './unmasked.ts';
 
 const key = 'sk_test_51Hx9_0123456789_0123456789';
 
@@ -46,6 +47,12 @@ it("masks the output of a killed run, without having stored the environment's se
   expect(read('data/.unmasked/.secrets.json')).not.toContain('ghs_');
   await maskAbandonedOutput(run);
   expect(read('client.log')).toBe('***API_KEY*** ***CI_TOKEN***\n');
+});
+
+it('lets a later check of a killed run mask the lines that it quotes from the originals', async () => {
+  const { run } = runWith({ 'logs/api.log': `panic: ${key}\n` });
+  await maskAbandonedOutput(run);
+  expect(new Secrets([], readOriginals(run)).shown(key)).toBe('***API_KEY***');
 });
 
 it('lets checkers read what was printed, and excuses the same crashes even without data/', async () => {

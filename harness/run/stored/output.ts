@@ -6,12 +6,12 @@
 import { createWriteStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { Secrets } from '../../../core/secrets/index.ts';
+import { isNumbered, Secrets } from '../../../core/secrets/index.ts';
 import { filesOfRuns } from '../../../drivers/index.ts';
 import { pinExcusedLines } from '../gather/excused-crashes.ts';
 import { linesOf, longestLine } from '../gather/node-logs.ts';
 import { runFiles } from './files.ts';
-import { runOf, unmaskedPlaceOf } from './unmasked.ts';
+import { keepOriginals, runOf, unmaskedPlaceOf } from './unmasked.ts';
 
 /** The formats of records and reports. To mask them again as text would damage their syntax. */
 const maskedAsData = /\.(?:jsonl?|jsonl\.gz|html|xml|md)$/;
@@ -62,7 +62,11 @@ export async function maskOutput(run: string, secrets: Secrets): Promise<void> {
 /** For a run whose harness is gone. It does nothing if the output is masked already. */
 export async function maskAbandonedOutput(run: string): Promise<void> {
   const file = secretsFileOf(run);
-  if (existsSync(file)) await maskOutput(run, secretsOfEnvironment(JSON.parse(readFileSync(file, 'utf8'))));
+  if (!existsSync(file)) return;
+  const secrets = secretsOfEnvironment(JSON.parse(readFileSync(file, 'utf8')));
+  await maskOutput(run, secrets);
+  // `harness check` quotes the original logs. A number that is given out here means another value in the evidence.
+  keepOriginals(run, { originals: new Map([...secrets.originals].filter(([mask]) => !isNumbered(mask))) });
 }
 
 /** The original moves to `data/`, because a killed run is judged by it later. */

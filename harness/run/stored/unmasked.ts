@@ -16,7 +16,7 @@ function keep(file: string, value: unknown): void {
 
 const kept = (file: string): unknown => (existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined);
 
-export function keepOriginals(directory: string, { originals }: Secrets): void {
+export function keepOriginals(directory: string, { originals }: Pick<Secrets, 'originals'>): void {
   if (originals.size > 0) keep(path.join(directory, runFiles.originals), [...originals]);
 }
 

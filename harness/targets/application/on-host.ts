@@ -31,6 +31,16 @@ export function settingsOf(directory: string, all: readonly Command[], hosted: r
 export const hasCommands = ({ application, prepare }: ComposeProject, customer?: readonly string[]): boolean =>
   (application ?? prepare ?? customer) !== undefined;
 
+/** The variables of all dotenv files that the commands of a run may read. */
+export function variablesOfCommands(
+  project: ComposeProject | undefined,
+  customer?: readonly string[],
+): Settings['variables'] {
+  if (project !== undefined) return hasCommands(project, customer) ? applicationOf(project, customer).variables : [];
+  const directory = process.cwd();
+  return customer === undefined ? [] : settingsOf(directory, [{ command: customer.join(' '), directory }]).variables;
+}
+
 /** To the guard, the commands beside a compose project are an application without processes. */
 export function applicationOf(project: ComposeProject, customer?: readonly string[]): Application {
   const { application, prepare, mayReach = [] } = project;

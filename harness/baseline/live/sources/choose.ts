@@ -3,6 +3,7 @@ import { defined } from '../../../../core/util/defined.ts';
 import { UsageError } from '../../../config/index.ts';
 import { allJourneys } from '../../../load/index.ts';
 import {
+  learnFromCommands,
   type PreparedRun,
   prepare,
   type Registry,
@@ -28,6 +29,7 @@ export async function prepareSource(
   const workload = { ...whole.workload, name: '(explore)', journeys: [] };
   const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
   const prepared = await prepare({ ...config, workload: workload.name }, registry);
+  learnFromCommands(prepared.secrets, prepared.target, options.command);
   const chosen = chosenFrom(whole.journeys, options);
   const own = whole.areTests ? testsOfShard(chosen, whole.ruled ?? [], options) : undefined;
   const source = { ...whole, journeys: own ?? chosen, isOfShard: own !== undefined };
