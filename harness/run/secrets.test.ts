@@ -7,8 +7,11 @@ import { Secrets } from '../../core/secrets/index.ts';
 import type { ReportInput } from '../../reports/index.ts';
 import { temporaryDirectory } from '../../tests/test-support/whole-run.ts';
 import { resolveForTest } from '../config/test-support/index.ts';
+import { application } from '../targets/application/index.ts';
 import { compose } from '../targets/index.ts';
 import { readTraffic } from './gather/traffic.ts';
+import { writeBeginning } from './judge/cut-off.ts';
+import type { PreparedRun } from './prepare/index.ts';
 import { maskedResults, secretsOf } from './secrets.ts';
 import { maskedSettings, realSettings } from './stored/unmasked.ts';
 
@@ -37,6 +40,16 @@ it('knows the other dotenv files that commands may read', () => {
   expect(secretsOf(resolveForTest(), { project }).shown('Local-1234 Named-1234')).toBe(
     '***MAPS_KEY*** ***DB_PASSWORD***',
   );
+});
+
+it("stores none of an application's dotenv files with its target", () => {
+  mkdirSync(file('site'));
+  writeFileSync(file('site/.env.production'), 'UNUSUAL_NAME=Production-1234');
+  const target = { ...application(file('site'), { start: 'node server.js' }), nodes: () => [] };
+  const config = resolveForTest();
+  writeBeginning(file('site'), { config, target, secrets: new Secrets() } as unknown as PreparedRun, '');
+  const begun = readFileSync(file('site/begun.json'), 'utf8');
+  expect([begun.includes('node server.js'), begun.includes('Production-1234')]).toEqual([true, false]);
 });
 
 it('gives checkers the traffic as it was sent, and reports as it is stored', async () => {

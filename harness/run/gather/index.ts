@@ -5,6 +5,7 @@ import { isOmitted } from '../../../core/evidence/coverage.ts';
 import { type RunEvidence, rulesRevision } from '../../../core/evidence/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { Run } from '../run.ts';
+import { plainTarget } from '../stored/plain-target.ts';
 import { readNodeLogs } from './node-logs.ts';
 import { readSignals } from './signals.ts';
 import { readTraffic } from './traffic.ts';
@@ -12,8 +13,8 @@ import { readTraffic } from './traffic.ts';
 export async function gather(run: Run): Promise<RunEvidence> {
   const { config, registry, target, directory, recorder, traffic, signals, windows, seen } = run;
   const { faults, nodes, replicas, ledger, control, recovery, journeys, effects, coverage } = seen;
-  // The target without its functions. Checkers read settings such as `retries` from it.
-  const setup = { nodes, target: JSON.parse(JSON.stringify(target)) as object, revision: rulesRevision };
+  // Checkers read settings such as `retries` from the target.
+  const setup = { nodes, target: plainTarget(target), revision: rulesRevision };
   const copies = (await readdir(directory)).filter((name) => /^copy-\d+$/.test(name));
   const ofCopies = await Promise.all(['', ...copies].map((copy) => readNodeLogs(path.join(directory, copy), target)));
   return {

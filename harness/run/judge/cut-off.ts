@@ -25,6 +25,7 @@ import type { PreparedRun } from '../prepare/index.ts';
 import type { Registry } from '../registry.ts';
 import { courseChecker } from '../remarks.ts';
 import { runFiles } from '../stored/files.ts';
+import { plainTarget } from '../stored/plain-target.ts';
 import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
 import { type FinishedRun, forReports, readStoredSignals } from '../stored/saved-run.ts';
 import { maskedSettings } from '../stored/unmasked.ts';
@@ -50,7 +51,7 @@ export function writeBeginning(
     schemaVersion: 1,
     ...maskedSettings(directory, storedConfig(config, directory), secrets),
     startedAtIso,
-    ...secrets.shown({ argv: process.argv.slice(2), target: JSON.parse(JSON.stringify(described)) as object }),
+    ...secrets.shown({ argv: process.argv.slice(2), target: plainTarget(described) }),
   };
   writeFileSync(path.join(directory, runFiles.begun), `${JSON.stringify(begun, undefined, 2)}\n`);
 }
