@@ -72,6 +72,7 @@ import { uniqueIds as uniqueIdsWorkload } from './load/workloads/unique-ids.ts';
 import { packageModules } from './package-modules.ts';
 import type { Registry } from './run/registry.ts';
 import { failPick, pickableFailures } from './stress/inject/picks/fail.ts';
+import { nemesesOfFailures } from './stress/plan/nemeses.ts';
 import { completeTarget, type TargetConventions } from './targets/index.ts';
 
 /** Loaded only when asked for, since drawing charts costs a second of start-up that most commands need not pay. */
@@ -144,6 +145,33 @@ const faultsOfLeaders: readonly Candidate[] = [
   { nemesis: partition, options: { kind: 'node', targets: 'leaders' } },
 ];
 
+const nemeses: Registry['nemeses'] = [
+  pauseLeader,
+  pause,
+  kill,
+  restart,
+  deploy,
+  upgrade,
+  membership,
+  lostResponse,
+  lostRequest,
+  redelivery,
+  crashPoint,
+  duplicate,
+  errorBurst,
+  { ...retryStorm, control: { bugOf: (target) => retriesOf(target)?.brokenBy, compare: withControlFigures } },
+  latencyFault,
+  slow,
+  partition,
+  lostConnection,
+  packetLoss,
+  clockSkew,
+  diskFull,
+  diskSlow,
+  loseUnsyncedWrites,
+  randomPair(faultsOfLeaders, failPick),
+];
+
 export const registry: Registry = {
   packageModules,
   targets: [completeTarget({ ...reference, requests }, conventions)],
@@ -170,33 +198,7 @@ export const registry: Registry = {
     append,
     wr,
   ],
-  nemeses: [
-    pauseLeader,
-    pause,
-    kill,
-    restart,
-    deploy,
-    upgrade,
-    membership,
-    lostResponse,
-    lostRequest,
-    redelivery,
-    crashPoint,
-    duplicate,
-    errorBurst,
-    { ...retryStorm, control: { bugOf: (target) => retriesOf(target)?.brokenBy, compare: withControlFigures } },
-    latencyFault,
-    slow,
-    partition,
-    lostConnection,
-    packetLoss,
-    clockSkew,
-    diskFull,
-    diskSlow,
-    loseUnsyncedWrites,
-    randomPair(faultsOfLeaders, failPick),
-    none,
-  ],
+  nemeses: [...nemeses, ...nemesesOfFailures(nemeses), none],
   checkers: everyChecker,
   drivers: [local, docker, ssh, kubernetes],
   reporters,

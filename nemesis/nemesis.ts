@@ -219,6 +219,8 @@ export interface Nemesis {
   readonly needsOwnNodes?: string;
   /** It starts nodes with empty disks, so the driver must be able to empty them. */
   readonly renewsDisks?: true;
+  /** It has no faults but the trials of a plan, so it needs a command or journeys without a check. */
+  readonly isOnlyPlanned?: true;
   /** A run has at most one of its faults, because the effect stays. */
   readonly once?: true;
   /** CSS colour of its faults in charts. */

@@ -26,6 +26,7 @@ export { ofLoad } from './load-settings.ts';
 export { membersOfAll } from './nemesis-choice.ts';
 export { packageVersion } from './package-version.ts';
 export { type PipelineSetting, pipelineSettings } from './pipeline-settings.ts';
+export { inCode, regressionTest } from './regression-test.ts';
 export { commandOf, partsOf, quoted, replayCommand, usualValuesOf } from './replay-command.ts';
 export { type ResolveOptions, resolveConfig, resolveReporters, type ScheduleSettings } from './resolve.ts';
 export {

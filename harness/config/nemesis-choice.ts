@@ -61,7 +61,15 @@ const itemsOf = (input: NemesisInput, origin: string): readonly Item[] =>
   );
 
 /** The nemeses that have a plan of faults. */
-export const membersOfAll: readonly string[] = ['lost-response', 'lost-request', 'kill', 'pause-leader', 'retry-storm'];
+export const membersOfAll: readonly string[] = [
+  'lost-response',
+  'lost-request',
+  'double-click',
+  'overlapping-retry',
+  'kill',
+  'pause-leader',
+  'retry-storm',
+];
 
 /** A user's own nemesis may have had that name first. */
 const isAll = ({ name }: Item, known: readonly NemesisEntry[]): boolean =>

@@ -106,7 +106,8 @@ export function resolveConfig({
 
   refuseConflictsWithSchedule(values, originOf);
   const schedule = values.schedule === undefined ? undefined : readSchedule(values.schedule);
-  const requested = values.nemesis ?? schedule?.nemeses.map((name) => ({ name })) ?? [...defaults.nemesis];
+  const requested =
+    values.nemesis ?? schedule?.nemeses.map((name) => ({ name })) ?? (hasCommand ? ['all'] : [...defaults.nemesis]);
   const nemeses = resolveNemeses(requested, catalogue.nemeses, originOf('nemesis'), nemesisTargetsOf(values, originOf));
   const isAll = asksForAll(requested, catalogue.nemeses, originOf('nemesis'));
   const leaseMs = values.lease ?? defaults.leaseMs;

@@ -119,7 +119,7 @@ export const settings = {
     placeholder: 'names',
     description:
       'Kinds of faults to inject, separated by commas, or all; an option follows a colon, as in pause-leader:hold=8s',
-    defaultText: 'none',
+    defaultText: 'all with a command, and otherwise none',
     schema: nemesisList,
     expected: 'names from `harness list nemeses`, such as pause-leader or pause-leader:hold=8s',
   },

@@ -1,7 +1,15 @@
 /** Writes the command and the test that repeat an exploration, or one trial of it. */
-import { inspect } from 'node:util';
 import { type ExploreOptions, usualAcceptFile } from '../baseline/index.ts';
-import { commandOf, defaults, ofLoad, partsOf, quoted, type ResolvedConfig } from '../config/index.ts';
+import {
+  commandOf,
+  defaults,
+  inCode,
+  ofLoad,
+  partsOf,
+  quoted,
+  type ResolvedConfig,
+  regressionTest,
+} from '../config/index.ts';
 import { withRelativePaths } from '../run/index.ts';
 
 function settingsOf(config: ResolvedConfig, { hasNoTargetFile }: ExploreOptions): ReturnType<typeof partsOf> {
@@ -52,15 +60,9 @@ export function commandFor(config: ResolvedConfig, options: ExploreOptions, tria
 }
 
 export function testFor(config: ResolvedConfig, options: ExploreOptions, journey: string, only: string): string {
-  const code = (value: unknown): string => inspect(value, { breakLength: Number.POSITIVE_INFINITY });
   const { command, hasNoTargetFile } = options;
   const { target = defaults.target, ...settings } = Object.fromEntries(settingsOf(config, options));
   const own = { ...settings, ...shapingOptionsOf(options), only };
-  if (!hasNoTargetFile) return `seamproof(${code(target)}).explore(${code(command ?? journey)}, ${code(own)});`;
-  return [
-    `test(${code(only)}, { timeout: 300_000 }, async () => {`,
-    `  const { verdict, summary } = await explore(${code({ command, ...own })});`,
-    "  expect(verdict, summary).toBe('valid');",
-    '});',
-  ].join('\n');
+  if (hasNoTargetFile) return regressionTest(only, 'explore', { command, ...own });
+  return `seamproof(${inCode(target)}).explore(${inCode(command ?? journey)}, ${inCode(own)});`;
 }

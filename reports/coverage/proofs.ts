@@ -50,7 +50,7 @@ const claims: readonly Claim[] = [
   {
     id: 'exactly-once',
     title: 'Exactly once',
-    nemeses: ['lost-response', 'lost-request', 'kill'],
+    nemeses: ['lost-response', 'lost-request', 'double-click', 'overlapping-retry', 'kill'],
     checkers: ['exactly-once', ...sharedCheckers],
     shown({ verdict: { checkers }, evidence }, hit) {
       const what = checkers['exactly-once']

@@ -164,7 +164,7 @@ function excusesOf({ excuses = [] }: Ending, acceptFile: string): string | undef
 function importsOf(test: string): string {
   return test.startsWith('seamproof(')
     ? "import { seamproof } from 'seamproof/vitest';"
-    : "import { explore } from 'seamproof';\nimport { expect, test } from 'vitest';";
+    : `import { ${test.includes('await run(') ? 'run' : 'explore'} } from 'seamproof';\nimport { expect, test } from 'vitest';`;
 }
 
 export interface DifferenceLine {

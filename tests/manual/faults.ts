@@ -10,7 +10,8 @@ import type { Target } from '../../harness/targets/index.ts';
 import { abilitiesOf, defaultsOf, type Nemesis } from '../../nemesis/index.ts';
 import { code, codes, link, paragraphs, prose, table } from './markdown.ts';
 
-const { nemeses, protocols } = registry;
+const { protocols } = registry;
+const nemeses = registry.nemeses.filter(({ isOnlyPlanned }) => !isOnlyPlanned);
 
 /** Each with the actions of which it needs one. */
 const aimed = Object.fromEntries(nemeses.flatMap(({ name, needsOneOf }) => (needsOneOf ? [[name, needsOneOf]] : [])));
@@ -84,6 +85,18 @@ function needsOf(nemesis: Nemesis): string | false {
   return `${needs} nothing, if the load is a command or journeys. With ${code(nemesis.observed.unless)} in the target, or with another workload: ${codes(required)}.`;
 }
 
+const ofTrials = (): string =>
+  paragraphs(
+    '## Single kinds of trials',
+    'These need a command, or journeys without a check. Each gets a trial wherever it is likeliest to do harm. `all` has `double-click` and `overlapping-retry`.',
+    table(
+      ['nemesis', 'its trial'],
+      registry.nemeses
+        .filter(({ isOnlyPlanned }) => isOnlyPlanned)
+        .map(({ name, description }) => [code(name), description.replace(/^[^:]*: /, '')]),
+    ),
+  );
+
 function section(nemesis: Nemesis): string {
   return paragraphs(
     `## ${nemesis.name}`,
@@ -129,5 +142,6 @@ export function faultsPage(): string {
       '- `random-pair` also needs whatever the faults that it draws need.',
     ].join('\n'),
     ...nemeses.map(section),
+    ofTrials(),
   );
 }

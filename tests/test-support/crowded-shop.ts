@@ -105,6 +105,7 @@ export class Shop {
       ids,
       sent: new Map(),
       learned: this.#baseline,
+      reads: () => undefined,
     };
     this.#customers.push(customer);
     return customer;

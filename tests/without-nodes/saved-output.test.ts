@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { registry } from '../../harness/registry.ts';
 import { planRun } from '../test-support/rehearsal.ts';
 
 const main = path.resolve(import.meta.dirname, '../../dist/harness/cli/main.js');
@@ -61,9 +62,10 @@ it('gives the same help, for itself and for each of its commands', async () => {
 const impossible = ['upgrade', 'packet-loss', 'membership'];
 
 it('plans the same faults from the same seed', async () => {
-  const { nemeses } = JSON.parse(await print('list nemeses --json'));
-  const names = nemeses.map(({ name }: { name: string }) => name).filter((name: string) => !impossible.includes(name));
-  const lines = names.map((name: string) => `test --nemesis ${name} --seed 42 --dry-run --json`);
+  const names = registry.nemeses.flatMap(({ name, isOnlyPlanned }) =>
+    isOnlyPlanned || impossible.includes(name) ? [] : name,
+  );
+  const lines = names.map((name) => `test --nemesis ${name} --seed 42 --dry-run --json`);
   // In this process, since a new one for each takes half a minute in all.
   const plan = (line: string) => planRun(line.split(' ').slice(1), directory);
   expect(lines).not.toEqual([]);

@@ -15,7 +15,8 @@ export function withFittingNemeses(
   const spoken = new Set(['http1', ...ports.map(({ protocol }) => protocol)]);
   const allowed = new Set(protocols.filter(({ name }) => spoken.has(name)).flatMap(({ actions }) => actions));
   const fitting = nemeses.filter(
-    ({ breaks, needsNodeFaults, needsOneOf, requires }) =>
+    ({ breaks, needsNodeFaults, needsOneOf, requires, isOnlyPlanned }) =>
+      !isOnlyPlanned &&
       (needsOneOf?.some((action) => allowed.has(action)) ?? true) &&
       (breaks === undefined || needsNodeFaults === true) &&
       (requires?.({}) ?? []).every((property) => reference !== undefined && Object.hasOwn(reference, property)),

@@ -10,21 +10,18 @@ import type { Arguments, RegistryContext } from '../command.ts';
 import { composeFiles } from '../compose-files.ts';
 import { settingsIn } from '../config-of.ts';
 
-const withoutFaults = 'No fault was injected. To try each fault at each seam, add --nemesis all before the --.';
-
 /** Prints the first lines of `harness test`. Resolves with the function that prints the last ones. */
 export async function announce(config: ResolvedConfig, args: Arguments, context: RegistryContext): Promise<() => void> {
   const { io, environment, workingDirectory, registry } = context;
   // Inside, the command runs for the second time.
   if (isInside(environment)) return () => undefined;
-  const { target, nemesis, schedule } = await settingsIn(args, context);
+  const { target } = await settingsIn(args, context);
   const isChosen = (target ?? config.bug) !== undefined;
   const advice = isChosen ? [] : adviceIn(workingDirectory, config, registry.nemeses);
   if (!config.quiet)
     io.stderr(secretsOf(config).shown([`testing ${describeTested(config)}`, ...advice, ''].join('\n')));
   return () => {
-    const last =
-      config.command === undefined ? advice : nemesis === undefined && schedule === undefined ? [withoutFaults] : [];
+    const last = config.command === undefined ? advice : [];
     if (last.length === 0) return;
     const text = `${last.map((line) => `  ${line}\n`).join('')}\n`;
     if (config.reporters.includes('list')) io.stdout(text);

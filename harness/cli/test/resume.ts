@@ -41,9 +41,12 @@ export async function resumedIn(
       "a run with --changed can't be resumed, since its trials may be of older code",
       'run it again, with a larger --budget if that was used up',
     );
-  const { workloads } = await withDefinitions(registry, stored);
+  const { workloads, nemeses } = await withDefinitions(registry, stored);
   const hasCustomers = stored.command ?? workloads.find(({ name }) => name === stored.workload)?.journeys;
-  if (!mayHavePlan(stored, { workloads }) || (!hasCustomers && !existsSync(path.join(directory, runFiles.attempts))))
+  if (
+    !mayHavePlan(stored, { workloads, nemeses }) ||
+    (!hasCustomers && !existsSync(path.join(directory, runFiles.attempts)))
+  )
     throw refusal("a load can't be continued, only the trials of a command or of journeys", `harness replay ${given}`);
   const output = Object.fromEntries(outputFlags.map((flag) => [flag, args[flag]]));
   const { quiet, verbose, json, reporters } = await configOf(output, context);

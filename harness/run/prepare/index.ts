@@ -25,7 +25,7 @@ import { entryNamed, type Registry } from '../registry.ts';
 import { secretsOf } from '../secrets.ts';
 import { withPossibleMembers } from './all.ts';
 import { controlBugOf } from './control-bug.ts';
-import { mayHavePlan, refuseWithoutSuccessor, withObservedVariants } from './observed.ts';
+import { mayHavePlan, refuseWithoutPlan, refuseWithoutSuccessor, withObservedVariants } from './observed.ts';
 import { partsToBreak } from './parts-to-break.ts';
 import type { PreparedRun } from './prepared-run.ts';
 import { scheduled } from './schedule.ts';
@@ -54,6 +54,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   await refuseWithoutLibraries(target);
   const mayPlan = mayHavePlan(config, registry);
   const scheduleOf = (chosen: ResolvedConfig, earlier?: SchedulePlan): SchedulePlan => {
+    refuseWithoutPlan(chosen, workload, registry);
     const schedule = scheduled(chosen, target, registry, earlier, mayPlan);
     if (!chosen.isAll) refuseWithoutSuccessor(schedule, registry, { config: chosen, target, workload });
     refuseWhatCannotBeJudged(chosen, target, workload, registry);

@@ -29,10 +29,26 @@ const learnsBaseline = ({
 }): boolean =>
   config.command !== undefined || workload?.journeys?.some((one) => !one.hasCheck && !one.hasCheckAll) === true;
 
+const isOnlyPlanned = (name: string, nemeses: Registry['nemeses']): boolean =>
+  nemeses.some((one) => one.name === name && one.isOnlyPlanned);
+
+export function refuseWithoutPlan(config: ResolvedConfig, workload: Workload, { nemeses }: Registry): void {
+  const choice = config.nemeses.find(({ name }) => isOnlyPlanned(name, nemeses));
+  if (choice === undefined || learnsBaseline({ config, workload })) return;
+  throw new UsageError({
+    code: 'unsupported-fault',
+    happened: `${choice.name} needs a customer: a command, or a journey without a check`,
+    advice: `harness test --nemesis ${choice.name} -- sh order.sh`,
+  });
+}
+
 /** May the run follow a plan of faults? Its dry run or its options can still rule that out. */
-export const mayHavePlan = (config: ResolvedConfig, { workloads }: Pick<Registry, 'workloads'>): boolean =>
+export const mayHavePlan = (
+  config: ResolvedConfig,
+  { workloads, nemeses }: Pick<Registry, 'workloads' | 'nemeses'>,
+): boolean =>
   config.isAll === true ||
-  (config.nemeses.some(({ name }) => membersOfAll.includes(name)) &&
+  (config.nemeses.some(({ name }) => membersOfAll.includes(name) || isOnlyPlanned(name, nemeses)) &&
     learnsBaseline({ config, workload: workloads.find(({ name }) => name === config.workload) }));
 
 /** The rest of the run then sees one nemesis under each name. */

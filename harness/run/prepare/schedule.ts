@@ -107,6 +107,7 @@ function refuseWithoutParts(
       other.needsNodeFaults === true ? target.nodeFaults !== undefined : other.breaks === undefined,
     );
     const names = able
+      .filter(({ isOnlyPlanned }) => !isOnlyPlanned)
       .filter((other) => missingFor(other.name, defaultsOf(other)).length === 0)
       .map((other) => other.name);
     throw new UsageError({
@@ -146,7 +147,7 @@ export function refuseOutOfReach(
     const reason = reasonFor(name, options);
     if (reason === undefined) continue;
     const able = nemeses
-      .filter((nemesis) => reasonFor(nemesis.name, defaultsOf(nemesis)) === undefined)
+      .filter((nemesis) => !nemesis.isOnlyPlanned && reasonFor(nemesis.name, defaultsOf(nemesis)) === undefined)
       .map((nemesis) => nemesis.name);
     throw new UsageError({
       code: 'unsupported-fault',

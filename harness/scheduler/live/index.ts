@@ -50,5 +50,5 @@ export {
   tellerOf,
   type Work,
 } from './record/index.ts';
-export { type FailurePath, type Load, type Rehearsal, unplaced } from './trials/index.ts';
+export { type FailurePath, type Load, type Rehearsal, trialsOf, unplaced } from './trials/index.ts';
 export { type WiredExploration, type Wiring, wireExploration } from './wiring.ts';

@@ -89,7 +89,8 @@ describe('one kill', () => {
     const [alone, run] = [await killsOf(1), await killsOf(6)];
     expect(killGroupsIn(run).flatMap(({ inDoubt }) => inDoubt)).toContain(afterResponse);
     const endingsIn = ({ trials }: Explored) => trials.find(({ name }) => name === afterResponse)?.endings;
-    expect([endingsIn(run), endingsIn(alone)?.length]).toEqual([endingsIn(alone), 1]);
+    // Alone, its customer gets no answer, and finishes the work with a second try.
+    expect([endingsIn(run), endingsIn(alone)]).toEqual([[], []]);
   });
 
   it('clears no trial whose customer has come too late for it', async () => {
@@ -103,8 +104,13 @@ describe('one kill', () => {
 describe('the order', () => {
   it('has one trial of each kind of fault before the rest', async () => {
     const { log } = await test(plainShop, {}, 1);
-    const sorts = entriesOf(log, 'tried').map(({ trial }) => sortsIn(log).get(trial));
-    expect(sorts.slice(0, 4)).toEqual(['loss', 'kill', 'storm', 'loss']);
+    const kinds = entriesOf(log, 'tried').map(({ trial }) => {
+      const sort = sortsIn(log).get(trial);
+      return sort === 'loss' ? trial.split(' ')[1] : sort;
+    });
+    const each = [...new Set(kinds)];
+    expect(each).toEqual(expect.arrayContaining(['lost-response', 'lost-request', 'kill', 'storm']));
+    expect([kinds.slice(0, each.length), kinds.length > each.length]).toEqual([each, true]);
   });
 
   it('has the storms before the losses if other lanes will be done sooner, and so waits less', async () => {

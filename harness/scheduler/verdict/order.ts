@@ -2,7 +2,7 @@
 import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
 import { sum } from './budget.ts';
 import { inDoubtIn, likelyOutagesIn } from './crowds.ts';
-import { entriesOf, type Log, type Sort } from './log.ts';
+import { entriesOf, horizonMsIn, type Log, type Sort } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface Place {
@@ -66,19 +66,27 @@ function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompan
 export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): readonly TrialState[] {
   const outages = new Set(likelyOutagesIn(lane, trials));
   const inDoubt = inDoubtIn(lane);
-  const begun = new Set(trials.flatMap(({ sort, tries }) => (tries.length > 0 ? [sort] : [])));
+  const kindOf = ({ sort = 'loss', trial }: TrialState): string | undefined =>
+    sort === 'loss' ? trial.failures[0]?.failure : sort;
+  const begun = new Set(trials.filter(({ tries }) => tries.length > 0).map(kindOf));
   const preference = preferenceOf(lane, trials, place);
-  const round = place.lane === 1 ? firstRoundOf(trials, place).filter((sort) => !begun.has(sort)) : [];
+  const round = place.lane === 1 ? firstRoundOf(trials, place) : [];
+  /** Breadth comes first: each kind of failure gets one trial before any gets a second. */
+  const placeInRound = (state: TrialState): number => {
+    const { sort = 'loss', expectedMs = 0 } = state;
+    if (!round.includes(sort) || begun.has(kindOf(state))) return round.length + 1;
+    return sort === 'loss' && expectedMs >= horizonMsIn(lane) ? round.length : round.indexOf(sort);
+  };
   return sortedByRanks(trials, (state) => {
     const { sort = 'loss', isUrgent, trial } = state;
     return [
       Number(sort === 'soak'),
       Number(!isUrgent),
-      Number(sort === 'storm' && !round.includes(sort) && place.isScreened?.(trial.name) === true),
+      Number(sort === 'storm' && placeInRound(state) > round.length && place.isScreened?.(trial.name) === true),
       // Each outage costs a long wait and a new copy.
       Number(outages.has(state)),
       Number(!inDoubt.has(trial.name)),
-      round.includes(sort) ? round.indexOf(sort) : round.length,
+      placeInRound(state),
       preference.indexOf(sort),
       // The likeliest storms are left to the first lane, whose report has the load graph.
       sort === 'storm' && place.lane > 1 ? -trials.indexOf(state) : 0,

@@ -45,6 +45,11 @@ export function planOf(
   let timed = scheduled;
   for (const { name: nemesis, options } of config.nemeses) {
     const own = entriesOf({ id: `${nemesis}-1`, nemesis, atMs: 0, options });
+    if (entryNamed(registry.nemeses, 'nemesis', nemesis).isOnlyPlanned) {
+      timed = timed.filter((one) => one.nemesis !== nemesis);
+      all.push(...(own.length > 0 ? own : [omitted(anywhere(nemesis), 'does not apply', 'the run has no trials')]));
+      continue;
+    }
     const hasSteps = own.some(isStep);
     // Options may name what no customer writes, such as a read or a database's node. Those faults keep their times.
     const namesNoSeam = !hasSteps && own.some((one) => !isStep(one) && one.state === 'left out');
@@ -60,11 +65,11 @@ export function planOf(
     const isByChance = hasSteps ? ofRandomAim.some(isSet) : own.length === 0 || namesNoSeam;
     all.push(...own, ...(isByChance ? [{ ...anywhere(nemesis), options }] : []));
   }
-  // A nemesis may be given twice, each time for other seams.
+  // A nemesis may be given twice, each time for other seams, and two nemeses may share a trial.
   const byName = Map.groupBy(all, ({ name }) => name);
   const isNeeded = (entry: Entry): boolean => {
     const same = byName.get(entry.name) ?? [];
-    return isStep(entry) || (same.find(isStep) ?? same[0]) === entry;
+    return (isStep(entry) && entry.trial === undefined) || (same.find(isStep) ?? same[0]) === entry;
   };
   const entries = narrow(narrowed(all.filter(isNeeded), config));
   for (const remark of remarksOnPatterns(entries, config)) remarks.add(remark);

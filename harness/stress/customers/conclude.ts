@@ -17,10 +17,11 @@ import { type Made, type Step, storeCoverage } from '../coverage/index.ts';
 import { effectsIn } from '../findings/index.ts';
 import type { Share } from '../parts/index.ts';
 import type { CustomerLoad } from './load.ts';
+import type { Repetition } from './repeat.ts';
 
 interface Context {
   readonly load: CustomerLoad;
-  commandFor(trial: string): string;
+  repeat(trial: string): Repetition;
   readonly share: Share;
 }
 
@@ -31,7 +32,7 @@ export function conclude(
   context: Context,
 ): readonly string[] {
   const { seen, remarks, observer } = run;
-  const { load, commandFor } = context;
+  const { load, repeat } = context;
   const { notices, doubts, notCompared = [] } = explorationOf(log);
   const unread = notCompared.map(({ name, why }) => `${name} (${why})`).join(', ');
   const starts = instances.starts > 1 ? [`the system was started ${instances.starts} times`] : [];
@@ -69,7 +70,7 @@ export function conclude(
   ]);
   const faults = seen.faults.map(({ id, nemesis }) => {
     const name = names.get(id) ?? nemesis;
-    return { id, nemesis, name, command: commandFor(name) };
+    return { id, nemesis, name, ...repeat(name) };
   });
   seen.effects = { ...effectsIn(log), ...tables, recording: { faults } };
   if (run.config.checkers?.includes('recovery') !== false) seen.recovery = { withinMs: load.recoverWithinMs };

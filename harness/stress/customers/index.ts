@@ -3,14 +3,15 @@
  * does for `harness explore`. This gives it copies of the system and a plan, and makes evidence of its journal.
  */
 import { forgetLastRun, type JourneySource, knownFileOf, readKnown, Withdrawal } from '../../baseline/index.ts';
-import { defaults, replayCommand } from '../../config/index.ts';
-import { type Deployment, type Run, statedHorizonMs, withRelativePaths } from '../../run/index.ts';
+import { defaults } from '../../config/index.ts';
+import { type Deployment, type Run, statedHorizonMs } from '../../run/index.ts';
 import { progressOf, type WiredExploration, wireExploration } from '../../scheduler/index.ts';
 import type { Share } from '../parts/index.ts';
 import { conclude } from './conclude.ts';
 import { Copies, type Copy } from './copies.ts';
 import { followJournal } from './journal.ts';
 import { CustomerLoad } from './load.ts';
+import { type Repetition, repetitionOf } from './repeat.ts';
 import { timesOf } from './times.ts';
 
 export interface Customers {
@@ -28,7 +29,7 @@ export async function openCustomers(
   source: JourneySource,
   share: Share,
 ): Promise<Customers> {
-  const { config, clock, observer, registry } = run;
+  const { config, clock, observer } = run;
   const { rulings, options, wishes } = share;
   const known = readKnown(knownFileOf(options.acceptFile));
   const horizonMs = statedHorizonMs(run) ?? defaults.horizonMs;
@@ -37,11 +38,7 @@ export async function openCustomers(
   // A recheck asks whether a finding is still there, and so takes nothing for known.
   const isRecheck = wishes.recheck !== undefined;
   const load = new CustomerLoad(run, copies, share, times, (one) => !isRecheck && known.hasViolation(one));
-  const commandFor = (trial: string): string => {
-    const step = load.stepOf(trial);
-    const { shard: _, changed: __, lanes: ___, ...whole } = withRelativePaths(config);
-    return replayCommand({ ...whole, ...(step && !run.isReplay && { only: [step.name] }) }, registry.nemeses);
-  };
+  const repeat = (trial: string): Repetition => repetitionOf(run, trial, load.stepOf(trial));
   let shown = '';
   const status = (phase: string): void => {
     const describe = (): readonly string[] => [
@@ -66,7 +63,7 @@ export async function openCustomers(
       load.follow(copy);
       return copy.instance;
     },
-    repeat: ({ name }) => ({ command: commandFor(name), test: '' }),
+    repeat: ({ name }) => repeat(name),
     note: observer.note,
     noteFinding: (text) => share.tell({ is: 'sighted', text }),
     onEntry: followJournal(run, share, load, known),
@@ -91,7 +88,7 @@ export async function openCustomers(
         }
       });
       for (const text of source.notices ?? []) run.remarks.add({ text, preventsValid: false });
-      return conclude(run, wired, { load, commandFor, share });
+      return conclude(run, wired, { load, repeat, share });
     },
   };
 }

@@ -150,14 +150,15 @@ export class CustomerLoad implements Load {
     await this.#arrivals.during(crowd, () => clock.sleep(plan.cleanAfterMs, signal).finally(windows.end));
   }
 
-  plan({ instance, journeys }: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[] {
+  plan(context: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[] {
+    const { instance, journeys } = context;
     const { run, deployment } = this.#copies.current;
     this.hasPlanned = true;
     this.#rehearsal = rehearsal;
     this.stormLanes ??= this.storms.shareOut(rehearsal, 0, journeys);
     if (run.plan.faults.length === 0) return [];
     const storms = this.#share.options.lane && (this.#rateOfFirstLane === undefined ? 'none' : 'of customers');
-    const setting: Setting = { run, deployment, instance, journeys, rehearsal, storms };
+    const setting: Setting = { context, run, deployment, instance, journeys, rehearsal, storms };
     this.planned = planOf(
       this.#run,
       this.#scheduled,
@@ -203,10 +204,11 @@ export class CustomerLoad implements Load {
     return [...trials, { ...soak, load: 'soak', tier: 'reduced' }];
   }
 
-  planAfter(path: FailurePath, { instance, journeys, recorder }: AttemptContext): readonly PlannedTrial[] {
+  planAfter(path: FailurePath, context: AttemptContext): readonly PlannedTrial[] {
+    const { instance, journeys, recorder } = context;
     if (this.#rehearsal === undefined) return [];
     const { run, deployment } = this.#copies.current;
-    const setting = { run, deployment, instance, journeys, rehearsal: this.#rehearsal };
+    const setting = { context, run, deployment, instance, journeys, rehearsal: this.#rehearsal };
     // They stay in the shard of their first fault.
     const { shard: _, ...flags } = this.#run.config;
     const entries = narrowed(

@@ -7,7 +7,7 @@ import { entriesOf, explorationOf, type Log, lanesIn, standingIn } from '../../s
 
 /** The `recording` of a run. */
 export interface NamedFaults {
-  readonly faults: readonly Readonly<Record<'id' | 'nemesis' | 'name' | 'command', string>>[];
+  readonly faults: readonly Readonly<Record<'id' | 'nemesis' | 'name' | 'command', string> & { test?: string }>[];
 }
 
 /** Lanes and shards number their faults alike. */

@@ -273,7 +273,7 @@ describe('--recheck', () => {
 
   it.each([
     ['kill,lost-response', { nemeses: [{ name: 'lost-response' }] }],
-    ['all', { skip: ['lost-request', 'kill', 'pause-leader', 'retry-storm'] }],
+    ['all', { skip: ['lost-request', 'double-click', 'overlapping-retry', 'kill', 'pause-leader', 'retry-storm'] }],
   ])('narrows --nemesis %s', async (nemesis, narrowed) => {
     const { judged, recording } = await team().test(twice);
     const names = nemesis === 'all' ? membersOfAll : nemesis.split(',');

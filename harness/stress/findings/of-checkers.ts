@@ -13,7 +13,7 @@ import { checkLimits, type Run } from '../../run/index.ts';
 import { unplaced } from '../../scheduler/index.ts';
 import type { NamedFaults } from './effects.ts';
 
-export interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'summary' | 'command'>> {
+export interface Violation extends Required<Pick<Ending, 'id' | 'checker' | 'summary' | 'command' | 'test'>> {
   /** The name of its fault or trial. */
   readonly cause: string;
 }
@@ -76,9 +76,9 @@ export async function judgeStorm(
 
 /** Those of a run that is judged again. The accept file has no say in them. */
 export const storedViolationsIn = ({ endings, trials }: Exploration): readonly Violation[] =>
-  endings.flatMap(({ id, checker, summary, command, trial }) => {
+  endings.flatMap(({ id, checker, summary, command, test, trial }) => {
     const causes = [trial, ...trials.flatMap((one) => (one.endings.includes(id) ? one.name : []))];
-    return checker === undefined ? [] : causes.map((cause) => ({ id, checker, summary, command, cause }));
+    return checker === undefined ? [] : causes.map((cause) => ({ id, checker, summary, command, test, cause }));
   });
 
 /** The checker names only the worst link of a storm. A known link must not hide the next, so it is asked again. */
@@ -88,9 +88,9 @@ async function stormsIn(evidence: RunEvidence, found: readonly Data[]): Promise<
   assert(linkLoad, 'a judged storm has the load of its links');
   const recorded = (effects?.recording as NamedFaults | undefined)?.faults ?? [];
   const own = found.map(({ clause, fault, from, to }): Violation => {
-    const { name: cause = anyFault, command = '' } = recorded.find(({ id }) => id === fault) ?? {};
+    const { name: cause = anyFault, command = '', test = '' } = recorded.find(({ id }) => id === fault) ?? {};
     const [callee] = faults.flatMap((one) => (one.id === fault ? [factsOf(one, storm)?.callee] : []));
-    const common = { id: idOfStorm({ clause, from, to, callee }), checker: storms.name, cause, command };
+    const common = { id: idOfStorm({ clause, from, to, callee }), checker: storms.name, cause, command, test };
     if (clause === 'amplified') return { ...common, summary: `retries amplify the load on ${from} → ${to}` };
     const harm = clause === 'metastable' ? 'retries keep the system down' : "the system doesn't recover";
     return { ...common, summary: `${harm} after an outage of ${callee}` };
@@ -114,6 +114,7 @@ const complaintsIn = ({ output = [], nodes }: RunEvidence): readonly Violation[]
       summary: `${role} printed ${meaning}`,
       cause: anyFault,
       command: '',
+      test: '',
     }));
   });
 
@@ -140,7 +141,7 @@ export function withViolations(judged: Exploration, violations: readonly Violati
     return {
       ...own,
       ...{ journey, kind: 'check', trial: trialOf(first).name, isConfirmed: true, told: 'no answer' },
-      ...{ steps: [], same: [], without: [], with: [], ignorable: [], retries: false, test: '', foundAfterMs: 0 },
+      ...{ steps: [], same: [], without: [], with: [], ignorable: [], retries: false, foundAfterMs: 0 },
     };
   });
   const byChance = idsAt(unaimed);

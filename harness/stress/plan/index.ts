@@ -2,6 +2,7 @@
 import { defaultsOf, type PlannedFault } from '../../../nemesis/index.ts';
 import { entryNamed } from '../../run/index.ts';
 import { anywhere, type Entry, type Step } from '../coverage/index.ts';
+import { stepsOfFailure } from './of-failures.ts';
 import type { Pauses } from './pauses.ts';
 import { stepsAtSeams } from './seams.ts';
 import type { Setting } from './setting.ts';
@@ -18,6 +19,7 @@ export function entriesOf(given: PlannedFault, setting: Setting, pauses: Pauses)
   const nemesis = entryNamed(registry.nemeses, 'nemesis', given.nemesis);
   if (nemesis.observed !== undefined && Reflect.get(target, nemesis.observed.unless) !== undefined) return [];
   const fault = { ...given, options: { ...defaultsOf(nemesis), ...given.options } };
+  if (nemesis.isOnlyPlanned) return stepsOfFailure(fault, setting);
   if (['lost-response', 'lost-request', 'kill'].includes(nemesis.name)) return stepsAtSeams(fault, setting);
   if (nemesis.name === 'pause-leader') return pauses.stepsOf(fault, setting);
   return nemesis.name === 'retry-storm' ? stormSteps(fault, setting) : [];

@@ -23,7 +23,8 @@ import { contextFor } from '../../run/index.ts';
 import { type Entry, omitted } from '../coverage/index.ts';
 import { isWholePlan, type Setting } from './setting.ts';
 
-export const rowOf = ({ request, from, to }: SeenSeam): string => `${request} (${from} → ${to})`;
+export const rowOf = ({ request, from, to }: Pick<SeenSeam, 'request' | 'from' | 'to'>): string =>
+  `${request} (${from} → ${to})`;
 
 export function stepsAtSeams(fault: PlannedFault, setting: Setting): readonly Entry[] {
   return setting.journeys.flatMap((journey) => {

@@ -3,6 +3,7 @@ import type { Deployment, Run } from '../../run/index.ts';
 import type { AttemptContext, Rehearsal } from '../../scheduler/index.ts';
 
 export interface Setting extends Pick<AttemptContext, 'instance' | 'journeys'> {
+  readonly context: AttemptContext;
   readonly run: Run;
   readonly deployment: Deployment;
   readonly rehearsal: Rehearsal;

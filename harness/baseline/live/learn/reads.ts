@@ -56,8 +56,6 @@ export async function learnReads(context: LearningContext, runs: FaultFreeRuns):
     writing: [...writing.keys()],
   };
   if (usual.names.length === 0) return { usual, ...effects, questions: questionsOn(usual, all) };
-  // A load reads nothing back, so it needs to know only what reads change.
-  if (context.isForLoad) return { usual, ...effects, late: runs.hasLateWork ? await learnLateCounts(context) : [] };
 
   // The warm-up is older than a horizon, so what changes with time is masked.
   await changesBy(context, async () => {

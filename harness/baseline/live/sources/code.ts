@@ -33,11 +33,13 @@ export function codeSource(
         stage,
         isSparing: () => stage.host.isSparing,
         async arrive(name) {
-          const journey = await stage.host.perform(outlineOf(name), { isUnderLoad: true });
+          const journey = await stage.host.perform(outlineOf(name), { isUnderLoad: true, keepsReads: true });
           const { key, thrown } = journey.record;
+          const reads = await readsIn(journey);
           return {
             key,
-            ids: withHeader((await readsIn(journey)).ids, key),
+            ids: withHeader(reads.ids, key),
+            readsIn: () => reads,
             failure: thrown?.message,
             steps: toldIn(journey).map(withOutcomeOnly),
             ...defined({

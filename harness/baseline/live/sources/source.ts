@@ -94,6 +94,8 @@ export interface Arrival extends Pick<Visit, 'ids' | 'check' | 'mistake'> {
   readonly steps?: readonly ToldStep[];
   /** What these requests of a command were told. */
   stepsIn?(sent: readonly (TrafficRecord | RequestView)[]): readonly ToldStep[];
+  /** Its reads, to be sent again. A command needs to be told which requests were its own. */
+  readsIn?(views: readonly RequestView[], sent: readonly (TrafficRecord | RequestView)[]): Reads | undefined;
 }
 
 export interface OpenSource {

@@ -13,11 +13,17 @@ export function underLoad(assessed: Assessment, seen: Observation, { states }: B
   if (seen.judgedBy === 'check' && !isAboutSystem)
     return { ...assessed, suspects: [], finding: finding?.hasFailedCheck ? finding : undefined };
   const isAllDone = seen.effects.length > 0 && areSameState(states.at(-1) ?? [], finding?.seen.effects ?? []);
-  const isExcused = !seen.busy && !(isAllDone && hasLostResult(seen));
+  // Only the first answer may turn a customer away.
+  const isOfMore =
+    (seen.race ?? seen.secondTry ?? assessed.oddReads?.[0]) !== undefined || hasFailedOwnCheck(seen, finding);
+  const isExcused = !seen.busy && !isOfMore && !(isAllDone && hasLostResult(seen));
   if (finding === undefined || (isExcused && isOnlyTurnedAway(finding, isAllDone)))
     return { ...assessed, finding: undefined };
   return seen.isOfTakeover ? { ...assessed, finding: asOfTakeover(finding) } : assessed;
 }
+
+const hasFailedOwnCheck = ({ failedTest }: Observation, finding: JudgedEnding | undefined): boolean =>
+  failedTest !== undefined && finding?.told === 'success';
 
 /**
  * A takeover only delays the work. So a customer who has waited for it, and whose next read is refused, may have been

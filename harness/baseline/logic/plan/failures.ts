@@ -113,6 +113,14 @@ export const failureKinds: readonly FailureKind[] = [
     inWords: ({ request }) => `${request} gets a transient error`,
   },
   {
+    name: 'overlapping-retry',
+    failure: { name: 'hold' },
+    isQuick: true,
+    reduced: ['first-for-call'],
+    also: [],
+    inWords: ({ request, from }) => `${request} is slow, and the caller of ${from} tries again meanwhile`,
+  },
+  {
     name: 'leave',
     failure: { name: 'leave' },
     isQuick: true,

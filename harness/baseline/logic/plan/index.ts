@@ -5,7 +5,7 @@ export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
 export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
 export { pausePointsIn, type RankedPoint } from './jobs.ts';
-export { seamsWhileServing, unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
+export { callAround, seamsWhileServing, unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { gating, type SeamFinder, seamFinder, sharing } from './narrowing.ts';
 export { Pairs } from './pairs.ts';

@@ -2,6 +2,7 @@
  * The few seams of a journey at which a slow failure is tried, such as a deploy, in place of all that are like them.
  */
 
+import { isRepeatable } from '../../../../nemesis/aimed/failures.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { pausePointsIn } from './jobs.ts';
 import { bringsWork, isDurableWork, type SeenSeam } from './seams.ts';
@@ -13,6 +14,7 @@ import { bringsWork, isDurableWork, type SeenSeam } from './seams.ts';
  * - `stale-check`: the two most telling of those in each job, but no COMMIT, before which row locks are held.
  * - `last-lock`: the last statement of a transaction that can deadlock, when there is most to repeat.
  * - `first-to-role`: the first request of a service to that role.
+ * - `first-for-call`: the first write of a service while it serves the call of another.
  * - `first-inner`: the first request of any service.
  * - `pooled`: on each link to a SQL server, the first statement, and the first write inside a transaction.
  * - `later-step`: a request of the customer behind one that has written.
@@ -28,6 +30,7 @@ export type Landmark =
   | 'stale-check'
   | 'last-lock'
   | 'first-to-role'
+  | 'first-for-call'
   | 'first-inner'
   | 'pooled';
 
@@ -76,6 +79,7 @@ export function landmarksIn(
     ['in-work', [lastSteps.findLast(Boolean), ...jobs].flatMap((seam) => seam ?? [])],
     ['last-lock', firstOfEach(locking.toReversed(), ({ view }) => view?.transaction)],
     ['first-to-role', firstOfEach(inner, ({ to }) => to)],
+    ['first-for-call', inner.filter(isCall).flatMap((call) => firstWriteFor(call, inner) ?? [])],
     ['first-inner', inner.slice(0, 1)],
   ];
 }
@@ -88,6 +92,18 @@ function isDuring({ record: step }: SeenSeam, { record }: SeenSeam): boolean {
 /** What the callee of this request sends before it answers. */
 export const seamsWhileServing = (call: SeenSeam, all: readonly SeenSeam[]): readonly SeenSeam[] =>
   all.filter((seam) => seam.from === call.to && isDuring(call, seam));
+
+const isCall = ({ view, isPoll }: SeenSeam): boolean =>
+  view !== undefined && isRepeatable(view) && view.mayWrite === true && !isPoll;
+
+const firstWriteFor = (call: SeenSeam, all: readonly SeenSeam[]): SeenSeam | undefined =>
+  seamsWhileServing(call, all).find(
+    ({ record, isPoll }) => !isPoll && record !== undefined && record.effect !== 'none',
+  );
+
+/** The call of another service for which this is the first write. */
+export const callAround = (write: SeenSeam, all: readonly SeenSeam[]): SeenSeam | undefined =>
+  all.find((call) => call.from !== clients && isCall(call) && firstWriteFor(call, all)?.record === write.record);
 
 const isOfJob = (seam: SeenSeam, all: readonly SeenSeam[]): boolean =>
   all.some((one) => one.from === seam.from && one.atMs <= seam.atMs && bringsWork(one));

@@ -41,6 +41,8 @@ export interface PlannedTrial
   readonly overlap?: Overlap;
   /** Nor has a load with faults that hit many customers. */
   readonly load?: 'storm' | 'soak';
+  /** The nemesis that has nothing but trials of this kind. */
+  readonly nemesis?: string;
   readonly tier: Tier;
   /** Of a failure at a compensation. See `Circumstances`. */
   readonly compensations?: readonly string[];

@@ -8,9 +8,11 @@ import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { isOpen, storeObservation } from '../../../baseline/index.ts';
 import { entriesOf } from '../../verdict/index.ts';
 import { ageingOf } from './ageing.ts';
+import { asFault } from './as-fault.ts';
 import { recordEnds, recordLateEnds } from './ends.ts';
 import { watchForExamples } from './examples/index.ts';
 import { HeldWork } from './held/index.ts';
+import type { Injected } from './inject.ts';
 import type { Instances } from './instances.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AttemptKind } from './kinds/kind.ts';
@@ -30,7 +32,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   const attempt = { ...wanted, number: entriesOf(log, 'attempted').length + 1 };
   const kind = kindOf(attempt);
   const isJudged = attempt.trial !== undefined && !attempt.isUnjudged;
-  const requests = isJudged && kind.isTriedAgain && !context.load ? new KeptRequests(context.instance) : undefined;
+  const requests = isJudged && kind.isTriedAgain ? new KeptRequests(context.instance) : undefined;
   const keepStack = await watchForStack(context, attempt);
 
   const examples = await watchForExamples(context, isJudged && attempt.trial ? [attempt.trial] : []);
@@ -42,7 +44,10 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
     const settling = new Settling(context, attempt, ageing, held);
 
     // 2. Visit: the customer makes the journey, while the failure is armed or the race is scheduled.
-    const visited = await timesheet.during('visit', () => kind.visit(context, attempt, ageing)).finally(requests?.stop);
+    const visit = (): Promise<Injected> => kind.visit(context, attempt, ageing);
+    const visited = await timesheet
+      .during('visit', kind.armsFaults ? visit : () => asFault(context, attempt, visit))
+      .finally(requests?.stop);
 
     reopen = context.changeLog.mark();
 
@@ -54,7 +59,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
 
   // 4. Observe: send the customer's reads again, then its failed step, and write into the log what was seen. Whether
   // that counts for the trial, the task decides afterwards (`trials/keep.ts`).
-  const isReadBack = kind.isReadBack !== false && isJudged && !context.load;
+  const isReadBack = kind.isReadBack !== false && isJudged;
   const read = isReadBack
     ? await timesheet.during('reading back', () => readBack(context, attempt, ofStores))
     : ofStores;
@@ -73,7 +78,7 @@ async function afterCleanUp(context: AttemptContext, { learned }: Attempt, outco
   const { instance, oracle } = context;
   const ended = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
   const { steps } = ended;
-  const seen = { ...outcome.seen, steps, failedTest: failedTestOf(context, learned, ended) };
+  const seen = { ...outcome.seen, steps, failedTest: failedTestOf(learned, ended) };
   if (seen.race !== undefined || isDeepStrictEqual(seen, outcome.seen)) return outcome;
   const { finding, compared } = oracle.assess(seen);
   return { ...outcome, seen, finding, compared, findingInStores: finding, visit: { ...outcome.visit, steps } };

@@ -12,7 +12,7 @@ export { readLateChanges, recordLate } from './late.ts';
 export type { PlannedPause, UnderLoad } from './load.ts';
 export { CheckBrokenForGood, learnOrders, NoRace } from './races/learn.ts';
 export { apartForNoReason } from './races/visit.ts';
-export { readBack, withReadings } from './read-back.ts';
+export { readBack, readOddly, withReadings } from './read-back.ts';
 export { Sightings } from './sightings.ts';
 export * from './task.ts';
 export * from './types.ts';

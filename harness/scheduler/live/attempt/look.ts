@@ -88,12 +88,11 @@ export function circumstancesOf(
   };
 }
 
-/** Under load, a command may well fail where the system turns its customer away. */
+/** A command that fails without faults too says nothing by failing. */
 export const failedTestOf = (
-  { load }: AttemptContext,
   { failedExit }: Learned,
   visit: { readonly failedTest?: string | undefined },
-): string | undefined => ((failedExit ?? load) === undefined ? visit.failedTest : undefined);
+): string | undefined => (failedExit === undefined ? visit.failedTest : undefined);
 
 export function seenIn(
   context: AttemptContext,
@@ -116,7 +115,7 @@ export function seenIn(
   return {
     ...circumstancesOf(context, learned, changes),
     steps: visit.steps,
-    failedTest: failedTestOf(context, learned, visit),
+    failedTest: failedTestOf(learned, visit),
     effects: [...effects, ...staying],
     ...(race &&
       orders && {

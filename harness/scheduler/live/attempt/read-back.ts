@@ -5,6 +5,7 @@
 
 import { type LateChange, namesOf, type Readings, type Reads, type UsualReads } from '../../../baseline/index.ts';
 import { lookPauseMs, noteAfterMs } from '../../../run/index.ts';
+import type { JudgedCustomer } from './crowd/index.ts';
 import type { Attempt, AttemptContext, Outcome } from './types.ts';
 
 /** The first read may start a refresh of the cache, and each connection of a pool may be broken. */
@@ -29,6 +30,34 @@ export async function readBack(context: AttemptContext, attempt: Attempt, outcom
     late: [...outcome.late, ...late],
     ...(isNews(assessed, outcome) && { oddReadings: readings }),
   };
+}
+
+/**
+ * For the customers of a group. Resolves with those whose reads show anything odd, or can't all be sent. One look is
+ * enough, since they then get a try of their own.
+ */
+export async function readOddly(
+  context: AttemptContext,
+  customers: readonly JudgedCustomer[],
+): Promise<{ readonly odd: readonly JudgedCustomer[]; readonly late: readonly LateChange<Attempt>[] }> {
+  const { instance, oracle } = context;
+  const { activity } = instance.system.settler;
+  const { changesWhileReading } = activity;
+  const learned = customers[0]?.customer.learned;
+  const usual = learned?.reads?.usual;
+  if (learned === undefined || usual === undefined || usual.names.length === 0) return { odd: [], late: [] };
+  const odd: JudgedCustomer[] = [];
+  for (const one of customers) {
+    const reads = one.customer.reads();
+    const isWhole = reads !== undefined && usual.requestsOf(reads).size >= usual.names.length;
+    const readings = isWhole ? await instance.seams.without(() => usual.read(reads)) : undefined;
+    const readBack = readings && { reads: usual.compare(readings), hasAged: false };
+    if (readBack === undefined || oracle.assess({ ...one.seen, readBack }).oddReads?.length) odd.push(one);
+  }
+  const hasCausedWork = activity.changesWhileReading > changesWhileReading;
+  if (hasCausedWork) activity.markChanged();
+  const control = { purpose: 'control', learned, retries: false } as const;
+  return { odd, late: hasCausedWork || usual.changed.size > 0 ? await changesAfter(context, usual, control) : [] };
 }
 
 export function withReadings(

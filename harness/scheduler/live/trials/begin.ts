@@ -76,12 +76,9 @@ async function learn(
     ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
     ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
   });
-  // A load reads nothing back, and doesn't promise to try each handler.
-  if (load === undefined)
-    recorder.ask([
-      ...questionsOnWebhooks(journeys, context),
-      ...journeys.flatMap(({ reads }) => reads?.questions ?? []),
-    ]);
+  // A load doesn't promise to try each handler.
+  if (load === undefined) recorder.ask(questionsOnWebhooks(journeys, context));
+  recorder.ask(journeys.flatMap(({ reads }) => reads?.questions ?? []));
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)
     if (preventsValid) recorder.doubtAtOnce(text);

@@ -5,3 +5,4 @@ export { exploreLane } from './explorer.ts';
 export type { ExplorerOptions, Repeat } from './lane.ts';
 export { limitsOf } from './limits.ts';
 export type { FailurePath, Load, Rehearsal } from './load.ts';
+export { trialsOf } from './planner.ts';

@@ -84,7 +84,8 @@ export function commandSource(
       return {
         stage,
         isSparing: () => gates.at(-1)?.isSparing === true,
-        arrive: (journey, signal) => arrive({ ...shared, key: nextKey() }, known.get(journey) as Known, signal),
+        arrive: (journey, signal) =>
+          arrive({ ...shared, key: nextKey() }, known.get(journey) as Known, readBack, signal),
         visit(journey, customer) {
           const place = { ...shared, readBack, key: nextKey(), gates, checkContact, part: partOf(journey) };
           return visit(place, known.get(withoutPart(journey)) as Known, customer);

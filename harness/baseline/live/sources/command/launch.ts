@@ -4,8 +4,10 @@ import path from 'node:path';
 import { idLengths } from '../../../../../core/evidence/journeys.ts';
 import { type Run, runFiles, type Stage } from '../../../../run/index.ts';
 import { type Executed, type Execution, execute } from '../execute.ts';
+import { readsOf } from '../reads.ts';
 import type { Arrival } from '../source.ts';
 import { scriptWithCrlf } from './line-ends.ts';
+import { namedReads, seenReads } from './reads.ts';
 import { stepsOf, withExpectedErrors } from './steps.ts';
 import type { Fitting } from './suites/in-run.ts';
 import { withTimeOuts } from './suites/playwright-wrapper.ts';
@@ -45,7 +47,12 @@ export async function launch(
 }
 
 /** Among other customers. Nothing follows or holds its requests, since they can't be told from theirs yet. */
-export async function arrive(place: LaunchPlace, command: Known, signal: AbortSignal): Promise<Arrival> {
+export async function arrive(
+  place: LaunchPlace,
+  command: Known,
+  readBack: readonly string[],
+  signal: AbortSignal,
+): Promise<Arrival> {
   const { run, stage, key } = place;
   const { pace, forms, expectedErrors } = command.parts.get(1) as KnownPart;
   signal.throwIfAborted();
@@ -55,10 +62,16 @@ export async function arrive(place: LaunchPlace, command: Known, signal: AbortSi
     variables: withTimeOuts(pace.neededMs, 0),
   });
   stage.activity.markChanged();
+  const id = key.padEnd(idLengths.id, '0');
+  const ids = new Map([['id', id]]);
   return {
     key,
-    ids: new Map([['id', key.padEnd(idLengths.id, '0')]]),
+    ids,
     failure: executed.isSuccess ? undefined : `the command ${inWords(executed, run)}`,
+    readsIn(views, sent) {
+      const steps = forms.steady(stepsOf(sent), false);
+      return readsOf(stage, [...namedReads(readBack, id), ...seenReads(views, steps)], steps, ids);
+    },
     stepsIn: (sent) => withExpectedErrors(forms.steady(stepsOf(sent), false), expectedErrors),
   };
 }

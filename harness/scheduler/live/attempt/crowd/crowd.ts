@@ -15,6 +15,7 @@ import {
   isTableOf,
   type Learned,
   objectsOf,
+  type Reads,
   toldBy,
   valuesSentIn,
 } from '../../../../baseline/index.ts';
@@ -36,7 +37,8 @@ interface Visited extends Arrival {
   readonly requests: readonly CustomerRequest[];
 }
 
-export type CrowdCustomer = LoadCustomer & Pick<Visited, 'learned' | 'check' | 'mistake'>;
+export type CrowdCustomer = LoadCustomer &
+  Pick<Visited, 'learned' | 'check' | 'mistake'> & { reads(): Reads | undefined };
 type Write = Pick<TrafficRecord, 'receivedAt' | 'name' | 'to' | 'endedAt'>;
 
 /** A retry loop may write without end. */
@@ -179,6 +181,11 @@ export class Crowd {
     return {
       ...{ key, journey, learned, from, to, ids, sent },
       ...answers,
+      reads: () =>
+        arrival.readsIn?.(
+          own.flatMap(({ view, record }) => (record?.faults.length ? [] : view)),
+          own.map(({ record, view }) => record ?? view),
+        ),
       ...(answers.outcome !== 'served' && { complaint: complaintOf(heard, steps, failure) }),
       ...defined({ check: arrival.check, mistake: arrival.mistake }),
     };

@@ -10,4 +10,5 @@ export const aimed: AttemptKind = {
       waitMs: hasMissedCompensation ? instance.system.settler.horizonMs : 0,
     }),
   isTriedAgain: true,
+  armsFaults: true,
 };

@@ -7,6 +7,7 @@ import type { AttemptKind } from './kind.ts';
 import { lag } from './lag.ts';
 import { leak } from './leaks.ts';
 import { leave } from './leave.ts';
+import { overlappingRetry } from './overlapping-retry.ts';
 import { pause } from './pause.ts';
 import { declaredRace, overlap, repeatedRequest } from './races.ts';
 import { slow } from './slow.ts';
@@ -18,6 +19,7 @@ const kinds: readonly AttemptKind[] = [
   leave,
   pause,
   slow,
+  overlappingRetry,
   betweenCustomers,
   overlap,
   repeatedRequest,

@@ -16,6 +16,8 @@ export interface AttemptKind {
   readonly isCheckedAgain?: false;
   /** A step that has got no answer is sent a second time. */
   readonly isTriedAgain?: true;
+  /** `visit` arms the faults of its trial, and so leaves their records. */
+  readonly armsFaults?: true;
   /** The stores are restored afterwards. */
   readonly isRestored?: true;
   /** Also outside a trial, it does something that a service may not survive. */

@@ -2,7 +2,15 @@
 import assert from 'node:assert';
 import { tablesOf } from '../../../../baseline/index.ts';
 import type { DueGroup } from '../../../verdict/index.ts';
-import { type Examples, groupWith, type JudgedCustomer, type Task, watchForExamples } from '../../attempt/index.ts';
+import {
+  type Examples,
+  groupWith,
+  type JudgedCustomer,
+  readOddly,
+  recordLate,
+  type Task,
+  watchForExamples,
+} from '../../attempt/index.ts';
 import { attemptOf, type Lane } from '../lane.ts';
 import { type Crowded, makeAndLook, recordAttempt, recordCrowd, recordTry } from './harms.ts';
 
@@ -36,7 +44,16 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
   // Such a customer was only a bystander. If all were, the next group would be no better.
   const passedOver = faults.flatMap(({ name, isPassedOver }) => (isPassedOver ? name : []));
   const hit = passedOver.length === trials.length ? trials : trials.filter((trial) => !passedOver.includes(trial));
-  const odd = hit.filter((trial) => !hasPassed(lane, crowded, customerOf(trial)));
+  const asExpected = hit.filter((trial) => hasPassed(lane, crowded, customerOf(trial)));
+  const context = isWell ? await lane.instances.open() : undefined;
+  const read =
+    context &&
+    (await readOddly(
+      context,
+      asExpected.flatMap((trial) => customerOf(trial) ?? []),
+    ));
+  if (context && read) recordLate(context, read.late);
+  const odd = hit.filter((trial) => !asExpected.includes(trial) || read?.odd.some((one) => one === customerOf(trial)));
   const { strays, crowd } = look.observed;
   const areRowsClear = [...look.ofAll, ...look.inexact, ...strays, ...(crowd.uncertain ?? [])].length === 0;
   // Without the odd ones, the shared numbers of the others may be exact. So those get another group.
@@ -64,7 +81,9 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
 /** Its fault has hit it, and its ending is the expected one beyond any doubt. */
 function hasPassed({ rehearsed }: Lane, { crowd }: Crowded, judged: JudgedCustomer | undefined): boolean {
   if (judged === undefined || judged.finding !== undefined || judged.suspects.length > 0) return false;
-  const { key, journey, isAnswerUnknown, mistake } = judged.customer;
+  const { key, journey, outcome, isAnswerUnknown, mistake } = judged.customer;
+  // Only alone does it get a second try, and only there can its command's own check be judged.
+  if (outcome !== 'served') return false;
   // Only alone does it show the seams of a compensation.
   if (rehearsed?.owners && crowd.owners.sightings.hasLeftPath(key, rehearsed.owners)) return false;
   // In a total, its loss could cancel the double of another.

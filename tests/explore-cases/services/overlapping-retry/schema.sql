@@ -1,0 +1,1 @@
+create table payments (number serial primary key, order_id text not null);
