@@ -10,6 +10,7 @@ function pauseAt(point: PointKind, holds: boolean, at = 3e9): FaultRecord {
   const facts: TakeoverFacts = {
     ...{ node: 'worker-1', role: 'worker', held: request, point, place: point, places: ['write', 'begin', 'commit'] },
     ...{ customers: [], pausedAt: 0, resumedAt: 4e9, staleWrite: { fate: 'refused', request }, work: [] },
+    hadClaim: point !== 'claim',
     ...(holds && { successor: { node: 'worker-2', at, how: 'took over', request } }),
   };
   const proofs = [{ claim: 'another node took over', holds }];
@@ -31,7 +32,8 @@ it('is unknown without a takeover, or with one only of work that the node had no
     summary: expect.stringMatching(/4 s.*--horizon/),
   });
   expect(checkEfficacy(runOf(pauseAt('write', false), pauseAt('claim', true))).verdict).toBe('unknown');
-  expect(checkEfficacy(runOf(pauseAt('call', false), pauseAt('write', true, 3e8))).verdict).toBe('unknown');
+  const unclaimed = withFacts(pauseAt('write', true), { hadClaim: false });
+  expect(checkEfficacy(runOf(pauseAt('call', false), unclaimed)).verdict).toBe('unknown');
 });
 
 it('does not ask for tokens', () => {

@@ -26,9 +26,9 @@ export interface RunSummary {
   readonly runDirectory: string;
   readonly nemeses: readonly string[];
   readonly workload: string;
-  /** The name of the system under test. Earlier versions did not record it. */
+  /** The name of the system under test. */
   readonly target?: string;
-  /** That system in words, with the command if there is one. Earlier versions did not record it. */
+  /** That system in words, with the command if there is one. */
   readonly tested?: string;
   /** The bug that was switched on in the target on purpose, if any. */
   readonly bug?: string;

@@ -10,7 +10,7 @@ export interface ConnectionRecord {
   readonly edge: string;
   /** The port of the callee. */
   readonly port: number;
-  /** The `connection` of its requests. Absent in older runs. */
+  /** The `connection` of its requests. */
   readonly connection?: number;
   /** What was declared or recognised; `tcp` if neither. */
   readonly protocol: string;

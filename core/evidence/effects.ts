@@ -24,7 +24,7 @@ export interface CustomerRecord {
 
 /** How one customer or sum differs from those without faults. */
 export interface EffectFinding {
-  /** The ids of its ending in `judged`, and of the fault that has touched it. Runs of 0.4.0 have neither. */
+  /** The ids of its ending in `judged`, and of the fault that has touched it. */
   readonly ending?: string;
   readonly fault?: string;
   /** The lane or shard that has found it, and that has its traffic. Absent: this run itself. */
@@ -84,10 +84,9 @@ export interface EffectsEvidence {
 
   /** What could not be judged, as clauses. */
   readonly doubts: readonly string[];
-  /** The names of its faults, and its endings and questions. Runs of 0.4.0 lack both. */
+  /** The names of its faults, and its endings and questions. Absent: it can't be judged again. */
   readonly recording?: object;
   readonly judged?: Exploration;
-  /** Runs up to 0.5.0 have none. */
   readonly examples?: readonly ProofExample[];
   /** The test had a mistake, so no violation counts, also when the run is judged again. */
   readonly isAfterMistake?: true;
@@ -108,6 +107,6 @@ export function subjectOf(
   const isOwn = customers.includes(key) || (customers.length === 0 && (ofFault[0] ?? 0) >= from);
   const arrivals = [...writes, ...(isOwn ? ofFault.flatMap((at) => at ?? []) : [])];
   const underLoad = defined({ fault: finding.fault, table: finding.table });
-  // Findings of 0.4.0 have no `ending`, and don't name their fault.
+  // Only a finding with an `ending` tells whether a fault has touched it.
   return { title: `${journey} ${key}`, journey: key, words, arrivals, ...(finding.ending && { underLoad }) };
 }

@@ -15,7 +15,7 @@ export interface ExploredJourney {
   readonly effects: readonly string[];
   /** Those that it has only in passing, such as a job that is running. */
   readonly passing?: readonly string[];
-  /** Of how many of its writes the loss and the repetition would be noticed. Older runs don't say. */
+  /** Of how many of its writes the loss and the repetition would be noticed. */
   readonly sight?: { readonly writes: number; readonly seen: number };
   /** What its endings are compared with: a `Baseline` of the explorer. */
   readonly reference?: object;
@@ -104,7 +104,7 @@ export interface Exploration {
     readonly since: string;
     readonly named: readonly string[];
     readonly unnamed: readonly string[];
-    /** Those of `unnamed` that any step may depend on, so `valid` needs the whole plan. Older runs don't say. */
+    /** Those of `unnamed` that any step may depend on, so `valid` needs the whole plan. */
     readonly unassigned?: readonly string[];
   };
   /** The time of the trials, without the start and the confirmations. */

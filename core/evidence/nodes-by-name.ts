@@ -1,6 +1,6 @@
 /**
- * Roles by the names of nodes: for evidence that doesn't say which node had which role, because it was recorded before
- * runs did, or because a program made it up.
+ * Roles by the names of nodes: for evidence that doesn't say which node had which role, such as that of a run that
+ * was killed.
  */
 import type { EvidenceNode, RunEvidence } from './run.ts';
 import { isFromProxies } from './signals.ts';

@@ -43,10 +43,7 @@ export interface RetryStormFacts {
   readonly control?: {
     /** Attempts for each operation, from the stall until the end of the grace. */
     readonly amplification: number;
-    /**
-     * Did the number of retries stay within the limit that applies to the run itself? Absent in runs of earlier
-     * versions.
-     */
+    /** Did the number of retries stay within the limit that applies to the run itself? Absent: not measured. */
     readonly bounded?: boolean;
     readonly recovered: boolean;
     /** How long recovery took. Absent if there was none, or if it had to wait for a new leader. */

@@ -74,7 +74,7 @@ export interface RunEvidence {
   readonly effects?: EffectsEvidence;
   /** Absent unless the run had a plan of faults. */
   readonly coverage?: Coverage;
-  /** Absent without a load, and in runs of earlier versions. */
+  /** Absent without a load. */
   readonly linkLoad?: LinkLoad;
   /** From the calibration or the overtime on. Absent when the run had neither. */
   readonly cpu?: readonly CpuSample[];

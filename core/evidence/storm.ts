@@ -39,7 +39,7 @@ export const storm = faultKind(
     hasRecovered: z.boolean(),
     /** All storms that the run was to make, by `stormInWords`. */
     planned: z.array(z.string()),
-    /** By links between roles, such as `api->db`. Absent before revision 3. */
+    /** By links between roles, such as `api->db`. Absent: they were not counted. */
     loops: z.record(z.string(), loops).optional(),
   }),
 );

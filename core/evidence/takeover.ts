@@ -38,11 +38,11 @@ export const takeover = faultKind(
     customers: z.array(z.string()),
     pausedAt: z.number(),
     /**
-     * Runs up to 0.4.0 have none of these three. `job` is the same for the points of one job that come after its claim,
+     * It is the same for the points of one job that come after its claim,
      * and for those that don't: a leader's lease says nothing about that of a claim.
      */
     job: z.string().exactOptional(),
-    /** It had claimed the work, or led. Otherwise another node could do that work at any time. */
+    /** It had claimed the work, or led. Otherwise another node could do that work at any time. Absent: not known. */
     hadClaim: z.boolean().exactOptional(),
     lease: lease.exactOptional(),
     /** Absent: no node took over. `blocked`: its `request` waited for the paused node's lock. */
@@ -125,13 +125,8 @@ export function whyNoTakeover({ lease: held, role }: TakeoverFacts): string {
   }
 }
 
-/** Runs up to 0.4.0 didn't record claims. There, a successor that came sooner had waited for no lease. */
-const shortestLeaseNs = 1e9;
-
-export function outlastedLease({ point: kind, pausedAt, successor, hadClaim }: TakeoverFacts): boolean {
-  if (successor === undefined) return false;
-  return hadClaim ?? (kind !== 'claim' && successor.at - pausedAt >= shortestLeaseNs);
-}
+export const outlastedLease = ({ successor, hadClaim }: TakeoverFacts): boolean =>
+  successor !== undefined && hadClaim === true;
 
 export const pausesIn = (faults: readonly FaultRecord[]): readonly TakeoverFacts[] =>
   faults.flatMap((fault) => factsOf(fault, takeover) ?? []);

@@ -10,7 +10,7 @@ export type Purpose = 'work' | 'delivery' | 'ack' | 'setup' | 'idle';
  */
 export type Effect = 'none' | 'pending' | 'applied' | 'unknown';
 
-/** What every protocol tells of a request in the same terms. Older runs have none of it. */
+/** What every protocol tells of a request in the same terms. */
 export interface RequestFacts {
   /** Without values: `INSERT orders`, `COMMIT(UPDATE orders, INSERT outbox)`, `POST /orders/:id/cancel`. */
   readonly name?: string;
@@ -110,8 +110,8 @@ export interface TrafficRecord extends RequestFacts {
   readonly edge: string;
   readonly from: string;
   readonly to: string;
-  /** Absent in older runs, like `connection`, which is the number of its connection in the run. */
   readonly protocol?: string;
+  /** The number of its connection in the run. */
   readonly connection?: number;
   readonly method: string;
   /** Path with query, as sent. In the file, its secrets are masked. */

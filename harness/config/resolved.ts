@@ -72,7 +72,7 @@ export const resolvedConfigSchema = z
     since: name.exactOptional(),
     /** Operations per second. Absent: the default of the workload. */
     rate: z.number().positive().exactOptional(),
-    /** Absent: `poisson`, whatever the workload, since earlier versions knew nothing else. */
+    /** Absent: `poisson`, whatever the workload. */
     arrivals: z.enum(arrivalPatterns).exactOptional(),
     /** Number of logical clients. Absent: the default of the workload. */
     concurrency: count.exactOptional(),
@@ -136,10 +136,7 @@ export const resolvedConfigSchema = z
     kubeImage: name.exactOptional(),
     /** Base image for nodes in containers. Absent: `seamproof-base` if it exists, else an official Node.js image. */
     dockerBase: name.exactOptional(),
-    /**
-     * Limits of a node in a container. The defaults are for a `run.json` that was written before nodes could run in
-     * containers.
-     */
+    /** Limits of a node in a container. */
     nodeMemoryMb: count.default(defaults.nodeMemoryMb),
     nodeCpus: z.number().positive().default(defaults.nodeCpus),
   })

@@ -20,6 +20,7 @@ import {
   type RunResult,
   runFiles,
   secretsOf,
+  versioned,
   writeReports,
 } from '../run/index.ts';
 
@@ -45,7 +46,10 @@ export async function publishSoFar(run: Identity, exploration: Exploration, io: 
   const doubt = `it is under way, or was killed; then continue with: harness explore --resume ${runDirectory}`;
   const soFar = { ...exploration, doubts: [doubt, ...exploration.doubts], needs: [] };
   const input = maskedResults(await resultsOf(run, soFar, []), secrets);
-  await writeFile(path.join(runDirectory, runFiles.exploration), `${JSON.stringify(input.evidence.exploration)}\n`);
+  await writeFile(
+    path.join(runDirectory, runFiles.exploration),
+    `${JSON.stringify(versioned({ ...input.evidence.exploration }))}\n`,
+  );
   const pages = config.reporters.filter((name) => name === 'html' || name === 'markdown');
   const { colour, stdout, stderr } = io;
   await runReporters(registry.reporters, pages, input, { runDirectory, colour, stdout, stderr });

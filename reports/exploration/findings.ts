@@ -1,6 +1,6 @@
 /** The findings of an exploration in the words that all reports use, the worst first. */
 import { type Exploration, ignoreKeyOf, type Trial } from '../../core/evidence/exploration.ts';
-import { type Finding, findingsOf, harmedBy, type SeamSite } from '../../core/evidence/findings/index.ts';
+import { type Finding, findingsOf, type SeamSite } from '../../core/evidence/findings/index.ts';
 import { fixes } from '../../core/evidence/fixes.ts';
 import type { CallSite } from '../../core/evidence/index.ts';
 import { listOf, plural, shellWord, shortenIds, upperFirst } from '../text/format.ts';
@@ -81,7 +81,7 @@ function settlementOf({ policy, endings: [lead], isSettled }: Finding, acceptFil
       title: `A crash drops the other customers too. To forbid it, add to ${acceptFile}`,
       code: 'crashes: invalid',
     };
-  const harmed = harmedBy(lead);
+  const { harmed } = lead;
   if (policy === undefined || isSettled || !(harmed?.isNotification || harmed?.of === 'call')) return undefined;
   const may = policy.is === 'best-effort' ? 'be lost' : 'be repeated';
   return {

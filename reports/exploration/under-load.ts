@@ -15,7 +15,7 @@ export interface LoadView extends ExplorationView {
   readonly explainsVerdict: boolean;
 }
 
-/** `undefined` for an exploration, a run that compared no effects, and a run of 0.4.0. */
+/** `undefined` for an exploration, and for a run that has no judged endings. */
 export function loadViewIn({ evidence, verdict, run }: ReportInput): LoadView | undefined {
   const { effects } = evidence;
   if (effects?.judged === undefined) return undefined;

@@ -13,7 +13,7 @@ export interface ReportModel {
   readonly input: ReportInput;
   readonly story: RunStory;
   readonly operations: ClientOperations;
-  /** The worst first. Older runs have none. */
+  /** The worst first. */
   readonly links: readonly LinkFigures[];
   /** `undefined` for a run without any events. It has no graphs over time. */
   readonly time: { readonly axis: TimeAxis; readonly frame: Frame } | undefined;

@@ -70,7 +70,7 @@ export function runEntry(input: ReportInput, rules: Rules): RunEntry {
   };
 }
 
-/** A list reads only the verdict of an older run, and not its operations. */
+/** A list reads only the verdict of a run, and not its operations. */
 function servedIn({ checkers }: ReportInput['verdict']): number | null {
   const { served, invoked = 0 } = checkers['availability']?.examined ?? {};
   return served === undefined || invoked === 0 ? null : served / invoked;

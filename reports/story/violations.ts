@@ -125,7 +125,7 @@ function underOtherFaults(
   }));
 }
 
-/** Earlier versions counted all violations in the summary alone: `(45 violations: answered-too-early: 45)`. */
+/** A result may count its violations in the summary alone: `(45 violations: answered-too-early: 45)`. */
 function countInSummary(summary: string, clause: string): number | undefined {
   const counts = /\(\d+ violations: ([^()]*)\)$/.exec(summary)?.[1]?.split(', ') ?? [];
   const own = clause === '' ? undefined : counts.find((count) => count.startsWith(`${clause}: `));

@@ -41,7 +41,9 @@ export interface Ending {
   readonly same: readonly string[];
   readonly without: readonly string[];
   readonly with: readonly string[];
-  /** The same differences with only the columns that differ, or that name a row. Older runs lack it. */
+  /**
+   * The same differences with only the columns that differ, or that name a row. Absent: it has only the whole lines.
+   */
   readonly brief?: {
     readonly without: readonly string[];
     readonly with: readonly string[];
@@ -56,13 +58,13 @@ export interface Ending {
   readonly isOfRace?: true;
   /** Its harm is a call of a stand-in or a mail, which can't be taken back. */
   readonly isOutside?: true;
-  /** The worst that its summary speaks of. Absent: it speaks of no effect, or the run is older. */
+  /** The worst that its summary speaks of. Absent: it speaks of no effect. */
   readonly harm?: (typeof harms)[number];
   /** Of an ending to review, as a clause: a provider has taken money, but the order is stored or answered as failed. */
   readonly declinedCharge?: string;
-  /** Absent: its state is as expected, or the run is older. */
+  /** Absent: its state is as expected. */
   readonly harmed?: Harmed;
-  /** The usual one for the rule that names it. Older runs lack it. */
+  /** The usual one for the rule that names it. Absent: no rule does. */
   readonly fix?: FixName;
   /** The guesses by which it is only to review, and the kind that it would have without them. */
   readonly excuses?: readonly { readonly id: string; readonly kind: EndingKind; readonly because: string }[];

@@ -42,7 +42,7 @@ export interface Trial {
   readonly isRequired: boolean;
   /** A race that the user has not asked for. It is tried by default, but never required. */
   readonly isOptional?: true;
-  /** It is one of those whose number the user is told before the first trial. Older runs don't say. */
+  /** It is one of those whose number the user is told before the first trial. */
   readonly isPlanned?: true;
   /** With `--changed`: the change touches it. */
   readonly isOfChange?: true;

@@ -68,16 +68,6 @@ function stepThatWrites({ harmed }: Ending, seams: readonly Seam[]): Seam | unde
   return others.length === 0 ? step : undefined;
 }
 
-/** Older runs have not stored it, but their lines tell nearly as much. */
-export function harmedBy({ harmed, fix, kind, brief, with: more, without }: Ending): Harmed | undefined {
-  if (fix !== undefined) return harmed;
-  const is = kind === 'doubled' ? 'doubled' : without.length > 0 ? 'missing' : 'different';
-  const tables = (is === 'missing' ? without : more).map((line) => line.split(' ', 1).join());
-  const table = tables.find((one) => brief?.outside.includes(one)) ?? tables[0];
-  if (table === undefined) return undefined;
-  return table.endsWith('/mails') ? { table, is, of: 'mail', isNotification: true } : { table, is, of: 'other' };
-}
-
 export const nameOfHarmed = ({ table, column }: Harmed): string =>
   column === undefined ? table : `${table}.${column}`;
 
@@ -102,7 +92,7 @@ export function causeOf(one: Placed): string {
   if (ending.wentOn) return `went on ${ending.harm === 'record' ? ending.journey : step}`;
   if (kind === 'stuck') return `${kind} ${trials[0]?.failures[0]?.seam.to}`;
   if (ending.isOfRace) return `race ${actorsOf(one) ?? ending.journey}`;
-  const harmed = harmedBy(ending);
+  const { harmed } = ending;
   if (harmed === undefined || endingKinds[kind].needsName) return `${kind} ${step}`;
   if (harmed.stays) return `orphaned ${harmed.table}`;
   // Which of many wrong values comes first says nothing about their cause.

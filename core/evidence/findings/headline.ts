@@ -1,7 +1,7 @@
 /** Says in one sentence what a customer suffers, in words that need no glossary. It claims only what was seen. */
 import { counted } from '../../util/counted.ts';
 import { type Crash, type Ending, endingKinds, type Harmed } from '../exploration.ts';
-import { actorsOf, harmedBy, nameOfHarmed, type Placed } from './causes.ts';
+import { actorsOf, nameOfHarmed, type Placed } from './causes.ts';
 
 /** Two lines of a terminal. */
 const quoteLengthMax = 176;
@@ -34,7 +34,7 @@ function stepsOf(alike: readonly Placed[]): string {
 /** By its subject, which a line has with underscores for spaces. */
 function emailOf(alike: readonly Placed[]): string {
   const subjects = alike.flatMap(({ ending }) => {
-    const harmed = harmedBy(ending);
+    const { harmed } = ending;
     const lines = harmed?.is === 'missing' ? ending.without : ending.with;
     return lines.flatMap((line) =>
       line.startsWith(`${harmed?.table} `) ? (/ subject=(\S+)/.exec(line)?.[1] ?? '') : [],
@@ -62,9 +62,9 @@ function actionOf(harmed: Harmed, email: string): string {
 /** `undefined`: the ending's own summary says it best. */
 function harmOf(lead: Placed, step: string, email: string): string | undefined {
   const { ending } = lead;
-  const harmed = harmedBy(ending);
+  const { harmed } = ending;
   if (ending.isOfRace) return ofRace(lead, harmed);
-  // An older run doesn't say whether a row is missing, or only one of its columns.
+  // Only a rule, which also gives the fix, tells whether a row is missing, or only one of its columns.
   if (harmed === undefined || ending.fix === undefined) return undefined;
   const lack = `${nounOf(harmed, email)} is ${harmed.column === undefined ? 'missing' : 'not updated'}`;
   if (harmed.is === 'doubled') return `${step} can ${actionOf(harmed, email)}`;

@@ -1,6 +1,6 @@
 /**
- * Groups the endings and crashes of an exploration by their cause, worst first. A pure function of `exploration.json`,
- * so runs of earlier versions have findings too. See docs/reference/findings.md.
+ * Groups the endings and crashes of an exploration by their cause, worst first. A pure function of `exploration.json`.
+ * See docs/reference/findings.md.
  */
 
 import { createHash } from 'node:crypto';
@@ -17,14 +17,15 @@ import {
 } from '../exploration.ts';
 import type { FixName } from '../fixes.ts';
 import { fixOf } from './advice.ts';
-import { causeOf, causeOfCrash, harmedBy, isTailOf, isTwinOf, type Placed, placed } from './causes.ts';
+import { causeOf, causeOfCrash, isTailOf, isTwinOf, type Placed, placed } from './causes.ts';
 import { crashBehind, firstLike } from './crashes.ts';
 import { headlineOf } from './headline.ts';
 import { type FittingPolicy, policyFor } from './policy.ts';
 import { harmOrder, severityOf } from './severity.ts';
 import { type SeamSite, sitesOf } from './sites.ts';
 
-export { harmedBy, stepAt } from './causes.ts';
+export { stepAt } from './causes.ts';
+export { isPayment } from './severity.ts';
 export type { SeamSite } from './sites.ts';
 
 export interface Finding {
@@ -133,7 +134,7 @@ function findingOf(cause: string, own: readonly Placed[], crash: Crash | undefin
     endings,
     crash,
     trials,
-    sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead && harmedBy(lead.ending), exploration),
+    sites: trials[0] === undefined ? [] : sitesOf(trials[0], lead?.ending.harmed, exploration),
     policy: policyFor(
       endings.filter((one) => !tails.includes(one)),
       tails,

@@ -1,7 +1,7 @@
 /** The one line of the accept file that would settle a finding, if the team means it to be so. */
 
 import type { Ending, Harmed, Policy } from '../exploration.ts';
-import { harmedBy, nameOfHarmed } from './causes.ts';
+import { nameOfHarmed } from './causes.ts';
 import { isPayment } from './severity.ts';
 
 export interface FittingPolicy {
@@ -12,7 +12,7 @@ export interface FittingPolicy {
 
 /** `endings`: of one finding, without its `tails`. None is offered for money, or for a customer who is locked out. */
 export function policyFor(endings: readonly Ending[], tails: readonly Ending[]): FittingPolicy | undefined {
-  const harmed = endings[0] && harmedBy(endings[0]);
+  const harmed = endings[0]?.harmed;
   const isGrave = ({ harm, kind, acceptance }: Ending): boolean =>
     harm === 'money' || kind === 'locked out' || acceptance === undefined;
   if (harmed === undefined || harmed.is === 'different' || endings.some(isGrave)) return undefined;

@@ -1,24 +1,16 @@
 /** The order of harm. It goes by what a customer suffers, and not by how certain the verdict is. */
 import { breaksPromise, type Ending } from '../exploration.ts';
-import { harmedBy } from './causes.ts';
 
 export const harmOrder = ['money', 'record', 'crash', 'read', 'notification', 'other'] as const;
 
 /** By the route of a call. It only ranks a finding, or withholds advice. */
 export const isPayment = (table: string): boolean => /\/.*(?:charg|pay|refund|transfer|captur|debit)/i.test(table);
 
-/** Older runs have not stored their harm. */
-function movesMoney({ harm, brief, summary }: Ending): boolean {
-  const isMoney = (table: string): boolean => isPayment(table) && summary.includes(table);
-  return harm === undefined ? brief?.outside.some(isMoney) === true : harm === 'money';
-}
-
 function classOf(ending: Ending): (typeof harmOrder)[number] {
-  const { kind, excuses = [], ruling } = ending;
-  const harmed = harmedBy(ending);
+  const { kind, excuses = [], ruling, harm, harmed } = ending;
   const isBroken = breaksPromise(ending) || excuses.length > 0 || ruling?.is === 'rejected';
   if (ending.declinedCharge !== undefined) return 'money';
-  if (movesMoney(ending) && (isBroken || kind === 'half done')) return 'money';
+  if (harm === 'money' && (isBroken || kind === 'half done')) return 'money';
   if (kind === 'crashed' || kind === 'died') return 'crash';
   if (kind === 'stale' || kind === 'unreadable') return 'read';
   if (kind === 'stuck' || kind === 'check') return 'record';

@@ -10,7 +10,7 @@ import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { findFile, modelNames } from '../../check/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { runFiles } from '../../run/index.ts';
+import { runFiles, settingsIn } from '../../run/index.ts';
 
 export interface CheckInput {
   readonly file: string;
@@ -33,8 +33,7 @@ export async function findHistory(given: string, linearizable: readonly string[]
   if (given === standardInput || !existsSync(file)) return { file: findFile(given) };
   const finished = existsSync(path.join(given, runFiles.run));
   const workload = await workloadOf(path.join(given, finished ? runFiles.run : runFiles.begun));
-  // A run that was killed can still be judged, also one of the first release, which didn't write down its workload
-  // before the end.
+  // The history of a run that was killed can be judged without its settings.
   if (workload === undefined) return { file, run: { isCutOff: true } };
   const doubt = await doubtOf(given);
   return {
@@ -62,10 +61,13 @@ export function refuseWithoutModel({ file, run }: CheckInput): void {
 async function workloadOf(file: string): Promise<string | undefined> {
   if (!existsSync(file)) return undefined;
   try {
-    const { config } = JSON.parse(await readFile(file, 'utf8')) as { readonly config: { readonly workload: unknown } };
+    const { config } = settingsIn(JSON.parse(await readFile(file, 'utf8')), path.dirname(file)) as {
+      readonly config: { readonly workload: unknown };
+    };
     if (typeof config.workload !== 'string') throw new Error('the name of the workload is missing');
     return config.workload;
   } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
     throw new UsageError(
       {
         code: 'run-unreadable',

@@ -4,13 +4,12 @@ import path from 'node:path';
 import { readRulings } from '../../baseline/index.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
 import { readRun, runFiles } from '../../run/index.ts';
-import { canRejudge, explorationOf, readJournal, rejudge } from '../../scheduler/index.ts';
+import { canRejudge, explorationOf, type Log, readJournal, rejudge } from '../../scheduler/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { ofStoredRun } from '../findings/flags.ts';
-import { recordAsKnown } from '../findings/review.ts';
+import { askAbout, recordAsKnown } from '../findings/review.ts';
 import { publishAgain } from './publish.ts';
-import { review } from './review.ts';
 
 /** The new verdict is a new run. Resolves with the exit code, which is that verdict's only for `--rejudge`. */
 export async function judgeAgain(args: Arguments, context: CommandContext): Promise<number> {
@@ -31,13 +30,13 @@ export async function judgeAgain(args: Arguments, context: CommandContext): Prom
   // `runs/latest` is about to lead elsewhere.
   const directory = realpathSync(last);
   const earlier = await readJournal(directory);
-  if (args['review'] === true) await review(earlier.log, acceptFile, io);
   if (!canRejudge(stored)) {
-    if (args['rejudge'] !== true && args['record-known'] !== true) return exitCodes.valid.code;
-    const happened = `${last} was made by an earlier version, which did not store all that the judge needs`;
+    const happened = `${last} has not stored all that the judge needs`;
     throw new UsageError({ code: 'run-not-found', happened, advice: 'explore again' });
   }
-  const log = rejudge(earlier.log, readRulings(acceptFile), acceptFile);
+  const judged = (): Log => rejudge(earlier.log, readRulings(acceptFile), acceptFile);
+  if (args['review'] === true) await askAbout(() => explorationOf(judged()), acceptFile, io);
+  const log = judged();
   if (args['record-known'] === true) recordAsKnown(explorationOf(log), io);
   const { quiet, verbose, json, reporters, allowUnknown } = await configOf(args, context);
   const config = {

@@ -11,7 +11,7 @@ import { mattersIn } from './matters.ts';
 type Ask = (question: string, isAnswer: (line: string) => boolean) => Promise<string | undefined>;
 
 /** `judge` is called after each answer, which may dissolve other findings. */
-export async function askAbout(judge: () => Exploration, file: string, io: RunIo, next = 'Commit it.'): Promise<void> {
+export async function askAbout(judge: () => Exploration, file: string, io: RunIo): Promise<void> {
   const terminal = createInterface({ input: process.stdin, terminal: false, signal: io.signal });
   const lines = terminal[Symbol.asyncIterator]();
   const ask: Ask = async (question, isAnswer) => {
@@ -43,7 +43,7 @@ export async function askAbout(judge: () => Exploration, file: string, io: RunIo
     written += 1;
   }
   terminal.close();
-  io.stderr(written === 0 ? `\nNothing was added to ${file}.\n` : `\nAdded ${written} to ${file}. ${next}\n`);
+  io.stderr(written === 0 ? `\nNothing was added to ${file}.\n` : `\nAdded ${written} to ${file}. Commit it.\n`);
 }
 
 export function recordAsKnown(judged: Exploration, io: RunIo): void {

@@ -1,12 +1,11 @@
 /** `harness test` with `--recheck`, or a flag that judges a stored run again. */
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { defaults, exitCodes, quoted, UsageError } from '../../config/index.ts';
-import { readRun, readRunSetup, runFiles } from '../../run/index.ts';
+import { readEffects, readRun, readRunSetup, runFiles } from '../../run/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -65,7 +64,7 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
     `harness test --recheck ${quoted(listOf(args['recheck']).join(','))}`,
   );
   const runs = await loadsFor('recheck', args, context);
-  const { directory, findings } = await runToRecheck(args, runs, async (run) => (await effectsOf(run))?.judged, 'test');
+  const { directory, findings } = await runToRecheck(args, runs, async (run) => effectsOf(run)?.judged, 'test');
   const { judged: earlier, recording } = (await effectsOf(directory)) as Required<EffectsEvidence>;
   const { runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
   const setup = await readRunSetup(directory, registry, (stored, run) =>
@@ -110,7 +109,7 @@ async function loadsFor(
     (run) => isNamed || args['name'] !== undefined || !path.dirname(run).endsWith('-shrink'),
   );
   for (const [at, run] of runs.entries()) {
-    const { recording, judged } = (await effectsOf(run)) ?? {};
+    const { recording, judged } = effectsOf(run) ?? {};
     const isWhole = isNamed || flag === 'recheck' || judged?.rechecked === undefined;
     // A recheck needs only the names of the faults.
     const hasEnough = recording !== undefined && (flag === 'recheck' || existsSync(path.join(run, runFiles.attempts)));
@@ -121,17 +120,18 @@ async function loadsFor(
   throw new UsageError({
     code: 'run-not-found',
     happened: has(runFiles.effects)
-      ? `${newest} was made by an earlier version, which did not store all that the judge needs`
+      ? `${newest} has not stored all that the judge needs`
       : `${newest ?? 'there'} is no finished load of a command, or of journeys without checks`,
     advice: has(runFiles.exploration) ? `harness explore --${flag}` : `run the test first, without --${flag}`,
   });
 }
 
-async function effectsOf(run: string): Promise<EffectsEvidence | undefined> {
+function effectsOf(run: string): EffectsEvidence | undefined {
   const file = path.join(run, runFiles.effects);
   try {
-    return existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : undefined;
+    return readEffects(run);
   } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
     throw new UsageError(
       { code: 'run-unreadable', happened: `${file} cannot be read: ${messageOf(cause)}` },
       { cause },

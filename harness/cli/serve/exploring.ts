@@ -4,8 +4,8 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readJsonLines } from '../../../core/history/index.ts';
 import { plural } from '../../../reports/index.ts';
-import { runFiles } from '../../run/index.ts';
-import { explorationOf, logIn } from '../../scheduler/index.ts';
+import { logIn, runFiles } from '../../run/index.ts';
+import { type Entry, explorationOf } from '../../scheduler/index.ts';
 
 export const isExploration = (directory: string): boolean => existsSync(path.join(directory, runFiles.trials));
 
@@ -22,9 +22,7 @@ export async function progressOf(directory: string): Promise<string> {
   const logs = await Promise.all(
     (await partsOf(directory))
       .filter(isExploration)
-      .map(async (part) =>
-        logIn(part, (await readJsonLines(path.join(part, runFiles.trials), Object)).values.slice(1)),
-      ),
+      .map(async (part) => logIn<Entry>(part, (await readJsonLines(path.join(part, runFiles.trials), Object)).values)),
   );
   // The first lane takes over the logs of the others at its end.
   const all = logs.map(explorationOf);

@@ -1,6 +1,6 @@
 /**
- * Lists the runs in a directory, the newest first. A run of this version has its own line in `summary.json`. For older
- * ones, the line is made from the verdict. What can't be read is listed, too, with the reason.
+ * Lists the runs in a directory, the newest first. A run has its own line in `summary.json`. Without
+ * that, the line is made from the verdict. What can't be read is listed, too, with the reason.
  */
 import { existsSync } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
@@ -122,7 +122,7 @@ async function readListed(root: string, id: string, rules: Rules, nowMs: number)
   }
 }
 
-/** `undefined` for a run of an earlier version, and for a damaged line. */
+/** `undefined` if the line is missing or damaged. */
 async function readEntry(directory: string): Promise<RunEntry | undefined> {
   const text = await readFile(path.join(directory, summaryFile), 'utf8').catch(() => undefined);
   return text === undefined ? undefined : entryIn(text);

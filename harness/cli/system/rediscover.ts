@@ -26,11 +26,7 @@ export function rediscover(
 }
 
 /** Elsewhere, the same words could run another script against another system. A run that was moved can't tell. */
-function refuseOtherDirectory(
-  { config, workingDirectory = '' }: StoredConfig,
-  runDirectory: string,
-  here: string,
-): void {
+function refuseOtherDirectory({ config, workingDirectory }: StoredConfig, runDirectory: string, here: string): void {
   const origin = path.resolve(runDirectory, workingDirectory);
   const isInProject =
     path.resolve(origin, config.runsDirectory, config.name) === path.dirname(runDirectory) &&

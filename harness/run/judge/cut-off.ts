@@ -25,6 +25,7 @@ import type { PreparedRun } from '../prepare/index.ts';
 import type { Registry } from '../registry.ts';
 import { courseChecker } from '../remarks.ts';
 import { runFiles } from '../stored/files.ts';
+import { settingsIn, versioned } from '../stored/migrations/index.ts';
 import { plainTarget } from '../stored/plain-target.ts';
 import { locatedConfig, storedConfig } from '../stored/project-paths.ts';
 import { type FinishedRun, forReports, readStoredSignals } from '../stored/saved-run.ts';
@@ -33,9 +34,8 @@ import { checkLimits } from './index.ts';
 import { countOperations } from './summary.ts';
 
 const beginning = z.object({
-  schemaVersion: z.literal(1),
   config: resolvedConfigSchema,
-  workingDirectory: z.string().optional(),
+  workingDirectory: z.string(),
   startedAtIso: z.string(),
   argv: z.array(z.string()),
   target: z.looseObject({}),
@@ -48,12 +48,11 @@ export function writeBeginning(
 ): void {
   const { file: _, ...described } = target;
   const begun = {
-    schemaVersion: 1,
     ...maskedSettings(directory, storedConfig(config, directory), secrets),
     startedAtIso,
     ...secrets.shown({ argv: process.argv.slice(2), target: plainTarget(described) }),
   };
-  writeFileSync(path.join(directory, runFiles.begun), `${JSON.stringify(begun, undefined, 2)}\n`);
+  writeFileSync(path.join(directory, runFiles.begun), `${JSON.stringify(versioned(begun), undefined, 2)}\n`);
 }
 
 /** Did a run begin here that never finished? It may also be still going. */
@@ -64,7 +63,7 @@ export function isCutOff(directory: string): boolean {
 export async function judgeCutOff(directory: string, registry: Registry): Promise<FinishedRun> {
   const file = (name: string): string => path.join(directory, name);
   const { target, startedAtIso, argv, ...stored } = beginning.parse(
-    JSON.parse(await readFile(file(runFiles.begun), 'utf8')),
+    settingsIn(JSON.parse(await readFile(file(runFiles.begun), 'utf8')), directory),
   );
   const config = locatedConfig(stored, realpathSync(directory));
   const workload = registry.workloads.find(({ name }) => name === config.workload);

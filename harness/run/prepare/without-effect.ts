@@ -1,6 +1,6 @@
 /**
- * Finds what a user defined, and what can have no effect. It gets a note rather than a refusal, since earlier versions
- * accepted it. A part that only this run doesn't need gets neither.
+ * Finds what a user defined, and what can have no effect. It gets a note rather than a refusal.
+ * A part that only this run doesn't need gets neither.
  */
 
 import { defaultHeaderNames } from '../../../core/contracts/headers.ts';

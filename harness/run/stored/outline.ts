@@ -8,9 +8,10 @@ import type { FaultRecord } from '../../../core/evidence/index.ts';
 import type { RunVerdict } from '../../../core/history/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
 import { runFiles } from './files.ts';
+import { settingsIn } from './migrations/index.ts';
 
 const counts = z.looseObject({ ok: z.number(), fail: z.number(), info: z.number() });
-/** What a list needs. Runs of any version have it. */
+/** What a list needs. */
 const header = z.looseObject({
   summary: z.looseObject({
     name: z.string(),
@@ -21,8 +22,8 @@ const header = z.looseObject({
     nemeses: z.array(z.string()),
     replayCommand: z.string(),
     exitCode: z.number(),
-    remarks: z.array(z.string()).default([]),
-    thresholds: z.array(z.looseObject({})).default([]),
+    remarks: z.array(z.string()),
+    thresholds: z.array(z.looseObject({})),
     stats: z.looseObject({ ops: z.record(z.string(), counts), opsPerSecond: z.number() }),
   }),
 });
@@ -59,7 +60,10 @@ export async function readRunOutline(directory: string): Promise<ReportInput> {
     return data;
   };
   // One after the other, so that the reason is always that of the first file.
-  const { summary } = await read(runFiles.run, header);
+  const { summary } = await read(
+    runFiles.run,
+    z.preprocess((stored) => settingsIn(stored, directory), header),
+  );
   const found = await read(runFiles.verdict, verdict);
   const records = await read(runFiles.faults, faults);
   return {

@@ -36,8 +36,7 @@ it.each(['laptop/shop', 'laptop/shop/src'])('finds those of a downloaded run fro
   expect(locatedConfig(stored, at('downloads/seams/1'), at(here))).toMatchObject(filesOf('laptop'));
 });
 
-it('leaves the name of a built-in target, and the paths of an earlier version', () => {
+it('leaves the name of a built-in target', () => {
   const builtIn = resolveForTest({ flags: {} });
   expect(locatedConfig(storedConfig(builtIn, at('ci/runs/a/1'), at('ci')), top, top)).toEqual(builtIn);
-  expect(locatedConfig({ config }, top, at('laptop/shop'))).toEqual(config);
 });

@@ -10,8 +10,8 @@ import { isTargetFile, type ResolvedConfig } from '../../config/index.ts';
 /** What `run.json` and `begun.json` have of the configuration. */
 export interface StoredConfig {
   readonly config: ResolvedConfig;
-  /** Where the command was given, seen from the run's directory. Earlier versions stored absolute paths instead. */
-  readonly workingDirectory?: string | undefined;
+  /** Where the command was given, seen from the run's directory. */
+  readonly workingDirectory: string;
 }
 
 export function storedConfig(config: ResolvedConfig, runDirectory: string, here = process.cwd()): StoredConfig {
@@ -50,7 +50,6 @@ export function locatedConfig(
   runDirectory: string,
   here = process.cwd(),
 ): ResolvedConfig {
-  if (workingDirectory === undefined) return config;
   const { target, use } = config;
   const files = [...(isTargetFile(target) ? [target] : []), ...(use ?? [])].filter((file) => !path.isAbsolute(file));
   const above = upwardsFrom(here);

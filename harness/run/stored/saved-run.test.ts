@@ -128,20 +128,25 @@ describe('a finished run', () => {
     expect((await readRun(directory, registry)).report.run.runDirectory).toBe(directory);
   });
 
-  it('of an earlier version has no remarks and no count of operations that were not started', async () => {
+  it('has its format in each file that is read alone', async () => {
+    const effects = { horizonMs: 1, customers: [], findings: [], compared: [], summed: [], doubts: [] };
+    append();
+    await saveRun(finishedRun({ effects }));
+    for (const name of [runFiles.run, runFiles.effects])
+      expect(JSON.parse(readFileSync(path.join(directory, name), 'utf8'))).toMatchObject({ schemaVersion: 2 });
+    expect((await readRun(directory, registry)).report.evidence.effects).toEqual(effects);
+  });
+
+  it('of format 1 is migrated', async () => {
     append();
     await saveRun(finishedRun());
     const file = path.join(directory, runFiles.run);
-    const { summary, ...rest } = JSON.parse(readFileSync(file, 'utf8')) as {
-      summary: { stats: object; remarks?: unknown };
-    };
-    const { remarks: _, ...older } = summary;
-    writeFileSync(
-      file,
-      JSON.stringify({ ...rest, summary: { ...older, stats: { ...older.stats, missed: undefined } } }),
-    );
-    const { run } = (await readRun(directory, registry)).report;
-    expect(run).toMatchObject({ remarks: [], stats: { missed: 0, opsPerSecond: 1 } });
+    const { config, summary, evidence } = JSON.parse(readFileSync(file, 'utf8')) as Record<string, object>;
+    const lacking = { summary: { ...summary, remarks: undefined }, evidence: { ...evidence, nodes: undefined } };
+    writeFileSync(file, JSON.stringify({ schemaVersion: 1, config, ...lacking }));
+    const { report } = await readRun(directory, registry);
+    expect(report.run.remarks).toEqual([]);
+    expect(report.evidence.nodes).toContainEqual({ name: 'order-1', role: 'order' });
   });
 
   it('is found through a link', async () => {
@@ -161,7 +166,7 @@ describe('a finished run', () => {
   });
 
   it.each([
-    ['of another version', runFiles.run, '{"schemaVersion":2}'],
+    ['of a later format', runFiles.effects, '{"schemaVersion":3}'],
     ['with an incomplete verdict', runFiles.verdict, '{"verdict":'],
     ['with an invalid history', runFiles.history, '{"index":7}\n{"index":8}\n'],
   ])('%s is refused, never read in part', async (_, file, text) => {

@@ -10,28 +10,25 @@ import { z } from 'zod';
 import type {
   FaultRecord,
   LogRecord,
-  RunControl,
   RunEvidence,
   RunOutline,
   SignalSample,
   TrafficRecord,
 } from '../../../core/evidence/index.ts';
-import { requestKinds } from '../../../core/evidence/index.ts';
-import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
 import { type RunVerdict, readHistory, readJsonLines } from '../../../core/history/index.ts';
 import type { Secrets } from '../../../core/secrets/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
-import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, targetName, UsageError } from '../../config/index.ts';
+import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, UsageError } from '../../config/index.ts';
 import { compose, type Target } from '../../targets/index.ts';
 import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
 import { maskedResults, secretsOf } from '../secrets.ts';
-import { migratedExploration } from './earlier-explorations.ts';
 import { findLargeFile, isLongRun, runFiles } from './files.ts';
+import { migrationOf, readEffects, readExploration, settingsIn, versioned } from './migrations/index.ts';
 import { locatedConfig, type StoredConfig, storedConfig } from './project-paths.ts';
 import { readSchedule } from './schedule-file.ts';
 import { maskedSettings, readOriginals, realSettings } from './unmasked.ts';
@@ -58,20 +55,11 @@ type EvidenceHeader = Pick<
   readonly controlBug?: string;
 };
 
-/**
- * The part of `run.json` that is validated. The rest is trusted, because `saveRun` wrote it with the same schema
- * version.
- */
-const runHeader = z.looseObject({
-  schemaVersion: z.literal(1),
+/** The part of `run.json` that is validated. The rest is trusted, because `saveRun` wrote it. */
+const runHeader = z.object({
   config: resolvedConfigSchema,
-  workingDirectory: z.string().optional(),
-  // Earlier versions of the harness did not write these properties.
-  summary: z.looseObject({
-    remarks: z.array(z.string()).default([]),
-    thresholds: z.array(z.looseObject({})).default([]),
-    stats: z.looseObject({ missed: z.number().default(0) }),
-  }),
+  workingDirectory: z.string(),
+  summary: z.looseObject({ stats: z.looseObject({}) }),
   evidence: z.looseObject({}),
 });
 
@@ -95,12 +83,14 @@ export async function saveRun({ config, report }: FinishedRun, secrets = secrets
   // Indentation would double the size of a large final state.
   if (evidence.ledger !== undefined)
     await writeFile(file(runFiles.ledger), asJson(evidence.ledger, isLongRun(config) ? 0 : 2));
-  for (const part of ['journeys', 'linkLoad', 'effects', 'coverage', 'exploration'] as const)
+  for (const part of ['journeys', 'linkLoad', 'coverage'] as const)
     if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(evidence[part], 0));
+  for (const part of ['effects', 'exploration'] as const)
+    if (evidence[part] !== undefined) await writeFile(file(runFiles[part]), asJson(versioned(evidence[part]), 0));
   await writeFile(file(runFiles.events), evidence.logs.map((record) => `${JSON.stringify(record)}\n`).join(''));
   const settings = maskedSettings(run.runDirectory, storedConfig(config, run.runDirectory), secrets);
   // Must be written last: this file marks the run as finished.
-  await writeFile(file(runFiles.run), asJson({ schemaVersion: 1, ...settings, summary: run, evidence: header }));
+  await writeFile(file(runFiles.run), asJson(versioned({ ...settings, summary: run, evidence: header })));
 }
 
 function asJson(value: unknown, indent = 2): string {
@@ -109,7 +99,7 @@ function asJson(value: unknown, indent = 2): string {
 
 /**
  * Reads a finished run, also through a link such as `runs/latest`. Throws a `UsageError` when there is none, or one of
- * another version. Its secrets stay masked, except for those in the traffic that `secrets` can reveal.
+ * an unknown format. Its secrets stay masked, except for those in the traffic that `secrets` can reveal.
  */
 export async function readRun(
   given: string,
@@ -119,47 +109,59 @@ export async function readRun(
   const directory = await finishedRunDirectory(given);
   const file = (name: string) => path.join(directory, name);
   return unlessUnreadable(directory, async () => {
-    const { summary, evidence, ...stored } = runHeader.parse(await readJson(file(runFiles.run)));
+    const json = await readJson(file(runFiles.run));
+    const migration = migrationOf(json, directory);
+    const { summary, evidence, ...stored } = runHeader.parse(migration.settings(json));
     const config = locatedConfig(stored, directory);
     const { controlBug, ...header } = evidence as unknown as EvidenceHeader;
-    const traffic = await readStoredTraffic(directory, registry, header, secrets);
-    const signals = await readStoredSignals(directory);
+    const complete = (record: TrafficRecord): TrafficRecord => migration.request(record, registry.conventions);
+    const trafficIn = async (
+      folder: string,
+      run: RunOutline,
+      revealing?: Secrets,
+    ): Promise<readonly TrafficRecord[]> => {
+      const found = findLargeFile(folder, runFiles.traffic);
+      return found === undefined ? [] : readTraffic(found, registry, run, { complete, secrets: revealing });
+    };
+    const faultsIn = async (folder: string): Promise<readonly FaultRecord[]> =>
+      (await readJson(path.join(folder, runFiles.faults))) as readonly FaultRecord[];
+    const control = file(runFiles.control);
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
-    const optional = async (
-      part: 'ledger' | 'journeys' | 'linkLoad' | 'effects' | 'coverage' | 'exploration',
-      migrated = (stored: never): unknown => stored,
-    ): Promise<object> =>
-      existsSync(file(runFiles[part])) ? { [part]: migrated((await readJson(file(runFiles[part]))) as never) } : {};
+    const optional = async (part: 'ledger' | 'journeys' | 'linkLoad' | 'coverage'): Promise<object> =>
+      existsSync(file(runFiles[part])) ? { [part]: await readJson(file(runFiles[part])) } : {};
     return {
       config,
       report: {
         verdict: (await readJson(file(runFiles.verdict))) as RunVerdict,
         // The run may have been moved, so the directory in its summary may be wrong.
-        run: { target: targetName(config.target), ...(summary as unknown as RunSummary), runDirectory: directory },
-        evidence: {
-          ...withNodes(header, traffic, signals),
+        run: { ...(summary as unknown as RunSummary), runDirectory: directory },
+        evidence: migration.evidence({
+          ...header,
           history: (await readHistory(file(runFiles.history))).operations,
-          traffic,
-          signals,
+          traffic: await trafficIn(directory, header, secrets),
+          signals: await readStoredSignals(directory),
           logs: await lines<LogRecord>(runFiles.events),
-          faults: (await readJson(file(runFiles.faults))) as readonly FaultRecord[],
+          faults: await faultsIn(directory),
           ...(await optional('ledger')),
           ...(await optional('journeys')),
           ...(await optional('linkLoad')),
-          ...(await optional('effects')),
           ...(await optional('coverage')),
-          ...(await optional('exploration', migratedExploration)),
-          ...(controlBug === undefined
-            ? {}
-            : { control: await readControl(file(runFiles.control), controlBug, registry) }),
-        },
+          ...defined({ effects: readEffects(directory), exploration: readExploration(directory) }),
+          ...(controlBug !== undefined && {
+            control: {
+              bug: controlBug,
+              faults: await faultsIn(control),
+              traffic: await trafficIn(control, { nodes: [] }),
+            },
+          }),
+        }),
       },
     };
   });
 }
 
-/** Reports quote the logs of the nodes, which are not masked, and neither are the runs of earlier versions. */
+/** Reports quote the logs of the nodes, which are not masked. */
 export function forReports(run: FinishedRun): FinishedRun {
   return { ...run, report: maskedResults(run.report, secretsOfStored(run)) };
 }
@@ -177,24 +179,6 @@ function servicesIn(project: Target['project']): Partial<Target> {
   } catch {
     return {};
   }
-}
-
-/**
- * Runs of the first release have no `nodes`, and have `fenceRefusal` instead of `target`. This adds the missing
- * properties.
- */
-function withNodes(
-  header: EvidenceHeader & { readonly fenceRefusal?: object },
-  traffic: readonly TrafficRecord[],
-  signals: readonly SignalSample[],
-): EvidenceHeader {
-  const { fenceRefusal, ...rest } = header;
-  if ((header.nodes as EvidenceHeader['nodes'] | undefined) !== undefined) return rest;
-  return {
-    ...rest,
-    nodes: nodesByName({ ...header, traffic, signals }),
-    ...(fenceRefusal === undefined ? {} : { target: { fenceRefusal } }),
-  };
 }
 
 /** A finished run without its evidence: its settings, its planned faults and its results. */
@@ -228,7 +212,7 @@ export async function readRunSetup(
     });
   }
   return unlessUnreadable(directory, async () => {
-    const stored = realSettings(directory, runHeader.parse(await readJson(file(runFiles.run))));
+    const stored = realSettings(directory, runHeader.parse(settingsIn(await readJson(file(runFiles.run)), directory)));
     const instead = filesInstead(stored, directory);
     // They have chosen its faults, which its schedule now lists.
     const { shard, changed, since, ...whole } = stored.config;
@@ -251,7 +235,9 @@ export async function readStoredConfig(directory: string, filesInstead: FilesIns
   const file = [runFiles.begun, runFiles.run].map((name) => path.join(directory, name)).find((one) => existsSync(one));
   if (file === undefined) await finishedRunDirectory(directory);
   return unlessUnreadable(directory, async () => {
-    const header = runHeader.pick({ config: true, workingDirectory: true }).parse(await readJson(file ?? ''));
+    const header = runHeader
+      .pick({ config: true, workingDirectory: true })
+      .parse(settingsIn(await readJson(file ?? ''), directory));
     const stored = realSettings(directory, header);
     const instead = filesInstead(stored, directory);
     const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
@@ -300,43 +286,11 @@ async function unlessUnreadable<T>(directory: string, read: () => Promise<T>): P
       {
         code: 'run-unreadable',
         happened: `the run in ${directory} cannot be read: ${reason ?? ''}`,
-        expected: 'the files of a finished run of this version',
+        expected: 'the files of a finished run',
       },
       { cause },
     );
   }
-}
-
-/** Reads the second run of `--control`, with which this run was compared. */
-async function readControl(
-  directory: string,
-  bug: string,
-  registry: Pick<Registry, 'checkers' | 'conventions'>,
-): Promise<RunControl> {
-  const faults = (await readJson(path.join(directory, runFiles.faults))) as readonly FaultRecord[];
-  return { bug, faults, traffic: await readStoredTraffic(directory, registry, { nodes: [] }) };
-}
-
-/**
- * Adds the step of each effect to runs of the first release. They did not record it; checkers derived it from paths and
- * keys.
- */
-async function readStoredTraffic(
-  directory: string,
-  { checkers, conventions }: Pick<Registry, 'checkers' | 'conventions'>,
-  run: RunOutline,
-  secrets?: Secrets,
-): Promise<readonly TrafficRecord[]> {
-  const file = findLargeFile(directory, runFiles.traffic);
-  if (file === undefined) return [];
-  const complete = (record: TrafficRecord): TrafficRecord => {
-    const step =
-      record.kind === requestKinds.effect
-        ? (record.step ?? conventions.stepOf(record.path, record.idempotencyKey))
-        : undefined;
-    return step === undefined ? record : { ...record, step };
-  };
-  return readTraffic(file, { checkers }, run, { complete, secrets });
 }
 
 export async function readStoredSignals(directory: string): Promise<readonly SignalSample[]> {

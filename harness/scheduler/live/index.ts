@@ -31,7 +31,6 @@ export {
   type LaneMessage,
   laneMessageIn,
   lessonStoreOf,
-  logIn,
   type OtherLane,
   type OtherLanes,
   openJournal,

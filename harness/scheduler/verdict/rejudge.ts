@@ -13,7 +13,7 @@ import {
 import { explorationOf } from './exploration.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
 
-/** Older runs have not stored what their judge was given. */
+/** Has it stored all that its judge was given? */
 export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
 
 export function rejudge(log: Log, rulings: Rulings, acceptFile: string): Log {

@@ -7,7 +7,7 @@ import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import type { FaultRecord } from '../../../core/evidence/index.ts';
 import type { RunVerdict } from '../../../core/history/index.ts';
 import type { PlannedFault, SchedulePlan } from '../../../nemesis/index.ts';
-import { runFiles } from '../../run/index.ts';
+import { readEffects, runFiles } from '../../run/index.ts';
 import { type Log, readJournalOfLoad } from '../../scheduler/index.ts';
 import { inPart, type NamedFaults } from '../findings/index.ts';
 
@@ -37,7 +37,7 @@ export async function readPart(directory: string, name: string): Promise<Part> {
       ? (JSON.parse(readFileSync(path.join(directory, file), 'utf8')) as Stored)
       : undefined;
   const renamed = <One extends { readonly id: string }>(one: One): One => ({ ...one, id: inPart(name, one.id) });
-  const [coverage, effects] = [read<Coverage>(runFiles.coverage), read<EffectsEvidence>(runFiles.effects)];
+  const [coverage, effects] = [read<Coverage>(runFiles.coverage), readEffects(directory)];
   const faults = faultsOfWhole({ faults: read<readonly FaultRecord[]>(runFiles.faults) ?? [], coverage });
   return {
     name,

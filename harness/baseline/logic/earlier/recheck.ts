@@ -11,7 +11,6 @@ import {
   type Finding,
   findingsOf,
   findingsWithIds,
-  harmedBy,
   isSameCrash,
   stepAt,
 } from '../../../../core/evidence/findings/index.ts';
@@ -169,7 +168,7 @@ function doubtOn(
   const writes = ({ journeys }: Exploration, journey: string, table: string | undefined): boolean =>
     journeys.some(({ name, effects }) => name === journey && effects.some((line) => parseLine(line).table === table));
   const gone = endings.flatMap((ending) => {
-    const table = harmedBy(ending)?.table;
+    const table = ending.harmed?.table;
     return writes(earlier, ending.journey, table) && !writes(now, ending.journey, table) ? [table] : [];
   });
   // A request without an id names no customer, but its fault is aimed all the same.

@@ -1,7 +1,6 @@
 /** Appends to the log of an exploration, and writes the files of its run. */
 
 export { changeSince, currentCommit, digestOfCode } from './change.ts';
-export { logIn } from './earlier-logs.ts';
 export {
   type Journal,
   openJournal,

@@ -1,22 +1,30 @@
 /** `trials.jsonl`: the settings of an exploration, then its log, an entry on each line. */
 
-import { appendFileSync, existsSync, realpathSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { appendFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { readJsonLines } from '../../../../core/history/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { type ExploreSettings, exploreOptionsSchema } from '../../../baseline/index.ts';
 import { resolvedConfigSchema, UsageError } from '../../../config/index.ts';
-import { locatedConfig, maskedSettings, realSettings, runFiles, secretsOf, storedConfig } from '../../../run/index.ts';
+import {
+  locatedConfig,
+  logIn,
+  maskedSettings,
+  readEffects,
+  readExploration,
+  realSettings,
+  runFiles,
+  secretsOf,
+  storedConfig,
+  versioned,
+} from '../../../run/index.ts';
 import type { Entry, Log } from '../../verdict/index.ts';
-import { logIn } from './earlier-logs.ts';
 
 const head = z.object({
   config: resolvedConfigSchema,
-  workingDirectory: z.string().optional(),
+  workingDirectory: z.string(),
   options: exploreOptionsSchema,
 });
 
@@ -28,7 +36,7 @@ export function openJournal(
 ): (entries: Log) => void {
   const file = path.join(directory, runFiles.trials);
   const settings = maskedSettings(directory, { ...storedConfig(config, directory), options }, secrets);
-  appendFileSync(file, `${JSON.stringify(settings)}\n`);
+  appendFileSync(file, `${JSON.stringify(versioned(settings))}\n`);
   return appenderTo(file, secrets);
 }
 
@@ -53,9 +61,10 @@ export interface Journal extends Omit<ExploreSettings, 'done'> {
 export async function readJournal(directory: string, purpose?: 'resumed'): Promise<Journal> {
   try {
     const { values } = await readJsonLines(path.join(directory, runFiles.trials), (value) => value as object);
+    const log = logIn<Entry>(directory, values);
     const masked = head.parse(values[0]);
     const { options, ...stored } = purpose === 'resumed' ? realSettings(directory, masked) : masked;
-    return { config: locatedConfig(stored, realpathSync(directory)), options, log: logIn(directory, values.slice(1)) };
+    return { config: locatedConfig(stored, realpathSync(directory)), options, log };
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
     const expected = `a run of \`harness explore\`, which has ${runFiles.trials}`;
@@ -71,12 +80,10 @@ const earlier = z.looseObject({
 /** For `--since` and `--recheck`. It needs only one file of that run, so that a CI cache stays small. */
 export async function readEarlier(directory: string): Promise<Exploration> {
   const { exploration, effects } = runFiles;
-  const read = async (name: string): Promise<unknown> => JSON.parse(await readFile(path.join(directory, name), 'utf8'));
   try {
-    const isOfLoad = existsSync(path.join(directory, effects));
-    const stored = isOfLoad ? ((await read(effects)) as EffectsEvidence).judged : await read(exploration);
-    return earlier.parse(stored) as unknown as Exploration;
+    return earlier.parse(readEffects(directory)?.judged ?? readExploration(directory)) as unknown as Exploration;
   } catch (cause) {
+    if (cause instanceof UsageError) throw cause;
     const expected = `a run of \`harness explore\`, which has ${exploration}, or of \`harness test\` with ${effects}`;
     throw new UsageError({ code: 'run-not-found', happened: `${directory} holds no exploration`, expected }, { cause });
   }

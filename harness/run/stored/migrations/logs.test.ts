@@ -1,12 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { readRulings } from '../../../baseline/logic/oracle/judge.ts';
-import { migratedExploration } from '../../../run/stored/earlier-explorations.ts';
-import { explorationOf } from '../../verdict/exploration.ts';
-import type { Entry } from '../../verdict/log.ts';
-import { plainShop } from '../test-support/blueprints.ts';
-import { exploreSimulated } from '../test-support/index.ts';
-import { logIn, logOf } from './earlier-logs.ts';
+import { plainShop } from '../../../scheduler/live/test-support/blueprints.ts';
+import { exploreSimulated } from '../../../scheduler/live/test-support/index.ts';
+import { explorationOf } from '../../../scheduler/verdict/exploration.ts';
+import type { Entry, Log } from '../../../scheduler/verdict/log.ts';
+import { migratedExploration } from './explorations.ts';
+import { logIn } from './index.ts';
+import { migratedLog } from './logs.ts';
+
+const logOf = (found: Exploration): Log => migratedLog([], () => found) as Log;
 
 /** As the first release of `explore` has stored a shard. */
 const stored = (...whys: (string | undefined)[]): Exploration => ({
@@ -36,7 +39,7 @@ it('tells why the trials of an earlier exploration were left out', () => {
 it('still demands a trial that none of the earlier shards has made', () => {
   const shards = [migratedExploration(stored(other, other)), migratedExploration(stored(undefined, other))] as const;
   const joined: Entry = { is: 'joined', atMs: 0, choice: { only: [], skip: [] }, gaps: [] };
-  expect(explorationOf([...shards.flatMap((shard) => logOf(shard, [])), joined]).trials).toMatchObject([
+  expect(explorationOf([...shards.flatMap((shard) => logOf(shard)), joined]).trials).toMatchObject([
     { status: 'made' },
     { status: 'skipped', isRequired: true },
   ]);
@@ -48,7 +51,7 @@ it.each([false, true])(
     const shop = { ...plainShop, handOver: 'saga', mistake: 'fresh key', noise: ['crash', 'pooled column'] } as const;
     const found = explorationOf((await exploreSimulated(shop, { failFast, rulings: readRulings('') })).log);
     expect(found.endings).not.toEqual([]);
-    expect(explorationOf(logOf(found, []))).toEqual(found);
+    expect(explorationOf(logOf(found))).toEqual(found);
   },
 );
 
@@ -63,7 +66,7 @@ describe('a log in which times stand for attempts', () => {
   });
   const began = { is: 'began', atMs: 0, settings: { horizonMs: 10, acceptFile: '' }, held: [] };
   const endingsOf = (lines: readonly object[]) =>
-    explorationOf(logIn('', lines)).endings.map(({ id, isConfirmed }) => [id, isConfirmed]);
+    explorationOf(logIn<Entry>('', [{}, ...lines])).endings.map(({ id, isConfirmed }) => [id, isConfirmed]);
 
   it('keeps its confirmations and withdrawals', () => {
     const lines = [
@@ -93,6 +96,6 @@ describe('a log in which times stand for attempts', () => {
       observed('c', 20, 'of another lane'),
     ];
     expect(endingsOf(lines).map(([id]) => id)).toEqual(['lasting', 'of another lane']);
-    expect(logIn('', lines).map(({ is }) => is)).not.toContain('late');
+    expect(logIn<Entry>('', [{}, ...lines]).map(({ is }) => is)).not.toContain('late');
   });
 });
