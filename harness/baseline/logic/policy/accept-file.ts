@@ -18,7 +18,7 @@ import { asWildcards, Secrets } from '../../../../core/secrets/index.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';
 import { areAlike, type Form, parseLine, withoutPart } from '../model/index.ts';
-import { inTodaysForm, wasShownAs } from './earlier-lines.ts';
+import { type Reading, readingsOf } from './accept-migration.ts';
 import { openYaml, type YamlFile } from './yaml-file.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
@@ -60,7 +60,7 @@ export interface Rulings {
   isNamed(name: string): boolean;
   /** Is this role a provider, whose writes are outside effects? */
   isOutside(role: string): boolean;
-  /** Does the file speak of the requests of this server of S3 as calls, as it did before objects were read? */
+  /** Does the file speak of the requests of this server of S3 as calls, and not of its objects? */
   namesCallsOf(server: string): boolean;
   /** Takes the id of an excuse. */
   isOverruled(excuse: string): boolean;
@@ -186,28 +186,18 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
   return (['with', 'without'] as const).every((side) => {
     if (entry[side]?.some(hasStrayWord)) return false;
     const given = (entry[side] ?? []).map(parseLine);
-    // A masked balance stands for the usual debit, and must not accept a second one.
-    const isUnusual = (line: string): boolean =>
-      parseLine(line).is === 'changed' && !ending.brief?.stoppedAt.includes(line);
-    const mayBeEarlier = side === 'without' || !ending.with.some(isUnusual);
-    return (
-      pairUp(given, ending[side], secrets, isLike) ||
-      (mayBeEarlier && pairUp(inTodaysForm(given, leftOut, ending.unmasked), ending[side], secrets, wasLike))
-    );
+    return readingsOf(given, side, ending, leftOut).some((reading) => pairUp(reading, ending[side], secrets));
   });
 }
 
-/** Does the value in an entry fit that in an ending's row? */
-type Likeness = (value: string, given: string, isChange: boolean) => boolean;
-
 /** One line for each pattern, and none left over: a perfect matching, by augmenting paths. */
-function pairUp(patterns: readonly Form[], lines: readonly string[], secrets: Secrets, isAlike: Likeness): boolean {
+function pairUp({ patterns, alsoFits }: Reading, lines: readonly string[], secrets: Secrets): boolean {
   if (patterns.length !== lines.length) return false;
   // An entry may have one secret in clear, and another masked.
   const rows = lines.map((line) => [line, secrets.shown(line)].map(parseLine));
   const hasCell = ({ cells, is }: Form, [column, given]: readonly [string, string]): boolean => {
     const value = cells.get(column);
-    return value !== undefined && isAlike(value, given, is === 'changed');
+    return value !== undefined && (isLike(value, given) || alsoFits?.(value, given, is === 'changed') === true);
   };
   const fits = (pattern: Form, row: readonly Form[]): boolean =>
     row.some((form) => areAlike(form, pattern)) &&
@@ -225,9 +215,8 @@ function pairUp(patterns: readonly Form[], lines: readonly string[], secrets: Se
 }
 
 /** `*` stands for any time, also for one that is shown as an offset. */
-const isLike: Likeness = (value, given) => value === given || (given === '*' && /^[+-]\d+[mhd]$/.test(value));
-
-const wasLike: Likeness = (...values) => isLike(...values) || wasShownAs(...values);
+const isLike = (value: string, given: string): boolean =>
+  value === given || (given === '*' && /^[+-]\d+[mhd]$/.test(value));
 
 function entryFor(ending: Ruled, because: string): Entry {
   const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);

@@ -1,18 +1,17 @@
 /** An entry of the known file, and the kinds of harm that it stands for. */
 import { z } from 'zod';
 import { type Ending, type EndingKind, endingKinds } from '../../../../core/evidence/exploration.ts';
-import { directed } from './known-columns.ts';
+import { withOneNameForScripts } from '../../../load/index.ts';
 
 const kindSchema = z.enum(Object.keys(endingKinds) as EndingKind[]);
 
-const writtenSchema = z.strictObject({
+export const entrySchema = z.strictObject({
   what: z.string().optional(),
   kind: kindSchema,
   /** Of endings that are only to review: what they would have been without their excuses. */
   'may-be': z.array(kindSchema).optional(),
   trials: z.array(z.string().regex(/^[\w-]+: /, 'expected the name of a trial')).min(1),
   tables: z.array(z.string()),
-  /** Files of version 0.2.0 lack them. */
   columns: z.array(z.string()).optional(),
   /** The columns that only some of its trials harm, with those trials. */
   'only-at': z.record(z.string(), z.array(z.string())).optional(),
@@ -23,9 +22,18 @@ const writtenSchema = z.strictObject({
   id: z.string().optional(),
   because: z.string().nullish(),
 });
-export type Entry = Readonly<z.infer<typeof writtenSchema>>;
+export type WrittenEntry = Readonly<z.infer<typeof entrySchema>>;
 
-export const entrySchema = writtenSchema.transform(withDirections);
+export interface Entry extends WrittenEntry {
+  readonly columns: string[];
+  /** The entry to compare with this ending, if its columns and trials depend on that. */
+  readonly fittedTo?: (ending: Ending, trial: string) => Entry;
+}
+
+export const withoutNumbers = (trial: string): string => withOneNameForScripts(trial.replace(/ #\d+/g, ''));
+export const journeyOf = (trial: string): string => trial.split(':', 1).join();
+/** Without the kind of failure: `place: api>db UPDATE users`. */
+export const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
 
 /** What an ending would be without its excuses. Whether each try has a row is a matter of design, not of chance. */
 export const excusedIn = ({ excuses = [] }: Ending): EndingKind[] =>
@@ -44,31 +52,4 @@ export function mayBeOf(entry: Entry, ending: Ending): boolean {
   const known = sidesIn(entry);
   const own = sidesOf(endingKinds[ending.kind].breaksPromise ? [ending.kind] : excusedIn(ending));
   return known.length === 0 || own.every((side) => known.includes(side));
-}
-
-/**
- * Up to version 0.6.0, `orders.*` did not say whether the row is missing or extra. The kind tells, but only for the
- * table that the entry is about: a loss may come with an extra row elsewhere, such as that of a dead job.
- */
-function withDirections(entry: Entry): Entry {
-  const { kind, what = '', tables, columns, 'only-at': onlyAt } = entry;
-  const harms = [kind, ...(entry['may-be'] ?? [])].filter((one) => one !== 'review');
-  const areAll = (harm: EndingKind): boolean => harms.length > 0 && harms.every((one) => one === harm);
-  const linesOf = (line: string): readonly string[] => {
-    const [, table] = /^(.*?)\.\*(?: |$)/.exec(line) ?? [];
-    if (table === undefined || /\((?:missing|extra)\)$/.test(line)) return [line];
-    const isSubject = tables.length === 1 || what.split(/[\s,;]+/).includes(table);
-    const hasTwo = columns?.some((other) => other !== line && other.startsWith(`${table}.*`));
-    if (isSubject && !hasTwo && areAll('lost')) return [directed(line, 'missing')];
-    if (isSubject && !hasTwo && areAll('doubled')) return [directed(line, 'extra')];
-    return [directed(line, 'missing'), directed(line, 'extra')];
-  };
-  const trialsByLine = Object.entries(onlyAt ?? {}).flatMap(([line, trials]) =>
-    linesOf(line).map((one) => [one, trials] as const),
-  );
-  return {
-    ...entry,
-    ...(columns && { columns: columns.flatMap(linesOf) }),
-    ...(onlyAt && { 'only-at': Object.fromEntries(trialsByLine) }),
-  };
 }

@@ -5,10 +5,11 @@ import { z } from 'zod';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
 import { KnownEndings } from './known.ts';
 import { entrySchema } from './known-entry.ts';
+import { migratedEntry } from './known-migration.ts';
 import { openYaml } from './yaml-file.ts';
 
 const fileSchema = z.strictObject({
-  endings: z.array(entrySchema).nullish(),
+  endings: z.array(entrySchema.transform(migratedEntry)).nullish(),
   questions: z.record(z.string(), z.string().nullable()).nullish(),
 });
 

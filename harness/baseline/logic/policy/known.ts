@@ -16,19 +16,14 @@ import {
 import { findingsOf } from '../../../../core/evidence/findings/index.ts';
 import { staleFirstSuffix } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { withOneNameForScripts } from '../../../load/index.ts';
-import { withoutActions, withoutDecline, withoutPart, withoutScripts } from '../model/index.ts';
+import { withoutActions, withoutDecline, withoutScripts } from '../model/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
-import { type Entry, excusedIn, mayBeOf } from './known-entry.ts';
+import { type Entry, excusedIn, journeyOf, mayBeOf, requestOf, withoutNumbers } from './known-entry.ts';
 
-const withoutNumbers = (trial: string): string => withOneNameForScripts(trial.replace(/ #\d+/g, ''));
 /**
  * A write without any check does its harm in either order. But a check that fails only if it comes first can be lost.
  */
 const withoutOrder = (trial: string): string => trial.replace(staleFirstSuffix, '');
-const journeyOf = (trial: string): string => trial.split(':', 1).join();
-/** Without the kind of failure: `place: api>db UPDATE users`. */
-const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
 const trialsOf = (ending: Ending, { trials }: Pick<Exploration, 'trials'>): string[] => [
   ...new Set(
     [ending.trial, ...trials.flatMap(({ name, endings }) => (endings.includes(ending.id) ? name : []))].map(
@@ -107,18 +102,11 @@ export class KnownEndings {
    */
   #entryNaming(ending: Ending, trial: string, isAnyTrial = false): Entry | undefined {
     const isHarm = wouldBeInvalid(ending) && ending.isConfirmed !== false;
-    // Version 0.3.0 could only ask about a reference that is left behind, so its entries lack that column.
+    // A reference that is left behind is known if the question about its column is.
     const unseen = outdatedIn(ending).filter((column) => this.#questions.includes(column));
     const columns = columnsIn(ending).filter((column) => !unseen.includes(column));
-    const hasTrial = (entry: Entry): boolean =>
-      // Version 0.2.0 did not cut a test into parts.
-      entry.trials
-        .map(withoutNumbers)
-        .includes(withoutNumbers(entry.columns ? trial : trial.replace(/^[^:]+/, withoutPart)));
-    const hasRequest = (entry: Entry): boolean =>
-      entry.trials.map(requestOf).includes(requestOf(trial)) ||
-      // Version 0.2.0 did not record the further requests that led to a known ending.
-      (entry.columns === undefined && entry.trials.map(journeyOf).includes(withoutPart(ending.journey)));
+    const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
+    const hasRequest = ({ trials }: Entry): boolean => trials.map(requestOf).includes(requestOf(trial));
     const hasPlace = columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest;
     // A missing fence is another bug than a missing idempotency key, although both double the same row.
     const mayHaveHarm = ({ id, what, trials }: Entry): boolean =>
@@ -131,10 +119,11 @@ export class KnownEndings {
     const hasKind = (entry: Entry): boolean =>
       (breaksPromise(ending) && isOfKind(entry, ending)) ||
       (isHarm ? isOfKind(entry, ending) || (isAnyTrial && mayLackExcuse(entry)) : mayBeOf(entry, ending));
-    const fitting = this.#entries.filter((entry) => entry.checker === undefined && hasKind(entry) && fits(entry));
+    const fitting = this.#entries
+      .map((entry) => entry.fittedTo?.(ending, trial) ?? entry)
+      .filter((entry) => entry.checker === undefined && hasKind(entry) && fits(entry));
     const covers = (entry: Entry, column: string): boolean =>
-      (entry.columns?.includes(column) ?? coversByTable(entry, column, ending)) &&
-      fits({ ...entry, trials: entry['only-at']?.[column] ?? entry.trials });
+      entry.columns.includes(column) && fits({ ...entry, trials: entry['only-at']?.[column] ?? entry.trials });
     if (!columns.every((column) => fitting.some((entry) => covers(entry, column)))) return undefined;
     const own = fitting.filter((entry) => columns.length === 0 || columns.some((column) => covers(entry, column)));
     return own.find(hasTrial) ?? own[0];
@@ -224,16 +213,6 @@ function byFinding(endings: readonly Ending[], exploration: Exploration): readon
     return finding === undefined || columnsIn(ending).length === 0 ? ending.id : `${finding.id} ${ending.kind}`;
   };
   return [...Map.groupBy(endings, keyOf).values()];
-}
-
-/** For an entry without `columns`. If its `what` names columns of the table, the ending must differ in one of them. */
-function coversByTable({ tables, what = '' }: Entry, column: string, ending: Ending): boolean {
-  const wordsOf = (text: string): readonly string[] => text.split(/[\s,;]+/);
-  const all = [...columnsIn(ending), ...wordsOf(ending.summary)];
-  return tables.some((table) => {
-    const named = wordsOf(what).filter((word) => word.startsWith(`${table}.`) && !tables.includes(word));
-    return column.startsWith(`${table}.`) && (named.length === 0 || named.some((one) => all.includes(one)));
-  });
 }
 
 /** A trial that was not made says nothing. One that is not planned any more is gone with its request. */

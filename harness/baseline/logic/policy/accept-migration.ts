@@ -2,7 +2,28 @@
  * Accept files outlive the version that printed their lines. The first version showed some effects in another form, so
  * an entry also matches in the form that it would be printed in today.
  */
-import { type Form, isDifference, isFormula, withColumns } from '../model/index.ts';
+import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { type Form, isDifference, isFormula, parseLine, withColumns } from '../model/index.ts';
+
+/** The lines of one side of an entry, and which values of an ending's row their values stand for besides their own. */
+export interface Reading {
+  readonly patterns: readonly Form[];
+  readonly alsoFits?: (value: string, given: string, isChange: boolean) => boolean;
+}
+
+/** The file has no version, and what a line has meant depends on the ending. So an entry may have two readings. */
+export function readingsOf(
+  patterns: readonly Form[],
+  side: 'with' | 'without',
+  ending: Pick<Ending, 'with' | 'brief'> & { readonly unmasked?: readonly string[] | undefined },
+  leftOut: readonly string[],
+): readonly Reading[] {
+  // A masked balance stands for the usual debit, and must not accept a second one.
+  const isUnusual = (line: string): boolean =>
+    parseLine(line).is === 'changed' && !ending.brief?.stoppedAt.includes(line);
+  if (side === 'with' && ending.with.some(isUnusual)) return [{ patterns }];
+  return [{ patterns }, { patterns: inTodaysForm(patterns, leftOut, ending.unmasked), alsoFits: wasShownAs }];
+}
 
 /** Such as `$1,200.50`, as PostgreSQL prints `money` in the locales C and en_US. */
 const money = /^(-?)\$([\d,]+\.\d\d)$/;
@@ -13,7 +34,7 @@ const maskedNumber = /^[^\p{L}\p{N}]*\*[^\p{L}\p{N}]*$/u;
  * Is `value` what an entry's `given` is today? A number in text or of type `money` used to show as its new value, which
  * was masked because it differs in each run. Now it shows as a difference.
  */
-export function wasShownAs(value: string, given: string, isChange: boolean): boolean {
+function wasShownAs(value: string, given: string, isChange: boolean): boolean {
   if (maskedNumber.test(given)) return value === '*' || isFormula(value) || (isChange && isDifference(value));
   const [, sign, amount] = money.exec(given) ?? [];
   return amount !== undefined && value === String(Number(sign + amount.replaceAll(',', '')));
@@ -23,7 +44,7 @@ export function wasShownAs(value: string, given: string, isChange: boolean): boo
  * `leftOut`: tables that are no longer compared, such as keys of Redis that expire within the horizon. As
  * `table.column`, the masks that once covered all rows of all journeys.
  */
-export function inTodaysForm(
+function inTodaysForm(
   forms: readonly Form[],
   leftOut: readonly string[],
   unmasked: readonly string[] = [],
