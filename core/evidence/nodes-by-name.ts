@@ -5,16 +5,7 @@
 import type { EvidenceNode, RunEvidence } from './run.ts';
 import { isFromProxies } from './signals.ts';
 
-/** `order-1` is one of `order`, and `order-api-1` is not. */
-export function hasRole(node: string, role: string): boolean {
-  return node === role || roleByName(node) === role;
-}
-
-function roleByName(node: string): string {
-  return node.replace(/-\d+$/, '');
-}
-
-/** Every node that this evidence mentions. */
+/** Every node that this evidence mentions. `order-1` is one of `order`, and `order-api-1` is not. */
 export function nodesByName({
   replicas,
   signals,
@@ -23,5 +14,5 @@ export function nodesByName({
   const names = new Set(replicas);
   for (const sample of signals) if (!isFromProxies(sample)) names.add(sample.node);
   for (const { from, to } of traffic) names.add(from).add(to);
-  return [...names].map((name) => ({ name, role: roleByName(name) }));
+  return [...names].map((name) => ({ name, role: name.replace(/-\d+$/, '') }));
 }

@@ -46,10 +46,8 @@ export async function publishSoFar(run: Identity, exploration: Exploration, io: 
   const doubt = `it is under way, or was killed; then continue with: harness explore --resume ${runDirectory}`;
   const soFar = { ...exploration, doubts: [doubt, ...exploration.doubts], needs: [] };
   const input = maskedResults(await resultsOf(run, soFar, []), secrets);
-  await writeFile(
-    path.join(runDirectory, runFiles.exploration),
-    `${JSON.stringify(versioned({ ...input.evidence.exploration }))}\n`,
-  );
+  const stored = versioned({ ...input.evidence.exploration });
+  await writeFile(path.join(runDirectory, runFiles.exploration), `${JSON.stringify(stored)}\n`);
   const pages = config.reporters.filter((name) => name === 'html' || name === 'markdown');
   const { colour, stdout, stderr } = io;
   await runReporters(registry.reporters, pages, input, { runDirectory, colour, stdout, stderr });

@@ -10,7 +10,7 @@ import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { findFile, modelNames } from '../../check/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { runFiles, settingsIn } from '../../run/index.ts';
+import { runFiles } from '../../run/index.ts';
 
 export interface CheckInput {
   readonly file: string;
@@ -61,13 +61,10 @@ export function refuseWithoutModel({ file, run }: CheckInput): void {
 async function workloadOf(file: string): Promise<string | undefined> {
   if (!existsSync(file)) return undefined;
   try {
-    const { config } = settingsIn(JSON.parse(await readFile(file, 'utf8')), path.dirname(file)) as {
-      readonly config: { readonly workload: unknown };
-    };
+    const { config } = JSON.parse(await readFile(file, 'utf8')) as { readonly config: { readonly workload: unknown } };
     if (typeof config.workload !== 'string') throw new Error('the name of the workload is missing');
     return config.workload;
   } catch (cause) {
-    if (cause instanceof UsageError) throw cause;
     throw new UsageError(
       {
         code: 'run-unreadable',

@@ -65,7 +65,7 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
   );
   const runs = await loadsFor('recheck', args, context);
   const { directory, findings } = await runToRecheck(args, runs, async (run) => effectsOf(run)?.judged, 'test');
-  const { judged: earlier, recording } = (await effectsOf(directory)) as Required<EffectsEvidence>;
+  const { judged: earlier, recording } = effectsOf(directory) as Required<EffectsEvidence>;
   const { runsDirectory = defaults.runsDirectory } = await settingsIn(args, context);
   const setup = await readRunSetup(directory, registry, (stored, run) =>
     rediscover(stored, run, workingDirectory, runsDirectory),

@@ -11,6 +11,7 @@ import { z } from 'zod';
 import { composeVerdict } from '../../../checkers/index.ts';
 import type { FaultRecord, RunEvidence } from '../../../core/evidence/index.ts';
 import { nodesByName } from '../../../core/evidence/nodes-by-name.ts';
+import { noEvidence } from '../../../core/evidence/run.ts';
 import { type Operation, readHistory } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import {
@@ -71,16 +72,14 @@ export async function judgeCutOff(directory: string, registry: Registry): Promis
   const signals = await readStoredSignals(directory);
   const nemeses = config.nemeses.map(({ name }) => name);
   const evidence: RunEvidence = {
+    ...noEvidence,
     history: operations.map((operation) =>
       withoutCertainty(operation, workload?.functions[operation.f]?.pure === true),
     ),
-    traffic: [],
     signals,
     ...(await readNodeLogs(directory, { parseLog: () => undefined })),
     faults: nemeses.filter((name) => name !== 'none').map(unrecorded),
-    windows: [],
     nodes: nodesByName({ replicas: [], signals, traffic: [] }),
-    replicas: [],
     ...(config.attach === undefined ? {} : { attached: true }),
     target,
     workload: config.workload,

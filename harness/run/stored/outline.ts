@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { z } from 'zod';
 import type { FaultRecord } from '../../../core/evidence/index.ts';
+import { noEvidence } from '../../../core/evidence/run.ts';
 import type { RunVerdict } from '../../../core/history/index.ts';
 import type { ReportInput, RunSummary } from '../../../reports/index.ts';
 import { runFiles } from './files.ts';
@@ -59,27 +60,15 @@ export async function readRunOutline(directory: string): Promise<ReportInput> {
     if (data === undefined) throw new Error(`${name} has no valid ${issue?.path.join('.') ?? 'content'}`);
     return data;
   };
+  const settings = z.preprocess((stored) => settingsIn(stored, directory), header);
   // One after the other, so that the reason is always that of the first file.
-  const { summary } = await read(
-    runFiles.run,
-    z.preprocess((stored) => settingsIn(stored, directory), header),
-  );
+  const { summary } = await read(runFiles.run, settings);
   const found = await read(runFiles.verdict, verdict);
   const records = await read(runFiles.faults, faults);
+  const { workload, nemeses } = summary;
   return {
     run: { ...(summary as unknown as RunSummary), runDirectory: directory },
     verdict: found as unknown as RunVerdict,
-    evidence: {
-      history: [],
-      traffic: [],
-      logs: [],
-      faults: records as unknown as readonly FaultRecord[],
-      windows: [],
-      signals: [],
-      nodes: [],
-      replicas: [],
-      workload: summary.workload,
-      nemeses: summary.nemeses,
-    },
+    evidence: { ...noEvidence, faults: records as unknown as readonly FaultRecord[], workload, nemeses },
   };
 }

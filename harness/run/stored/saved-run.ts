@@ -10,6 +10,7 @@ import { z } from 'zod';
 import type {
   FaultRecord,
   LogRecord,
+  RunControl,
   RunEvidence,
   RunOutline,
   SignalSample,
@@ -38,20 +39,7 @@ export interface FinishedRun {
   readonly report: ReportInput;
 }
 
-type EvidenceHeader = Pick<
-  RunEvidence,
-  | 'windows'
-  | 'nodes'
-  | 'replicas'
-  | 'attached'
-  | 'target'
-  | 'workload'
-  | 'initial'
-  | 'nemeses'
-  | 'recovery'
-  | 'cpu'
-  | 'revision'
-> & {
+type EvidenceHeader = Omit<RunEvidence, 'history' | 'traffic' | 'signals' | 'logs' | 'faults'> & {
   readonly controlBug?: string;
 };
 
@@ -66,17 +54,9 @@ const runHeader = z.object({
 /** Writes the files that need the results of the whole run. `report` is masked already, by `secrets`. */
 export async function saveRun({ config, report }: FinishedRun, secrets = secretsOf(config)): Promise<void> {
   const { verdict, run, evidence } = report;
-  const { windows, nodes, replicas, attached, target, workload, initial, nemeses, control, recovery, revision } =
-    evidence;
-  const header: EvidenceHeader = {
-    windows,
-    nodes,
-    replicas,
-    ...defined({ attached, target, initial, recovery, cpu: evidence.cpu, revision }),
-    workload,
-    nemeses,
-    ...(control === undefined ? {} : { controlBug: control.bug }),
-  };
+  const { windows, nodes, replicas, attached, target, workload, initial, nemeses, recovery, cpu, revision } = evidence;
+  const ifAny = defined({ attached, target, initial, recovery, cpu, revision, controlBug: evidence.control?.bug });
+  const header: EvidenceHeader = { windows, nodes, replicas, workload, nemeses, ...ifAny };
   const file = (name: string) => path.join(run.runDirectory, name);
   await writeFile(file(runFiles.faults), asJson(evidence.faults));
   await writeFile(file(runFiles.verdict), asJson(verdict));
@@ -113,19 +93,16 @@ export async function readRun(
     const migration = migrationOf(json, directory);
     const { summary, evidence, ...stored } = runHeader.parse(migration.settings(json));
     const config = locatedConfig(stored, directory);
-    const { controlBug, ...header } = evidence as unknown as EvidenceHeader;
+    const { controlBug: bug, ...header } = evidence as unknown as EvidenceHeader;
     const complete = (record: TrafficRecord): TrafficRecord => migration.request(record, registry.conventions);
-    const trafficIn = async (
-      folder: string,
-      run: RunOutline,
-      revealing?: Secrets,
-    ): Promise<readonly TrafficRecord[]> => {
-      const found = findLargeFile(folder, runFiles.traffic);
-      return found === undefined ? [] : readTraffic(found, registry, run, { complete, secrets: revealing });
+    const recordsIn = async (folder: string, run: RunOutline, secrets?: Secrets): Promise<Omit<RunControl, 'bug'>> => {
+      const traffic = findLargeFile(folder, runFiles.traffic);
+      return {
+        traffic: traffic === undefined ? [] : await readTraffic(traffic, registry, run, { complete, secrets }),
+        faults: (await readJson(path.join(folder, runFiles.faults))) as readonly FaultRecord[],
+      };
     };
-    const faultsIn = async (folder: string): Promise<readonly FaultRecord[]> =>
-      (await readJson(path.join(folder, runFiles.faults))) as readonly FaultRecord[];
-    const control = file(runFiles.control);
+    const control = bug && { bug, ...(await recordsIn(file(runFiles.control), { nodes: [] })) };
     const lines = async <T>(name: string) =>
       existsSync(file(name)) ? (await readJsonLines(file(name), (value) => value as T)).values : [];
     const optional = async (part: 'ledger' | 'journeys' | 'linkLoad' | 'coverage'): Promise<object> =>
@@ -139,22 +116,15 @@ export async function readRun(
         evidence: migration.evidence({
           ...header,
           history: (await readHistory(file(runFiles.history))).operations,
-          traffic: await trafficIn(directory, header, secrets),
+          ...(await recordsIn(directory, header, secrets)),
           signals: await readStoredSignals(directory),
           logs: await lines<LogRecord>(runFiles.events),
-          faults: await faultsIn(directory),
           ...(await optional('ledger')),
           ...(await optional('journeys')),
           ...(await optional('linkLoad')),
           ...(await optional('coverage')),
           ...defined({ effects: readEffects(directory), exploration: readExploration(directory) }),
-          ...(controlBug !== undefined && {
-            control: {
-              bug: controlBug,
-              faults: await faultsIn(control),
-              traffic: await trafficIn(control, { nodes: [] }),
-            },
-          }),
+          ...(control && { control }),
         }),
       },
     };
@@ -235,10 +205,8 @@ export async function readStoredConfig(directory: string, filesInstead: FilesIns
   const file = [runFiles.begun, runFiles.run].map((name) => path.join(directory, name)).find((one) => existsSync(one));
   if (file === undefined) await finishedRunDirectory(directory);
   return unlessUnreadable(directory, async () => {
-    const header = runHeader
-      .pick({ config: true, workingDirectory: true })
-      .parse(settingsIn(await readJson(file ?? ''), directory));
-    const stored = realSettings(directory, header);
+    const settings = settingsIn(await readJson(file ?? ''), directory);
+    const stored = realSettings(directory, runHeader.pick({ config: true, workingDirectory: true }).parse(settings));
     const instead = filesInstead(stored, directory);
     const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);
     refuseMissingFiles(config, instead);

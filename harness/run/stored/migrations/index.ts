@@ -47,22 +47,20 @@ export const settingsIn = (stored: unknown, directory: string): unknown =>
   migrationOf(stored, directory).settings(stored);
 
 /** `undefined`: the run has none. */
-export const readExploration = (directory: string): Exploration | undefined =>
-  readPart<Exploration>(directory, runFiles.exploration, (stored, { exploration }) => exploration(stored));
+export function readExploration(directory: string): Exploration | undefined {
+  const [stored, migration] = readPart<Exploration>(directory, runFiles.exploration);
+  return stored && migration.exploration(stored);
+}
 
 /** `undefined`: the run has none. Format 1 has the same content. */
 export const readEffects = (directory: string): EffectsEvidence | undefined =>
-  readPart<EffectsEvidence>(directory, runFiles.effects, same);
+  readPart<EffectsEvidence>(directory, runFiles.effects)[0];
 
-function readPart<Part>(
-  directory: string,
-  name: string,
-  migrate: (part: Part, by: Migration) => Part,
-): Part | undefined {
+function readPart<Part>(directory: string, name: string): readonly [Part | undefined, Migration] {
   const file = path.join(directory, name);
-  if (!existsSync(file)) return undefined;
+  if (!existsSync(file)) return [undefined, none];
   const { schemaVersion, ...part } = JSON.parse(readFileSync(file, 'utf8')) as { readonly schemaVersion?: unknown };
-  return migrate(part as Part, migrationOf({ schemaVersion }, directory));
+  return [part as Part, migrationOf({ schemaVersion }, directory)];
 }
 
 /** The entries among the lines of `trials.jsonl`. */

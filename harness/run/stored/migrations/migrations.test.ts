@@ -49,7 +49,7 @@ it.each([
   const request = { at: 0, name: 'UPDATE jobs', to: 'db' };
   const facts = {
     ...{ node: 'worker-1', role: 'worker', held: request, place: '', places: [], customers: [], ...given },
-    ...{ pausedAt: 0, resumedAt: 3e9, staleWrite: { fate: 'applied' } },
+    ...{ pausedAt: 0, resumedAt: 3e9, staleWrite: { fate: 'applied' }, work: [] },
     successor: { node: 'worker-2', how: 'took over', request, ...given.successor },
   };
   const fault = { id: 'pause-leader-1', nemesis: 'pause-leader', targets: [], startedAt: 0, proofs: [], facts };

@@ -1,11 +1,6 @@
 /** What runs of format 1 may lack in their settings, their summary and their evidence. */
-import {
-  type FaultRecord,
-  factsOf,
-  type RunEvidence,
-  requestKinds,
-  type TrafficRecord,
-} from '../../../../core/evidence/index.ts';
+import { type FaultRecord, factsOf } from '../../../../core/evidence/faults.ts';
+import { type RunEvidence, requestKinds, type TrafficRecord } from '../../../../core/evidence/index.ts';
 import { nodesByName } from '../../../../core/evidence/nodes-by-name.ts';
 import { takeover } from '../../../../core/evidence/takeover.ts';
 import { defined } from '../../../../core/util/defined.ts';
