@@ -116,7 +116,7 @@ runs:
         # Runs are named by their time, so the newest is copied last.
         for file in "$RUNS"/*/exploration.json; do mkdir -p -- "${KEPT%/*}"; cp -- "$file" "$KEPT"; done
         # A run of `harness test` has the same among its effects.
-        judged='const { judged } = JSON.parse(fs.readFileSync(0, "utf8")); if (judged) fs.writeFileSync(process.env.KEPT, JSON.stringify(judged))'
+        judged='const { schemaVersion, judged } = JSON.parse(fs.readFileSync(0, "utf8")); if (judged) fs.writeFileSync(process.env.KEPT, JSON.stringify({ schemaVersion, ...judged }))'
         for file in "$RUNS"/*/effects.json; do mkdir -p -- "${KEPT%/*}"; node -e "$judged" < "$file"; done
     - uses: actions/cache/save@v6
       if: ${{ !cancelled() && steps.plan.outcome == 'success' && inputs.shard == '' && inputs.changed == '' }}

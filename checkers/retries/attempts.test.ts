@@ -1,13 +1,16 @@
 import { expect, it } from 'vitest';
-import { nodesByName } from '../../core/evidence/nodes-by-name.ts';
+import { hasRole } from '../../core/evidence/nodes-by-name.ts';
 import { goldenNodes } from '../test-support/evidence.ts';
 import { stormFacts, stormRun } from '../test-support/storm.ts';
 import { attemptsOn } from './attempts.ts';
 import { checkBoundedRetries } from './index.ts';
 
 it('the name of a node is its role, with or without a number at the end', () => {
-  const nodes = nodesByName({ replicas: ['order', 'order-12', 'order-api-1', 'orders-1'], signals: [], traffic: [] });
-  expect(nodes.map(({ role }) => role)).toEqual(['order', 'order', 'order-api', 'orders']);
+  expect(['order', 'order-1', 'order-12', 'order-api-1', 'orders-1'].filter((node) => hasRole(node, 'order'))).toEqual([
+    'order',
+    'order-1',
+    'order-12',
+  ]);
 });
 
 it.each([

@@ -1,11 +1,20 @@
 /**
- * Roles by the names of nodes: for evidence that doesn't say which node had which role, such as that of a run that
- * was killed.
+ * Roles by the names of nodes: for evidence that doesn't say which node had which role, because its run was killed, or
+ * because a program made it up.
  */
 import type { EvidenceNode, RunEvidence } from './run.ts';
 import { isFromProxies } from './signals.ts';
 
-/** Every node that this evidence mentions. `order-1` is one of `order`, and `order-api-1` is not. */
+/** `order-1` is one of `order`, and `order-api-1` is not. */
+export function hasRole(node: string, role: string): boolean {
+  return node === role || roleByName(node) === role;
+}
+
+function roleByName(node: string): string {
+  return node.replace(/-\d+$/, '');
+}
+
+/** Every node that this evidence mentions. */
 export function nodesByName({
   replicas,
   signals,
@@ -14,5 +23,5 @@ export function nodesByName({
   const names = new Set(replicas);
   for (const sample of signals) if (!isFromProxies(sample)) names.add(sample.node);
   for (const { from, to } of traffic) names.add(from).add(to);
-  return [...names].map((name) => ({ name, role: name.replace(/-\d+$/, '') }));
+  return [...names].map((name) => ({ name, role: roleByName(name) }));
 }
