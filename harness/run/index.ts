@@ -56,7 +56,7 @@ export {
 } from './stage/patience.ts';
 export type { Clock, HorizonWait, Settler, Waited } from './stage/settle.ts';
 export { isLongRun, runFiles } from './stored/files.ts';
-export { logIn, readEffects, readExploration, settingsIn, versioned } from './stored/migrations/index.ts';
+export { logIn, readEffects, readExploration, versioned } from './stored/migrations/index.ts';
 export { readRunOutline } from './stored/outline.ts';
 export { expectOutput, maskAbandonedOutput, maskOutput } from './stored/output.ts';
 export { locatedConfig, type StoredConfig, storedConfig, withRelativePaths } from './stored/project-paths.ts';
