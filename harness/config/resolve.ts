@@ -36,6 +36,8 @@ export interface ResolveOptions extends ConfigSources {
         | 'command'
         | 'test'
         | 'acceptFile'
+        | 'readBack'
+        | 'compareLibraries'
         | 'findsLines'
         | 'discovery'
         | 'budgetMs'

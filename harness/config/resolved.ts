@@ -43,6 +43,10 @@ export const resolvedConfigSchema = z
     test: z.array(z.string()).readonly().exactOptional(),
     /** File that lists accepted endings and ignored tables. Absent: the usual file. */
     acceptFile: name.exactOptional(),
+    /** Paths that are read after each trial of the command, with spaces between them. */
+    readBack: name.exactOptional(),
+    /** The data of well-known job queues and web frameworks are compared like any others. */
+    compareLibraries: z.literal(true).exactOptional(),
     /** `--no-lines`: the services load no hook that finds lines of code. */
     findsLines: z.literal(false).exactOptional(),
     /** Present if `target` was generated from the working directory, with these flags. */

@@ -8,7 +8,7 @@ import type { Share } from './parts/index.ts';
 /** Throws a `UsageError` before anything starts. */
 export async function useOfCommand(prepared: PreparedRun, argv: readonly string[], share: Share): Promise<Use> {
   const { config, target } = prepared;
-  const options = { only: [], acceptFile: share.options.acceptFile, test: [...(config.test ?? [])] };
+  const options = { ...share.options, test: [...(config.test ?? [])] };
   const source = await sourceOfCommand(argv, options, target, config);
   return async (run, deployment) => {
     try {

@@ -7,10 +7,19 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a trial of `harness test`', patient, 
   it.each([
     ['reads back', 'read', 'off', 2, /GET \/orders\/:id.*items/],
     ["has the script's own check", 'check', 'off', 2, /test failed/],
+    ['reads back what --read-back names', 'named', 'off', 2, /GET \/counts\/:id.*items/],
     ['passes the repair in a group', 'read', 'on', 0, /VALID/],
   ])('%s', async (_, MODE, FIX, expected, text) => {
     const project = await projectOf('seen-from-outside');
-    const more = ['--nemesis', 'lost-response:to=db', '--lanes', '1', '--time', '1'];
+    const more = [
+      '--nemesis',
+      'lost-response:to=db',
+      '--lanes',
+      '1',
+      '--time',
+      '1',
+      ...(MODE === 'named' ? ['--read-back', '/counts/$SEAMPROOF_ID'] : []),
+    ];
     const { code, stdout } = await project.test({
       command: 'sh journey.sh',
       horizon: '1s',

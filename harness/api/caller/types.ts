@@ -43,6 +43,8 @@ export const ofSystem = [
   'only',
   'skip',
   'ageing',
+  'compareLibraries',
+  'readBack',
 ] as const satisfies readonly (keyof CommandOptions)[];
 
 /** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
@@ -56,8 +58,6 @@ export const ofExplore = [
   'allowWrites',
   'reset',
   'killStores',
-  'compareLibraries',
-  'readBack',
   'crashPoints',
 ] as const satisfies readonly (keyof ExploreOptions)[];
 
@@ -89,6 +89,10 @@ export interface CommandOptions {
   readonly skip?: string | readonly string[];
   /** Ends leases early, and sets timestamps back so that recovery jobs come sooner. Default: on. */
   readonly ageing?: boolean;
+  /** Compares all data of well-known job queues and web frameworks. */
+  readonly compareLibraries?: boolean;
+  /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
+  readonly readBack?: string;
 }
 
 /** The flags of `harness explore`. */
@@ -111,10 +115,6 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly reset?: string;
   /** Also kills stores and brokers that the run didn't start, which may lose their data. */
   readonly killStores?: boolean;
-  /** Compares all data of well-known job queues and web frameworks. */
-  readonly compareLibraries?: boolean;
-  /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
-  readonly readBack?: string;
   /** On Kubernetes: also the trials that kill. */
   readonly crashPoints?: boolean;
 }

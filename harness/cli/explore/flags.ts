@@ -80,17 +80,6 @@ const own: readonly Omit<Flag, 'group'>[] = [
     defaultText: 'on',
   },
   {
-    name: 'read-back',
-    kind: 'list',
-    placeholder: 'path',
-    description: 'For a command: also GET this after each trial; it may have $SEAMPROOF_ID. Can be given several times',
-  },
-  {
-    name: 'compare-libraries',
-    kind: 'switch',
-    description: 'Compare all data of well-known job queues and web frameworks',
-  },
-  {
     name: 'allow-writes',
     kind: 'switch',
     description: 'Set timestamps back also in databases that the run did not start, as with --attach',

@@ -11,7 +11,7 @@ import { configOf } from '../config-of.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';
 import { lanesWanted } from '../lanes/command.ts';
 import { shardOf } from '../shard.ts';
-import { budgetMsIn, discoverSystem, journeyOptionsIn, listOf, sinceIn, wrong } from '../system/options.ts';
+import { budgetMsIn, discoverSystem, journeyOptionsIn, listOf, sinceIn } from '../system/options.ts';
 
 export async function exploreSettingsOf(args: Arguments, context: RegistryContext): Promise<ExploreSettings> {
   const budgetMs = budgetMsIn(args);
@@ -42,19 +42,9 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     const since = options.since !== undefined && existsSync(options.since) ? options.since : undefined;
     return { config: { ...config, ...output }, options: { ...options, since, ...defined({ budgetMs }) }, done };
   }
-  const readBack = listOf(args['read-back']).join(' ') || undefined;
-  if (readBack?.split(' ').some((one) => !one.startsWith('/')))
-    throw wrong('read-back', readBack, "a path in single quotes, such as '/orders?key=$SEAMPROOF_ID'");
-  if (readBack !== undefined && journey.command === undefined)
-    throw new UsageError({
-      code: 'conflicting-settings',
-      happened: '--read-back is for a command as the journey',
-      advice: "in a journey, write: await t.readBack('/orders')",
-    });
   const options: ExploreOptions = {
     ...journey,
     ...defined({
-      readBack,
       budgetMs,
       shard: shardOf(args['shard']),
       reset: args['reset']?.toString(),
@@ -70,7 +60,6 @@ export async function exploreSettingsOf(args: Arguments, context: RegistryContex
     ...(args['lines'] === false && { findsLines: false }),
     crashPoints: args['crash-points'] === true,
     killStores: args['kill-stores'] === true,
-    compareLibraries: args['compare-libraries'] === true,
     allowWrites: args['allow-writes'] === true,
   };
   return { config: { ...given, ...defined({ lanes: lanesWanted(args) }) }, options, done: [] };

@@ -63,6 +63,17 @@ export const systemFlags: readonly Omit<Flag, 'group'>[] = [
     defaultText: usualAcceptFile,
   },
   {
+    name: 'read-back',
+    kind: 'list',
+    placeholder: 'path',
+    description: 'For a command: also GET this after each trial; it may have $SEAMPROOF_ID. Can be given several times',
+  },
+  {
+    name: 'compare-libraries',
+    kind: 'switch',
+    description: 'Compare all data of well-known job queues and web frameworks',
+  },
+  {
     name: 'lines',
     kind: 'switch',
     description: 'Find the line of code that sends each request; --no-lines loads no hook into your services',

@@ -74,7 +74,7 @@ function planOptionsIn(
 export function journeyOptionsIn(
   args: Arguments,
   name: 'test' | 'explore',
-): { command?: string[]; test?: string[]; acceptFile?: string } {
+): { command?: string[]; test?: string[]; acceptFile?: string; readBack?: string; compareLibraries?: true } {
   const command = args['command'] === undefined ? undefined : listOf(args['command']);
   if (command !== undefined && !command[0]?.trim())
     throw new UsageError({
@@ -92,7 +92,20 @@ export function journeyOptionsIn(
   const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
     throw wrong('accept-file', acceptFile, 'a file that exists');
-  return { ...defined({ command, test }), ...(acceptFile !== usualAcceptFile && { acceptFile }) };
+  const readBack = listOf(args['read-back']).join(' ') || undefined;
+  if (readBack?.split(' ').some((one) => !one.startsWith('/')))
+    throw wrong('read-back', readBack, "a path in single quotes, such as '/orders?key=$SEAMPROOF_ID'");
+  if (readBack !== undefined && command === undefined)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: '--read-back is for a command as the journey',
+      advice: "in a journey, write: await t.readBack('/orders')",
+    });
+  return {
+    ...defined({ command, test, readBack }),
+    ...(acceptFile !== usualAcceptFile && { acceptFile }),
+    ...(args['compare-libraries'] === true && { compareLibraries: true }),
+  };
 }
 
 /** For a command without a target file, generates one from the working directory. Otherwise the result is empty. */

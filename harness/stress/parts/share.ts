@@ -96,6 +96,7 @@ export class Share {
     const ages = config.ages !== false && config.attach === undefined;
     const options = {
       ...{ hasNoTargetFile: false, only: [], skip: [], acceptFile, ages, allowWrites: false },
+      ...defined({ readBack: config.readBack, compareLibraries: config.compareLibraries }),
       ...defined({ command: config.command && [...config.command], changed, lane: wishes.lane, claims: wishes.claims }),
     };
     return new Share({ wishes, known, rulings, options }, io, stopping);

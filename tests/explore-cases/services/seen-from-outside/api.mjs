@@ -15,5 +15,6 @@ serve({
     await place().catch(place);
     return [201, {}, process.env.MODE === 'check' ? { 'x-count': counts.get(id) } : {}];
   },
+  'GET /counts/:id': (_, id) => [200, { items: counts.get(id) ?? 0 }],
   'GET /orders/:id': (_, id) => [200, process.env.MODE === 'read' ? { items: counts.get(id) } : {}],
 });
