@@ -14,6 +14,8 @@ type Direction = 'missing' | 'extra';
 
 export const directed = (line: string, direction: Direction): string => `${line} (${direction})`;
 
+export const isDirected = (line: string): boolean => /\((?:missing|extra)\)$/.test(line);
+
 /**
  * `users.logins` for a row with another value. A whole row is `orders.* (missing)`, so that a new column makes
  * nothing new, with what tells it from the other rows of its table: `payments.* kind=refund (extra)`.

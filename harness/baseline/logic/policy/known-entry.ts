@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { type Ending, type EndingKind, endingKinds } from '../../../../core/evidence/exploration.ts';
 import { withOneNameForScripts } from '../../../load/index.ts';
+import { columnsIn, isDirected } from './known-columns.ts';
 
 const kindSchema = z.enum(Object.keys(endingKinds) as EndingKind[]);
 
@@ -47,9 +48,12 @@ const sidesOf = (kinds: readonly EndingKind[]): readonly Side[] =>
 
 const sidesIn = (entry: Entry): readonly Side[] => sidesOf([entry.kind, ...(entry['may-be'] ?? [])]);
 
-/** For an ending that is not a confirmed harm. An entry that names no harm either stands for any. */
+/** For an ending that is not a confirmed harm. Without `may-be`, an entry to review doesn't say what it may be. */
 export function mayBeOf(entry: Entry, ending: Ending): boolean {
   const known = sidesIn(entry);
   const own = sidesOf(endingKinds[ending.kind].breaksPromise ? [ending.kind] : excusedIn(ending));
-  return known.length === 0 || own.every((side) => known.includes(side));
+  if (known.length === 0) return own.length === 0 || entry['may-be'] === undefined;
+  // A row says whether it is missing or extra, but a column that no rule names may have moved either way.
+  if (own.length === 0) return columnsIn(ending).every(isDirected);
+  return own.every((side) => known.includes(side));
 }

@@ -243,6 +243,39 @@ describe.each([{}, { isUnderLoad: true } as const])('a known loss of invoices, w
     expect([knownAs('lost'), knownAs('doubled')]).toEqual(['', undefined]);
   });
 
+  it('that version 0.6.0 has recorded with an excuse hides no double', () => {
+    const summary = 'the customer saw success, but something is missing in invoices';
+    const { file, mark } = recorded(seen({ ...missing, summary, ...excused('lost') }));
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/ \(missing\)| +may-be:\n.*\n/g, ''));
+    const knownAs = (ending: object) => mark(seen(ending)).endings[0]?.knownBecause;
+    expect([knownAs({ ...missing, ...excused('lost') }), knownAs({ ...extra, ...excused('doubled') })]).toEqual([
+      '',
+      undefined,
+    ]);
+  });
+
+  it('of version 0.6.0 still matches if a failed check names the table of an extra row', () => {
+    const own = seen({
+      ...missing,
+      summary: 'jobs has no invoice',
+      with: ['jobs state=dead'],
+      kind: 'lost',
+      isConfirmed: true,
+    });
+    const { file, mark } = recorded(own);
+    writeFileSync(file, readFileSync(file, 'utf8').replace(/ \((?:missing|extra)\)/g, ''));
+    expect(mark(own).endings[0]?.knownBecause).toBe('');
+  });
+
+  it.each([
+    [{ kind: 'review' }, excused('doubled')],
+    [{ kind: 'lost', isConfirmed: true }, { kind: 'review' }],
+  ])('of a column, as %j, does not hide %j', (known, later) => {
+    const { mark } = recorded(seen({ ...changed, ...known }));
+    const knownAs = (ending: object) => mark(seen({ ...changed, ...ending })).endings[0]?.knownBecause;
+    expect([knownAs(known), knownAs(later)]).toEqual(['', undefined]);
+  });
+
   it('hides no excused loss at another request', () => {
     const { mark } = recorded(seen({ ...missing, kind: 'lost', isConfirmed: true }));
     const later = seen({ ...missing, ...excused('lost') }, lost('POST /refunds'));

@@ -1,7 +1,7 @@
 /** Turns the entries that earlier releases have written into today's. The file stays as it is. */
 import type { Ending, EndingKind } from '../../../../core/evidence/exploration.ts';
 import { withoutPart } from '../model/index.ts';
-import { columnsIn, directed, movesMoney } from './known-columns.ts';
+import { columnsIn, directed, isDirected, movesMoney } from './known-columns.ts';
 import { type Entry, journeyOf, requestOf, type WrittenEntry, withoutNumbers } from './known-entry.ts';
 
 export function migratedEntry({ columns, ...entry }: WrittenEntry): Entry {
@@ -31,8 +31,8 @@ function fitted(entry: Entry, ending: Ending, trial: string): Entry {
 const wordsOf = (text: string): readonly string[] => text.split(/[\s,;]+/);
 
 /**
- * Up to version 0.6.0, `orders.*` did not say whether the row is missing or extra. The kind tells, but only for the
- * table that the entry is about: a loss may come with an extra row elsewhere, such as that of a dead job.
+ * Up to version 0.6.0, `orders.*` did not say whether the row is missing or extra. Its words or its kind tell, but only
+ * for the table that the entry is about: a loss may come with an extra row elsewhere, such as that of a dead job.
  */
 function withDirections(entry: Entry): Entry {
   const { kind, what = '', tables, columns, 'only-at': onlyAt } = entry;
@@ -40,11 +40,14 @@ function withDirections(entry: Entry): Entry {
   const areAll = (harm: EndingKind): boolean => harms.length > 0 && harms.every((one) => one === harm);
   const linesOf = (line: string): readonly string[] => {
     const [, table] = /^(.*?)\.\*(?: |$)/.exec(line) ?? [];
-    if (table === undefined || /\((?:missing|extra)\)$/.test(line)) return [line];
-    const isSubject = tables.length === 1 || wordsOf(what).includes(table);
+    if (table === undefined || isDirected(line)) return [line];
+    const isListed = (words: string): boolean => wordsOf(what.split(words)[1]?.split(';')[0] ?? '').includes(table);
+    const isOnly = tables.length === 1;
     const hasTwo = columns.some((other) => other !== line && other.startsWith(`${table}.*`));
-    if (isSubject && !hasTwo && areAll('lost')) return [directed(line, 'missing')];
-    if (isSubject && !hasTwo && areAll('doubled')) return [directed(line, 'extra')];
+    if (!hasTwo && (isListed('something is missing in') || (isOnly && areAll('lost'))))
+      return [directed(line, 'missing')];
+    if (!hasTwo && (isListed('there is more in') || ((isOnly || wordsOf(what)[0] === table) && areAll('doubled'))))
+      return [directed(line, 'extra')];
     return [directed(line, 'missing'), directed(line, 'extra')];
   };
   const trialsByLine = Object.entries(onlyAt ?? {}).flatMap(([line, trials]) =>

@@ -180,7 +180,7 @@ export class KnownEndings {
       return {
         what,
         kind: exploration.isUnderLoad ? kindUnderLoad(first) : first.kind,
-        ...(excused.length > 0 && { 'may-be': excused }),
+        ...((excused.length > 0 || !breaksPromise(first)) && { 'may-be': excused }),
         trials,
         tables: allOf(tablesIn),
         columns,
