@@ -11,8 +11,6 @@ import {
   isViolation,
   subjectOf,
 } from '../../core/evidence/effects.ts';
-import { findingsOf } from '../../core/evidence/findings/index.ts';
-import { fixes } from '../../core/evidence/fixes.ts';
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
@@ -40,7 +38,6 @@ function checkEffects(evidence: RunEvidence): CheckResult {
   const examined = { customers: customers.size, served };
 
   const findings = collectFindings<(typeof clauses)[number]>();
-  const causes = seen.judged === undefined ? [] : findingsOf(seen.judged);
   const blamed = seen.findings.filter(isViolation).map((finding) => {
     const customer = customers.get(finding.customer ?? '');
     return { finding, customer, fault: faults.find(({ id }) => id === finding.fault) };
@@ -48,11 +45,9 @@ function checkEffects(evidence: RunEvidence): CheckResult {
   // Only some examples are kept, and a fault that harms many customers must not crowd out the next bug.
   const firsts = [...Map.groupBy(blamed, ({ fault }) => fault).values()].flatMap((same) => same.slice(0, 1));
   for (const { finding, customer, fault } of new Set([...firsts, ...blamed])) {
-    const { fix } = causes.find(({ endings }) => endings.some(({ id }) => id === finding.ending)) ?? finding;
     const sentences = [
       `${customer ? 'For one customer' : finding.table ? 'In sum' : 'Under load'}, ${finding.summary}.`,
       finding.kind === 'lost' && `That was still so after ${seen.horizonMs / 1000} s without work (--horizon).`,
-      fix && `The usual fix is ${fixes[fix]}.`,
     ];
     const when = fault && !finding.part && { atMs: Math.max(customer?.from ?? 0, fault.startedAt) / 1e6 + 1 };
     const hit = fault && { fault: fault.id, ...when };

@@ -40,18 +40,15 @@ export type {
   JourneyOutcome,
   ServiceAddress,
   StandInEffect,
-  StepOutcome,
   StoreReads,
 } from './journeys/definition.ts';
 export { keepTrying } from './journeys/host/attempts.ts';
-export { errorsResult } from './journeys/host/expected-errors.ts';
 export { saidIn } from './journeys/host/http.ts';
 export { type Actor, JourneyHost } from './journeys/host/index.ts';
 export { frozen, type KeptRead } from './journeys/host/kept-reads.ts';
-export { type Performance, type ToldStep, toldIn } from './journeys/host/performance.ts';
+export { type Performance, toldIn } from './journeys/host/performance.ts';
 export { watchPublished } from './journeys/host/published.ts';
 export { type Entrance, Routes } from './journeys/host/routes.ts';
-export { isRead } from './journeys/is-read.ts';
 export {
   type Attempted,
   batchingWireOf,
@@ -77,7 +74,7 @@ export {
   type SeenRequest,
   withOneNameForScripts,
 } from './journeys/quiet/background.ts';
-export { Activity, type Busy, type Waiting } from './journeys/quiet/index.ts';
+export { Activity, type Waiting } from './journeys/quiet/index.ts';
 export { sortRare } from './journeys/quiet/rare.ts';
 export { allJourneys, mixOf, workloadOf } from './journeys/workload.ts';
 export { limitedTo, missingIn, untilDone, type Workload } from './workloads/index.ts';

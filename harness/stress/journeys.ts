@@ -1,8 +1,9 @@
 /** A run whose workload is journeys: each once without faults, then many under faults, then all checks. */
 
+import { errorsResult, isRead } from '../../core/evidence/steps.ts';
 import { codeSource } from '../baseline/index.ts';
 import { longestDurationMs } from '../config/index.ts';
-import { errorsResult, isRead, type JourneyOutline, mixOf, type Performance } from '../load/index.ts';
+import { type JourneyOutline, mixOf, type Performance } from '../load/index.ts';
 import {
   type Check,
   checksOf,

@@ -4,11 +4,12 @@
  */
 import type { EdgeName } from '../../../core/contracts/links.ts';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
+import type { StepOutcome } from '../../../core/evidence/steps.ts';
 import type { CheckResult, Verdict } from '../../../core/history/index.ts';
 import type { NamedRequest } from '../../../nemesis/aimed/by-name.ts';
 import type { Failure } from '../../../nemesis/aimed/index.ts';
 import type { UserConfig } from '../../config/index.ts';
-import type { JourneyOutline, StepOutcome, StoreQuery, Surroundings } from '../../load/index.ts';
+import type { JourneyOutline, StoreQuery, Surroundings } from '../../load/index.ts';
 
 /** What `harness test --json` prints. */
 export interface RunReport {

@@ -27,6 +27,7 @@ import type { TargetDefinition as ReleasedDefinition } from './target.ts';
 
 export type { CheckedEvidence, CheckerDefinition, Judged, Violation } from '../../../checkers/define.ts';
 export type { Mail } from '../../../core/evidence/mails.ts';
+export type { StepOutcome } from '../../../core/evidence/steps.ts';
 export type { InjectContext, NemesisDefinition } from '../../../nemesis/define.ts';
 export { defineConfig } from '../../config/define-config.ts';
 export type {
@@ -53,7 +54,6 @@ export type {
   PublishedMessage,
   RunContext,
   StandInEffect,
-  StepOutcome,
 } from '../../load/journeys/definition.ts';
 export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../../load/workloads/define.ts';
 export type { LastOperation, NextOperation } from '../../load/workloads/next-operation.ts';

@@ -1,8 +1,10 @@
 /**
  * A journey as people write it: what one customer does, and what must be true afterwards. See docs/guides/journeys.md.
  */
+
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import type { Mail } from '../../../core/evidence/mails.ts';
+import type { StepOutcome } from '../../../core/evidence/steps.ts';
 
 /** Data whose shape only the user knows. */
 type Data = ReturnType<typeof JSON.parse>;
@@ -112,19 +114,6 @@ export interface CheckAllContext extends Access {
 
 /** The `t` of a journey's `check`, which has the ids of one customer. */
 export interface CheckContext extends CheckAllContext, Identity {}
-
-/** What the customer was told at one step of a journey. */
-export interface StepOutcome {
-  readonly name: string;
-  readonly outcome: 'ok' | 'refused' | 'no answer';
-  /** Of the last response, if there was one. */
-  readonly status?: number;
-  /** Of an operation of GraphQL: the `__typename` of each root field, or else the names of its fields. */
-  readonly result?: string;
-  readonly attempts: number;
-  /** Who took it, in `t.race`. */
-  readonly actor?: string;
-}
 
 /** `ok`: every step was ok. `result`: what `run` returned. */
 export type JourneyOutcome<Result = unknown> = { readonly steps: readonly StepOutcome[] } & (

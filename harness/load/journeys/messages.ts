@@ -6,10 +6,11 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { StandInCall } from '../../../core/contracts/stand-ins.ts';
 import type { CheckOutcome, JourneyRecord, Subject } from '../../../core/evidence/journeys.ts';
+import type { StepOutcome } from '../../../core/evidence/steps.ts';
 import type { ErrorCode } from '../../../core/history/index.ts';
 import type { Wire } from '../../../core/util/channel.ts';
 import { parseDurationMs } from '../../config/index.ts';
-import type { Journey, PublishedMessage, ServiceAddress, StepOutcome } from './definition.ts';
+import type { Journey, PublishedMessage, ServiceAddress } from './definition.ts';
 
 /** A journey without its code. */
 export interface JourneyOutline {

@@ -1,5 +1,5 @@
 /** Steps of a journey that fail although no fault is active. */
-import type { StepOutcome } from '../../load/index.ts';
+import type { StepOutcome } from '../../../core/evidence/steps.ts';
 import type { Run } from '../run.ts';
 import type { Clock } from './settle.ts';
 

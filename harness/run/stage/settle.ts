@@ -6,8 +6,10 @@
  * 3. A timer may still fire then. So what looks wrong is looked at again in a `HorizonWait`, and counts only once a
  *    horizon has passed without a change.
  */
+
+import type { Busy } from '../../../core/evidence/steps.ts';
 import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
-import type { Activity, Busy, Waiting } from '../../load/index.ts';
+import type { Activity, Waiting } from '../../load/index.ts';
 import type { Remark } from '../remarks.ts';
 import type { Disturbance } from '../settle/start-all-nodes.ts';
 import type { RunClock, Stalls } from '../time.ts';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { correctShops } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 

@@ -1,6 +1,6 @@
 /** The bugs that customers cause who try again, leave, are declined, or come two at a time. */
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, madeIn } from './test-support/index.ts';
 import type { RaceName } from './test-support/racing.ts';

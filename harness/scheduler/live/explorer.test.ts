@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import type { NodeEnd, RunningSystem } from '../../baseline/live/system/running-system.ts';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { tooLarge } from '../../targets/stores/state.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';

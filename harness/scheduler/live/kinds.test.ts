@@ -1,6 +1,6 @@
 /** The bugs that need more than one failure at one request, or than a double click. */
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, madeIn } from './test-support/index.ts';
 import type { RaceName } from './test-support/racing.ts';

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { questionsOf } from '../../../core/evidence/exploration.ts';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated } from './test-support/index.ts';
 import type { RaceName } from './test-support/racing.ts';

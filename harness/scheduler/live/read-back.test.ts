@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../tests/test-support/whole-run.ts';
 import type { Lessons, Reads, RunningSystem } from '../../baseline/index.ts';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import type { HttpRequest } from '../../load/journeys/messages.ts';
 import { rejudge } from '../verdict/rejudge.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';

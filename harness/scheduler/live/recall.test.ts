@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { deep } from '../../../tests/test-support/cases.ts';
 import type { RunningSystem } from '../../baseline/live/system/running-system.ts';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { entriesOf } from '../verdict/log.ts';
 import {
   type Blueprint,

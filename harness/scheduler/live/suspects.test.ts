@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Rulings } from '../../baseline/logic/policy/accept-file.ts';
+import type { Rulings } from '../../baseline/logic/policy/index.ts';
 import { entriesOf } from '../verdict/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, teamRulings } from './test-support/index.ts';

@@ -3,7 +3,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { findingsOf } from '../../../core/evidence/findings/index.ts';
-import { readRulings } from '../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../baseline/logic/policy/index.ts';
 import { entriesOf } from '../verdict/index.ts';
 import type { Tamper } from './test-support/backends.ts';
 import { type Blueprint, correctShops, horizonMs, type Mistake, plainShop } from './test-support/blueprints.ts';

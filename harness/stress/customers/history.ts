@@ -1,10 +1,10 @@
 /** Makes operations of the requests of a command, which can't record them itself. */
 import { copyLabel, type TrafficRecord } from '../../../core/evidence/index.ts';
 import { keyPatternOf } from '../../../core/evidence/journeys.ts';
+import type { ToldStep } from '../../../core/evidence/steps.ts';
 import { type ErrorCode, isDefinite } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { toldBy } from '../../baseline/index.ts';
-import type { ToldStep } from '../../load/index.ts';
 import type { Run } from '../../run/index.ts';
 import { isOfCustomer } from '../../scheduler/index.ts';
 

@@ -1,4 +1,5 @@
 /** The durable state of a system, in one form for every kind of store. */
+import type { TableKind } from '../../../core/evidence/table-kinds.ts';
 import type { Rows } from './pages.ts';
 import type { Row } from './row.ts';
 
@@ -12,12 +13,7 @@ export interface Table {
    * Tables of different kinds may share it.
    */
   readonly name: string;
-  /**
-   * A `topic` counts once however many messages it got, since brokers promise no more than at least once. Only `rows`,
-   * a `call` of a stand-in, `mail`, an `object` of S3 and a `file` can be doubled or lost. A `cache` has keys that
-   * expire after the horizon, and a `queue` a row for each waiting message.
-   */
-  readonly kind: 'rows' | 'call' | 'mail' | 'object' | 'file' | 'cache' | 'queue' | 'topic';
+  readonly kind: TableKind;
   /** By primary key. Without one, by content and a number among equals. `pages.ts` has the ways to go through them. */
   readonly rows: Rows;
   readonly isKeyless?: true;

@@ -4,8 +4,8 @@
  */
 
 import type { Question } from '../../../../core/evidence/exploration.ts';
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import { isRead } from '../../../load/index.ts';
 import { hasNoRoute } from '../../../run/index.ts';
 import {
   type Baseline,

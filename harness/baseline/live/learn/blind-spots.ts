@@ -1,7 +1,7 @@
 /** Says what an exploration can't see. Unread state keeps it from being valid, unless checks judge every journey. */
 import type { Question } from '../../../../core/evidence/exploration.ts';
+import { errorsResult } from '../../../../core/evidence/steps.ts';
 import { isSignedForS3 } from '../../../../proxy/index.ts';
-import { errorsResult } from '../../../load/index.ts';
 import type { Remark } from '../../../run/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
 import type { SeenSeam } from '../../logic/index.ts';

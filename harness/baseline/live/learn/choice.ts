@@ -3,9 +3,9 @@
  * change touches. See docs/reference/speed.md.
  */
 import type { Exploration, LeftOutTest } from '../../../../core/evidence/exploration.ts';
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import { isRead } from '../../../load/index.ts';
 import {
   assign,
   type CodeChange,

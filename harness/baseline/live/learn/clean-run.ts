@@ -1,7 +1,7 @@
 /** One run of a journey without faults, until its work is done: cold, plain, paced or traced. */
 
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import type { ToldStep } from '../../../load/index.ts';
 import { compileMs, isBrokenStep, learningCalmMs } from '../../../run/index.ts';
 import {
   areSameState,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { type Blueprint, plainShop } from '../../../scheduler/live/test-support/blueprints.ts';
 import { type Explored, exploreSimulated, lostCharge, madeIn } from '../../../scheduler/live/test-support/index.ts';
-import { readRulings } from '../../logic/oracle/judge.ts';
+import { readRulings } from '../../logic/policy/index.ts';
 import type { RunningSystem } from '../system/running-system.ts';
 
 describe('learning', () => {

@@ -1,6 +1,7 @@
 /** What a plain read changes, such as a log of requests or the time when a session was last seen. */
+
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { isRead } from '../../../load/index.ts';
 import { learningCalmMs } from '../../../run/index.ts';
 import { type Change, type Form, isNewRecord, isOutside, minus, suspectsIn, withoutPolls } from '../../logic/index.ts';
 import type { Reads, Visit } from '../sources/index.ts';

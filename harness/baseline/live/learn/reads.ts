@@ -5,7 +5,7 @@
  */
 
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { isRead } from '../../../load/index.ts';
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { type Change, tableOfRead, withoutCodes, withoutPolls } from '../../logic/index.ts';
 import type { Reads } from '../sources/index.ts';
 import { type FaultFreeRuns, type LearningContext, runPaced, runPlain } from './clean-run.ts';

@@ -1,6 +1,7 @@
 /** State that the traffic gives away, and that neither the harness nor the journey looks at. */
+
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import { isRead } from '../../../load/index.ts';
 import type { StateReader } from '../../../targets/index.ts';
 import { minus, stepOf } from '../../logic/index.ts';
 import type { Learned } from './baseline.ts';

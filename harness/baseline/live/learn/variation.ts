@@ -3,7 +3,7 @@
  * make once, so most of it is a question for the user, and no reason to refuse the journey.
  */
 import type { Question } from '../../../../core/evidence/exploration.ts';
-import { errorsResult } from '../../../load/index.ts';
+import { errorsResult } from '../../../../core/evidence/steps.ts';
 import {
   areSameState,
   briefly,

@@ -2,8 +2,9 @@
  * Finds the GETs of a journey that write, such as the link that confirms an order. Sent again after a trial, one would
  * do the work of a customer who gave up before it. It may write only the first time, so only the journey shows it.
  */
+
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import { isRead } from '../../../load/index.ts';
 import {
   type Change,
   isDurable,

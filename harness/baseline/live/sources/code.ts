@@ -1,8 +1,9 @@
 /** Explores the journeys that `defineJourney` has made. */
 
 import { type CheckOutcome, idLengths } from '../../../../core/evidence/journeys.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { type JourneyOutline, type Performance, type ToldStep, toldIn, type Workload } from '../../../load/index.ts';
+import { type JourneyOutline, type Performance, toldIn, type Workload } from '../../../load/index.ts';
 import { askAll, type Check, checksOf, stageInThread, totalsOf } from '../../../run/index.ts';
 import { reportsFailure, reportsSuccess } from '../../logic/index.ts';
 import { type Reads, readsOf } from './reads.ts';

@@ -1,6 +1,7 @@
 /** What a customer has read, or has named to be read back, and the way to send that again. */
 
-import type { HttpRequest, HttpResponse, KeptRead, StepOutcome } from '../../../load/index.ts';
+import type { StepOutcome } from '../../../../core/evidence/steps.ts';
+import type { HttpRequest, HttpResponse, KeptRead } from '../../../load/index.ts';
 import type { Stage } from '../../../run/index.ts';
 import { withoutCodes } from '../../logic/index.ts';
 

@@ -1,6 +1,7 @@
 /** Explores the journeys that a workload brings. The target's client performs their steps, and checkers judge them. */
 
 import { idLengths } from '../../../../core/evidence/journeys.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { type ErrorCode, isDefinite } from '../../../../core/history/index.ts';
 import { withDeadline } from '../../../../core/util/deadline.ts';
 import { defined } from '../../../../core/util/defined.ts';
@@ -13,7 +14,6 @@ import {
   type Outcome,
   type ScriptStep,
   type Scripts,
-  type ToldStep,
   type Workload,
 } from '../../../load/index.ts';
 import { type Deployment, openClient, openStage, type Run, runOnce, type Stage } from '../../../run/index.ts';

@@ -1,10 +1,12 @@
 /**
  * One start of the system under exploration, with what the explorer keeps track of there. A reset is a new instance.
  */
+
+import type { Busy, ToldStep } from '../../../../core/evidence/steps.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { s3RequestIn } from '../../../../proxy/index.ts';
-import type { Busy, ToldStep, Waiting } from '../../../load/index.ts';
+import type { Waiting } from '../../../load/index.ts';
 import { compileMs, lookPauseMs, patienceMsOf } from '../../../run/index.ts';
 import type { Snapshot } from '../../../targets/index.ts';
 import { RequestNames, SeamWatch, tablesOfCalls, withoutDecline } from '../../logic/index.ts';

@@ -1,5 +1,5 @@
 /** What a customer was told: the steps of its journey, each with its outcome. */
-import { isRead, type ToldStep } from '../../../load/index.ts';
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 
 /** What a step has `said` if a browser test, which passes without faults, has not taken it for success. */
 export const testFailed = '(the test failed)';

@@ -1,9 +1,9 @@
 /** The difference of one row between two snapshots. */
-import type { Table } from '../../../targets/index.ts';
+import type { TableKind } from '../../../../core/evidence/table-kinds.ts';
 
 export interface Change {
   readonly table: string;
-  readonly kind: Table['kind'];
+  readonly kind: TableKind;
   readonly key: string;
   readonly is: 'added' | 'changed' | 'removed';
   /**

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { Oracle } from './assess.ts';
 import { effectsOf, rulingsOf } from './test-support/order.ts';
 

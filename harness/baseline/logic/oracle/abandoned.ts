@@ -2,8 +2,9 @@
  * A step whose response the test didn't wait for has promised nothing. If its effects are there, the ending is judged
  * as usual, so the other steps must keep their promises. If they aren't, it is a step without an answer.
  */
+
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import { isRead, type ToldStep } from '../../../load/index.ts';
 import { countOf, type Effect, isAmong, minus, tablesOf, withoutPolls } from '../model/index.ts';
 import type { Baseline } from './compare.ts';
 import { effectsOfStep, finalState, stateAfter } from './states.ts';

@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { testFailed } from '../model/answers.ts';
-import { acceptanceOf } from '../policy/accept-file.ts';
+import { acceptanceOf, readRulings } from '../policy/index.ts';
 import { Oracle } from './assess.ts';
 import type { Observation } from './finding.ts';
-import { readRulings } from './judge.ts';
 import { pathOf } from './path.ts';
 import {
   assess,

@@ -1,6 +1,6 @@
 /** What the oracle makes of all that a command sends and gets beside its statuses. */
 import { describe, expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { Oracle } from './assess.ts';
 import { steadySteps } from './bodies.ts';
 import type { Observation } from './finding.ts';

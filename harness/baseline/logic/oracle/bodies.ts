@@ -2,7 +2,7 @@
  * Compares the response to a write with what all fault-free runs have got, where the status says success. Reads are
  * left out, because one that differs is a symptom of a lost write, and must not excuse it.
  */
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { linesOf, minus, stepInWords, withoutPolls } from '../model/index.ts';
 import { reportsDelay, reportsFailure, reportsSuccess } from '../policy/index.ts';
 import type { Comparison } from './compare.ts';

@@ -3,8 +3,8 @@
  * nothing: after k steps and then no answer, both the state after k steps and that after k + 1 are right.
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
-import { isRead, type ToldStep } from '../../../load/index.ts';
 import {
   countOf,
   type Effect,

@@ -1,5 +1,5 @@
 /** Words and ranks an ending to review in which the customer has paid, and was turned down. It changes no verdict. */
-import { isRead, type ToldStep } from '../../../load/index.ts';
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import { type Effect, lineOf, stepInWords, tablesOf } from '../model/index.ts';
 import { namesMoney, namesPurchase, namesRepayment, saysDeclined } from '../policy/index.ts';
 import { briefLineOf } from './brief.ts';

@@ -1,15 +1,16 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { temporaryDirectory } from '../../../../tests/test-support/whole-run.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
 import type { Row, Snapshot } from '../../../targets/stores/state.ts';
 import { changesBetween, tablesOfCalls } from '../effects/changes.ts';
 import { Masks } from '../effects/masks.ts';
 import { linesOf } from '../model/lines.ts';
-import { acceptanceOf, addRuling } from '../policy/accept-file.ts';
+import { addRuling } from '../policy/accept-file.ts';
+import { acceptanceOf, readRulings } from '../policy/index.ts';
 import { compare } from './compare.ts';
-import { judge, readRulings } from './judge.ts';
+import { judge } from './judge.ts';
 
 type State = Record<string, Row[]>;
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { namesQuery, suspectsIn } from '../policy/names.ts';
 import { excuses } from './excuses.ts';
 import type { Observation } from './finding.ts';

@@ -1,7 +1,7 @@
 /** What the rules are given, and what they find. */
 
 import type { Ending } from '../../../../core/evidence/exploration.ts';
-import type { Busy, ToldStep } from '../../../load/index.ts';
+import type { Busy, ToldStep } from '../../../../core/evidence/steps.ts';
 import type { Effect } from '../model/index.ts';
 import type { Differences } from './compare.ts';
 import type { OddRead } from './read-back.ts';

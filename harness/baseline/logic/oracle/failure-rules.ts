@@ -3,7 +3,7 @@
  * told otherwise.
  */
 
-import { isRead, type ToldStep } from '../../../load/index.ts';
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import {
   asShown,
   countOf,

@@ -1,8 +1,8 @@
 /** An ending that is not expected, as one attempt has met it. */
 
 import { breaksPromise, type Ending, endingKinds } from '../../../../core/evidence/exploration.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { defined } from '../../../../core/util/defined.ts';
-import type { ToldStep } from '../../../load/index.ts';
 import { asShown, digestOf, type Effect, isOutside, minus, tablesOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import { briefLineOf, briefly } from './brief.ts';

@@ -3,7 +3,7 @@
  * with the failed one belongs to the same test: `POST /ship/17` must not ship after `POST /pay/17` has failed.
  */
 import { harms } from '../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { areSameState, type Effect, minus, tablesOf, withoutPolls } from '../model/index.ts';
 import type { Baseline, Differences } from './compare.ts';
 import { stateAfter } from './states.ts';

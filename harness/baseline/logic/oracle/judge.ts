@@ -1,11 +1,10 @@
 /** Asks the rules in their order, and the excuses about what each finds. */
 
 import { breaksPromise, type Ending, harms } from '../../../../core/evidence/exploration.ts';
-import type { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { minOf } from '../../../../core/util/extremes.ts';
 import { isOutside } from '../model/index.ts';
-import { type Rulings, readAcceptFile } from '../policy/index.ts';
+import type { Rulings } from '../policy/index.ts';
 import { crowdExcuses } from './crowd-excuses.ts';
 import { excuses } from './excuses.ts';
 import type { Facts, Found, Violation } from './facts.ts';
@@ -105,11 +104,3 @@ export function judgementOf(
     ...(excused && !breaksPromise({ kind }) && { excuses: excused }),
   };
 }
-
-/** Reads the accept file. Throws a `UsageError` if it overrules an excuse that doesn't exist. */
-export const readRulings = (file: string, secrets?: Secrets): Rulings =>
-  readAcceptFile(
-    file,
-    excuses.map(({ id }) => id),
-    secrets,
-  );

@@ -3,7 +3,7 @@
  * also if the customer never comes back. Only names show that a call is a payment, which adds this promise to the
  * others.
  */
-import { isRead } from '../../../load/index.ts';
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { type Effect, lineOf, showsProgress } from '../model/index.ts';
 import {
   isAtPaymentProvider,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { readRulings } from '../policy/index.ts';
 import { Oracle } from './assess.ts';
-import { readRulings } from './judge.ts';
 import { assess, baseline, done, effectsOf, placed, type State, silence, success } from './test-support/order.ts';
 
 const mail = 'mail.example/send';

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import type { Effect } from '../model/effect.ts';
 import { parseLine } from '../model/lines.ts';
+import { readRulings } from '../policy/index.ts';
 import { Oracle } from './index.ts';
-import { judge, readRulings } from './judge.ts';
+import { judge } from './judge.ts';
 import { type Answers, differencesFrom, nearestOrders, type Order } from './serial-orders.ts';
 
 const rows = (...texts: string[]): Effect[] => texts.map((text) => ({ ...parseLine(text), kind: 'rows' }));

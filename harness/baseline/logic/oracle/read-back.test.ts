@@ -2,13 +2,12 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { temporaryDirectory } from '../../../../tests/test-support/whole-run.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
 import type { Effect } from '../model/index.ts';
 import { parseLine } from '../model/lines.ts';
-import { acceptanceOf } from '../policy/index.ts';
+import { acceptanceOf, readRulings } from '../policy/index.ts';
 import { Oracle } from './assess.ts';
-import { readRulings } from './judge.ts';
 import { type ReadBack, statusField } from './read-back.ts';
 
 const effectOf = (line: string): Effect => ({

@@ -3,7 +3,7 @@
  * memory.
  */
 import type { Ending } from '../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { areSameState, type Effect, isBlob, isRecord, minus, showsProgress, withoutPolls } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
 import type { Comparison } from './compare.ts';

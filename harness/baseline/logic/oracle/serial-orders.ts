@@ -4,7 +4,7 @@
  * and one without an answer was promised nothing.
  */
 
-import { errorsResult, isRead, type ToldStep } from '../../../load/index.ts';
+import { errorsResult, isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import {
   type Effect,
   hasErrorType,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import type { Effect } from '../model/index.ts';
 import { acceptanceOf } from '../policy/index.ts';
 import { Oracle } from './assess.ts';

@@ -1,6 +1,6 @@
 /** What `harness test` allows beyond an exploration. See `judgedBy` of an `Observation`. */
 import { breaksPromise, type Ending } from '../../../../core/evidence/exploration.ts';
-import { isRead } from '../../../load/index.ts';
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { areSameState, digestOf, parseLine, tablesOf } from '../model/index.ts';
 import type { Baseline } from './compare.ts';
 import { deviationOf } from './crowd-excuses.ts';

@@ -2,8 +2,9 @@
  * The step as the unit of doing less. Its trials may stand for those of the same step in other tests, and a change of
  * the code touches it as a whole: what a failure leaves behind depends on all that its step writes.
  */
+
+import { isRead } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
-import { isRead } from '../../../load/index.ts';
 import { digestOf } from '../model/index.ts';
 import { type SeenSeam, stepOf } from './seams.ts';
 

@@ -4,21 +4,14 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { stringify } from 'yaml';
 import { z } from 'zod';
-import {
-  type Ending,
-  endingKinds,
-  ignoreKeyOf,
-  kindsWith,
-  type Policy,
-  policies,
-} from '../../../../core/evidence/exploration.ts';
+import { ignoreKeyOf, kindsWith, type Policy, policies } from '../../../../core/evidence/exploration.ts';
 import { asWildcards, Secrets } from '../../../../core/secrets/index.ts';
 import { beginsLike } from '../../../../nemesis/index.ts';
 import { UsageError } from '../../../config/index.ts';
 import { areAlike, type Form, parseLine, withoutPart } from '../model/index.ts';
 import { type Reading, readingsOf } from './accept-migration.ts';
+import { entryFor, hiddenKindOf, type Ruled, type Rulings } from './index.ts';
 import { openYaml, type YamlFile } from './yaml-file.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
@@ -44,40 +37,6 @@ const fileSchema = z.strictObject({
 });
 
 type Entry = z.infer<typeof entrySchema>;
-type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief' | 'isOfRace'> & {
-  readonly unmasked?: readonly string[] | undefined;
-};
-
-export interface Rulings {
-  /** Takes a store, a table, or `table.column`. */
-  isIgnored(name: string): boolean;
-  /** Is all that this key of an earlier file has ignored still ignored? */
-  stillIgnores(key: string): boolean;
-  /** The reason why this policy holds for a table or `table.column`. `undefined`: it doesn't. */
-  policyOn(policy: Policy, name: string): string | undefined;
-  readonly hasPolicies: boolean;
-  /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
-  isNamed(name: string): boolean;
-  /** Is this role a provider, whose writes are outside effects? */
-  isOutside(role: string): boolean;
-  /** Does the file speak of the requests of this server of S3 as calls, and not of its objects? */
-  namesCallsOf(server: string): boolean;
-  /** Takes the id of an excuse. */
-  isOverruled(excuse: string): boolean;
-  /**
-   * `leftOut`: the tables that the readers of stores have left out on purpose. An entry for the `suite` holds for each
-   * of its tests.
-   */
-  rulingOn(ending: Ruled, leftOut?: readonly string[], suite?: string): Ending['ruling'];
-  /** The keys under `ignore`. */
-  readonly ignored: readonly string[];
-  /** The tables and columns that entries under `reject` speak of. */
-  readonly rejected: readonly string[];
-  /** A service must not end by itself, whatever its restart policy is. */
-  readonly forbidsCrashes: boolean;
-  /** A notice for each entry that nothing has matched. */
-  unused(): readonly string[];
-}
 
 /** Stands in for a `*` that is part of a name, while `*` is the wildcard. */
 const star = '\0';
@@ -174,8 +133,6 @@ function hasStrayWord(line: string): boolean {
   return words.some((word) => !word.includes('=') && word !== 'changed' && word !== 'removed');
 }
 
-const hiddenKindOf = ({ kind }: Ruled): Entry['kind'] => (endingKinds[kind].needsName ? kind : undefined);
-
 function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secrets: Secrets): boolean {
   const isAbout =
     [undefined, ending.journey, withoutPart(ending.journey)].includes(entry.journey) &&
@@ -217,24 +174,6 @@ function pairUp({ patterns, alsoFits }: Reading, lines: readonly string[], secre
 /** `*` stands for any time, also for one that is shown as an offset. */
 const isLike = (value: string, given: string): boolean =>
   value === given || (given === '*' && /^[+-]\d+[mhd]$/.test(value));
-
-function entryFor(ending: Ruled, because: string): Entry {
-  const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);
-  const { journey, told } = ending;
-  // With no rows and no kind, the entry would also accept that two customers get the same number.
-  const isBare = ending.isOfRace && ending.kind === 'review' && ending.with.length + ending.without.length === 0;
-  return {
-    journey,
-    told,
-    kind: isBare ? 'review' : hiddenKindOf(ending),
-    without: listed((ending.brief ?? ending).without),
-    with: listed((ending.brief ?? ending).with),
-    because,
-  };
-}
-
-export const acceptanceOf = (ending: Ruled): string =>
-  stringify({ accept: [entryFor(ending, 'say why this is right')] }, { lineWidth: 0 }).trimEnd();
 
 /** Keeps the comments of the file. */
 export function addRuling(

@@ -6,8 +6,8 @@ import { temporaryDirectory } from '../../../../tests/test-support/whole-run.ts'
 import { Masks } from '../effects/masks.ts';
 import type { Change } from '../model/change.ts';
 import { linesOf } from '../model/lines.ts';
-import { readRulings } from '../oracle/judge.ts';
-import { acceptanceOf, addRuling } from './accept-file.ts';
+import { addRuling } from './accept-file.ts';
+import { acceptanceOf, readRulings } from './index.ts';
 
 const directory = temporaryDirectory();
 afterAll(() => directory.remove());

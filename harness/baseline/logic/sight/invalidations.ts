@@ -2,7 +2,7 @@
  * The keys that all customers share, and that every fault-free run removes. Such a key may be older than the journey.
  * If its DEL is then lost, nothing has changed, so the harness must look whether it is still there.
  */
-import type { ToldStep } from '../../../load/index.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { recentRows, type Snapshot } from '../../../targets/index.ts';
 import { type Change, type Effect, isAmong, isRecord, minus, withoutPolls } from '../model/index.ts';
 import type { Baseline } from '../oracle/index.ts';

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { Masks } from '../effects/masks.ts';
 import type { Change } from '../model/change.ts';
 import { Oracle } from '../oracle/assess.ts';
-import { readRulings } from '../oracle/judge.ts';
 import type { SeenSeam } from '../plan/seams.ts';
+import { readRulings } from '../policy/index.ts';
 import { invalidationsIn, keysThatStay } from './invalidations.ts';
 import { type Trace, testSight } from './sight.ts';
 

@@ -2,10 +2,8 @@
  * GraphQL reports with the same status 200 that a card was declined and that a database is gone. A journey must get the
  * first as a response, and end at the second. Only a run without faults tells them apart: what it gets is expected.
  */
+import { errorsResult } from '../../../../core/evidence/steps.ts';
 import type { Attempted } from '../messages.ts';
-
-/** The `result` of a step that has got such errors. */
-export const errorsResult = 'errors';
 
 export class ExpectedErrors {
   /** By journey, step and error. */

@@ -1,19 +1,19 @@
 /** Performs journeys on the side of the harness. See `../messages.ts`. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { idLengths, type JourneyRecord, journeyHeader } from '../../../../core/evidence/journeys.ts';
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import type { Recorder } from '../../../../core/history/index.ts';
 import type { Remote } from '../../../../core/util/channel.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { type GraphqlRequest, graphqlIn, masked } from '../../../../proxy/index.ts';
-import { isRead } from '../is-read.ts';
 import type { Attempted, Host, HttpRequest, JourneyOutline, Performer, StepOrder, StoreQuery } from '../messages.ts';
 import type { Activity } from '../quiet/index.ts';
 import { type Attempts, keepTrying } from './attempts.ts';
 import { ExpectedErrors } from './expected-errors.ts';
 import { HttpClient, judgedAsGraphql } from './http.ts';
 import { frozen } from './kept-reads.ts';
-import { type Browser, type Performance, type RecordStep, stepRecorder, type ToldStep, toldIn } from './performance.ts';
+import { type Browser, type Performance, type RecordStep, stepRecorder, toldIn } from './performance.ts';
 import type { Routes } from './routes.ts';
 
 export interface HostOptions {

@@ -1,12 +1,12 @@
 /** One journey while it runs: its steps, each an operation of the history. */
-import type { Gist } from '../../../../core/evidence/index.ts';
+
 import type { JourneyRecord } from '../../../../core/evidence/journeys.ts';
+import type { StepOutcome } from '../../../../core/evidence/steps.ts';
+import { isRead, type ToldStep } from '../../../../core/evidence/steps.ts';
 import { isDefinite, type Recorder } from '../../../../core/history/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { Draft } from '../../../../core/util/draft.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
-import type { StepOutcome } from '../definition.ts';
-import { isRead } from '../is-read.ts';
 import type { JourneyOutline } from '../messages.ts';
 import type { Attempts, Trying } from './attempts.ts';
 import { gistOf, type Session, saidBy } from './http.ts';
@@ -42,16 +42,6 @@ export interface Performance extends Browser {
   /** The longest time that one of its steps was allowed for retries. */
   retryMs: number;
 }
-
-/** `said`: what the response says of the outcome beside its status, such as `state=paid`. */
-export type ToldStep = StepOutcome & {
-  readonly said?: string;
-  readonly gist?: Gist;
-  /** It is of a command that may be a whole suite, so what follows may be the next test. */
-  readonly mayEndTest?: true;
-  /** It got no answer, and its test also passes without one. Any other `outcome` is only the usual one. */
-  readonly isAbandoned?: true;
-};
 
 export const toldIn = ({ steps, said }: Performance): readonly ToldStep[] =>
   steps.map((step, at) => ({ ...step, ...said.get(at) }));

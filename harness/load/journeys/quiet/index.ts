@@ -5,6 +5,7 @@
  */
 
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { Busy } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { ProxyPlane } from '../../../../proxy/index.ts';
 import { Background, edgeOf, isChange, longPollNs, requestName, type SeenRequest } from './background.ts';
@@ -33,17 +34,6 @@ export interface Waiting {
   readonly mayBeReadOnly?: boolean;
   /** Is called while the traffic is quiet, and work is pending all the same. */
   readonly whilePending?: (() => Promise<unknown>) | undefined;
-}
-
-/** What keeps a system from being quiet. */
-export interface Busy {
-  /**
-   * `maybe-background`: what keeps coming succeeds and is no customer's, so it may be a heartbeat that is too rare to
-   * have been learned. `node-down`: a node was not ready in time, which a slow machine can cause too.
-   */
-  readonly kind: 'work' | 'maybe-background' | 'node-down';
-  /** Completes "the system never became quiet: …". */
-  readonly text: string;
 }
 
 const work = (text: string | undefined): Busy | undefined => (text === undefined ? undefined : { kind: 'work', text });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
-import { readRulings } from '../../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../../baseline/logic/policy/index.ts';
 import { plainShop } from '../../../scheduler/live/test-support/blueprints.ts';
 import { exploreSimulated } from '../../../scheduler/live/test-support/index.ts';
 import { explorationOf } from '../../../scheduler/verdict/exploration.ts';

@@ -1,6 +1,7 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
+import type { Busy } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import {
   aboutTables,
@@ -20,7 +21,6 @@ import {
   rowsInsertedBy,
   type Visit,
 } from '../../../baseline/index.ts';
-import type { Busy } from '../../../load/index.ts';
 import { withoutErrorLogs } from './error-logs.ts';
 import type { Injected } from './inject.ts';
 import { sameNumbersIn } from './races/numbers.ts';

@@ -1,7 +1,8 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
+
+import type { Busy } from '../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { hasUnreadQueue, isOpen, mayTryAgain, sweepOf, tablesOf } from '../../../baseline/index.ts';
-import type { Busy } from '../../../load/index.ts';
 import { type HorizonWait, noteAfterMs, type Waited } from '../../../run/index.ts';
 import type { Ageing } from './ageing.ts';
 import { allowingForCopy } from './failed-copy.ts';

@@ -1,6 +1,7 @@
 /** A simulated shop as a `RunningSystem`. Its faults, its quiet and its horizon are those of a real run. */
 
 import { idLengths } from '../../../../core/evidence/journeys.ts';
+import type { ToldStep } from '../../../../core/evidence/steps.ts';
 import { AimedFault } from '../../../../nemesis/aimed/index.ts';
 import { clients, type NemesisContext } from '../../../../nemesis/index.ts';
 import type { Time } from '../../../../nemesis/test-support/virtual-time.ts';
@@ -8,7 +9,6 @@ import type { Customer, Visit } from '../../../baseline/live/sources/source.ts';
 import type { RunningSystem } from '../../../baseline/live/system/running-system.ts';
 import { brokerReader } from '../../../baseline/logic/effects/brokers.ts';
 import type { Actor } from '../../../load/journeys/host/index.ts';
-import type { ToldStep } from '../../../load/journeys/host/performance.ts';
 import { Activity } from '../../../load/journeys/quiet/index.ts';
 import { createRemarks } from '../../../run/remarks.ts';
 import { startAllNodes } from '../../../run/settle/start-all-nodes.ts';

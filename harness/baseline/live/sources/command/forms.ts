@@ -1,5 +1,5 @@
 /** The answer to a form may greet the customer by a name that is new each time. Then only its kind is compared. */
-import type { StepOutcome } from '../../../../load/index.ts';
+import type { StepOutcome } from '../../../../../core/evidence/steps.ts';
 
 export const kindOfForm = (result = ''): string | undefined => /^(?:page|redirect)(?= |$)/.exec(result)?.[0];
 

@@ -1,5 +1,5 @@
 /** When a program is ended, judged by its runs without faults. */
-import type { StepOutcome } from '../../../../load/index.ts';
+import type { StepOutcome } from '../../../../../core/evidence/steps.ts';
 import { isPageData, type Sent, stepsOf, toldBy } from './steps.ts';
 import type { Watch } from './watch.ts';
 

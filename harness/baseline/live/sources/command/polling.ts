@@ -2,9 +2,10 @@
  * A script that polls for its order waits for the system to recover, as a real customer would. If the harness ended it
  * at its usual deadline, the steps that it has not sent yet would look like the system's failure.
  */
+
+import { isRead } from '../../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
-import { isRead } from '../../../../load/index.ts';
 import type { Run } from '../../../../run/index.ts';
 
 /** A script that never gives up is ended after this time. */

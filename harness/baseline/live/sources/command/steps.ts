@@ -1,8 +1,9 @@
 /** What a program was told, from the requests on the clients' links. */
 import type { Delivered } from '../../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../../core/evidence/index.ts';
+import { errorsResult, isRead, type StepOutcome, type ToldStep } from '../../../../../core/evidence/steps.ts';
 import { defined } from '../../../../../core/util/defined.ts';
-import { errorsResult, isRead, type StepOutcome, saidIn, type ToldStep } from '../../../../load/index.ts';
+import { saidIn } from '../../../../load/index.ts';
 import { withoutCodes } from '../../../logic/index.ts';
 
 /** One that has no response yet has only its head. */

@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import type { Question } from '../../../../../core/evidence/exploration.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { defined } from '../../../../../core/util/defined.ts';
-import type { ToldStep } from '../../../../load/index.ts';
 import { type Contact, type Run, runFiles } from '../../../../run/index.ts';
 import { isStoreRole } from '../../../../targets/index.ts';
 import { nameOfPart, testFailed } from '../../../logic/index.ts';

@@ -3,7 +3,7 @@
  * hangs, and then the trials pass because nothing happens. Such a step is a question, which prevents `valid`.
  */
 import type { Question } from '../../../../../core/evidence/exploration.ts';
-import type { ToldStep } from '../../../../load/index.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { hasNoRoute } from '../../../../run/index.ts';
 import { withoutCodes } from '../../../logic/index.ts';
 

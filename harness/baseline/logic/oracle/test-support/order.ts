@@ -1,12 +1,12 @@
 /** An order and its fault-free path, for tests of the judge. Rows are written as lines, with their keys before them. */
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { temporaryDirectory } from '../../../../../tests/test-support/whole-run.ts';
-import type { ToldStep } from '../../../../load/journeys/host/performance.ts';
 import { parseLine } from '../../model/lines.ts';
+import { readRulings } from '../../policy/index.ts';
 import { Oracle } from '../assess.ts';
 import type { Observation } from '../finding.ts';
-import { readRulings } from '../judge.ts';
 import { pathOf } from '../path.ts';
 
 export type State = Record<string, string | undefined>;

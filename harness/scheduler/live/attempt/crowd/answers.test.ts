@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { ToldStep } from '../../../../load/index.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { answersOf, type Heard } from './answers.ts';
 
 const logIn: ToldStep = { name: 'POST /login', outcome: 'ok', status: 200, attempts: 1 };

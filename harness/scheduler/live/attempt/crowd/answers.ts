@@ -3,8 +3,8 @@
  * without an id may be that of any customer who was running, so if it has failed, the outcome of each is unknown.
  */
 
+import { isRead, type ToldStep } from '../../../../../core/evidence/steps.ts';
 import { answerInWords, readBodies, withoutPolls } from '../../../../baseline/index.ts';
-import { isRead, type ToldStep } from '../../../../load/index.ts';
 import type { Complaint, LoadCustomer } from './effects/index.ts';
 
 export interface Heard {

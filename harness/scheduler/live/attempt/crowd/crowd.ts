@@ -3,6 +3,7 @@ import assert from 'node:assert';
 import { setMaxListeners } from 'node:events';
 import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { copyLabel, type TrafficRecord } from '../../../../../core/evidence/index.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { hasFailed } from '../../../../../core/evidence/storm.ts';
 import { isStatement } from '../../../../../core/evidence/traffic.ts';
 import { defined } from '../../../../../core/util/defined.ts';
@@ -19,7 +20,7 @@ import {
   toldBy,
   valuesSentIn,
 } from '../../../../baseline/index.ts';
-import { isChange, type ToldStep } from '../../../../load/index.ts';
+import { isChange } from '../../../../load/index.ts';
 import { Owners } from '../owners.ts';
 import { answersOf, complaintOf } from './answers.ts';
 import type { LoadCustomer } from './effects/index.ts';

@@ -1,7 +1,7 @@
 /** What an attempt with many customers is given, and what it yields. */
 import type { PlacedFailure } from '../../../../../core/evidence/exploration.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import type { NodeEnd } from '../../../../baseline/index.ts';
-import type { ToldStep } from '../../../../load/index.ts';
 import type { Entry } from '../../../verdict/index.ts';
 import type { Attempt, AttemptContext } from '../types.ts';
 import type { Crowd } from './crowd.ts';

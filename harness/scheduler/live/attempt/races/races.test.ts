@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readRulings } from '../../../../baseline/logic/oracle/judge.ts';
+import { readRulings } from '../../../../baseline/logic/policy/index.ts';
 import { explorationOf } from '../../../verdict/exploration.ts';
 import { rejudge } from '../../../verdict/rejudge.ts';
 import { plainShop } from '../../test-support/blueprints.ts';

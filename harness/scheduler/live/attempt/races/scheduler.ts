@@ -6,9 +6,9 @@
  * Only this file holds and releases. `sent.ts` and `awaited.ts` say how actors start, and which traffic is whose.
  */
 import type { FaultAction, RequestView } from '../../../../../core/contracts/links.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { hasFailed, type Instance, otherSide, type Race, type Side, type Trace } from '../../../../baseline/index.ts';
-import type { ToldStep } from '../../../../load/index.ts';
 import { raceMs } from '../../../../run/index.ts';
 import { Story } from './story.ts';
 

@@ -2,9 +2,10 @@
 
 import type { SeenResponse } from '../../../../../core/contracts/links.ts';
 import type { PlayedSchedule } from '../../../../../core/evidence/exploration.ts';
+import type { ToldStep } from '../../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { type Instance, type Side, stepInWords, withoutPolls } from '../../../../baseline/index.ts';
-import { edgeOf, requestName, type SeenRequest, type ToldStep } from '../../../../load/index.ts';
+import { edgeOf, requestName, type SeenRequest } from '../../../../load/index.ts';
 
 type Row = PlayedSchedule['rows'][number];
 

@@ -2,6 +2,8 @@
  * The customer tries again: once a failed step has been judged, its request is sent a second time. See
  * `logic/oracle/second-try.ts` for what that shows.
  */
+
+import { isRead } from '../../../../../core/evidence/steps.ts';
 import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
@@ -14,7 +16,6 @@ import {
   stepOfCopy,
   withoutPolls,
 } from '../../../../baseline/index.ts';
-import { isRead } from '../../../../load/index.ts';
 import { ageingOf } from '../ageing.ts';
 import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext, Outcome } from '../types.ts';

@@ -1,8 +1,8 @@
 /** What the observer is given. */
 
 import type { CustomerRecord } from '../../../../../../core/evidence/effects.ts';
+import type { ToldStep } from '../../../../../../core/evidence/steps.ts';
 import type { Baseline, Change } from '../../../../../baseline/index.ts';
-import type { ToldStep } from '../../../../../load/index.ts';
 
 /** One customer without faults, while the system had no other. */
 export interface SingleRun {
