@@ -10,7 +10,7 @@ const data = '^core/(?!contracts/)';
 
 /** A folder or file that is named after a domain or a protocol. */
 const domain =
-  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/load/client/)(?:amqp|http1|nats|http2|kafka|mongodb|mysql|postgres|redis|smtp|tcp))(?:/|\\.ts$)';
+  '(?:^|/)(orders|fencing|retries|(?<=protocols/|^harness/workloads/client/)(?:amqp|http1|nats|http2|kafka|mongodb|mysql|postgres|redis|smtp|tcp))(?:/|\\.ts$)';
 /** They put the rings together: the list of everything, and what the package exports. */
 const joints = ['^harness/registry\\.ts$', '^harness/api/exports/', '^checkers/every-checker\\.ts$'];
 
@@ -23,7 +23,7 @@ const onlyFrom = (name, comment, from, allowed, exceptions = []) => ({
   to: { path: ours, pathNot: allowed },
 });
 
-const stressParts = [
+const testParts = [
   'verdict',
   'budget',
   'coverage',
@@ -37,7 +37,7 @@ const stressParts = [
 ];
 
 /** The parts of a tree import only those before them, and are imported only through their `index.ts`. */
-const layered = (tree, parts) => [
+const layered = (tree, parts, exceptions = []) => [
   ...parts.map((part, at) => ({
     name: 'explorer-imports-run-one-way',
     comment: `${tree}/index.ts lists its parts in their order.`,
@@ -52,7 +52,7 @@ const layered = (tree, parts) => [
     name: 'explorer-is-behind-its-index',
     comment: 'What others may use of it stands in one place.',
     severity: 'error',
-    from: { path: ours, pathNot: [`^${tree}/`, aTest] },
+    from: { path: ours, pathNot: [`^${tree}/`, aTest, ...exceptions] },
     to: { path: `^${tree}/`, pathNot: `^${tree}/index\\.ts$` },
   },
 ];
@@ -61,17 +61,19 @@ const layered = (tree, parts) => [
 const harnessFolders = [
   'user-code',
   'config',
-  'load',
-  'targets',
-  'run',
-  'check',
-  'baseline',
-  'scheduler',
-  'explore',
-  'stress',
+  'workloads',
+  'system',
+  'runs',
+  'rulings',
+  'plan',
+  'customers',
+  'learn',
+  'trials',
+  'commands',
   'api',
   'cli',
 ];
+const commands = ['check', 'explore', 'test'];
 
 const rulesOfHarnessFolder = (folder, at) => [
   {
@@ -81,14 +83,14 @@ const rulesOfHarnessFolder = (folder, at) => [
     from: { path: `^harness/${folder}/`, pathNot: aTest },
     to: { path: '^harness/[^/]+/', pathNot: `^harness/(${harnessFolders.slice(0, at + 1).join('|')})/` },
   },
-  {
+  ...(folder === 'commands' ? commands.map((one) => `commands/${one}`) : [folder]).map((unit) => ({
     name: 'harness-folders-are-behind-their-index',
     comment:
       'What others may use of a folder stands in its index.ts. Only import() names a file, so that it loads little.',
     severity: 'error',
-    from: { path: '^harness/', pathNot: [`^harness/${folder}/`, ...joints, aTest] },
-    to: { path: `^harness/${folder}/`, pathNot: `^harness/${folder}/index\\.ts$`, dynamic: false },
-  },
+    from: { path: '^harness/', pathNot: [`^harness/${unit}/`, ...joints, aTest] },
+    to: { path: `^harness/${unit}/`, pathNot: `^harness/${unit}/index\\.ts$`, dynamic: false },
+  })),
 ];
 
 module.exports = {
@@ -150,11 +152,10 @@ module.exports = {
     ...harnessFolders.flatMap(rulesOfHarnessFolder),
     {
       name: 'commands-stand-apart',
-      comment:
-        'What both `harness test` and `harness explore` need belongs in harness/scheduler/ or harness/baseline/.',
+      comment: 'What both `harness test` and `harness explore` need belongs in harness/trials/ or below it.',
       severity: 'error',
-      from: { path: '^harness/stress/', pathNot: aTest },
-      to: { path: '^harness/explore/' },
+      from: { path: '^harness/commands/test/', pathNot: aTest },
+      to: { path: '^harness/commands/explore/' },
     },
     {
       name: 'only-the-command-knows-the-registry',
@@ -189,15 +190,15 @@ module.exports = {
       name: 'explorer-logic-touches-no-system',
       comment: 'A stored log must be enough to judge an exploration again.',
       severity: 'error',
-      from: { path: '^harness/(baseline/logic|scheduler/verdict)/', pathNot: aTest },
-      to: { path: '^harness/(baseline/live|scheduler/live|run)/' },
+      from: { path: '^harness/(plan|rulings|learn/(effects|sight)|trials/(verdict|earlier))/', pathNot: aTest },
+      to: { path: '^harness/(customers|learn/(lines|instance|baseline|leases)|trials/live|runs)/' },
     },
     {
       name: 'rules-read-no-names',
       comment: 'A name may rank a finding, raise a question, or be a printed excuse. It never decides inside a rule.',
       severity: 'error',
       from: {
-        path: '^harness/baseline/logic/oracle/',
+        path: '^checkers/effects/oracle/',
         pathNot: [
           aTest,
           // They rank.
@@ -214,22 +215,22 @@ module.exports = {
           '/(bodies|money-rows|payments)\\.ts$',
         ],
       },
-      to: { path: '^harness/baseline/logic/policy/', dependencyTypesNot: ['type-only'] },
+      to: { path: '^checkers/effects/policy/', dependencyTypesNot: ['type-only'] },
     },
-    ...layered('harness/baseline/logic', ['model', 'policy', 'effects', 'plan', 'oracle', 'sight', 'earlier']),
-    ...layered('harness/baseline/live', ['sources', 'lines', 'system', 'learn']),
-    ...layered('harness/scheduler/live', ['record', 'attempt', 'trials']),
+    ...layered('checkers/effects', ['model', 'policy', 'oracle'], ['^checkers/every-checker\\.ts$']),
+    ...layered('harness/learn', ['effects', 'sight', 'lines', 'instance', 'baseline', 'leases']),
+    ...layered('harness/trials/live', ['record', 'attempt', 'tasks']),
     // `several/` makes whole runs, so it also imports the files beside these folders.
-    ...stressParts.map((part, at) => ({
-      name: 'stress-imports-run-one-way',
-      comment: 'harness/stress/index.ts lists its folders in their order.',
+    ...testParts.map((part, at) => ({
+      name: 'test-imports-run-one-way',
+      comment: 'harness/commands/test/index.ts lists its folders in their order.',
       severity: 'error',
-      from: { path: `^harness/stress/${part}/`, pathNot: aTest },
+      from: { path: `^harness/commands/test/${part}/`, pathNot: aTest },
       to: {
-        path: part === 'several' ? '^harness/stress/[^/]+/' : '^harness/stress/',
+        path: part === 'several' ? '^harness/commands/test/[^/]+/' : '^harness/commands/test/',
         pathNot: [
-          `^harness/stress/${part}/`,
-          ...stressParts.slice(0, at).map((one) => `^harness/stress/${one}/index\\.ts$`),
+          `^harness/commands/test/${part}/`,
+          ...testParts.slice(0, at).map((one) => `^harness/commands/test/${one}/index\\.ts$`),
         ],
       },
     })),

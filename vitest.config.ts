@@ -14,7 +14,7 @@ const browser = ['reports/**/browser.test.ts'];
 /** They compare the manual, the help and the import rules with the code. */
 const repository = ['tests/without-nodes/{boundaries,docs,docs-types,saved-output}.test.ts'];
 /** It lies beside its code, but starts nodes and waits for them, as the files of `tests/` do. */
-const wholeRuns = 'harness/stress/under-load.test.ts';
+const wholeRuns = 'harness/commands/test/under-load.test.ts';
 
 /**
  * Real runs, by how many can share two cores. The projects run one after the other. A file that no list names is a

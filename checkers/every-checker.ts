@@ -5,7 +5,7 @@ import { availability } from './availability.ts';
 import { bank } from './bank.ts';
 import type { Checker } from './checker.ts';
 import { counter } from './counter.ts';
-import { effects } from './effects/index.ts';
+import { effects } from './effects/checker.ts';
 import { efficacy } from './efficacy.ts';
 import { endings } from './endings/index.ts';
 import { fencing } from './fencing/index.ts';

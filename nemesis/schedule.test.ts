@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { defined } from '../core/util/defined.ts';
-import { createRandom } from '../harness/load/generator/index.ts';
 import { registry } from '../harness/registry.ts';
+import { createRandom } from '../harness/workloads/generator/index.ts';
 import { planSchedule, type SchedulePlan } from './index.ts';
 
 const { nemeses } = registry;

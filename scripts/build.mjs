@@ -36,12 +36,12 @@ function hasBuildTools() {
 /** They run inside users' applications, as they are written. @returns {string[]} the files that it wrote */
 function copyHooks() {
   const hooks = [
-    'lines/hooks/hook.cjs',
-    'lines/hooks/sitecustomize.py',
-    'sources/command/suites/playwright-preload.cjs',
+    'learn/lines/hooks/hook.cjs',
+    'learn/lines/hooks/sitecustomize.py',
+    'customers/command/suites/playwright-preload.cjs',
   ];
   return hooks.map((hook) => {
-    const file = `harness/baseline/live/${hook}`;
+    const file = `harness/${hook}`;
     cpSync(path.join(root, file), path.join(root, 'dist', file));
     return `dist/${file}`;
   });

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import type { FaultRecord, TrafficRecord } from '../core/evidence/index.ts';
-import { postgresRows } from '../harness/load/client/postgres/rows.ts';
+import { postgresRows } from '../harness/workloads/client/postgres/rows.ts';
 import { lostResponse } from '../nemesis/faults/lost-response.ts';
 import type { NemesisContext, TargetProbe } from '../nemesis/nemesis.ts';
 import { createProxyPlane, type ProxyPlane } from '../proxy/index.ts';

@@ -3,12 +3,12 @@
 import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { stampsIn } from '../harness/baseline/live/leases/stamps.ts';
-import { mongodb } from '../harness/targets/stores/mongodb/index.ts';
-import { mysql } from '../harness/targets/stores/mysql/index.ts';
-import { allRows } from '../harness/targets/stores/pages.ts';
-import { redis } from '../harness/targets/stores/redis/index.ts';
-import type { StoreReader } from '../harness/targets/stores/state.ts';
+import { stampsIn } from '../harness/learn/leases/stamps.ts';
+import { mongodb } from '../harness/system/stores/mongodb/index.ts';
+import { mysql } from '../harness/system/stores/mysql/index.ts';
+import { allRows } from '../harness/system/stores/pages.ts';
+import { redis } from '../harness/system/stores/redis/index.ts';
+import type { StoreReader } from '../harness/system/stores/state.ts';
 import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
 import { hasMariadb, startMysql } from './protocols/mysql/server.ts';
 import { deep } from './test-support/cases.ts';

@@ -1,9 +1,9 @@
 /** What the explorer sees of a change in a real store, and what the application sees of ageing. */
 import type { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { mysql } from '../harness/targets/stores/mysql/index.ts';
-import { postgres } from '../harness/targets/stores/postgres/index.ts';
-import { redis } from '../harness/targets/stores/redis/index.ts';
+import { mysql } from '../harness/system/stores/mysql/index.ts';
+import { postgres } from '../harness/system/stores/postgres/index.ts';
+import { redis } from '../harness/system/stores/redis/index.ts';
 import { hasMariadb, hasMysql, startMysql } from './protocols/mysql/server.ts';
 import { deep } from './test-support/cases.ts';
 import { ask, findPostgresql, freePort } from './test-support/postgresql.ts';

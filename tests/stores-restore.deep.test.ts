@@ -7,12 +7,12 @@ import { Binary, BSONRegExp, Decimal128, Double, Long, type MongoClient, Timesta
 import type { Pool } from 'mysql2/promise';
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { changesBetween } from '../harness/baseline/logic/effects/changes.ts';
-import { mongodb } from '../harness/targets/stores/mongodb/index.ts';
-import { mysql } from '../harness/targets/stores/mysql/index.ts';
-import { postgres } from '../harness/targets/stores/postgres/index.ts';
-import { redis } from '../harness/targets/stores/redis/index.ts';
-import type { Saved, StoreReader } from '../harness/targets/stores/state.ts';
+import { changesBetween } from '../harness/learn/effects/changes.ts';
+import { mongodb } from '../harness/system/stores/mongodb/index.ts';
+import { mysql } from '../harness/system/stores/mysql/index.ts';
+import { postgres } from '../harness/system/stores/postgres/index.ts';
+import { redis } from '../harness/system/stores/redis/index.ts';
+import type { Saved, StoreReader } from '../harness/system/stores/state.ts';
 import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
 import { hasMariadb, hasMysql, startMysql } from './protocols/mysql/server.ts';
 import {

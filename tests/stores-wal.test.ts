@@ -1,9 +1,9 @@
 /** Which pages the write-ahead log of a real PostgreSQL names, and when its reader must admit that it doesn't know. */
 import pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { postgres } from '../harness/targets/stores/postgres/index.ts';
-import { inSnapshot } from '../harness/targets/stores/postgres/snapshot.ts';
-import { followLog, type LogPosition } from '../harness/targets/stores/postgres/wal.ts';
+import { postgres } from '../harness/system/stores/postgres/index.ts';
+import { inSnapshot } from '../harness/system/stores/postgres/snapshot.ts';
+import { followLog, type LogPosition } from '../harness/system/stores/postgres/wal.ts';
 import { findPostgresql } from './test-support/postgresql.ts';
 import { open, startPostgres } from './test-support/store-readers.ts';
 

@@ -5,13 +5,13 @@
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
 import { finished } from 'node:stream/promises';
-import { createRandom } from '../../harness/load/generator/index.ts';
+import { createRandom } from '../../harness/workloads/generator/index.ts';
 import {
   drawTransaction,
   startTransactions,
   type TransactionOperation,
   type TransactionShape,
-} from '../../harness/load/workloads/transactions.ts';
+} from '../../harness/workloads/kinds/transactions.ts';
 
 export interface TransactionsShape extends Pick<TransactionShape, 'activeKeys' | 'writesPerKey' | 'model'> {
   readonly transactions: number;

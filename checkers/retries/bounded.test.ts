@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { FaultRecord, TrafficRecord } from '../../core/evidence/index.ts';
-import { createRandom, type Random } from '../../harness/load/generator/index.ts';
+import { createRandom, type Random } from '../../harness/workloads/generator/index.ts';
 import { effectsOf } from '../test-support/effects.ts';
 import { clausesOf } from '../test-support/evidence.ts';
 import {

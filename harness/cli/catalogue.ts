@@ -5,8 +5,8 @@
 
 import { defined } from '../../core/util/defined.ts';
 import type { BugEntry, Catalogue, CatalogueEntry, TargetEntry } from '../config/index.ts';
-import type { Registry } from '../run/index.ts';
-import type { Target } from '../targets/index.ts';
+import type { Registry } from '../runs/index.ts';
+import type { Target } from '../system/index.ts';
 import { readSeededBugs } from './seeded-bugs.ts';
 
 /** `bugs`: the seeded bugs, if they are known. To read them starts another process. */

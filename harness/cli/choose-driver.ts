@@ -2,7 +2,7 @@
 import { seemsToHaveEngine } from '../../drivers/docker/engine-address.ts';
 import { isInside, obstacleToOwnNetworks } from '../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../config/index.ts';
-import { optionValuesOf, type Target } from '../targets/index.ts';
+import { optionValuesOf, type Target } from '../system/index.ts';
 import type { RegistryContext } from './command.ts';
 
 /** Without an engine the driver stays, and the run says what processes lack. */

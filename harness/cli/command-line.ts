@@ -1,7 +1,7 @@
 /** Runs a command line, from its arguments to its exit code, and handles signals and crashes. */
 
 import { exitCodes } from '../config/index.ts';
-import type { RunIo } from '../run/index.ts';
+import type { RunIo } from '../runs/index.ts';
 import type { CommandAgain } from './command.ts';
 import { watchForCrashes } from './crash.ts';
 import { dispatch } from './dispatch.ts';

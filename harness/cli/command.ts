@@ -1,6 +1,6 @@
 /** The interface of a command. To add a command, add a file to `commands/` and an entry to `commands.ts`. */
 import type { Catalogue } from '../config/index.ts';
-import type { Registry, RunIo } from '../run/index.ts';
+import type { Registry, RunIo } from '../runs/index.ts';
 
 export interface Flag {
   readonly name: string;

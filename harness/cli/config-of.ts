@@ -31,8 +31,8 @@ import {
   readSchedule,
   scheduleSettings,
   withDefinitions,
-} from '../run/index.ts';
-import { findTarget, type Target } from '../targets/index.ts';
+} from '../runs/index.ts';
+import { findTarget, type Target } from '../system/index.ts';
 import { describeTarget, loadCatalogue } from './catalogue.ts';
 import { withChosenDriver } from './choose-driver.ts';
 import type { Arguments, Flag, RegistryContext } from './command.ts';

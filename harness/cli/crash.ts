@@ -3,7 +3,7 @@
  * Further exceptions are printed but don't stop the healing, because paused or disconnected nodes would then stay that
  * way.
  */
-import { claimStrayError } from '../targets/index.ts';
+import { claimStrayError } from '../system/index.ts';
 
 interface CrashSource {
   on(event: 'uncaughtException', listener: (error: Error) => void): unknown;

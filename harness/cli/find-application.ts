@@ -4,7 +4,7 @@ import path from 'node:path';
 import { defined } from '../../core/util/defined.ts';
 import { messageOf } from '../../core/util/message-of.ts';
 import { UsageError } from '../config/index.ts';
-import { type ApplicationOptions, type ApplicationSurvey, filesChosenIn, surveyApplication } from '../targets/index.ts';
+import { type ApplicationOptions, type ApplicationSurvey, filesChosenIn, surveyApplication } from '../system/index.ts';
 import type { Arguments } from './command.ts';
 import { composeFiles } from './compose-files.ts';
 

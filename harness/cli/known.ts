@@ -19,7 +19,7 @@ async function describeEverything(): Promise<Known> {
       import('../registry.ts'),
       import('./catalogue.ts'),
       import('./completion-scripts.ts'),
-      import('../check/settings.ts'),
+      import('../commands/check/settings.ts'),
     ]);
   const commands = await Promise.all(Object.values(commandLoaders).map((load) => load()));
   return {

@@ -10,9 +10,9 @@ import {
   testsWorkload,
 } from '../api/index.ts';
 import { flagOf, refuseUnknownKeys, settingKeys, type UserConfig } from '../config/index.ts';
-import type { Performer } from '../load/index.ts';
 import { registry } from '../registry.ts';
-import { claimStrayError } from '../targets/index.ts';
+import { claimStrayError } from '../system/index.ts';
+import type { Performer } from '../workloads/index.ts';
 import type { Arguments, Command, CommandContext } from './command.ts';
 import { testCommand } from './commands/test.ts';
 import { configOf } from './config-of.ts';

@@ -2,7 +2,7 @@
 
 import { NEMESIS, type Operation } from '../../core/history/index.ts';
 import { defined } from '../../core/util/defined.ts';
-import type { ObserverSettings, RunIo, RunObserver } from '../run/index.ts';
+import type { ObserverSettings, RunIo, RunObserver } from '../runs/index.ts';
 import { createProgress } from './progress.ts';
 
 /**

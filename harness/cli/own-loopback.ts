@@ -6,8 +6,8 @@
 import { busyPorts } from '../../core/util/ports.ts';
 import { canHaveOwnLoopback, entranceFor, isInside } from '../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../config/index.ts';
-import { withDefinitions } from '../run/index.ts';
-import { findTarget, fitsOwnLoopback, hasCommands, optionValuesOf } from '../targets/index.ts';
+import { withDefinitions } from '../runs/index.ts';
+import { findTarget, fitsOwnLoopback, hasCommands, optionValuesOf } from '../system/index.ts';
 import type { CommandContext } from './command.ts';
 
 /** For the run inside. BuildKit would let the command `docker` fetch the tokens of registries, and not the engine. */

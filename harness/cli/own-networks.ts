@@ -3,8 +3,8 @@
 import { InfrastructureError } from '../../core/util/infrastructure-error.ts';
 import { entranceFor, isInside } from '../../drivers/networks/enter.ts';
 import { type ResolvedConfig, UsageError } from '../config/index.ts';
-import { entryNamed, withDefinitions } from '../run/index.ts';
-import { findTarget } from '../targets/index.ts';
+import { entryNamed, withDefinitions } from '../runs/index.ts';
+import { findTarget } from '../system/index.ts';
 import type { CommandContext } from './command.ts';
 import { withEngine } from './own-loopback.ts';
 

@@ -3,7 +3,7 @@
  * every few seconds, so that a CI log shows that the run still works. With `--quiet` there is no progress.
  */
 import { painter, plural } from '../../reports/index.ts';
-import type { RunIo } from '../run/index.ts';
+import type { RunIo } from '../runs/index.ts';
 import { eraseLine } from './terminal.ts';
 
 /** The current counters of the run. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
+import { commandFor } from '../commands/explore/index.ts';
 import { flagOf, partsOf, replayCommand, resolvedConfigSchema } from '../config/index.ts';
 import { resolveForTest } from '../config/test-support/index.ts';
-import { commandFor } from '../explore/index.ts';
 import { registry } from '../registry.ts';
 import type { RegistryContext } from './command.ts';
 import { testCommand } from './commands/test.ts';

@@ -4,8 +4,8 @@
  */
 import type { SchedulePlan } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural, runReporters, verdictMark } from '../../reports/index.ts';
+import type { CountedRun, CountedRunWithReport, Repetition, Wishes } from '../commands/test/index.ts';
 import { describeTested, exitCodes, type ResolvedConfig } from '../config/index.ts';
-import type { CountedRun, CountedRunWithReport, Repetition, Wishes } from '../stress/index.ts';
 import type { CommandContext } from './command.ts';
 import { exitCodeAfter } from './interrupted-exit.ts';
 
@@ -19,12 +19,12 @@ export async function runRepeatedly(
   plan?: SchedulePlan,
   wishes?: Wishes,
 ): Promise<number> {
-  const { runTest } = await import('../stress/run-test.ts');
+  const { runTest } = await import('../commands/test/run-test.ts');
   if (config.repeat === 1)
     return exitCodeAfter((await runTest(config, registry, io, plan, wishes)).exitCode, io.signal);
   const [{ repeatRun }, { runCounted }] = await Promise.all([
-    import('../stress/several/repeat.ts'),
-    import('../stress/several/counted-run.ts'),
+    import('../commands/test/several/repeat.ts'),
+    import('../commands/test/several/counted-run.ts'),
   ]);
   const repetition = await repeatRun({
     times: config.repeat,

@@ -3,8 +3,8 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { type ResolvedConfig, UsageError } from '../config/index.ts';
-import { type FinishedRun, readRun } from '../run/index.ts';
-import { readJournal } from '../scheduler/index.ts';
+import { type FinishedRun, readRun } from '../runs/index.ts';
+import { readJournal } from '../trials/index.ts';
 import type { RegistryContext } from './command.ts';
 import { mergeExplorations } from './explore/publish.ts';
 
@@ -50,7 +50,7 @@ export async function mergeShards(
   if (!runs.some(({ report }) => report.evidence.effects?.judged))
     throw noShards('none of them has made trials', 'runs with a plan of faults; their own reports say what went wrong');
   const inOrder = runs.toSorted((a, b) => (a.config.shard?.index ?? 0) - (b.config.shard?.index ?? 0));
-  const parts = await import('../stress/parts/index.ts');
+  const parts = await import('../commands/test/parts/index.ts');
   return (await parts.mergeShards(inOrder, { changed, gaps }, registry, io)).exitCode;
 }
 

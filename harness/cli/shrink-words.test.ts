@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Shrunk } from '../stress/index.ts';
+import type { Shrunk } from '../commands/test/index.ts';
 import { describeShrunk } from './shrink-words.ts';
 
 it('shows a fault of a plan by its seam, and any other by its options', () => {

@@ -5,7 +5,7 @@
 import { table } from '../../core/util/table.ts';
 import type { PlannedFault } from '../../nemesis/index.ts';
 import { formatDuration, formatShare, plural } from '../../reports/index.ts';
-import type { Shrunk, Tally } from '../stress/index.ts';
+import type { Shrunk, Tally } from '../commands/test/index.ts';
 
 export interface ShrunkContext {
   /** `--max-runs` or `--max-time` was reached before everything smaller was tried. */

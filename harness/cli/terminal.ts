@@ -4,7 +4,7 @@
  */
 import { Secrets } from '../../core/secrets/index.ts';
 import { escapeOutput, wantsColour } from '../../reports/index.ts';
-import type { RunIo } from '../run/index.ts';
+import type { RunIo } from '../runs/index.ts';
 
 interface OutputStream {
   readonly isTTY?: boolean;

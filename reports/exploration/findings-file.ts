@@ -5,8 +5,8 @@
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Exploration } from '../../core/evidence/exploration.ts';
-import { stepAt } from '../../core/evidence/findings/index.ts';
 import { checkersByVerdict } from '../evidence.ts';
+import { stepAt } from '../findings/index.ts';
 import { escapeLine } from '../text/escape.ts';
 import { escapeMarkdown } from '../text/markdown.ts';
 import type { Reporter, ReportInput } from '../types.ts';

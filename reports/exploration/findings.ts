@@ -1,8 +1,8 @@
 /** The findings of an exploration in the words that all reports use, the worst first. */
 import { type Exploration, ignoreKeyOf, type Trial } from '../../core/evidence/exploration.ts';
-import { type Finding, findingsOf, type SeamSite } from '../../core/evidence/findings/index.ts';
 import { fixes } from '../../core/evidence/fixes.ts';
 import type { CallSite } from '../../core/evidence/index.ts';
+import { type Finding, findingsOf, type SeamSite } from '../findings/index.ts';
 import { listOf, plural, shellWord, shortenIds, upperFirst } from '../text/format.ts';
 import { shortPath } from '../text/short-path.ts';
 import { keyLine, reachOf, type ShownEnding, type Snippet, sentenceOf, showEndings, whenOf } from './endings.ts';

@@ -1,8 +1,8 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
 
 import { type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
-import { dueQuestionsOf } from '../../core/evidence/findings/index.ts';
 import type { Verdict } from '../../core/history/index.ts';
+import { dueQuestionsOf } from '../findings/index.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';
 import { shortPath } from '../text/short-path.ts';
 import type { ReportInput } from '../types.ts';

@@ -1,8 +1,8 @@
 /** The code on the page of the usual fixes, before and after. */
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../../core/evidence/findings/index.ts';
 import type { FixName } from '../../core/evidence/fixes.ts';
+import { findingsOf } from '../../reports/findings/index.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { codeOf, deploy } from './support/fixes.ts';
 import { patient, projectOf } from './support/project.ts';

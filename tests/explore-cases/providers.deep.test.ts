@@ -2,7 +2,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadBaseline } from '../../harness/baseline/logic/index.ts';
+import { loadBaseline } from '../../checkers/effects/index.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import { explore, patient, projectOf } from './support/project.ts';
 import { expectFinding, expectVerdict } from './support/verdicts.ts';

@@ -1,6 +1,6 @@
 /** `pause-leader` on services that don't describe their leader, in both commands. */
 import { describe, expect, it } from 'vitest';
-import { findingsOf } from '../../core/evidence/findings/index.ts';
+import { findingsOf } from '../../reports/findings/index.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
 import type { FinishedRun } from '../test-support/whole-run.ts';
 import { explore, type Flags, patient, projectOf, type Report } from './support/project.ts';

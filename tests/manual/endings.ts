@@ -1,7 +1,8 @@
 /** The page on endings, and on the rules and excuses that judge them. */
+
+import { excuses } from '../../checkers/effects/oracle/excuses.ts';
+import { type Rule, rules } from '../../checkers/effects/oracle/rules.ts';
 import { breaksPromise, endingKinds } from '../../core/evidence/exploration.ts';
-import { excuses } from '../../harness/baseline/logic/oracle/excuses.ts';
-import { type Rule, rules } from '../../harness/baseline/logic/oracle/rules.ts';
 import { code, codes, paragraphs, table } from './markdown.ts';
 
 const whenOf = ({ always, afterFailure, afterRace, afterSecondTry }: Rule): string =>

@@ -4,9 +4,9 @@ import type { Ability } from '../../core/contracts/found.ts';
 import { neededRights } from '../../drivers/kubernetes/rights.ts';
 import { type ResolvedConfig, UsageError } from '../../harness/config/index.ts';
 import { registry } from '../../harness/registry.ts';
-import { partsToBreak } from '../../harness/run/prepare/parts-to-break.ts';
-import { refuseOutOfReach } from '../../harness/run/prepare/schedule.ts';
-import type { Target } from '../../harness/targets/index.ts';
+import { partsToBreak } from '../../harness/runs/prepare/parts-to-break.ts';
+import { refuseOutOfReach } from '../../harness/runs/prepare/schedule.ts';
+import type { Target } from '../../harness/system/index.ts';
 import { abilitiesOf, defaultsOf, type Nemesis } from '../../nemesis/index.ts';
 import { code, codes, link, paragraphs, prose, table } from './markdown.ts';
 

@@ -3,10 +3,10 @@ import type { Checker } from '../../checkers/checker.ts';
 import { implies, levels, promises } from '../../checkers/isolation/levels.ts';
 import { type Model, models } from '../../checkers/models/index.ts';
 import { goldenByChecker } from '../../checkers/test-support/golden/index.ts';
-import { transactionModels } from '../../harness/check/settings.ts';
+import { transactionModels } from '../../harness/commands/check/settings.ts';
 import { formatDuration } from '../../harness/config/index.ts';
-import type { Workload } from '../../harness/load/workloads/index.ts';
 import { registry } from '../../harness/registry.ts';
+import type { Workload } from '../../harness/workloads/kinds/index.ts';
 import { code, codes, link, paragraphs, prose, table } from './markdown.ts';
 
 const { workloads, checkers } = registry;

@@ -1,5 +1,5 @@
 /** The page on the sight test. */
-import { drops, guards } from '../../harness/baseline/logic/sight/drops.ts';
+import { drops, guards } from '../../harness/learn/sight/drops.ts';
 import { code, paragraphs, table } from './markdown.ts';
 
 export const sightPage = (): string =>

@@ -1,5 +1,5 @@
 /** The scoreboard, as Markdown: the figures first, and then each finding, so that a diff shows what has changed. */
-import type { Finding } from '../../core/evidence/findings/index.ts';
+import type { Finding } from '../../reports/findings/index.ts';
 import { type Labels, namesIn, type Recording, readLabels, readRecording } from './recording.ts';
 import { type Replayed, replay } from './replay.ts';
 

@@ -5,8 +5,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { EffectsEvidence } from '../../core/evidence/effects.ts';
 import type { RunVerdict } from '../../core/history/index.ts';
-import type { Entry, Log } from '../../harness/scheduler/verdict/log.ts';
-import { entriesOf, lanesIn } from '../../harness/scheduler/verdict/log.ts';
+import type { Entry, Log } from '../../harness/trials/verdict/log.ts';
+import { entriesOf, lanesIn } from '../../harness/trials/verdict/log.ts';
 import type { Recording } from './recording.ts';
 
 /** They have the application's source, or say nothing to a judge. */

@@ -7,7 +7,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import type { Verdict } from '../../core/history/index.ts';
-import type { Log } from '../../harness/scheduler/verdict/index.ts';
+import type { Log } from '../../harness/trials/verdict/index.ts';
 
 export type Group = 'applications' | 'cases';
 

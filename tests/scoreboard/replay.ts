@@ -2,21 +2,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { judgementIn, loadBaseline, loadObservation, Oracle, type Rulings } from '../../checkers/effects/index.ts';
 import { endings } from '../../checkers/endings/index.ts';
 import { evidenceOf, noLimits } from '../../checkers/test-support/evidence.ts';
 import { type Exploration, type Question, type Trial, wouldBeInvalid } from '../../core/evidence/exploration.ts';
-import { dueQuestionsOf, type Finding, findingsOf } from '../../core/evidence/findings/index.ts';
 import { mergeVerdicts, type Verdict } from '../../core/history/index.ts';
-import {
-  judgementIn,
-  loadBaseline,
-  loadObservation,
-  Oracle,
-  type Rulings,
-  readRulings,
-} from '../../harness/baseline/logic/index.ts';
-import { explorationOf } from '../../harness/scheduler/verdict/exploration.ts';
-import { entriesOf, type Log, lanesIn } from '../../harness/scheduler/verdict/log.ts';
+import { readRulings } from '../../harness/rulings/index.ts';
+import { explorationOf } from '../../harness/trials/verdict/exploration.ts';
+import { entriesOf, type Log, lanesIn } from '../../harness/trials/verdict/log.ts';
+import { dueQuestionsOf, type Finding, findingsOf } from '../../reports/findings/index.ts';
 import type { Recording } from './recording.ts';
 
 export interface Replayed {

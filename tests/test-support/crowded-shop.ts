@@ -1,22 +1,13 @@
 /** A shop in memory, whose rows refer to each other by serial keys and by a UUID, and share a stock. */
 import { randomUUID } from 'node:crypto';
+import { type Assessment, Oracle, type Rulings } from '../../checkers/effects/index.ts';
 import type { ExploredJourney } from '../../core/evidence/exploration.ts';
-import {
-  type Assessment,
-  changesBetween,
-  journeyOf,
-  type Learned,
-  Masks,
-  Noise,
-  Oracle,
-  type Rulings,
-  readRulings,
-  withNames,
-} from '../../harness/baseline/index.ts';
-import type { CrowdCustomer } from '../../harness/scheduler/live/attempt/crowd/crowd.ts';
-import { Observer } from '../../harness/scheduler/live/attempt/crowd/effects/index.ts';
-import { CrowdJudge, type CrowdLook } from '../../harness/scheduler/live/attempt/crowd/judge.ts';
-import type { Row, Snapshot } from '../../harness/targets/stores/state.ts';
+import { changesBetween, journeyOf, type Learned, Masks, Noise, withNames } from '../../harness/learn/index.ts';
+import { readRulings } from '../../harness/rulings/index.ts';
+import type { Row, Snapshot } from '../../harness/system/stores/state.ts';
+import type { CrowdCustomer } from '../../harness/trials/live/attempt/crowd/crowd.ts';
+import { Observer } from '../../harness/trials/live/attempt/crowd/effects/index.ts';
+import { CrowdJudge, type CrowdLook } from '../../harness/trials/live/attempt/crowd/judge.ts';
 
 const idPrefix = 'qshop000';
 const step = { name: 'POST /orders', outcome: 'ok', status: 201, attempts: 1 } as const;

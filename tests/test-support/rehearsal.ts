@@ -9,7 +9,7 @@ import { dispatch } from '../../harness/cli/dispatch.ts';
 import { loadKnown } from '../../harness/cli/known.ts';
 import { parseArguments } from '../../harness/cli/parser.ts';
 import { registry } from '../../harness/registry.ts';
-import type { RunIo } from '../../harness/run/io.ts';
+import type { RunIo } from '../../harness/runs/io.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 

@@ -1,6 +1,6 @@
 /** A save of a real store that ends with its test. */
 import { onTestFinished } from 'vitest';
-import type { Saved, StoreReader } from '../../harness/targets/stores/state.ts';
+import type { Saved, StoreReader } from '../../harness/system/stores/state.ts';
 
 /** For `restore`: it keeps no table. */
 export const none = (): boolean => false;

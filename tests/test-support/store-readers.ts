@@ -1,14 +1,14 @@
 /** The explorer's reader of a real store, beside a connection that stands for the application. */
 import path from 'node:path';
 import { onTestFinished } from 'vitest';
-import { changesBetween } from '../../harness/baseline/logic/effects/changes.ts';
-import { Masks } from '../../harness/baseline/logic/effects/masks.ts';
-import type { Change } from '../../harness/baseline/logic/model/change.ts';
-import { lineOf } from '../../harness/baseline/logic/model/lines.ts';
-import { rememberingAgeing } from '../../harness/targets/stores/ageing.ts';
-import { openStores } from '../../harness/targets/stores/index.ts';
-import type { OtherLogin, StoreKind } from '../../harness/targets/stores/kind.ts';
-import { postgres } from '../../harness/targets/stores/postgres/index.ts';
+import type { Change } from '../../checkers/effects/model/change.ts';
+import { lineOf } from '../../checkers/effects/model/lines.ts';
+import { changesBetween } from '../../harness/learn/effects/changes.ts';
+import { Masks } from '../../harness/learn/effects/masks.ts';
+import { rememberingAgeing } from '../../harness/system/stores/ageing.ts';
+import { openStores } from '../../harness/system/stores/index.ts';
+import type { OtherLogin, StoreKind } from '../../harness/system/stores/kind.ts';
+import { postgres } from '../../harness/system/stores/postgres/index.ts';
 import { createDatabase, freePort, postgresDirectory, serveDatabase, type Variant } from './postgresql.ts';
 
 export const textsOf = (changes: readonly Change[]): string[] =>

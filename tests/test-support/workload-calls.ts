@@ -1,7 +1,7 @@
 /** Operations of each workload, as a client brings them, and what they must return. */
 import { expect } from 'vitest';
-import type { OwnClient } from '../../harness/load/client/index.ts';
 import { registry } from '../../harness/registry.ts';
+import type { OwnClient } from '../../harness/workloads/client/index.ts';
 
 /** Workload, operation, value, result as the workload reads it. Each workload has a key of its own. */
 const steps: readonly (readonly [string, string, unknown, unknown])[] = [

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { eventsOf, type TimedCall } from '../../harness/check/test-support/check-text.ts';
+import { eventsOf, type TimedCall } from '../../harness/commands/check/test-support/check-text.ts';
 import { runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const directory = temporaryDirectory();

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
 import type * as Library from '../../harness/api/exports/checkers.ts';
-import { eventsOf } from '../../harness/check/test-support/check-text.ts';
+import { eventsOf } from '../../harness/commands/check/test-support/check-text.ts';
 import { runHarness, temporaryDirectory } from '../test-support/whole-run.ts';
 
 const built = pathToFileURL(path.resolve(import.meta.dirname, '../../dist/harness/api/exports/checkers.js')).href;

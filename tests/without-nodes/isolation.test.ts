@@ -91,9 +91,14 @@ it('with --fail-fast, the thread that follows a run tells of the anomaly', async
   writeFileSync(historyFile, lines.join(''));
   // It finds its worker thread in `dist/`.
   const root = path.resolve(import.meta.dirname, '../..');
-  execFileSync(process.execPath, [path.join(root, 'scripts/build-module.mjs'), 'harness/stress/drive/fail-fast.ts']);
-  const built = pathToFileURL(path.join(root, 'dist/harness/stress/drive/fail-fast.js'));
-  const { watchForViolation } = (await import(built.href)) as typeof import('../../harness/stress/drive/fail-fast.ts');
+  execFileSync(process.execPath, [
+    path.join(root, 'scripts/build-module.mjs'),
+    'harness/commands/test/drive/fail-fast.ts',
+  ]);
+  const built = pathToFileURL(path.join(root, 'dist/harness/commands/test/drive/fail-fast.js'));
+  const { watchForViolation } = (await import(
+    built.href
+  )) as typeof import('../../harness/commands/test/drive/fail-fast.ts');
   // Checks are further apart the longer they take, so a later transaction may be the one that brings it up.
   let index = 4;
   const load = setInterval(() => {

@@ -11,7 +11,7 @@ export interface EndingTraits {
   readonly differsBySummary?: true;
 }
 
-/** `check` includes the built-in checkers. `harness/baseline/logic/oracle/rules.ts` has the rules that find them. */
+/** `check` includes the built-in checkers. `checkers/effects/oracle/rules.ts` has the rules that find them. */
 const kinds = {
   doubled: { breaksPromise: true },
   lost: { breaksPromise: true },

@@ -4,7 +4,7 @@
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Endpoint } from '../../../harness/load/client/index.ts';
+import type { Endpoint } from '../../../harness/workloads/client/index.ts';
 
 export interface FakePipeline {
   readonly endpoints: readonly Endpoint[];

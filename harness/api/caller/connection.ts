@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { mailsOf } from '../../../core/evidence/mails.ts';
 import type { Remote } from '../../../core/util/channel.ts';
 import { parseDurationMs, type UserConfig } from '../../config/index.ts';
+import { requireShape } from '../../user-code/index.ts';
 import {
   addressIn,
   createPerformer,
@@ -17,8 +18,7 @@ import {
   outlineOf,
   refuseWrongJourney,
   storeReads,
-} from '../../load/index.ts';
-import { requireShape } from '../../user-code/index.ts';
+} from '../../workloads/index.ts';
 import { type Harness, launch } from './launch.ts';
 import { linkOf } from './link.ts';
 import type { Started } from './messages.ts';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { openChannel, type Remote } from '../../../core/util/channel.ts';
 import { lendPorts } from '../../../drivers/networks/outer-ports.ts';
-import type { Host } from '../../load/index.ts';
+import type { Host } from '../../workloads/index.ts';
 import type { Elsewhere, Launcher, Tests } from './messages.ts';
 
 export type Harness = Remote<Launcher & Tests & Host>;

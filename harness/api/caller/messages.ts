@@ -9,7 +9,7 @@ import type { CheckResult, Verdict } from '../../../core/history/index.ts';
 import type { NamedRequest } from '../../../nemesis/aimed/by-name.ts';
 import type { Failure } from '../../../nemesis/aimed/index.ts';
 import type { UserConfig } from '../../config/index.ts';
-import type { JourneyOutline, StoreQuery, Surroundings } from '../../load/index.ts';
+import type { JourneyOutline, StoreQuery, Surroundings } from '../../workloads/index.ts';
 
 /** What `harness test --json` prints. */
 export interface RunReport {

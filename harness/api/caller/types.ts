@@ -2,7 +2,14 @@
 
 import type { Mail } from '../../../core/evidence/mails.ts';
 import { ofLoad, type UserConfig } from '../../config/index.ts';
-import type { Duration, Journey, JourneyOutcome, ServiceAddress, StandInEffect, StoreReads } from '../../load/index.ts';
+import type {
+  Duration,
+  Journey,
+  JourneyOutcome,
+  ServiceAddress,
+  StandInEffect,
+  StoreReads,
+} from '../../workloads/index.ts';
 
 /** Only for the compiler: the names that a target states. */
 export interface Naming<Role extends string, Outside extends string> {

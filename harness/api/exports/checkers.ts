@@ -5,9 +5,9 @@ import type { LinearizabilityResult } from '../../../checkers/linearizable/index
 import type { ModelName } from '../../../checkers/models/index.ts';
 import type { CheckResult, Verdict } from '../../../core/history/index.ts';
 import type { TransactionModel } from '../../../core/history/transactions/table.ts';
-import { checkFile as check } from '../../check/check-file.ts';
-import type { CheckOptions } from '../../check/options.ts';
-import type { StoppedCheck } from '../../check/protocol.ts';
+import { checkFile as check } from '../../commands/check/check-file.ts';
+import type { CheckOptions } from '../../commands/check/options.ts';
+import type { StoppedCheck } from '../../commands/check/protocol.ts';
 
 export type { Checker, CheckLimits } from '../../../checkers/checker.ts';
 export type {

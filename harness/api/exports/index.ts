@@ -11,17 +11,17 @@ import type { OrdersTarget } from '../../../core/contracts/orders.ts';
 import type { RetriesTarget } from '../../../core/contracts/retries.ts';
 import { type NemesisDefinition, nemesisFrom } from '../../../nemesis/define.ts';
 import type { Nemesis } from '../../../nemesis/index.ts';
-import type { Request, Requests } from '../../load/client/http1/index.ts';
-import type { ClientPlace, OwnClient } from '../../load/client/index.ts';
-import type { Journey } from '../../load/journeys/definition.ts';
-import { refuseWrongJourney } from '../../load/journeys/problem-in.ts';
-import { type WorkloadDefinition, workloadFrom } from '../../load/workloads/define.ts';
-import type { Workload } from '../../load/workloads/index.ts';
-import { refuseWrongWorkload } from '../../load/workloads/problem-in.ts';
-import type { TargetDefinition as CoreDefinition } from '../../targets/definition.ts';
-import { type ShopDescription as ShopWith, shop as shopWith } from '../../targets/orders/shop.ts';
+import type { TargetDefinition as CoreDefinition } from '../../system/definition.ts';
+import { type ShopDescription as ShopWith, shop as shopWith } from '../../system/orders/shop.ts';
 import { functionSchema, nameSchema, requireShape, sentenceSchema } from '../../user-code/definition-problem.ts';
 import { marked } from '../../user-code/definitions.ts';
+import type { Request, Requests } from '../../workloads/client/http1/index.ts';
+import type { ClientPlace, OwnClient } from '../../workloads/client/index.ts';
+import type { Journey } from '../../workloads/journeys/definition.ts';
+import { refuseWrongJourney } from '../../workloads/journeys/problem-in.ts';
+import { type WorkloadDefinition, workloadFrom } from '../../workloads/kinds/define.ts';
+import type { Workload } from '../../workloads/kinds/index.ts';
+import { refuseWrongWorkload } from '../../workloads/kinds/problem-in.ts';
 import type { Naming } from '../caller/types.ts';
 import type { TargetDefinition as ReleasedDefinition } from './target.ts';
 
@@ -30,6 +30,18 @@ export type { Mail } from '../../../core/evidence/mails.ts';
 export type { StepOutcome } from '../../../core/evidence/steps.ts';
 export type { InjectContext, NemesisDefinition } from '../../../nemesis/define.ts';
 export { defineConfig } from '../../config/define-config.ts';
+export { type ApplicationOptions, application } from '../../system/application/index.ts';
+export { type ComposeOptions, compose } from '../../system/compose/index.ts';
+export { type KubernetesOptions, kubernetes } from '../../system/kubernetes.ts';
+export type { Rows } from '../../system/orders/records.ts';
+export {
+  mailStandIn,
+  type StandIn,
+  type StandInContext,
+  type StandInHandler,
+  standIn,
+  type WebhookInit,
+} from '../../system/stand-ins/definition.ts';
 export type {
   CallContext,
   ClientPlace,
@@ -39,11 +51,16 @@ export type {
   OwnOperations,
   PerformOperation,
   WorkloadCalls,
-} from '../../load/client/index.ts';
-export { type Isolation, type Postgres, type PostgresOptions, postgres } from '../../load/client/postgres/index.ts';
-export { postgresRows } from '../../load/client/postgres/rows.ts';
-export { type Redis, type RedisOptions, redis } from '../../load/client/redis/index.ts';
-export { refused } from '../../load/client/refusal.ts';
+} from '../../workloads/client/index.ts';
+export {
+  type Isolation,
+  type Postgres,
+  type PostgresOptions,
+  postgres,
+} from '../../workloads/client/postgres/index.ts';
+export { postgresRows } from '../../workloads/client/postgres/rows.ts';
+export { type Redis, type RedisOptions, redis } from '../../workloads/client/redis/index.ts';
+export { refused } from '../../workloads/client/refusal.ts';
 export type {
   CheckAllContext,
   CheckContext,
@@ -54,21 +71,9 @@ export type {
   PublishedMessage,
   RunContext,
   StandInEffect,
-} from '../../load/journeys/definition.ts';
-export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../../load/workloads/define.ts';
-export type { LastOperation, NextOperation } from '../../load/workloads/next-operation.ts';
-export { type ApplicationOptions, application } from '../../targets/application/index.ts';
-export { type ComposeOptions, compose } from '../../targets/compose/index.ts';
-export { type KubernetesOptions, kubernetes } from '../../targets/kubernetes.ts';
-export type { Rows } from '../../targets/orders/records.ts';
-export {
-  mailStandIn,
-  type StandIn,
-  type StandInContext,
-  type StandInHandler,
-  standIn,
-  type WebhookInit,
-} from '../../targets/stand-ins/definition.ts';
+} from '../../workloads/journeys/definition.ts';
+export type { LastOutcome, NextContext, OperationRules, WorkloadDefinition } from '../../workloads/kinds/define.ts';
+export type { LastOperation, NextOperation } from '../../workloads/kinds/next-operation.ts';
 export { explore, run, start } from '../caller/index.ts';
 export type { RunReport } from '../caller/messages.ts';
 export type {
@@ -189,5 +194,5 @@ export function defineNemesis(definition: NemesisDefinition): Nemesis {
   requireShape('defineNemesis', nemesisSchema, definition, nemesisExample);
   return marked('nemesis', nemesisFrom(definition));
 }
-export { providerStandIn } from '../../targets/stand-ins/providers/index.ts';
-export { type StripeOptions, stripeStandIn } from '../../targets/stand-ins/stripe/index.ts';
+export { providerStandIn } from '../../system/stand-ins/providers/index.ts';
+export { type StripeOptions, stripeStandIn } from '../../system/stand-ins/stripe/index.ts';

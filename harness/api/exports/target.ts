@@ -8,17 +8,16 @@ import type { Addresses } from '../../../core/contracts/addresses.ts';
 import type { FencingTarget } from '../../../core/contracts/fencing.ts';
 import type { OrdersTarget } from '../../../core/contracts/orders.ts';
 import type { RetriesTarget } from '../../../core/contracts/retries.ts';
-import type { Requests } from '../../load/client/http1/index.ts';
-import type { TargetDefinition as CoreDefinition, StartOptions } from '../../targets/definition.ts';
-import type { DeploymentOptions, NodePlacement, StartCommand, TargetNode } from '../../targets/target.ts';
+import type { TargetDefinition as CoreDefinition, StartOptions } from '../../system/definition.ts';
+import type { DeploymentOptions, NodePlacement, StartCommand, TargetNode } from '../../system/target.ts';
+import type { Requests } from '../../workloads/client/http1/index.ts';
 import type { Ledger } from './ledger.ts';
 
 export type { Addresses } from '../../../core/contracts/addresses.ts';
 export type { LogRecord, TrafficRecord } from '../../../core/evidence/index.ts';
 export type { ErrorCode } from '../../../core/history/index.ts';
-export type { Request, Requests } from '../../load/client/http1/index.ts';
-export type { StartOptions } from '../../targets/definition.ts';
-export type { Port, Ports } from '../../targets/ports.ts';
+export type { StartOptions } from '../../system/definition.ts';
+export type { Port, Ports } from '../../system/ports.ts';
 export type {
   DeploymentOptions,
   Membership,
@@ -27,7 +26,8 @@ export type {
   Placement,
   StartCommand,
   TargetNode,
-} from '../../targets/target.ts';
+} from '../../system/target.ts';
+export type { Request, Requests } from '../../workloads/client/http1/index.ts';
 export type { Ledger } from './ledger.ts';
 
 /** Most properties are optional. A run that needs a missing one is refused before anything starts. */

@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import { test as base, type TestAPI, type TestContext, vi } from 'vitest';
-import type { Journey } from '../../load/journeys/definition.ts';
+import type { Journey } from '../../workloads/journeys/definition.ts';
 import { type Connection, connect } from '../caller/connection.ts';
 import { explore } from '../caller/index.ts';
 import { throwIfWrong } from '../caller/problem.ts';

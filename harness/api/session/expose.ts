@@ -4,7 +4,7 @@ import { httpUrl } from '../../../core/util/http-url.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { listenOutside } from '../../../drivers/networks/outer-ports.ts';
 import { type OpenLink, takeOver } from '../../../proxy/index.ts';
-import type { Run } from '../../run/index.ts';
+import type { Run } from '../../runs/index.ts';
 
 const host = '127.0.0.1';
 

@@ -8,7 +8,7 @@ import {
   requestWaitMs,
   type Stage,
   statedHorizonMs,
-} from '../../run/index.ts';
+} from '../../runs/index.ts';
 
 export async function healAfterTest(
   run: Run,

@@ -1,10 +1,10 @@
 /** A run in which tests take the place of the load: deploy → serve their calls → judge → report. */
 import path from 'node:path';
 import type { Remote } from '../../../core/util/channel.ts';
+import { carryOut } from '../../commands/test/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
-import { type Performer, workloadOf } from '../../load/index.ts';
-import { openStage, prepare, type Registry, type RunIo, setUp } from '../../run/index.ts';
-import { carryOut } from '../../stress/index.ts';
+import { openStage, prepare, type Registry, type RunIo, setUp } from '../../runs/index.ts';
+import { type Performer, workloadOf } from '../../workloads/index.ts';
 import type { Judged, Started } from '../caller/messages.ts';
 import { exposerOf } from './expose.ts';
 import { TestSession } from './session.ts';

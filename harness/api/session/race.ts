@@ -4,10 +4,12 @@ import { composeVerdict } from '../../../checkers/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import { endingText, explorationIn } from '../../../reports/index.ts';
-import { codeSource, connect, Instance, readRulings, usualAcceptFile } from '../../baseline/index.ts';
-import type { JourneyOutline } from '../../load/index.ts';
-import { checkLimits, type Deployment, type Run, type Stage } from '../../run/index.ts';
-import { explorationOf, wireExploration } from '../../scheduler/index.ts';
+import { codeSource } from '../../customers/index.ts';
+import { connect, Instance } from '../../learn/index.ts';
+import { readRulings, usualAcceptFile } from '../../rulings/index.ts';
+import { checkLimits, type Deployment, type Run, type Stage } from '../../runs/index.ts';
+import { explorationOf, wireExploration } from '../../trials/index.ts';
+import type { JourneyOutline } from '../../workloads/index.ts';
 import type { Problem, RaceOrder } from '../caller/messages.ts';
 
 export interface Raced {

@@ -7,7 +7,6 @@ import type { Failure } from '../../../nemesis/aimed/index.ts';
 import { deploy } from '../../../nemesis/faults/deploy.ts';
 import { clients, type PlannedFault } from '../../../nemesis/index.ts';
 import { isInHarness, nodesNamed } from '../../../nemesis/select-links.ts';
-import type { JourneyOutline, Performance, StoreQuery } from '../../load/index.ts';
 import {
   type AimedFaults,
   type ArmedFault,
@@ -25,7 +24,8 @@ import {
   settleChecks,
   statedHorizonMs,
   totalsOf,
-} from '../../run/index.ts';
+} from '../../runs/index.ts';
+import type { JourneyOutline, Performance, StoreQuery } from '../../workloads/index.ts';
 import type { Judged, Problem, RaceOrder, RunnerFailure, Tests } from '../caller/messages.ts';
 import { healAfterTest } from './heal-faults.ts';
 import { closingIdle, type Strike, strike } from './strike.ts';

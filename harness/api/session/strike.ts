@@ -5,7 +5,7 @@ import { startRecording } from '../../../nemesis/fault-recorder.ts';
 import type { Nemesis, PlannedFault, TargetProbe } from '../../../nemesis/index.ts';
 import { waitFor } from '../../../nemesis/wait.ts';
 import { longestDurationMs } from '../../config/index.ts';
-import { contextFor, type Deployment, limitsOf, type Run, runOne } from '../../run/index.ts';
+import { contextFor, type Deployment, limitsOf, type Run, runOne } from '../../runs/index.ts';
 
 export type Strike = Pick<Nemesis, 'name' | 'inject'>;
 

@@ -9,7 +9,7 @@ import type { JourneysEvidence, Subject } from '../../../core/evidence/journeys.
 import type { CheckResult } from '../../../core/history/index.ts';
 import { readStory, runReporters, storyText } from '../../../reports/index.ts';
 import { exitCodeForVerdict } from '../../config/index.ts';
-import { checkLimits, flush, gather, maskedResults, type Run, summarize } from '../../run/index.ts';
+import { checkLimits, flush, gather, maskedResults, type Run, summarize } from '../../runs/index.ts';
 import type { Problem } from '../caller/messages.ts';
 
 export function worstOf(found: readonly (Problem | undefined)[]): Problem | undefined {

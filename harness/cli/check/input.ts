@@ -8,9 +8,9 @@ import path from 'node:path';
 import type { ModelName } from '../../../checkers/index.ts';
 import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { findFile, modelNames } from '../../check/index.ts';
+import { findFile, modelNames } from '../../commands/check/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { runFiles } from '../../run/index.ts';
+import { runFiles } from '../../runs/index.ts';
 
 export interface CheckInput {
   readonly file: string;

@@ -2,7 +2,7 @@
  * Describes the model of a check and what it took for granted: the initial state, and what a read without a value
  * means.
  */
-import { type CheckSettings, type ModelCheck, modelFor } from '../../check/index.ts';
+import { type CheckSettings, type ModelCheck, modelFor } from '../../commands/check/index.ts';
 
 export function modelWords(
   settings: CheckSettings,

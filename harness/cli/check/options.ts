@@ -12,7 +12,7 @@ import {
   mostWorkers,
   settingsOf,
   transactionModels,
-} from '../../check/index.ts';
+} from '../../commands/check/index.ts';
 import { parseDurationMs, UsageError } from '../../config/index.ts';
 import type { Arguments, Flag } from '../command.ts';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { checkPage, isolationPart, loadReportClient } from '../../../reports/index.ts';
-import type { TransactionCheck } from '../../check/index.ts';
+import type { TransactionCheck } from '../../commands/check/index.ts';
 import { UsageError } from '../../config/index.ts';
 import { factsOf, storyOf } from './transaction-words.ts';
 import { type CheckReport, examinedWords, facts } from './words.ts';

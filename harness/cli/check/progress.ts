@@ -3,7 +3,7 @@
  * every few seconds.
  */
 import { formatCount } from '../../../reports/index.ts';
-import type { RunIo } from '../../run/index.ts';
+import type { RunIo } from '../../runs/index.ts';
 
 export interface CheckProgress {
   reading(characters: number): void;

@@ -18,7 +18,7 @@ import {
   verdictMark,
   verdictTone,
 } from '../../../reports/index.ts';
-import type { TransactionCheck } from '../../check/index.ts';
+import type { TransactionCheck } from '../../commands/check/index.ts';
 import { exitCodeForVerdict } from '../../config/index.ts';
 
 type Paint = ReturnType<typeof painter>;

@@ -1,7 +1,7 @@
 /** Describes the result of a check: the verdict, what was judged, and why a history is impossible. */
 import type { LinearizabilityResult } from '../../../checkers/index.ts';
 import { formatCount, formatDuration, painter, plural, verdictMark, verdictTone } from '../../../reports/index.ts';
-import type { CheckSettings, ModelCheck } from '../../check/index.ts';
+import type { CheckSettings, ModelCheck } from '../../commands/check/index.ts';
 import { modelWords } from './model-words.ts';
 import { violation } from './violation.ts';
 

@@ -5,6 +5,7 @@
 import { randomInt } from 'node:crypto';
 import { defined } from '../../../core/util/defined.ts';
 import { runReporters } from '../../../reports/index.ts';
+import { planScore, runScore, type ScoreRun } from '../../commands/test/index.ts';
 import {
   type BugEntry,
   type Catalogue,
@@ -13,7 +14,6 @@ import {
   suggest,
   UsageError,
 } from '../../config/index.ts';
-import { planScore, runScore, type ScoreRun } from '../../stress/index.ts';
 import type { Arguments, Command } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -96,8 +96,8 @@ export const bugsCommand: Command = {
     // All configurations are checked before the first run, so that a mistake in the last one is reported at once.
     const configs = new Map<ScoreRun, ResolvedConfig>();
     const [{ runCounted }, { prepare }] = await Promise.all([
-      import('../../stress/several/counted-run.ts'),
-      import('../../run/prepare/index.ts'),
+      import('../../commands/test/several/counted-run.ts'),
+      import('../../runs/prepare/index.ts'),
     ]);
     for (const planned of plan) {
       // The bugs are in the reference pipeline, so a target in the configuration file must not apply.

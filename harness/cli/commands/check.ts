@@ -6,7 +6,7 @@ import path from 'node:path';
 import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { escapeLine, runReporters } from '../../../reports/index.ts';
-import { type Check, type CheckOptions, checkFile, concernsTransactions } from '../../check/index.ts';
+import { type Check, type CheckOptions, checkFile, concernsTransactions } from '../../commands/check/index.ts';
 import { exitCodeForVerdict, UsageError } from '../../config/index.ts';
 import { type CheckInput, findHistory, refuseWithoutModel } from '../check/input.ts';
 import { jsonReport } from '../check/json.ts';
@@ -156,7 +156,7 @@ async function print(
 
 /** Judges a run that never finished, and whose operations fit no model, with the checkers of the run. */
 async function checkCutOff(directory: string, { io, loadRegistry }: LightContext, asJson: boolean): Promise<number> {
-  const [registry, { judgeCutOff }] = await Promise.all([loadRegistry(), import('../../run/judge/cut-off.ts')]);
+  const [registry, { judgeCutOff }] = await Promise.all([loadRegistry(), import('../../runs/judge/cut-off.ts')]);
   const { report } = await judgeCutOff(directory, registry);
   const { colour, stdout, stderr } = io;
   await runReporters(registry.reporters, [asJson ? 'json' : 'list'], report, {

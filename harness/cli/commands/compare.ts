@@ -7,7 +7,7 @@ import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import { type ComparedRun, compareRun, comparisonHtml, comparisonText } from '../../../reports/index.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { createRunsDirectory, readRun, readRunSetup } from '../../run/index.ts';
+import { createRunsDirectory, readRun, readRunSetup } from '../../runs/index.ts';
 import type { Command, CommandContext, Flag } from '../command.ts';
 import { type Compared, planComparison } from '../compare-plan.ts';
 import { settingFlags } from '../config-of.ts';
@@ -75,8 +75,8 @@ export const compareCommand: Command = {
       (await runInOwnNetworks(configs.values(), context)) ?? (await runWithOwnLoopback(settings, context));
     if (elsewhere !== undefined) return elsewhere;
     const printProgress = (text: string): void => (settings.quiet ? undefined : io.stderr(`${text}\n`));
-    const { runCounted } = await import('../../stress/several/counted-run.ts');
-    const { prepare } = await import('../../run/prepare/index.ts');
+    const { runCounted } = await import('../../commands/test/several/counted-run.ts');
+    const { prepare } = await import('../../runs/prepare/index.ts');
 
     const runs: ComparedRun[] = [];
     // The warm-up of a command picks a rate even for a given plan. The later runs must get the same one.

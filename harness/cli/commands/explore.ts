@@ -1,5 +1,5 @@
 import { defined } from '../../../core/util/defined.ts';
-import { runExploration } from '../../explore/index.ts';
+import { runExploration } from '../../commands/explore/index.ts';
 import type { Command } from '../command.ts';
 import { exploreFlags } from '../explore/flags.ts';
 import { judgeAgain } from '../explore/judge-again.ts';

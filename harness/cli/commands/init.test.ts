@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { testCatalogue } from '../../config/test-support/index.ts';
-import { callsFor } from '../../load/client/index.ts';
-import { missingIn } from '../../load/workloads/index.ts';
-import { registers } from '../../load/workloads/registers.ts';
 import { registry } from '../../registry.ts';
-import { findTarget } from '../../targets/index.ts';
+import { findTarget } from '../../system/index.ts';
+import { callsFor } from '../../workloads/client/index.ts';
+import { missingIn } from '../../workloads/kinds/index.ts';
+import { registers } from '../../workloads/kinds/registers.ts';
 import type { LightContext } from '../command.ts';
 import { initCommand } from './init.ts';
 

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { tableText } from '../../../core/util/table.ts';
 import { type Catalogue, exitCodes, isTargetFile, membersOfAll, suggest, UsageError } from '../../config/index.ts';
-import { findTarget } from '../../targets/index.ts';
+import { findTarget } from '../../system/index.ts';
 import { describeTarget, loadCatalogue } from '../catalogue.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
 import { registryFor, settingFlags } from '../config-of.ts';

@@ -44,7 +44,7 @@ export const recoverCommand: Command = {
 
 /** Each start of a system has a journal, and several may belong to one run. */
 async function maskOutputAfter(recoveries: readonly Recovery[]): Promise<void> {
-  const { maskAbandonedOutput, runOf } = await import('../../run/index.ts');
+  const { maskAbandonedOutput, runOf } = await import('../../runs/index.ts');
   for (const [run, parts] of Map.groupBy(recoveries, ({ runDirectory }) => runOf(runDirectory))) {
     const mayGoOn = parts.some(({ outcome }) => outcome === 'harness-alive' || outcome === 'no-journal');
     if (run !== undefined && !mayGoOn) await maskAbandonedOutput(run);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { RunVerdict } from '../../../core/history/index.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { definitionFilesIn, type ResolvedConfig, targetFileIn, UsageError } from '../../config/index.ts';
-import { readRunSetup } from '../../run/index.ts';
+import { readRunSetup } from '../../runs/index.ts';
 import type { Arguments, Command, Flag } from '../command.ts';
 import { configOf, settingFlags } from '../config-of.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';

@@ -6,7 +6,7 @@
 import path from 'node:path';
 import { runReporters } from '../../../reports/index.ts';
 import { defaults, exitCodes, resolveReporters } from '../../config/index.ts';
-import { forReports, isCutOff, judgeCutOff, readRun } from '../../run/index.ts';
+import { forReports, isCutOff, judgeCutOff, readRun } from '../../runs/index.ts';
 import type { Command } from '../command.ts';
 import { isShard, mergeShards } from '../shards.ts';
 

@@ -2,8 +2,6 @@
 
 import path from 'node:path';
 import { formatDuration, plural } from '../../../reports/index.ts';
-import { defaults, durationSyntax, exitCodes, parseDurationMs, replayCommand, UsageError } from '../../config/index.ts';
-import { lengthMs, secretsOf, withRelativePaths } from '../../run/index.ts';
 import {
   type Candidate,
   candidateConfig,
@@ -13,7 +11,9 @@ import {
   saveShrunk,
   shrink,
   shrunkDirectory,
-} from '../../stress/index.ts';
+} from '../../commands/test/index.ts';
+import { defaults, durationSyntax, exitCodes, parseDurationMs, replayCommand, UsageError } from '../../config/index.ts';
+import { lengthMs, secretsOf, withRelativePaths } from '../../runs/index.ts';
 import type { Command } from '../command.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 import { runWithOwnLoopback } from '../own-loopback.ts';
@@ -96,7 +96,7 @@ export const shrinkCommand: Command = {
     const elsewhere =
       (await runInOwnNetworks([subject.config], context)) ?? (await runWithOwnLoopback(subject.config, context));
     if (elsewhere !== undefined) return elsewhere;
-    const { runCounted } = await import('../../stress/several/counted-run.ts');
+    const { runCounted } = await import('../../commands/test/several/counted-run.ts');
     const printProgress = (text: string): void => (args['quiet'] === true ? undefined : io.stderr(`${text}\n`));
 
     const startedAtMs = performance.now();

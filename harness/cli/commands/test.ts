@@ -4,9 +4,9 @@
  */
 import path from 'node:path';
 import { isInside } from '../../../drivers/networks/enter.ts';
+import type { Wishes } from '../../commands/test/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
-import type { PreparedRun } from '../../run/index.ts';
-import type { Wishes } from '../../stress/index.ts';
+import type { PreparedRun } from '../../runs/index.ts';
 import type { Arguments, Command, CommandContext } from '../command.ts';
 import { settingFlags } from '../config-of.ts';
 import { findingFlags, ofStoredRun } from '../findings/flags.ts';
@@ -126,7 +126,7 @@ async function runWhereItFits(
   const elsewhere = await runElsewhere(config, context);
   if (elsewhere !== undefined) return elsewhere;
   const prepared = await prepareAndNote(args, config, context);
-  const { mayHavePlan } = await import('../../run/prepare/observed.ts');
+  const { mayHavePlan } = await import('../../runs/prepare/observed.ts');
   const hasCustomers = (config.command ?? prepared.workload.journeys) !== undefined;
   const hasTrials =
     hasCustomers && config.repeat === 1 && (prepared.isReplay || mayHavePlan(config, prepared.registry));
@@ -151,7 +151,7 @@ async function runAsLane(config: ResolvedConfig, wishes: Wishes, context: Comman
 
 async function dryRun(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<number> {
   const { needsSystem, printSchedule, printTrials } = await import('../test/dry-run.ts');
-  const { partsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
+  const { partsWithoutEffect } = await import('../../runs/prepare/without-effect.ts');
   // Inside, the command runs for the second time.
   const prepared = await prepareAndNote(isInside(context.environment) ? {} : args, config, context);
   if (await needsSystem(prepared)) return (await runElsewhere(config, context)) ?? printTrials(config, context);
@@ -160,8 +160,8 @@ async function dryRun(args: Arguments, config: ResolvedConfig, context: CommandC
 }
 
 async function prepareAndNote(args: Arguments, config: ResolvedConfig, context: CommandContext): Promise<PreparedRun> {
-  const { prepare } = await import('../../run/prepare/index.ts');
-  const { flagsWithoutEffect } = await import('../../run/prepare/without-effect.ts');
+  const { prepare } = await import('../../runs/prepare/index.ts');
+  const { flagsWithoutEffect } = await import('../../runs/prepare/without-effect.ts');
   const prepared = await prepare(config, context.registry);
   printNotes(flagsWithoutEffect(flagsIn(args), prepared), context);
   return prepared;

@@ -1,10 +1,10 @@
 /** The flags that work on a stored exploration, and start no system. */
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { readRulings } from '../../baseline/index.ts';
 import { defaults, exitCodes, UsageError } from '../../config/index.ts';
-import { readRun, runFiles } from '../../run/index.ts';
-import { canRejudge, explorationOf, type Log, readJournal, rejudge } from '../../scheduler/index.ts';
+import { readRulings } from '../../rulings/index.ts';
+import { readRun, runFiles } from '../../runs/index.ts';
+import { canRejudge, explorationOf, type Log, readJournal, rejudge } from '../../trials/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { ofStoredRun } from '../findings/flags.ts';

@@ -1,10 +1,10 @@
 /** Makes a new run of the logs of stored explorations. */
 import { maxOf } from '../../../core/util/extremes.ts';
 import { nsOf } from '../../../core/util/nanoseconds.ts';
+import { commandFor, publish } from '../../commands/explore/index.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
-import { commandFor, publish } from '../../explore/index.ts';
-import { carryOverSettings, createRunDirectory, type FinishedRun, startRunClock } from '../../run/index.ts';
-import { explorationOf, type Journal, type Log, openJournal, readJournal } from '../../scheduler/index.ts';
+import { carryOverSettings, createRunDirectory, type FinishedRun, startRunClock } from '../../runs/index.ts';
+import { explorationOf, type Journal, type Log, openJournal, readJournal } from '../../trials/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 /** `gaps`: the shards that are missing or doubled, as clauses. Resolves with the exit code. */

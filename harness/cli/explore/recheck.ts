@@ -1,8 +1,9 @@
 /** `--recheck`: finds the exploration that has the finding, and repeats its trials with the settings of that run. */
-import type { ExploreSettings } from '../../baseline/index.ts';
+
 import { flagOf } from '../../config/index.ts';
-import { runFiles } from '../../run/index.ts';
-import { readEarlier, readJournal } from '../../scheduler/index.ts';
+import type { ExploreSettings } from '../../plan/index.ts';
+import { runFiles } from '../../runs/index.ts';
+import { readEarlier, readJournal } from '../../trials/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';
 import { configOfRecheck, runToRecheck, storedRuns } from '../findings/stored-runs.ts';

@@ -3,9 +3,10 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
-import { type ExploreOptions, type ExploreSettings, readRulings, usualAcceptFile } from '../../baseline/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { readJournal, stillHeldIn } from '../../scheduler/index.ts';
+import type { ExploreOptions, ExploreSettings } from '../../plan/index.ts';
+import { readRulings, usualAcceptFile } from '../../rulings/index.ts';
+import { readJournal, stillHeldIn } from '../../trials/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { refuseFlagsBut } from '../findings/flags.ts';

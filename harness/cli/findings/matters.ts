@@ -1,7 +1,7 @@
 /** What `--review` asks about: first the questions, whose answers may dissolve findings, then these, worst first. */
 import { type Ending, type Exploration, keepsMoney, type Question } from '../../../core/evidence/exploration.ts';
-import { dueQuestionsOf, type Finding, findingsOf } from '../../../core/evidence/findings/index.ts';
-import type { addRuling } from '../../baseline/index.ts';
+import { dueQuestionsOf, type Finding, findingsOf } from '../../../reports/findings/index.ts';
+import type { addRuling } from '../../rulings/index.ts';
 
 type Ruling = Parameters<typeof addRuling>[1];
 type Choice = readonly [key: string, { readonly label: string; readonly rulings: readonly Ruling[] }];

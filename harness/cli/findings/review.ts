@@ -3,8 +3,8 @@ import { createInterface } from 'node:readline';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
 import { counted } from '../../../core/util/counted.ts';
 import { escapeLine } from '../../../reports/index.ts';
-import { addRuling, knownFileOf, recordKnown } from '../../baseline/index.ts';
-import type { RunIo } from '../../run/index.ts';
+import { addRuling, knownFileOf, recordKnown } from '../../rulings/index.ts';
+import type { RunIo } from '../../runs/index.ts';
 import { mattersIn } from './matters.ts';
 
 /** Resolves with `undefined` at the end of the input. */

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
-import { findingsOf, findingsWithIds } from '../../../core/evidence/findings/index.ts';
+import { findingsOf, findingsWithIds } from '../../../reports/findings/index.ts';
 import { defaults, type ResolvedConfig, UsageError } from '../../config/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';

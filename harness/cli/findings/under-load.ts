@@ -5,7 +5,7 @@ import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { defaults, exitCodes, quoted, UsageError } from '../../config/index.ts';
-import { readEffects, readRun, readRunSetup, runFiles } from '../../run/index.ts';
+import { readEffects, readRun, readRunSetup, runFiles } from '../../runs/index.ts';
 import type { Arguments, CommandContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
@@ -36,7 +36,7 @@ async function judgeAgain(flag: string, args: Arguments, context: CommandContext
   const changed = journeyOptionsIn(args, 'test');
   const { quiet, verbose, json, reporters, allowUnknown, runsDirectory } = await configOf(args, context);
   const [last] = await loadsFor(flag, args, context);
-  const { StoredLoad } = await import('../../stress/findings/index.ts');
+  const { StoredLoad } = await import('../../commands/test/findings/index.ts');
   const load = await StoredLoad.open(await readRun(last, registry), args['accept-file']?.toString());
   if (!quiet) io.stderr(`judging ${path.relative(workingDirectory, last)} again\n`);
   if (args['review'] === true) await askAbout(() => load.judge().judged, load.acceptFile, io);
@@ -70,7 +70,7 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
   const setup = await readRunSetup(directory, registry, (stored, run) =>
     rediscover(stored, run, workingDirectory, runsDirectory),
   );
-  const { narrowedTo } = await import('../../stress/findings/index.ts');
+  const { narrowedTo } = await import('../../commands/test/findings/index.ts');
   // A budget was for that run alone.
   const { budgetMs: _, ...unlimited } = setup.config;
   const budgetMs = budgetMsIn(args);
@@ -91,7 +91,7 @@ async function recheck(args: Arguments, context: CommandContext): Promise<number
   if (Number(args['lanes']) > 1) io.stderr('note: --lanes has no effect: a recheck has one lane\n');
   const ids = findings.map(({ id }) => id);
   if (!config.quiet) io.stderr(`rechecking ${ids.join(', ')} of ${path.relative(workingDirectory, directory)}\n`);
-  const { runTest } = await import('../../stress/run-test.ts');
+  const { runTest } = await import('../../commands/test/run-test.ts');
   return exitCodeAfter(
     (await runTest(config, registry, io, undefined, { recheck: { earlier, ids } })).exitCode,
     io.signal,

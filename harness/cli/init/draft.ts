@@ -4,7 +4,7 @@ import path from 'node:path';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { seemsToHaveEngine } from '../../../drivers/docker/engine-address.ts';
 import { UsageError } from '../../config/index.ts';
-import { type Obstacle, obstaclesIn, type ProjectSurvey, surveyProject } from '../../targets/index.ts';
+import { type Obstacle, obstaclesIn, type ProjectSurvey, surveyProject } from '../../system/index.ts';
 import { choose } from '../choose.ts';
 import type { Arguments, LightContext } from '../command.ts';
 import { adviceToStart, findApplication, startOptionsIn } from '../find-application.ts';

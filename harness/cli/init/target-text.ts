@@ -1,6 +1,6 @@
 /** The source of the target that `harness init` writes for a compose file or an application. */
 import { inspect } from 'node:util';
-import type { ApplicationOptions, Obstacle, ProjectSurvey } from '../../targets/index.ts';
+import type { ApplicationOptions, Obstacle, ProjectSurvey } from '../../system/index.ts';
 
 export interface TargetParts extends Pick<ProjectSurvey, 'outside'> {
   readonly name: string;

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { entranceFor } from '../../../drivers/networks/enter.ts';
-import { type LaneMessage, laneMessageIn } from '../../scheduler/index.ts';
+import { type LaneMessage, laneMessageIn } from '../../trials/index.ts';
 
 export type LaneCommand = 'explore' | 'test';
 

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { runFiles, runLimits } from '../../run/index.ts';
+import { runFiles, runLimits } from '../../runs/index.ts';
 import {
   type FirstLane,
   type OtherLane,
@@ -19,7 +19,7 @@ import {
   openJournal,
   restFileIn,
   type Work,
-} from '../../scheduler/index.ts';
+} from '../../trials/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { withEngine } from '../own-loopback.ts';
 import { type LaneCommand, LaneProcess } from './lane-process.ts';

@@ -2,8 +2,8 @@
 import path from 'node:path';
 import { canHaveOwnLoopback, isInside } from '../../../drivers/networks/enter.ts';
 import { watchFiles } from '../../../drivers/view/changed-files.ts';
-import type { FirstLane } from '../../scheduler/index.ts';
-import { fitsOwnLoopback, optionValuesOf } from '../../targets/index.ts';
+import { fitsOwnLoopback, optionValuesOf } from '../../system/index.ts';
+import type { FirstLane } from '../../trials/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 const overrule = "if they don't, set --lanes";

@@ -1,6 +1,6 @@
 import type { Catalogue } from '../../config/index.ts';
-import type { Registry } from '../../run/index.ts';
-import { portsByName } from '../../targets/index.ts';
+import type { Registry } from '../../runs/index.ts';
+import { portsByName } from '../../system/index.ts';
 
 /**
  * Leaves out nemeses that can't break the reference pipeline where all its nodes share this machine, or that need what

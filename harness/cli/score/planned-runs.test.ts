@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { planScore } from '../../commands/test/several/score/index.ts';
 import { resolveForTest } from '../../config/test-support/index.ts';
 import { registry } from '../../registry.ts';
-import { prepare } from '../../run/index.ts';
-import { planScore } from '../../stress/several/score/index.ts';
+import { prepare } from '../../runs/index.ts';
 import { loadCatalogue } from '../catalogue.ts';
 import { withFittingNemeses } from './fitting.ts';
 

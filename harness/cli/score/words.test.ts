@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { smallInput, smallResult } from '../../../reports/test-support/small.ts';
-import { runScore } from '../../stress/several/score/index.ts';
+import { runScore } from '../../commands/test/several/score/index.ts';
 import { describeOutcome, describeScore } from './words.ts';
 
 const bug = { name: 'skips', description: '', nemesis: 'pause-leader', workload: 'orders', caughtBy: 'fencing' };

@@ -4,7 +4,7 @@
  */
 import { tableText } from '../../../core/util/table.ts';
 import { formatDuration, painter, plural } from '../../../reports/index.ts';
-import type { Score, ScoredRun } from '../../stress/index.ts';
+import type { Score, ScoredRun } from '../../commands/test/index.ts';
 
 export function describeScore(score: Score, colour: boolean): string {
   const paint = painter(colour);

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { plainShop } from '../../scheduler/live/test-support/blueprints.ts';
-import { exploreSimulated, lostCharge } from '../../scheduler/live/test-support/index.ts';
+import { plainShop } from '../../trials/live/test-support/blueprints.ts';
+import { exploreSimulated, lostCharge } from '../../trials/live/test-support/index.ts';
 import { createListing } from './listing.ts';
 import { followRun } from './live.ts';
 

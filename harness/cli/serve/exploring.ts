@@ -4,8 +4,8 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { readJsonLines } from '../../../core/history/index.ts';
 import { plural } from '../../../reports/index.ts';
-import { logIn, runFiles } from '../../run/index.ts';
-import { type Entry, explorationOf } from '../../scheduler/index.ts';
+import { logIn, runFiles } from '../../runs/index.ts';
+import { type Entry, explorationOf } from '../../trials/index.ts';
 
 export const isExploration = (directory: string): boolean => existsSync(path.join(directory, runFiles.trials));
 

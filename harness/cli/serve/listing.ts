@@ -14,7 +14,7 @@ import {
   summaryFile,
   trendFile,
 } from '../../../reports/runs/index.ts';
-import { readRunOutline, runFiles } from '../../run/index.ts';
+import { readRunOutline, runFiles } from '../../runs/index.ts';
 import { isExploration, partsOf } from './exploring.ts';
 
 /** A run under way writes at least this often: history, traffic or signals. */

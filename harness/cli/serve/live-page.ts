@@ -1,7 +1,7 @@
 /** `harness test --live`: shows the run in a browser while it is under way, and its report when it has ended. */
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createRunsDirectory } from '../../run/index.ts';
+import { createRunsDirectory } from '../../runs/index.ts';
 import type { CommandContext } from '../command.ts';
 import { startServer } from './start.ts';
 

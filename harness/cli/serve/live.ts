@@ -6,7 +6,7 @@ import { open, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { NEMESIS, parseOperation } from '../../../core/history/index.ts';
 import { formatCount, formatDuration, formatRate } from '../../../reports/index.ts';
-import { runFiles } from '../../run/index.ts';
+import { runFiles } from '../../runs/index.ts';
 import { isExploration, progressOf } from './exploring.ts';
 
 export interface LiveState {

@@ -11,7 +11,7 @@ import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { compareRun, comparisonHtml, loadReportClient } from '../../../reports/index.ts';
 import { filesPage, runsPage } from '../../../reports/runs/index.ts';
-import { type Registry, readRun } from '../../run/index.ts';
+import { type Registry, readRun } from '../../runs/index.ts';
 import { createListing } from './listing.ts';
 import { followRun, type LiveRun } from './live.ts';
 

@@ -1,6 +1,6 @@
 /** Starts the server on the port that was asked for, or on the first free one. */
 import { UsageError } from '../../config/index.ts';
-import type { Registry } from '../../run/index.ts';
+import type { Registry } from '../../runs/index.ts';
 import type { RunsServer } from './server.ts';
 
 const firstPort = 4590;

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { readUserFile } from '../../../core/util/user-file.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { commandOf, describeTested, type NemesisEntry, partsOf, type ResolvedConfig } from '../../config/index.ts';
-import { secretsOf } from '../../run/index.ts';
+import { secretsOf } from '../../runs/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { composeFiles } from '../compose-files.ts';
 import { settingsIn } from '../config-of.ts';

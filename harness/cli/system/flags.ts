@@ -1,5 +1,5 @@
 /** The flags that `test` and `explore` share: how a system starts, and what its customers do. */
-import { usualAcceptFile } from '../../baseline/index.ts';
+import { usualAcceptFile } from '../../rulings/index.ts';
 import type { Flag } from '../command.ts';
 
 /** `init` has these too. */

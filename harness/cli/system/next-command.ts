@@ -7,7 +7,7 @@ import {
   mayRunInProcess,
   proposalFor,
   runnerIn,
-} from '../../targets/index.ts';
+} from '../../system/index.ts';
 import { composeFileOf, findApplication } from '../find-application.ts';
 import { lineOf, type TypedCommand, valuesOf, withAssignments, withValues } from './typed-command.ts';
 

@@ -2,7 +2,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
-import { usualAcceptFile } from '../../baseline/index.ts';
 import {
   type Discovery,
   defaults,
@@ -12,6 +11,7 @@ import {
   type ResolvedConfig,
   UsageError,
 } from '../../config/index.ts';
+import { usualAcceptFile } from '../../rulings/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf, settingsIn } from '../config-of.ts';
 import { startOptionsIn } from '../find-application.ts';

@@ -1,8 +1,8 @@
 /** Says what a run is about to start, where that was put together from several files. */
 import { isInside } from '../../../drivers/networks/enter.ts';
 import type { ResolvedConfig } from '../../config/index.ts';
-import { secretsOf, withDefinitions } from '../../run/index.ts';
-import { canBeFenced, findTarget, scaled, type Target } from '../../targets/index.ts';
+import { secretsOf, withDefinitions } from '../../runs/index.ts';
+import { canBeFenced, findTarget, scaled, type Target } from '../../system/index.ts';
 import type { RegistryContext } from '../command.ts';
 
 export async function printPlan(config: ResolvedConfig, { environment, registry, io }: RegistryContext): Promise<void> {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { quoted, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import type { StoredConfig } from '../../run/index.ts';
+import type { StoredConfig } from '../../runs/index.ts';
 import { writeTarget } from './write-target.ts';
 
 /**

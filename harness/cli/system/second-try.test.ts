@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { type Correction, diagnoseRefusals, FailedStart } from '../../targets/index.ts';
+import { type Correction, diagnoseRefusals, FailedStart } from '../../system/index.ts';
 import { findApplication } from '../find-application.ts';
 import { type SecondTry, secondTryAfter } from './second-try.ts';
 

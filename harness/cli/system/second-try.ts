@@ -1,6 +1,6 @@
 /** Decides what follows a failed start: the corrected command if there is only one answer, or else advice. */
 import { UsageError } from '../../config/index.ts';
-import { type Correction, correctionIn } from '../../targets/index.ts';
+import { type Correction, correctionIn } from '../../system/index.ts';
 import type { Restart } from '../run-again.ts';
 import { corrected, describeNextCommand, labelled } from './next-command.ts';
 import { lineOf, type TypedCommand, typedCommandOf, wordsOf } from './typed-command.ts';

@@ -1,6 +1,6 @@
 /** `--stripe-webhook`: where the stand-in for Stripe sends its events, without a target file. */
 import { UsageError } from '../../config/index.ts';
-import type { ProjectSurvey } from '../../targets/index.ts';
+import type { ProjectSurvey } from '../../system/index.ts';
 
 type Hosts = ProjectSurvey['outside'];
 

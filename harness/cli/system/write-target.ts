@@ -6,14 +6,14 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../../core/util/message-of.ts';
 import { UsageError } from '../../config/index.ts';
-import { createRunsDirectory } from '../../run/index.ts';
+import { createRunsDirectory } from '../../runs/index.ts';
 import {
   type ApplicationOptions,
   hasOnlyStores,
   type ProjectSurvey,
   providerAt,
   surveyProject,
-} from '../../targets/index.ts';
+} from '../../system/index.ts';
 import { generatedTargets } from '../../user-code/index.ts';
 import { adviceToStart, composeFileOf, findApplication } from '../find-application.ts';
 import { type TargetParts, targetText } from '../init/target-text.ts';

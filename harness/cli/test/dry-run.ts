@@ -2,14 +2,14 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
-import type { PreparedRun } from '../../run/index.ts';
+import type { PreparedRun } from '../../runs/index.ts';
 import type { CommandContext } from '../command.ts';
 import { describeSchedule } from '../describe-schedule.ts';
 import { exitCodeAfter } from '../interrupted-exit.ts';
 
 /** Does it have trials, which only its running system can tell? With `--json` the result must be a schedule file. */
 export async function needsSystem({ config, registry, workload, isReplay }: PreparedRun): Promise<boolean> {
-  const { mayHavePlan } = await import('../../run/prepare/observed.ts');
+  const { mayHavePlan } = await import('../../runs/prepare/observed.ts');
   return (
     !config.json && !isReplay && (config.command ?? workload.journeys) !== undefined && mayHavePlan(config, registry)
   );
@@ -20,8 +20,8 @@ export async function printSchedule(
   { io }: CommandContext,
 ): Promise<number> {
   const [{ scheduleText }, { mayHavePlan }] = await Promise.all([
-    import('../../run/stored/schedule-file.ts'),
-    import('../../run/prepare/observed.ts'),
+    import('../../runs/stored/schedule-file.ts'),
+    import('../../runs/prepare/observed.ts'),
   ]);
   if (!isReplay && mayHavePlan(config, registry))
     io.stderr('note: a real run follows a plan of faults instead, which it makes once the system runs\n');
@@ -31,7 +31,7 @@ export async function printSchedule(
 
 /** Starts the system and learns it, but injects nothing. It leaves no run behind unless that has gone wrong. */
 export async function printTrials(config: ResolvedConfig, { io, registry }: CommandContext): Promise<number> {
-  const { runTest } = await import('../../stress/run-test.ts');
+  const { runTest } = await import('../../commands/test/run-test.ts');
   const runsDirectory = path.join(config.runsDirectory, `.dry-run-${process.pid}`);
   let plan: string | undefined;
   const onPlanned = (text: string): void => {

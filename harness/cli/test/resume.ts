@@ -2,10 +2,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
+import type { Wishes } from '../../commands/test/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { mayHavePlan, readStoredConfig, runFiles, withDefinitions } from '../../run/index.ts';
-import { readJournal } from '../../scheduler/index.ts';
-import type { Wishes } from '../../stress/index.ts';
+import { mayHavePlan, readStoredConfig, runFiles, withDefinitions } from '../../runs/index.ts';
+import { readJournal } from '../../trials/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { outputFlags, refuseFlagsBut } from '../findings/flags.ts';

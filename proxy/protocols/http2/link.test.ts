@@ -10,7 +10,7 @@ import {
 } from 'node:http2';
 import { request as requestHttp1 } from 'undici';
 import { expect, onTestFinished, test } from 'vitest';
-import { createRandom } from '../../../harness/load/generator/random.ts';
+import { createRandom } from '../../../harness/workloads/generator/random.ts';
 import { answer, forEver, openPlane, passTime, serveHttp, type TestPlane } from '../http1/link/test-support/index.ts';
 import { http2 } from './index.ts';
 import { listen } from './test-support/recorded-talk.ts';

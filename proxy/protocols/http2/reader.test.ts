@@ -9,7 +9,7 @@ import {
   sensitiveHeaders,
 } from 'node:http2';
 import { describe, expect, test } from 'vitest';
-import { createRandom, type Random } from '../../../harness/load/generator/random.ts';
+import { createRandom, type Random } from '../../../harness/workloads/generator/random.ts';
 import type { Part } from '../../messages/index.ts';
 import { readHttp2 } from './reader.ts';
 import { type Chunk, recordTalk } from './test-support/recorded-talk.ts';

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { checkHere } from '../../../check/test-support/check-text.ts';
+import { checkHere } from '../../../commands/check/test-support/check-text.ts';
 import { describeUsageError, exitCodeForVerdict, exitCodes, UsageError } from '../../../config/index.ts';
 import { readCheckOptions } from '../options.ts';
 import { describeReport } from '../words.ts';

@@ -1,0 +1,30 @@
+/** One place in the coverage table. */
+import type { CoverageEntry } from '../../../../core/evidence/coverage.ts';
+import type { PlannedFault } from '../../../../nemesis/index.ts';
+import type { PlannedTrial } from '../../../plan/index.ts';
+
+type Place = Pick<CoverageEntry, 'name' | 'nemesis' | 'seam'> & { readonly alias?: string };
+
+/** It gets a fault. */
+export interface Step extends Place, Pick<PlannedFault, 'options'> {
+  /** Absent: the fault aims by itself, by the target's description or by chance. */
+  readonly trial?: PlannedTrial;
+}
+
+interface Omitted extends Place {
+  readonly state: 'not hit' | 'left out' | 'does not apply';
+  readonly why: string;
+  readonly elsewhere?: 'shard';
+}
+
+export type Entry = Step | Omitted;
+
+export const isStep = (entry: Entry): entry is Step => !('state' in entry);
+
+export const omitted = ({ name, alias, nemesis, seam }: Place, state: Omitted['state'], why: string): Omitted => ({
+  ...{ name, nemesis, seam, state, why },
+  ...(alias !== undefined && { alias }),
+});
+
+/** For a nemesis as a whole. */
+export const anywhere = (nemesis: string): Place => ({ name: nemesis, nemesis, seam: 'any request or node' });

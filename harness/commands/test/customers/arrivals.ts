@@ -1,0 +1,109 @@
+/** Customers who come at a rate, whatever has become of those before them. */
+import { sampleLeast } from '../../../../core/evidence/storm.ts';
+import { longestDurationMs } from '../../../config/index.ts';
+import type { Learned } from '../../../learn/index.ts';
+import { type Run, withTwinsAsReplicas } from '../../../runs/index.ts';
+import type { Crowd, Rehearsal } from '../../../trials/index.ts';
+import { mixOf, runClients, sumOfStats, until } from '../../../workloads/index.ts';
+import { LinkMeter, measure, needsSteadyLoad, watchCpu } from '../drive/index.ts';
+import type { Copy } from './copies.ts';
+import { History } from './history.ts';
+
+/**
+ * A loop without back-off is only as quick as the machine, so on a slow one it would not stand out from a high load.
+ */
+const stormRateMax = 2.5;
+
+export class Arrivals {
+  readonly #run: Run;
+  readonly #journeys: readonly Learned[];
+  readonly #meter: LinkMeter;
+  readonly #history = new History();
+  readonly #servedAt = new Map<string, number>();
+  #copy: Run;
+  #pace = { rate: 1, concurrency: undefined as number | undefined };
+
+  constructor({ run, deployment }: Copy, journeys: readonly Learned[]) {
+    this.#run = this.#copy = run;
+    this.#journeys = journeys;
+    this.#meter = new LinkMeter(
+      withTwinsAsReplicas(run, deployment.nodes),
+      journeys.map(({ seams }) => seams),
+    );
+    run.seen.servedAt = this.#servedAt;
+  }
+
+  /** The load graph and the history go on with this copy. */
+  follow({ run, instance }: Copy): void {
+    this.#copy = run;
+    measure(run, this.#meter);
+    if (run.config.command !== undefined) this.#history.follow(run, instance.names.steady);
+  }
+
+  get rate(): number {
+    return this.#pace.rate;
+  }
+
+  /**
+   * Returns how long customers must come so that a storm can be compared with their usual load. `ofFirstLane`: the rate
+   * that all lanes must have.
+   */
+  chooseRate({ ratePerSecond: comfortable, obstacle }: Rehearsal, ofFirstLane?: number): number {
+    const { config, seen, observer } = this.#run;
+    const hasStorms = needsSteadyLoad(this.#run) && obstacle === undefined;
+    const rate = config.rate ?? ofFirstLane ?? (hasStorms ? Math.min(comfortable, stormRateMax) : comfortable);
+    // A lane without a steady load never comes here, and needs no such samples.
+    if (needsSteadyLoad(this.#run)) watchCpu(this.#copy);
+    this.#pace = { rate, concurrency: obstacle ? 1 : config.concurrency };
+    if (config.rate === undefined) {
+      seen.fitted = { ratePerSecond: rate, addedMs: 0, isServed: true };
+      observer.note(`${rate} customers a second; --rate sets another load`);
+    }
+    return hasStorms ? 1000 * (2 + (sampleLeast.customers + 1) / rate) : 0;
+  }
+
+  /** They come until `work` is done, and have ended when this resolves. `share`: of the usual rate. */
+  async during<Result>(crowd: Crowd, work: () => Promise<Result>, share = 1): Promise<Result> {
+    const { config, workload, target, clock, seen, signal } = this.#run;
+    const arrivals = config.arrivals ?? (needsSteadyLoad(this.#run) ? 'paced' : undefined);
+    const { generator, concurrency } = mixOf(workload.name, workload.description, this.#journeys).load({
+      ...{ ...this.#pace, rate: share * this.#pace.rate, arrivals, target, seed: config.seed },
+      ...{ opDeadlineMs: config.opDeadlineMs, keySuffix: '', timeMs: longestDurationMs },
+    });
+    const [ending, running] = [new AbortController(), new Set<Promise<unknown>>()];
+    let isOver = false;
+    const clients = runClients({
+      generator: until(() => isOver, generator),
+      concurrency,
+      opDeadlineMs: longestDurationMs,
+      // Only the steps of a customer are operations of the history.
+      recorder: this.#meter.counting({ append: (entry) => Object.assign({ index: 0, time: clock.now() }, entry) }),
+      now: clock.now,
+      signal: AbortSignal.any([signal, ending.signal]),
+      client: {
+        pureFunctions: [],
+        close: async () => undefined,
+        invoke: async ({ f }) => {
+          const visiting = crowd.arrive(this.#journeys.find(({ name }) => name === f) as Learned);
+          running.add(visiting);
+          const { key, to, outcome } = await visiting.finally(() => running.delete(visiting));
+          if (outcome !== 'served')
+            return { type: 'info', error: { code: 'indeterminate', message: 'a step got no answer' } };
+          this.#servedAt.set(key, to);
+          return { type: 'ok', value: null };
+        },
+      },
+    });
+    try {
+      return await work();
+    } finally {
+      isOver = true;
+      await Promise.allSettled(running);
+      // At a low rate, the clients would sleep for seconds before they ask the generator again.
+      await clock.sleep(1);
+      ending.abort(new Error('the load has ended'));
+      const stats = await clients;
+      seen.stats = seen.stats ? sumOfStats(seen.stats, stats) : stats;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+/** `harness report` of the shards of a plan. The result is a new run. */
+import assert from 'node:assert';
+import { maxOf } from '../../../../core/util/extremes.ts';
+import { type ResolvedConfig, replayCommand } from '../../../config/index.ts';
+import {
+  checkersOf,
+  copyEvidence,
+  createRunDirectory,
+  exitCodeOf,
+  type FinishedRun,
+  type Registry,
+  type RunIo,
+  type RunResult,
+  secretsOfStored,
+  startRunClock,
+  withRelativePaths,
+  writeReports,
+} from '../../../runs/index.ts';
+import { marked, storedViolationsIn, verdictOfNew, withViolations } from '../findings/index.ts';
+import { join } from './join.ts';
+import { readPart } from './part.ts';
+
+/** The first of `shards` has the storms, if any does. `gaps`: the shards that are missing or doubled, as clauses. */
+export async function mergeShards(
+  shards: readonly FinishedRun[],
+  { changed, gaps }: { readonly changed: Partial<ResolvedConfig>; readonly gaps: readonly string[] },
+  registry: Registry,
+  io: RunIo,
+): Promise<RunResult> {
+  const first = shards.find(({ report }) => report.evidence.effects?.judged) ?? assert.fail('a shard has a plan');
+  const { evidence: own, verdict: ownVerdict, run: summary } = first.report;
+  assert(own.effects?.judged);
+  const { shard: _, ...config } = { ...first.config, ...changed };
+  const [secrets, clock, checkers] = [secretsOfStored(first), startRunClock(), checkersOf({ config, registry })];
+  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  copyEvidence(summary.runDirectory, directory);
+  const parts = await Promise.all(
+    shards.flatMap((one) =>
+      one === first ? [] : readPart(one.report.run.runDirectory, `shard-${one.config.shard?.index}`),
+    ),
+  );
+  const base = { directory, evidence: { ...own, effects: own.effects }, verdict: ownVerdict, checkers, secrets };
+  const { evidence: whole, verdict, violations, remarks } = await join(base, parts, 'shard', gaps);
+  assert(whole.effects.judged);
+  const found = withViolations(whole.effects.judged, [...storedViolationsIn(own.effects.judged), ...violations]);
+  const coverage = whole.coverage && {
+    ...whole.coverage,
+    scope: whole.coverage.scope.filter((flag) => !flag.startsWith('--shard')),
+  };
+  const evidence = {
+    ...whole,
+    effects: { ...whole.effects, judged: marked(found, secrets) },
+    ...(coverage && { coverage }),
+  };
+  const thresholds = shards.flatMap(({ report }) => report.run.thresholds);
+  const run = {
+    ...summary,
+    runDirectory: directory,
+    durationMs: maxOf(shards.map(({ report }) => report.run.durationMs)),
+    replayCommand: replayCommand(withRelativePaths(config), registry.nemeses),
+    remarks: [...new Set([...summary.remarks, ...remarks])],
+    thresholds,
+    exitCode: exitCodeOf(await verdictOfNew({ evidence, verdict, checkers, secrets }), config, thresholds),
+  };
+  return writeReports({ config, registry, clock, directory, secrets }, { verdict, evidence, run }, io, []);
+}

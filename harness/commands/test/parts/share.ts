@@ -1,0 +1,267 @@
+/** What a run knows of the other parts of its plan while it is under way, and what it tells them. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Rulings } from '../../../../checkers/effects/index.ts';
+import type { RunEvidence } from '../../../../core/evidence/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
+import { messageOf } from '../../../../core/util/message-of.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { quoted } from '../../../config/index.ts';
+import type { ExploreOptions } from '../../../plan/index.ts';
+import { knownFileOf, readKnown, readRulings, usualAcceptFile } from '../../../rulings/index.ts';
+import type { Judgement, PreparedRun, Run, RunIo } from '../../../runs/index.ts';
+import {
+  changeSince,
+  claim,
+  currentCommit,
+  digestOfCode,
+  folderOfLane,
+  isTaken,
+  type LaneMessage,
+  lessonStoreOf,
+  type OtherLanes,
+  type Recheck,
+  readEarlier,
+  restFileIn,
+  soakClaim,
+  tellerOf,
+  type Wiring,
+} from '../../../trials/index.ts';
+import { budgetIsUsedUp, deadlineMsOf } from '../budget/index.ts';
+import { withFindings } from '../findings/index.ts';
+import { joinLanes } from './lanes.ts';
+import { type Part, readPart } from './part.ts';
+import { type Resumed, readResumed } from './resumed.ts';
+import { awaitStormLanes, postStormLanes, type Rehearsed, removeStormLanes } from './storm-lanes.ts';
+
+/** What only the command knows. */
+export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
+  /** From then on the budget counts, in milliseconds since 1970. */
+  readonly beganAt?: number | undefined;
+  readonly recheck?: Recheck | undefined;
+  readonly lanes?: OtherLanes | undefined;
+  /** The directory of the run that this one continues. */
+  readonly resumed?: string | undefined;
+  /** It gets the plan as text, and the run ends there. */
+  readonly onPlanned?: ((plan: string) => void) | undefined;
+}
+
+type Known = Pick<Wiring['options'], 'change' | 'earlier'> &
+  Pick<Wiring, 'commit' | 'code'> & { readonly resumed?: Resumed };
+
+/** The first lane needs the verdicts of the others before its own time is up. */
+const headStartMs = 5000;
+/** So long after that time, it kills a lane that hangs. The rest of the budget is for the reports. */
+const graceMs = 4000;
+
+export class Share {
+  readonly wishes: Wishes;
+  readonly known: Known;
+  readonly rulings: Rulings;
+  readonly options: ExploreOptions;
+  readonly ports: { readonly areLeftOut: boolean; readonly used: Set<number> };
+  others: OtherLanes | undefined;
+  tell: (message: LaneMessage) => void = () => undefined;
+  readonly #io: RunIo;
+  readonly #stopping: AbortController;
+  #claims: string | undefined;
+  #directory = '';
+  #isOver = false;
+
+  /** Throws a `UsageError` before anything starts. */
+  static async open(prepared: PreparedRun, wishes: Wishes, io: RunIo, stopping: AbortController): Promise<Share> {
+    const { config, secrets } = prepared;
+    const { acceptFile = usualAcceptFile, runsDirectory, changed, since } = config;
+    // A mistake in the known file would otherwise show only after the whole load.
+    readKnown(knownFileOf(acceptFile));
+    const rulings = readRulings(acceptFile, secrets);
+    const code = wishes.lane ? undefined : await digestOfCode([acceptFile, knownFileOf(acceptFile)]);
+    const resumed = wishes.resumed
+      ? await readResumed(wishes.resumed, prepared, { rulings, acceptFile, code })
+      : undefined;
+    const known = defined({
+      change: changed === undefined ? undefined : await changeSince(changed, runsDirectory),
+      earlier: since === undefined ? undefined : await readEarlier(since),
+      resumed,
+      code,
+      commit: await currentCommit(),
+    });
+    // The data of a system that the run has not started are not its own.
+    const ages = config.ages !== false && config.attach === undefined;
+    const options = {
+      ...{ hasNoTargetFile: false, only: [], skip: [], acceptFile, ages, allowWrites: false },
+      ...defined({ readBack: config.readBack, compareLibraries: config.compareLibraries }),
+      ...defined({ command: config.command && [...config.command], changed, lane: wishes.lane, claims: wishes.claims }),
+    };
+    return new Share({ wishes, known, rulings, options }, io, stopping);
+  }
+
+  private constructor(
+    own: Pick<Share, 'wishes' | 'known' | 'rulings' | 'options'>,
+    io: RunIo,
+    stopping: AbortController,
+  ) {
+    this.wishes = own.wishes;
+    this.known = own.known;
+    this.rulings = own.rulings;
+    this.options = own.options;
+    this.ports = { areLeftOut: own.wishes.lane !== undefined, used: new Set() };
+    this.others = own.wishes.lanes;
+    this.#claims = own.wishes.claims;
+    this.#io = io;
+    this.#stopping = stopping;
+  }
+
+  get folderOfLane(): string | undefined {
+    return folderOfLane(this.options);
+  }
+
+  /** A clause for what is left when the run ends early. */
+  get howToGoOn(): string {
+    const { claims, changed, lane } = this.options;
+    const whole = lane && claims ? path.dirname(claims) : this.#directory;
+    return changed ? '' : `; continue with: harness test --resume ${quoted(path.relative('.', whole))}`;
+  }
+
+  stop(why: string): void {
+    this.#stopping.abort(new Error(why));
+  }
+
+  /** Call it before the system starts. */
+  async begin(run: Run): Promise<void> {
+    const { config, directory, clock, observer, remarks, secrets } = run;
+    const { others, options } = this;
+    this.#directory = directory;
+    this.tell = tellerOf(options.lane !== undefined, this.#io, secrets, observer.note);
+    if (this.known.resumed?.isOfOtherCode)
+      observer.note('the code has changed since the run that this one continues, so all its trials are made again');
+    await others?.begin({
+      settings: { config: { ...config, thresholds: [], control: false }, options },
+      prepared: run,
+      directory,
+      beganAt: (this.wishes.beganAt ?? Date.now()) - headStartMs,
+      usedPorts: this.ports.used,
+      shareAt: (claims) => {
+        this.#claims = claims;
+        for (const what of [soakClaim, ...(this.known.resumed?.done ?? []).map(({ name }) => name)]) this.#claim(what);
+      },
+      nowMs: () => msOf(clock.now()),
+      beginning: () => [],
+      note: observer.note,
+      notice: (text) => remarks.add({ text, preventsValid: false, ...(!others.areAskedFor && { isAside: true }) }),
+    });
+    if (config.failFast || options.changed) void others?.found.then(() => this.stop('another lane has a finding'));
+  }
+
+  /** `shaping`: what learning depends on. */
+  wiring(
+    run: Run,
+    shaping: unknown,
+  ): Pick<Wiring, 'lessons' | 'done' | 'proofs' | 'commit' | 'code'> & {
+    readonly options: Partial<Wiring['options']>;
+  } {
+    const { directory, signal, config } = run;
+    const { options, others, wishes } = this;
+    const { resumed, commit, code, ...ofChange } = this.known;
+    // The first runs show how many trials an exploration would have, which is a fair guess only for a whole plan.
+    const isWhole = config.isAll && !config.only && !config.skip && !config.shard && !options.changed && !resumed;
+    const ofOthers = others && {
+      started: () => others.started(),
+      offer: (work: Parameters<OtherLanes['offer']>[0]) => void ((isWhole || !work.isGuess) && others.offer(work)),
+      get count() {
+        return others.count;
+      },
+      get haveFound() {
+        return others.haveFound;
+      },
+    };
+    const earlier = (): readonly string[] => (wishes.resumed ? [wishes.resumed] : []);
+    const lessons = lessonStoreOf({ options, directory, shaping, signal, earlier });
+    return {
+      ...defined({ commit, code, done: resumed?.done, proofs: resumed?.proofs }),
+      lessons: {
+        ...lessons,
+        // The first lane chooses the rate by its rehearsal, which so many other lanes would slow down.
+        find: async () => {
+          if ((options.lane?.index ?? 1) > 2) await this.rehearsed(signal);
+          return lessons.find();
+        },
+      },
+      options: {
+        ...ofChange,
+        others: ofOthers,
+        claim: (what) => this.#claim(what),
+        isTaken: (what) => this.#claims !== undefined && isTaken(this.#claims, options.lane?.index ?? 1, what),
+        onPause: () => this.#rest(signal),
+      },
+    };
+  }
+
+  /** Resolves with the lanes that have made trials, once all have ended. The run has none afterwards. */
+  async end(run: Run, isBroken = false): Promise<readonly Part[]> {
+    const { others } = this;
+    this.others = undefined;
+    if (others === undefined) return [];
+    if (others.count > 1) run.observer.phase('other lanes');
+    // Each lane keeps the budget by itself. If this one has ended without a plan, they have none either.
+    const isStopped = run.signal.aborted && messageOf(run.signal.reason) !== budgetIsUsedUp;
+    const isOver = this.#isOver || run.seen.coverage === undefined;
+    const deadlineMs = deadlineMsOf(run);
+    const claims = this.#claims;
+    const killAt = deadlineMs && (this.wishes.beganAt ?? Date.parse(run.clock.startedAtIso)) + deadlineMs + graceMs;
+    const lanes = await others.join(isBroken || isStopped || isOver, killAt);
+    if (claims !== undefined) removeStormLanes(claims);
+    run.seen.leftovers = [...run.seen.leftovers, ...others.leftovers];
+    const parts = await Promise.all(lanes.map((lane) => readPart(lane.run, `lane-${lane.index}`)));
+    for (const lane of lanes.filter((_, at) => parts[at]?.verdict === undefined))
+      run.doubt(`lane ${lane.index} ended without a verdict: ${lane.lastLine()}`);
+    this.#claims = undefined;
+    return parts;
+  }
+
+  /** See `storm-lanes.ts`. It does nothing in a further lane. */
+  postStormLanes(decided: Rehearsed): void {
+    if (this.#claims !== undefined && this.options.lane === undefined) postStormLanes(this.#claims, decided);
+  }
+
+  /** In a further lane: waits until the first has rehearsed. */
+  async rehearsed(signal: AbortSignal): Promise<Rehearsed | undefined> {
+    return this.#claims === undefined ? undefined : awaitStormLanes(this.#claims, signal);
+  }
+
+  /** This lane has ended its trials at a finding, so the others may stop too. */
+  markOver(): void {
+    this.#isOver = true;
+    this.tell({ is: 'over' });
+  }
+
+  /** With its other parts, and with what the team knows of its findings. */
+  async judge(
+    run: Run,
+    evidence: RunEvidence,
+    judgement: Judgement,
+    lanes: readonly Part[],
+  ): ReturnType<typeof withFindings> {
+    const joined = await joinLanes(run, evidence, judgement, lanes);
+    const verdict = joined?.verdict ?? judgement.verdict;
+    return withFindings(
+      run,
+      joined?.evidence ?? evidence,
+      { ...judgement, verdict },
+      this.wishes.recheck,
+      joined?.violations,
+    );
+  }
+
+  #claim(what: string): boolean {
+    return this.#claims === undefined || claim(this.#claims, this.options.lane?.index ?? 1, what);
+  }
+
+  async #rest(signal: AbortSignal): Promise<void> {
+    const { claims } = this.options;
+    if (claims === undefined || !existsSync(restFileIn(claims))) return;
+    this.tell({ is: 'resting' });
+    while (existsSync(restFileIn(claims))) await sleep(200, undefined, { signal });
+  }
+}

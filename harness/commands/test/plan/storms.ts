@@ -1,0 +1,32 @@
+/** The plan of `retry-storm`: each callee fails, and later stalls. */
+import type { PlannedFault } from '../../../../nemesis/index.ts';
+import { contextFor, entryNamed } from '../../../runs/index.ts';
+import { unplaced } from '../../../trials/index.ts';
+import { anywhere, type Entry, omitted } from '../coverage/index.ts';
+import type { Setting } from './setting.ts';
+
+export function stormSteps(fault: PlannedFault, setting: Setting): readonly Entry[] {
+  const { run, deployment, journeys, rehearsal } = setting;
+  const nemesis = entryNamed(run.registry.nemeses, 'nemesis', fault.nemesis);
+  const isPlanned = (to: unknown): boolean =>
+    setting.storms === undefined ||
+    (setting.storms !== 'none' && journeys.some(({ seams }) => seams.some((seam) => seam.to === to)));
+  const storms = (nemesis.expand?.(fault, contextFor(run, fault, deployment), 0) ?? []).filter(
+    ({ options: { to } }) => to !== '' && isPlanned(to),
+  );
+  const why = rehearsal.obstacle ? 'customers come one at a time' : 'no service calls another, a store or a stand-in';
+  if (rehearsal.obstacle || storms.length === 0) return [omitted(anywhere(nemesis.name), 'does not apply', why)];
+  const journey = journeys[0]?.name ?? '';
+  return storms.map(({ options: { planned: _, ...options } }, rank): Entry => {
+    const { to, how } = options;
+    const place = { name: `${nemesis.name} ${how} ${to}`, nemesis: nemesis.name, seam: `every request to ${to}` };
+    const own = journeys.flatMap(({ seams }) => seams).filter((seam) => seam.to === to);
+    if (run.config.isAll && own.length > 0 && own.every(({ view }) => view === undefined))
+      return omitted(place, 'does not apply', `the proxies can't read the requests to ${to}`);
+    const failures = [
+      unplaced(nemesis.name, `${place.seam} ${how}s for ${Number(options['durationMs']) / 1000} s`, String(to)),
+    ];
+    const trial = { name: `${journey}: ${place.name}`, journey, failures, planned: [], rank };
+    return { ...place, options, trial: { ...trial, load: 'storm', tier: 'reduced' } };
+  });
+}

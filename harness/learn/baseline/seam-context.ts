@@ -1,0 +1,39 @@
+/** What tells a reader where in the code a seam is. `UPDATE customers #5` alone would make them count. */
+import type { Seam } from '../../../core/evidence/exploration.ts';
+import { defined } from '../../../core/util/defined.ts';
+import type { SeenSeam } from '../../plan/index.ts';
+
+/** The proxies record no more of a statement. */
+const recordedLength = 200;
+/** The last one may be cut off. */
+const literals = {
+  postgres: /\bE'(?:[^'\\]|\\.|'')*(?:'|\\?$)|'(?:[^']|'')*(?:'|$)|(\$(?:[a-z_]\w*)?\$).*?(?:\1|$)/gi,
+  mysql: /(['"])(?:(?!\1)[^\\]|\\.|\1\1)*(?:\1|\\?$)/g,
+};
+
+export const contextOf = (seam: SeenSeam, all: readonly SeenSeam[]): Pick<Seam, 'statement' | 'during'> =>
+  defined({ statement: statementOf(seam), during: workOf(seam, all) });
+
+/** Without its literals, which are those of a run without faults, and may be secret. */
+function statementOf({ record }: SeenSeam): string | undefined {
+  if (record?.protocol !== 'postgres' && record?.protocol !== 'mysql') return undefined;
+  const text = record.path.replace(/\s+/g, ' ').trim().replace(literals[record.protocol], '?');
+  // A COMMIT has its statements in its name.
+  if (!text.includes(' ')) return undefined;
+  if (record.path.length < recordedLength) return text;
+  // A list of columns without its table and its condition says nothing.
+  return /^select (?!.* from )/i.test(text) ? undefined : `${text.replace(/…$/, '')}…`;
+}
+
+/** The only request that its caller was serving, or else the last thing that set it to work. */
+function workOf({ from, record, atMs }: SeenSeam, all: readonly SeenSeam[]): string | undefined {
+  if (record === undefined) return undefined;
+  const earlier = all.filter((one) => one.atMs < atMs);
+  const served = earlier.filter((one) => one.record?.to === record.from && one.record.purpose !== 'delivery');
+  const open = served.filter((one) => (one.record?.respondedAt ?? 0) > record.receivedAt);
+  if (open.length > 0) return open.length === 1 ? `while ${from} serves ${open[0]?.request}` : undefined;
+  const isJob = (one: SeenSeam): boolean =>
+    one.record?.from === record.from && ((one.isPoll && !one.isLock) || one.record.purpose === 'delivery');
+  const last = earlier.findLast((one) => isJob(one) || served.includes(one));
+  return last && `after ${from} has ${isJob(last) ? 'got work by' : 'answered'} ${last.request}`;
+}

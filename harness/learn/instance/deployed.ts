@@ -1,0 +1,171 @@
+/** Starts the real system for an exploration: a run of its own, in a folder of its own. */
+
+import { mkdirSync, renameSync } from 'node:fs';
+import { readStory } from '../../../reports/index.ts';
+import type { JourneySource } from '../../customers/index.ts';
+import {
+  collectLog,
+  type Deployment,
+  exercise,
+  flush,
+  followLog,
+  lastLogLines,
+  openAimedFaults,
+  openRun,
+  type PreparedRun,
+  type Run,
+  type RunPlace,
+  withTwinsAsReplicas,
+} from '../../runs/index.ts';
+import { awaitedWebhooks, optionValuesOf } from '../../system/index.ts';
+import { LineFinder, mayBeDueToHooks, tryingWithoutHooks } from '../lines/index.ts';
+import { watchPorts } from './closed-ports.ts';
+import { identitiesOf } from './identities.ts';
+import { reteller } from './retell.ts';
+import type { NodeEnd, RunningSystem } from './running-system.ts';
+import { openState, type StoreAccess } from './state.ts';
+
+export async function deploySystem(
+  prepared: PreparedRun,
+  place: RunPlace,
+  source: JourneySource,
+  access: StoreAccess,
+  findsLines: 'by hooks' | 'in logs' | false,
+): Promise<RunningSystem> {
+  mkdirSync(place.directory);
+  const lines = findsLines
+    ? new LineFinder({
+        mask: (text) => prepared.secrets.shown(text, 'strict'),
+        followLog: (node) => followLog(run.driver, run.directory, node),
+      })
+    : undefined;
+  const run: Run = openRun(prepared, { ...place, hooks: findsLines === 'by hooks' ? lines?.hooks() : undefined });
+  const ready = Promise.withResolvers<Connected>();
+  const closing = Promise.withResolvers<void>();
+  const ended = exercise(run, async (_run, deployment) => {
+    ready.resolve(await connect(run, deployment, source, access));
+    await closing.promise;
+  });
+  let connected: Connected;
+  try {
+    connected = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
+  } catch (error) {
+    if (findsLines !== 'by hooks' || place.signal.aborted || !mayBeDueToHooks(error)) throw error;
+    place.observer.note(tryingWithoutHooks);
+    renameSync(place.directory, `${place.directory}-with-hooks`);
+    return deploySystem(prepared, place, source, access, 'in logs');
+  }
+  return {
+    ...connected,
+    startedAt: run.openedAt,
+    lines,
+    async close() {
+      closing.resolve();
+      await ended;
+      // The explorer hears of these through `ends`, and makes them endings of their trials.
+      // The explorer says both in its own words.
+      const remarks = run.remarks.all.filter(({ kind }) => kind !== 'node-died' && kind !== 'stopped');
+      return { remarks, leftovers: run.seen.leftovers };
+    },
+  };
+}
+
+/** An error may print its fields behind its stack. */
+/** Node.js prints an error with all its properties, and one of `pg` has the whole client. */
+const stackLines = 400;
+
+type Connected = Omit<RunningSystem, 'startedAt' | 'close'>;
+
+/** Makes a system of nodes that are ready. */
+export async function connect(
+  run: Run,
+  deployment: Deployment,
+  source: JourneySource,
+  access: StoreAccess,
+): Promise<Connected> {
+  const { clock, signal, driver } = run;
+  let ends: NodeEnd[] = [];
+  driver.onExit((node, { expected, exit }) => {
+    const how = expected ? 'killed' : deployment.comesBack(node) ? 'crashed' : 'died';
+    const lastLines = async (): Promise<readonly string[]> => {
+      await collectLog(driver, node);
+      return lastLogLines(run.directory, node, stackLines).map(({ line }) => line);
+    };
+    ends.push({ node, exit, how, at: clock.now(), ...(!expected && { output: lastLines() }) });
+  });
+  const { stage, isSparing, visit, arrive } = await source.open(run, deployment);
+  const state = await openState(run, deployment, stage, access);
+  const nodes = withTwinsAsReplicas(run, deployment.nodes);
+  // A job, such as a migration, may have ended while the idle system was watched. It is no node any more.
+  ends = ends.filter((end) => nodes.some(({ name }) => name === end.node));
+  // Only the final reads judge such a system, and they tell of pending work themselves.
+  if (state.stores.length === 0 && run.workload.scripts !== undefined)
+    stage.activity.background.pollers.forgetSlowOnes();
+  // One that only listens may also be a worker with a port for its metrics, which was not waited for.
+  const isSilent = (name: string): boolean =>
+    (run.seen.onlyListening?.has(name) === true && !run.links.wasCalled(name)) ||
+    (run.remarks.all.some(({ kind, node }) => kind === 'node-silent' && node === name) && !run.links.hasCalled(name));
+  // MySQL blocks a host that keeps connecting without logging in.
+  const services = nodes.filter(({ role }) => !state.stores.includes(role) && run.config.attach === undefined);
+  const urls = new Map(services.map(({ name }) => [name, deployment.addresses.get(name) ?? '']));
+  signal.addEventListener('abort', () => void stage.host.interrupt('the run was stopped'));
+  const { arm, inject } = openAimedFaults(run, deployment, isSparing);
+  return {
+    clock,
+    signal,
+    nodes,
+    ends,
+    state,
+    isSparing,
+    visit,
+    ...(arrive && { arrive }),
+    idPrefix: run.idPrefix,
+    settler: stage.settler,
+    standIns: stage.standIns,
+    awaitedWebhooks: awaitedWebhooks(
+      run.target.standIns ?? {},
+      run.target.services?.(optionValuesOf(run.target, run.config.targetOptions)).settings,
+    ),
+    plane: run.links,
+    arm,
+    ...(run.target.leader === undefined && { inject }),
+    isAttached: run.config.attach !== undefined,
+    restartsSlowly: driver.restartsNodes !== undefined,
+    mayCompile: run.target.project?.application !== undefined,
+    kill: (node) => driver.kill(node),
+    stop: (node) => driver.stop(node),
+    async whilePaused(node, wait) {
+      // A leader may well exit when it wakes without its lock. That is an effect of this pause, as of a real fault.
+      const name = `a control pause of ${node}`;
+      run.activeFaults.add(name);
+      try {
+        await driver
+          .pause(node)
+          .then(wait)
+          .finally(() => driver.resume(node));
+        await deployment.healthy(signal, run.limits.healthyMs).catch(() => undefined);
+      } finally {
+        run.activeFaults.delete(name);
+      }
+    },
+    identities: () => identitiesOf(run, nodes),
+    closedNodes: await watchPorts(urls, signal),
+    silentNodes: () => nodes.map(({ name }) => name).filter(isSilent),
+    requireProxied: () => deployment.unfenced?.requireProxied(),
+    calledOutside: async () => ('attach' in driver && (await driver.calledOutside?.())) || [],
+    followLog: (node) => followLog(driver, run.directory, node),
+    async storyOf(subject) {
+      await flush(run);
+      const retell = reteller(
+        stage.activity.background,
+        (node) => nodes.find(({ name }) => name === node)?.role ?? node,
+      );
+      const { directory: runDirectory, recorder } = run;
+      const { startedAtIso } = clock;
+      return readStory(
+        { ...run.seen, runDirectory, history: recorder.operations, startedAtIso, retell, mask: run.secrets.shown },
+        subject,
+      );
+    },
+  };
+}

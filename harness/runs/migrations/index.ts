@@ -1,0 +1,68 @@
+/**
+ * The door through which stored runs come in. It gives them today's format, and leaves their files as they are. The
+ * other files of this folder each turn a part of format 1 into format 2, and no other code knows of format 1.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
+import type { Exploration } from '../../../core/evidence/exploration.ts';
+import { UsageError } from '../../config/index.ts';
+import { runFiles } from '../stored/files.ts';
+import { migratedExploration } from './explorations.ts';
+import { migratedLog } from './logs.ts';
+import { migratedEvidence, migratedRequest, migratedSettings } from './runs.ts';
+
+const schemaVersion = 2;
+
+/** For each file that is read without the others, and for the first line of `trials.jsonl`. */
+export const versioned = (content: object): object => ({ schemaVersion, ...content });
+
+const ofFormat1 = {
+  settings: migratedSettings,
+  evidence: migratedEvidence,
+  request: migratedRequest,
+  exploration: migratedExploration,
+  log: migratedLog,
+};
+type Migration = typeof ofFormat1;
+
+const same = <One>(one: One): One => one;
+const none: Migration = { settings: same, evidence: same, request: same, exploration: same, log: same };
+
+/** `stored`: what `versioned` has returned. Throws a `UsageError` for a format that this version doesn't know. */
+export function migrationOf(stored: unknown, directory: string): Migration {
+  const { schemaVersion: version = 1 } = Object(stored) as { readonly schemaVersion?: unknown };
+  if (version === schemaVersion) return none;
+  if (version === 1) return ofFormat1;
+  throw new UsageError({
+    code: 'run-unreadable',
+    happened: `the run in ${directory} has format ${JSON.stringify(version)}`,
+    expected: `a format up to ${schemaVersion}`,
+    advice: 'upgrade seamproof to the version that has made the run',
+  });
+}
+
+/** `run.json` or `begun.json`, still to be validated. */
+export const settingsIn = (stored: unknown, directory: string): unknown =>
+  migrationOf(stored, directory).settings(stored);
+
+/** `undefined`: the run has none. */
+export function readExploration(directory: string): Exploration | undefined {
+  const [stored, migration] = readPart<Exploration>(directory, runFiles.exploration);
+  return stored && migration.exploration(stored);
+}
+
+/** `undefined`: the run has none. Format 1 has the same content. */
+export const readEffects = (directory: string): EffectsEvidence | undefined =>
+  readPart<EffectsEvidence>(directory, runFiles.effects)[0];
+
+function readPart<Part>(directory: string, name: string): readonly [Part | undefined, Migration] {
+  const file = path.join(directory, name);
+  if (!existsSync(file)) return [undefined, none];
+  const { schemaVersion, ...part } = JSON.parse(readFileSync(file, 'utf8')) as { readonly schemaVersion?: unknown };
+  return [part as Part, migrationOf({ schemaVersion }, directory)];
+}
+
+/** The entries among the lines of `trials.jsonl`. */
+export const logIn = <Entry extends object>(directory: string, [head, ...lines]: readonly object[]): readonly Entry[] =>
+  migrationOf(head, directory).log(lines, () => readExploration(directory)) as readonly Entry[];

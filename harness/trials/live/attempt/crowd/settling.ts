@@ -1,0 +1,238 @@
+/** Looks at what a crowd has left, until all is right or what is wrong has stayed so for a horizon. */
+
+import { areSameState, type Change, isOpen, isWaiting } from '../../../../../checkers/effects/index.ts';
+import { maxOf } from '../../../../../core/util/extremes.ts';
+import { msOf } from '../../../../../core/util/nanoseconds.ts';
+import { ChangesSince, type Crash, rowOf } from '../../../../learn/index.ts';
+import { noteAfterMs, patienceMsOf } from '../../../../runs/index.ts';
+import type { Snapshot } from '../../../../system/index.ts';
+import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
+import type { Assessed, AttemptContext } from '../types.ts';
+import { waitingJobsIn } from '../waiting-jobs.ts';
+import { Advance } from './advance.ts';
+import type { Crowd } from './crowd.ts';
+import { groupOf } from './effects/index.ts';
+import { CrowdJudge, type CrowdLook } from './judge.ts';
+import type { CrowdAttempt, Crowding } from './types.ts';
+
+/** A backlog keeps a system busy, and only looks tell whether it shrinks. */
+const quietWaitMs = 1500;
+/** Recovery may go through several states, each with a timer of its own. */
+const ageingsMax = 3;
+
+/** No timer takes back a second row, or the end of a node. Anything else may still come right. */
+const isUnfinished = ({ finding }: Assessed): boolean =>
+  isOpen(finding) && !['doubled', 'died', 'crashed'].includes(finding.kind);
+
+const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
+
+export class CrowdSettling {
+  /** When the work ended that the looks have seen, without housekeeping and what a queue held beyond the horizon. */
+  workedAt = 0;
+  #changedAt = 0;
+  readonly #context: AttemptContext;
+  readonly #crowding: Crowding;
+  readonly #attempt: CrowdAttempt;
+  readonly #crowd: Crowd;
+  readonly #held: HeldWork;
+  #hasMoved = false;
+  #isHeld = false;
+  readonly #judge: CrowdJudge;
+  readonly #changes: ChangesSince;
+  readonly #earlierEnds: number;
+  /** When the clock of the run began, in milliseconds since 1970. */
+  readonly #startedMs: number;
+  /** The customers whose rows have changed after ageing, and those for whom requests still come. */
+  readonly #aged = new Set<string>();
+  #atWork: ReadonlySet<string> = new Set();
+  /** By row, as it was when the row was first seen. In the end, the change log knows the crowd's own rows too. */
+  readonly #ofEarlier = new Map<string, boolean>();
+  /** By customer: why its check fails. `undefined`: it has held. */
+  readonly #checks = new Map<string, string | undefined>();
+
+  /** Create it before the first customer, and after a read of the stores. */
+  constructor(context: AttemptContext, crowding: Crowding, attempt: CrowdAttempt, crowd: Crowd, held: HeldWork) {
+    const { clock, ends } = context.instance.system;
+    const { latest } = context.changeLog;
+    this.#context = context;
+    this.#crowding = crowding;
+    this.#attempt = attempt;
+    this.#crowd = crowd;
+    this.#held = held;
+    this.#judge = new CrowdJudge(context, crowding.observer);
+    this.#changes = new ChangesSince(latest);
+    this.#earlierEnds = ends.length;
+    this.#startedMs = (latest.atMs ?? Date.now()) - msOf(clock.now());
+  }
+
+  /** Resolves with a function that judges the last look, with what controls have learned by then. */
+  async after(): Promise<() => CrowdLook> {
+    const { instance, changeLog, journeys } = this.#context;
+    const { hasFaults } = this.#attempt;
+    const pauseMs = maxOf(journeys.map((journey) => journey.pauseMs));
+    let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
+    this.workedAt = this.#changedAt;
+    // Customers who meet can put each other's jobs off without any fault, as at a lock.
+    while ((hasFaults || this.#hasMoved || isAnyUnfinished(look)) && (await this.#hasHeldWorkMoved(look))) {
+      instance.system.settler.activity.markChanged();
+      look = await this.#settle(0, pauseMs);
+    }
+    const [{ latest }, { crashes }] = [changeLog, instance];
+    return () => this.#judgeAt(latest, crashes);
+  }
+
+  /** See `held/`. What comes again and again is left to the trial that shows it alone. */
+  async #hasHeldWorkMoved(look: CrowdLook): Promise<boolean> {
+    if (this.#attempt.purpose === 'group' && this.#atWork.size > 0) return false;
+    const inStores = this.#inStores(look);
+    if (inStores.waiting.length === 0 && !isAnyUnfinished(look)) return this.#held.outwaitRetries();
+    const after = (await this.#held.makeDue(inStores))
+      ? 'moved'
+      : await this.#held.outwait(inStores, async () => this.#inStores(await this.#look()));
+    this.#isHeld = after !== 'moved' && (after.isHeld ?? after.busy) !== undefined;
+    this.#hasMoved ||= after === 'moved';
+    return after === 'moved';
+  }
+
+  #inStores({ customers, observed: { strays } }: CrowdLook): InStores {
+    const unfinished = customers.filter(isUnfinished);
+    const waiting = [
+      ...strays.filter((row) => row.is === 'added' && isWaiting(row)),
+      ...unfinished.flatMap(({ customer, changes }) => waitingJobsIn(this.#context, customer, changes)),
+    ];
+    // The trial of such a customer of a group is made alone next, since its rows were aged. It waits then.
+    const claimed = this.#attempt.purpose === 'group' ? [] : unfinished;
+    return {
+      changes: [...strays, ...unfinished.flatMap(({ changes }) => changes)],
+      waiting,
+      held: [...claimed.flatMap((one) => claimsIn(this.#context, one.customer.learned, one)), ...jobsIn(waiting)],
+    };
+  }
+
+  /** The changes of rows that earlier attempts have made. */
+  lateAt(snapshot: Snapshot): readonly Change[] {
+    return this.#context.changeLog.noise.without(this.#changes.until(snapshot)()).filter(this.#isLate);
+  }
+
+  /** A journey may well change what the one before it has left. */
+  readonly #isLate = (change: Change): boolean => {
+    const isOfEarlier = this.#ofEarlier.get(rowOf(change)) ?? this.#context.changeLog.ownerOf(change) !== undefined;
+    this.#ofEarlier.set(rowOf(change), isOfEarlier);
+    return isOfEarlier && (change.is === 'added' || !this.#crowding.observer.unowned.includes(groupOf(change)));
+  };
+
+  /** Work that advances is awaited. Idle polls and clean-ups neither prolong the wait, nor excuse anything. */
+  async #settle(ageings: number, pauseMs: number): Promise<CrowdLook> {
+    const { instance, journeys, lasting } = this.#context;
+    const { settler, signal, clock } = instance.system;
+    const advance = new Advance(journeys);
+    const wait = settler.beginWait(this.#crowd);
+    wait.markProgress();
+    for (let [isFirst, ageingsLeft] = [true, ageings]; ; isFirst = false) {
+      await instance.startEndedNodes();
+      const busy = await settler.activity.untilQuiet(quietWaitMs, signal);
+      signal.throwIfAborted();
+      const lookedAt = clock.now();
+      const { seen, isTorn, isHorizonOver, isOverdue, calmMs } = await wait.look(() => this.#look());
+      const hasAdvanced = advance.isSeenIn(seen);
+      if (isFirst || hasAdvanced) this.#changedAt = isFirst ? settler.activity.changedAt : lookedAt;
+      if (hasAdvanced) wait.markProgress();
+      const open = [...seen.customers, ...seen.ofAll].filter(isUnfinished);
+      const mayComeRight = open.length > 0 || seen.observed.strays.some(({ is }) => is === 'added');
+      const isCalm = !isTorn && !hasAdvanced && busy === undefined && calmMs >= pauseMs;
+      if (isCalm && open.length > 0 && ageingsLeft > 0) {
+        ageingsLeft = (await this.#age(seen)) ? ageingsLeft - 1 : 0;
+        wait.markProgress();
+        continue;
+      }
+      // What has outlasted one horizon needs no other after each of its deliveries.
+      const mayHurry = isCalm && this.#hasMoved && open.length > 0 && calmMs >= noteAfterMs + pauseMs;
+      if (mayHurry && (await this.#held.makeDue(this.#inStores(seen)))) {
+        wait.markProgress();
+        continue;
+      }
+      const isPatient = this.#hasMoved || this.#context.recovery.isSlow;
+      const isKnown = !isPatient && open.length > 0 && open.every(({ finding }) => lasting.has(finding?.id ?? ''));
+      const isOver = mayComeRight ? isHorizonOver || (isKnown && this.#attempt.purpose === 'group') : true;
+      if ((mayComeRight ? isCalm : !isTorn && busy === undefined) && isOver) return seen;
+      if (!hasAdvanced && (isOverdue || calmMs > patienceMsOf(settler.horizonMs))) return this.#withWorkLeft();
+      await wait.pause();
+      // A look reads and judges all customers, and the system needs the CPU too.
+      if (!isFirst) await clock.sleep(Math.min(quietWaitMs, 2 * msOf(clock.now() - lookedAt)), signal);
+    }
+  }
+
+  /** Only requests for a customer show that its work goes on. */
+  #withWorkLeft(): CrowdLook {
+    const { instance, changeLog } = this.#context;
+    const { clock, settler } = instance.system;
+    const recent = [...this.#crowd.lastSeenAt].filter(([, at]) => msOf(clock.now() - at) < settler.horizonMs);
+    this.#atWork = new Set(recent.map(([key]) => key));
+    return this.#judgeAt(changeLog.latest, instance.crashes);
+  }
+
+  /** A recovery job may wait for rows to be minutes old. Resolves with whether there was anything to age. */
+  async #age({ customers, observed }: CrowdLook): Promise<boolean> {
+    const { state, settler, signal } = this.#context.instance.system;
+    const unfinished = customers.filter(isUnfinished);
+    const rows = [...observed.strays, ...unfinished.flatMap(({ changes }) => changes)];
+    if (!this.#context.ages || (await state.age(rows.filter(({ is }) => is === 'added'))) === 0) return false;
+    settler.activity.markChanged();
+    await settler.activity.untilQuiet(settler.horizonMs, signal);
+    const now = (await this.#look()).observed;
+    for (const { key } of unfinished.map(({ customer }) => customer))
+      if (!areSameState(observed.effectsOf(key), now.effectsOf(key))) this.#aged.add(key);
+    return true;
+  }
+
+  async #look(): Promise<CrowdLook> {
+    const { changeLog, instance } = this.#context;
+    await changeLog.read();
+    for (const { key, check } of this.#crowd.customers) {
+      if (check === undefined || (this.#checks.has(key) && this.#checks.get(key) === undefined)) continue;
+      const outcome = await check();
+      this.#checks.set(key, outcome.is === 'failed' ? outcome.message : undefined);
+    }
+    return this.#judgeAt(changeLog.latest, instance.crashes);
+  }
+
+  #judgeAt(snapshot: Snapshot, crashes: readonly Crash[]): CrowdLook {
+    const { instance, changeLog, rulings } = this.#context;
+    const { state, ends } = instance.system;
+    const { hasFaults, purpose } = this.#attempt;
+    const { customers } = this.#crowd;
+    const changesOf = this.#changes.until(snapshot);
+    const observed = this.#crowding.observer.observe(
+      (ownerOf) => {
+        const changes = changesOf((row) => {
+          const owner = ownerOf?.(row);
+          return owner && { fromMs: this.#startedMs + msOf(owner.from), toMs: this.#startedMs + msOf(owner.to) };
+        });
+        return changeLog.noise.without(changes).filter((change) => !this.#isLate(change));
+      },
+      customers,
+      hasFaults,
+    );
+    const rolesThat = (how: Crash['how']): readonly string[] => [
+      ...new Set(crashes.flatMap((crash) => (crash.how === how ? crash.role : []))),
+    ];
+    const isTooLarge = snapshot.unread.some((one) => one.isTooLarge && !rulings.isIgnored(one.name));
+    return this.#judge.judge(observed, customers, {
+      leftOut: [...this.#crowding.varying],
+      ...(this.#isHeld && { isHeld: true }),
+      died: rolesThat('died'),
+      crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],
+      forgetful: ends
+        .slice(this.#earlierEnds)
+        .map(({ node }) => instance.roleOf(node))
+        .find((role) => (state.survives.get(role) ?? 'a kill') !== 'a kill'),
+      // Nothing tells whether a fault of a load has hit the sender just after the email. A trial alone does.
+      mayRepeatMail: hasFaults && purpose !== 'group',
+      crowd: isTooLarge || !instance.isWhole ? { isPartlyUnseen: true } : {},
+      of: (key) => ({
+        failedCheck: this.#checks.get(key),
+        crowd: { ...(this.#aged.has(key) && { isAged: true }), ...(this.#atWork.has(key) && { isAtWork: true }) },
+      }),
+    });
+  }
+}

@@ -1,0 +1,94 @@
+/** Collects real examples for the report's proofs, from trials under load that have passed. */
+
+import type { Change } from '../../../../../checkers/effects/index.ts';
+import { bestExamples, type ProofExample } from '../../../../../core/evidence/proof-examples.ts';
+import { takeover } from '../../../../../core/evidence/takeover.ts';
+import { failedCallsOf } from '../../../../learn/index.ts';
+import {
+  isTableOf,
+  objectsOf,
+  type PlannedFailure,
+  type PlannedTrial,
+  type SeenSeam,
+  seamsWhileServing,
+} from '../../../../plan/index.ts';
+import { entriesOf } from '../../../verdict/index.ts';
+import type { Injected } from '../inject.ts';
+import type { AttemptContext } from '../types.ts';
+import { Exchanges } from './exchanges.ts';
+import { type NewRow, repeatedCallIn } from './repeated-call.ts';
+import { staleWriteIn } from './stale-write.ts';
+
+interface Passed extends Pick<Injected, 'takeover'> {
+  readonly trial: PlannedTrial;
+  /** Of its customer. */
+  readonly changes: readonly Change[];
+  readonly seams: readonly SeenSeam[];
+  /** Among others: is this request one of its customer? */
+  isOwn?(request: { readonly receivedAt: number }): boolean;
+}
+
+export interface Examples {
+  /** Call it when the attempt has ended, however it has. */
+  stop(): void;
+  take(passed: Passed): Promise<void>;
+}
+
+const lastOf = ({ planned }: PlannedTrial): PlannedFailure | undefined => planned.at(-1);
+const isOf = (failure: string, trial: PlannedTrial): boolean => lastOf(trial)?.kind.name === failure;
+
+/** Call it before the faults are in place. `undefined`: these trials can show nothing. */
+export async function watchForExamples(
+  context: AttemptContext,
+  trials: readonly PlannedTrial[],
+): Promise<Examples | undefined> {
+  const { system, roleOf } = context.instance;
+  const paused = trials.find((trial) => isOf(takeover.nemesis, trial) && trials.length === 1);
+  if (context.load === undefined || !(paused ?? trials.some((trial) => isOf('lost-response', trial)))) return undefined;
+  const receivers = system.nodes.filter(({ name }) => paused && roleOf(name) === lastOf(paused)?.seam.to);
+  const logs = new Map(
+    await Promise.all(receivers.map(async ({ name }) => [name, await system.followLog?.(name)] as const)),
+  );
+  const exchanges = new Exchanges(system.plane);
+  return {
+    stop: exchanges.stop,
+    async take(passed) {
+      const { facts } = passed.takeover ?? {};
+      // An example shows what the successor had written before.
+      if (facts?.isStaleFirst) return;
+      const log = facts && (await logs.get(facts.staleWrite.request?.to ?? '')?.());
+      keep(context, facts ? staleWriteIn(exchanges.all, facts, log ?? '') : repeatOf(context, exchanges, passed));
+    },
+  };
+}
+
+function repeatOf(context: AttemptContext, { all }: Exchanges, passed: Passed): ProofExample | undefined {
+  const { trial, isOwn = () => true } = passed;
+  const [planned, { roleOf }] = [lastOf(trial), context.instance];
+  if (planned === undefined || !isOf('lost-response', trial)) return undefined;
+  const own = all.filter(({ record }) => isOwn(record) && roleOf(record.to) === planned.seam.to);
+  const lost = own.findLast(({ record }) => record.faults.includes('response-dropped'));
+  return lost && repeatedCallIn(own, lost, rowsOf(context, planned, passed));
+}
+
+/** In the tables that this request writes by itself, through its callee, or at a stand-in. */
+function rowsOf(
+  { instance, changeLog }: AttemptContext,
+  planned: PlannedFailure,
+  { changes, seams }: Passed,
+): readonly NewRow[] {
+  const { from, to, request } = planned.seam;
+  const call = seams.find((one) => one.from === from && one.to === to && one.request === request) ?? planned.seam;
+  const objects = [call, ...seamsWhileServing(call, seams)].flatMap(objectsOf);
+  const ofStandIn = failedCallsOf([planned], instance.system.standIns.calls);
+  return changes.flatMap(({ is, table, key }) => {
+    const isWritten = ofStandIn.includes(table) || objects.some((object) => isTableOf(object, table));
+    const row = changeLog.latest.tables.find(({ name }) => name === table)?.rows.get(key);
+    return is === 'added' && isWritten && row !== undefined ? { table, row } : [];
+  });
+}
+
+function keep({ recorder }: AttemptContext, example: ProofExample | undefined): void {
+  const earlier = entriesOf(recorder.log, 'example').map((one) => one.example);
+  if (example && bestExamples([...earlier, example]).includes(example)) recorder.add({ is: 'example', example });
+}

@@ -1,0 +1,109 @@
+import { expect, it } from 'vitest';
+import type { FaultRule, RequestView } from '../../../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import type { Instance, Learned } from '../../../learn/index.ts';
+import type { PlannedFailure, SeenSeam } from '../../../plan/index.ts';
+import { Owners } from './owners.ts';
+
+const [ann, bob] = ['qd3tlovj00001', 'qd3tlovj00002'] as const;
+const order = '6f1c2a9e-0b7d-4c55-9a31-2e8f0d6b7c44';
+const edge = { from: 'api-1', to: 'db-1' };
+const seamAt = (occurrence: number) =>
+  ({ from: 'api', to: 'db', name: 'UPDATE', occurrence, view: { shape: 's' } }) as SeenSeam;
+const journeyOf = (...seams: SeenSeam[]) => ({ seams, unsteady: [] }) as unknown as Learned;
+
+function tracking({ isBackground = false } = {}) {
+  const rules: FaultRule[] = [];
+  const listeners: ((record: TrafficRecord) => void)[] = [];
+  const plane = { addRule: (rule: FaultRule) => rules.push(rule), onTraffic: (one: never) => listeners.push(one) };
+  const owners = new Owners({
+    system: { plane, idPrefix: 'qd3tlovj', settler: { activity: { background: { mayInclude: () => isBackground } } } },
+    roleOf: (node: string) => node.replace(/-\d$/, ''),
+    names: { steady: (name: string) => name },
+  } as unknown as Instance);
+  let receivedAt = 0;
+  function send(body: string, more: Partial<RequestView> = {}): RequestView {
+    const request: RequestView = {
+      method: 'UPDATE',
+      shape: 's',
+      path: '',
+      receivedAt: ++receivedAt,
+      edge,
+      headers: {},
+      ...more,
+    };
+    rules[0]?.read?.(request, Buffer.from(body));
+    rules[0]?.decide(request);
+    return request;
+  }
+  const end = (request: RequestView, more: object) =>
+    listeners[0]?.({ ...request, ...edge, outcome: 'completed', ...more } as never);
+  return { owners, send, end };
+}
+
+it('finds owners in the headers and the body, and counts a repeated id once', () => {
+  const { owners, send } = tracking();
+  const requests = [send('', { headers: { key: `${ann}000` } }), send(`${ann}000 ${ann}001 ${bob}000`), send('')];
+  expect(requests.map(owners.of)).toEqual([[ann], [ann, bob], []]);
+});
+
+it('keeps interleaved transactions apart, and gives no owner to the next one on a connection', () => {
+  const { owners, send } = tracking();
+  send(ann, { connection: 1, transaction: 'a' });
+  send(bob, { connection: 2, transaction: 'b' });
+  const later = [send('', { connection: 1, transaction: 'a' }), send('', { connection: 1, transaction: 'c' })];
+  expect(later.map(owners.of)).toEqual([[ann], []]);
+});
+
+it('follows an id that a response has returned, also if another customer is shown it later', () => {
+  const { owners, send } = tracking();
+  for (const customer of [ann, bob]) send(customer).readResponse?.(Buffer.from(`[{"id":"${order}"}]`));
+  expect(owners.of(send(`charge ${order}`))).toEqual([ann]);
+});
+
+it('follows no id that two customers send, such as a key of the API', () => {
+  const { owners, send } = tracking();
+  for (const customer of [ann, bob]) send(`${customer} ${order}`);
+  expect(owners.of(send(order))).toEqual([]);
+});
+
+it.each([false, true])('trusts ids after an anonymous request only if that may be background (%s)', (isBackground) => {
+  const { owners, send } = tracking({ isBackground });
+  for (const body of [ann, '']) send(body);
+  expect(owners.sightings.haveIds(seamAt(1))).toBe(isBackground);
+});
+
+it('aims two faults at two customers, each at its own count of equal requests, and at none whose request has failed', () => {
+  const { owners, send, end } = tracking();
+  const journey = journeyOf(seamAt(1), seamAt(2));
+  const aims = journey.seams.map((seam) => owners.aimAt({ seam, kind: {} } as PlannedFailure, journey));
+  const hitsOn = (customer: string) => {
+    const request = send(customer);
+    return aims.map((aim) => aim.matches(request, false));
+  };
+  end(send('qd3tlovj00003'), { outcome: 'dropped' });
+  expect([ann, ann, 'qd3tlovj00003', bob, bob].map(hitsOn)).toEqual([
+    [true, false],
+    [false, false],
+    [false, false],
+    [false, false],
+    [false, true],
+  ]);
+});
+
+it('keeps a request out of groups if it may be part of a batch', () => {
+  const { owners, send } = tracking();
+  send(ann);
+  const before = owners.sightings.standsOut(seamAt(1), journeyOf(seamAt(1)));
+  send(`${ann} ${bob}`);
+  expect([before, owners.sightings.standsOut(seamAt(1), journeyOf(seamAt(1)))]).toEqual([true, false]);
+});
+
+it('tells polls apart by their ids only if several customers have had their own', () => {
+  const { owners, send } = tracking({ isBackground: true });
+  const journey = journeyOf(seamAt(1));
+  for (const _ of [1, 2]) send(`poll ${ann}`);
+  expect([owners.sightings.haveIds(seamAt(1)), owners.sightings.tellApart(seamAt(1), journey)]).toEqual([true, false]);
+  send(`poll ${bob}`);
+  expect(owners.sightings.tellApart(seamAt(1), journey)).toBe(true);
+});

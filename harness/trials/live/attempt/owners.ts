@@ -1,0 +1,154 @@
+/**
+ * Tells whose a request is before it is forwarded: by the customer's id in it, by an id that the system has given to
+ * that customer, or by an earlier statement of its transaction. It counts each customer's equal requests, so that a
+ * debit and a credit with one statement stay two seams.
+ */
+import type { EdgeName, RequestView } from '../../../../core/contracts/links.ts';
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
+import { hasFailed } from '../../../../core/evidence/storm.ts';
+import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
+import { clients } from '../../../../nemesis/index.ts';
+import type { Instance, Learned } from '../../../learn/index.ts';
+import type { PlannedFailure } from '../../../plan/index.ts';
+import { requestName } from '../../../workloads/index.ts';
+import { nameOf, Sightings, signatureOf, twinsOf } from './sightings.ts';
+
+interface Owned {
+  readonly signature: string;
+  readonly owners: readonly string[];
+  /** How many such requests its first owner has had, with this one. */
+  readonly count: number;
+}
+
+/** The request of the first customer who sends it, and whom nothing else has touched. */
+export interface Aim extends Occurrences {
+  customer: string | undefined;
+  /** When that request arrived. */
+  heldAt?: number;
+}
+
+const searchedBytes = 16_384;
+/** No two customers have such a word by chance, as they do a serial number or a time. */
+const anyId = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\da-z])(?=[a-z]*\d)(?=\d*[a-z])[\da-z]{12,}/gi;
+
+export class Owners {
+  readonly stop: () => void;
+  readonly sightings = new Sightings();
+  readonly #instance: Instance;
+  readonly #anyKey: RegExp;
+  readonly #texts = new WeakMap<RequestView, string>();
+  /** By the time of their arrival. */
+  readonly #owned = new Map<number, Owned>();
+  /** By an id that the system has given. Empty: several customers have sent it. */
+  readonly #followed = new Map<string, string>();
+  /** By connection. */
+  readonly #transactions = new Map<number | undefined, { readonly id: string; readonly owners: readonly string[] }>();
+  /** A second fault could hide what the first has done to them. */
+  readonly #touched = new Set<string>();
+  /** In the order of their first requests. */
+  readonly #arrivals: string[] = [];
+
+  /** Must come before any fault, because the first rule that acts hides a request from the others. */
+  constructor(instance: Instance) {
+    const { plane, idPrefix } = instance.system;
+    this.#instance = instance;
+    this.#anyKey = keyPatternOf(idPrefix);
+    const removeRule = plane.addRule({
+      id: 'owners',
+      read: (request, bytes) => void this.#texts.set(request, bytes.toString('latin1', 0, searchedBytes)),
+      decide: (request) => void this.#begin(request),
+    });
+    const stopListening = plane.onTraffic((record) => this.#end(record));
+    this.stop = () => {
+      removeRule();
+      stopListening();
+    };
+  }
+
+  readonly of = ({ receivedAt }: Pick<RequestView, 'receivedAt'>): readonly string[] =>
+    this.#owned.get(receivedAt)?.owners ?? [];
+
+  /** `position`: only the customer who has come as this one, from 0. */
+  aimAt({ seam, kind: { lasts } }: PlannedFailure, journey: Learned, position?: number): Aim {
+    const { roleOf } = this.#instance;
+    const nth = twinsOf(seam, journey).filter(({ occurrence }) => occurrence <= seam.occurrence).length;
+    const aim: Aim = {
+      customer: undefined,
+      description: `${seam.from}->${seam.to} ${seam.request}`,
+      covers: ({ from, to }) => roleOf(from) === seam.from && roleOf(to) === seam.to,
+      matches: ({ receivedAt }) => {
+        const { signature, count = 0, owners: [owner, other] = [] } = this.#owned.get(receivedAt) ?? {};
+        const isDue = count === nth || (lasts !== undefined && count > nth && aim.customer !== undefined);
+        if (signature !== signatureOf(seam) || !isDue || owner === undefined || other) return false;
+        if (position !== undefined && this.#arrivals[position] !== owner) return false;
+        if (aim.customer === undefined && !this.#touched.has(owner)) aim.customer = owner;
+        if (aim.customer !== owner) return false;
+        this.#touched.add(owner);
+        aim.heldAt ??= receivedAt;
+        return true;
+      },
+      counts: (_request, seen) => seam.record?.effect === 'none' || seen?.effect !== 'none',
+      nth: 1,
+      times: lasts === undefined ? 1 : Number.POSITIVE_INFINITY,
+    };
+    return aim;
+  }
+
+  #nameOf({ from, to }: EdgeName, request: RequestView | TrafficRecord): string {
+    const { roleOf, names } = this.#instance;
+    return nameOf({ from: roleOf(from), to: roleOf(to) }, names.steady(requestName(request), request.ids));
+  }
+
+  #begin(request: RequestView): void {
+    if (request.purpose === 'setup') return;
+    const text = [request.path, ...Object.values(request.headers), this.#texts.get(request)].join(' ');
+    const [keys, ids] = [text.match(this.#anyKey), text.match(anyId) ?? []];
+    const owners = this.#withTransaction(request, keys ?? ids.flatMap((id) => this.#followed.get(id) || []));
+    if (owners.length === 0 && this.#instance.system.settler.activity.background.mayInclude(request)) return;
+    const [owner = '', other] = owners;
+    if (request.edge.from === clients && owner !== '' && !this.#arrivals.includes(owner)) this.#arrivals.push(owner);
+    if (owner !== '' && other === undefined) this.#follow(request, owner, ids);
+    const signature = `${this.#nameOf(request.edge, request)}\n${request.shape}`;
+    const count = (this.sightings.data.counts.get(`${owner} ${signature}`) ?? 0) + 1;
+    const sent = this.sightings.data.sent.get(signature) ?? { owners: new Set(), mostOften: 0 };
+    this.sightings.data.counts.set(`${owner} ${signature}`, count);
+    this.sightings.data.sent.set(signature, {
+      owners: sent.owners.add(owners.length),
+      mostOften: Math.max(count, sent.mostOften),
+    });
+    this.#owned.set(request.receivedAt, { signature, owners, count });
+  }
+
+  /** A response may list what others have ordered, so only a request shows that customers share an id. */
+  #follow(request: RequestView, owner: string, sent: readonly string[]): void {
+    for (const id of sent) this.#followed.set(id, (this.#followed.get(id) ?? owner) === owner ? owner : '');
+    let leftBytes = searchedBytes;
+    const { readResponse } = request;
+    request.readResponse = (bytes) => {
+      readResponse?.(bytes);
+      const returned = bytes.toString('latin1', 0, Math.max(0, leftBytes)).match(anyId) ?? [];
+      leftBytes -= bytes.length;
+      for (const id of returned) if (!this.#followed.has(id)) this.#followed.set(id, owner);
+    };
+  }
+
+  #end(record: TrafficRecord): void {
+    const owners = this.of(record);
+    const isCall = record.published !== undefined || (record.protocol?.startsWith('http') && record.effect !== 'none');
+    for (const key of isCall ? owners : []) {
+      const name = this.#nameOf(record, record);
+      this.sightings.data.callers.set(name, (this.sightings.data.callers.get(name) ?? new Set()).add(key));
+    }
+    if (hasFailed(record)) for (const key of owners) this.#touched.add(key);
+    else if (record.effect === 'none' && owners.length > 0)
+      this.sightings.data.inVain.add(this.#nameOf(record, record));
+  }
+
+  #withTransaction({ connection, transaction: id }: RequestView, named: readonly string[]): readonly string[] {
+    const open = this.#transactions.get(connection);
+    const owners = [...new Set([...(open !== undefined && open.id === id ? open.owners : []), ...named])];
+    if (id !== undefined) this.#transactions.set(connection, { id, owners });
+    return owners;
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * The one loop of a run. `next` reads from the log what is due, and the task for that asks for attempts and
+ * resets, one at a time. Only `perform` makes them, so no attempt ever begins inside another. Runs that learn a
+ * baseline or a race are no attempts: nothing judges them.
+ */
+import assert from 'node:assert';
+import { describeUnread } from '../../../learn/index.ts';
+import { lastLookAfterMs } from '../../../runs/index.ts';
+import { next } from '../../verdict/index.ts';
+import {
+  type Action,
+  type CrowdOutcome,
+  type Instances,
+  makeAttempt,
+  makeCrowd,
+  type Outcome,
+  type Task,
+} from '../attempt/index.ts';
+import { learnAndPlan } from './begin.ts';
+import { makeCheck } from './checks.ts';
+import { recordUnrepeated, rehearseAndPlan } from './crowds/index.ts';
+import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
+import { limitsOf } from './limits.ts';
+import type { Load } from './load.ts';
+import { Planner } from './planner.ts';
+import { Races } from './races.ts';
+import { Tries } from './tries.ts';
+
+/** Closes the system in the end, whatever has happened. */
+export async function exploreLane(
+  instances: Instances,
+  options: ExplorerOptions,
+  repeat: Repeat,
+  load?: Load,
+): Promise<void> {
+  const { recorder, source } = instances.options;
+  const planner = new Planner(recorder, source.isOfShard ? { ...options, shard: undefined } : options);
+  const lane: Lane = { options, instances, recorder, planner, load, experiments: new Set(), repeat, suspects: [] };
+  try {
+    await learnAndPlan(lane);
+    if (load !== undefined) await runTask(lane, rehearseAndPlan(lane, load));
+    await doWhatIsDue(lane);
+    options.onDone?.();
+  } finally {
+    recordUnrepeated(lane);
+    await instances.close().finally(() => {
+      const { remarks, questions } = describeUnread(instances.unread, instances.journeys);
+      recorder.remark(remarks);
+      recorder.ask(questions);
+    });
+  }
+}
+
+async function doWhatIsDue(lane: Lane): Promise<void> {
+  const { options, instances, recorder } = lane;
+  const races = new Races(lane);
+  const tries = new Tries(lane, races, (await instances.open()).instance.nodesOf);
+  const policy = { ...options, budgetMs: limitsOf(options).budgetMs, lastLookMs: lastLookAfterMs };
+  let hasCompany = false;
+  for (;;) {
+    // Also once the others have ended, since a change of the order would cost a horizon.
+    hasCompany ||= (options.others?.count ?? 1) > 1;
+    if (lane.load !== undefined) tries.leaveOutTaken();
+    const due = next(recorder.log, {
+      ...policy,
+      isInvalidElsewhere: options.others?.haveFound === true,
+      place: { lane: options.lane?.index ?? 1, hasCompany, isScreened: (trial) => options.isTaken?.(trial) === true },
+    });
+    if (due === undefined) return;
+    const entries = recorder.log.length;
+    // The time between two tasks belongs to neither.
+    recorder.timesheet.take();
+    if (due.is === 'end of trials') tries.end(due);
+    else if (due.is === 'group') await runTask(lane, tries.screen(due));
+    else await runTask(lane, due.is === 'try' ? tries.make(due) : makeCheck(lane, races, due));
+    const isRecorded = recorder.log.slice(entries).some(({ is }) => is !== 'attempted');
+    assert(isRecorded, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
+    await options.onPause?.();
+  }
+}
+
+/** Performs each action that the task asks for, and hands it the outcome or the error. */
+async function runTask(lane: Lane, task: Task): Promise<void> {
+  let asked = await task.next();
+  while (!asked.done)
+    asked = await perform(lane, asked.value).then(
+      (outcome) => task.next(outcome),
+      (error: unknown) => task.throw(error),
+    );
+}
+
+async function perform(lane: Lane, action: Action): Promise<Outcome | CrowdOutcome | undefined> {
+  const { instances, recorder } = lane;
+  if (action !== 'reset' && 'play' in action)
+    return recorder.timesheet.during('other', () => makeCrowd(instances, action), action.purpose);
+  if (action !== 'reset')
+    return recorder.timesheet.during(
+      action.trial ? 'other' : 'control',
+      () => makeAttempt(instances, action),
+      action.purpose,
+    );
+  lane.suspects = [];
+  recorder.add({ is: 'timers ended', endedMs: recorder.nowMs });
+  await instances.close();
+  return undefined;
+}

@@ -1,0 +1,126 @@
+/**
+ * A fence keeps the data right while two nodes lead. But the old leader may keep its successor's lease alive, so that
+ * nothing takes over if the successor dies. So after a refused stale write, more customers come, and show whether the
+ * old leader goes on.
+ */
+import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import type { TrafficRecord } from '../../../../core/evidence/index.ts';
+import { hasFailed } from '../../../../core/evidence/storm.ts';
+import type { TakeoverFacts } from '../../../../core/evidence/takeover.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { isLike, type Job } from '../../../../nemesis/takeover/index.ts';
+import type { Instance, Learned } from '../../../learn/index.ts';
+import { isTableOf, objectsOf } from '../../../plan/index.ts';
+import { type Attempt, type Crowd, type Outcome, outcomeOfCrowd, type Task } from '../attempt/index.ts';
+import type { Lane } from './lane.ts';
+
+/** A sound leader notices at its next renewal, which comes several times in each lease. */
+const noticeMs = 10_000;
+const least = { refusals: 3, renewals: 3 };
+/** The successor may be quicker for a whole round. */
+const quietRounds = 2;
+/** The customers of a round may have ended before their work has. */
+const workMs = 1500;
+
+export async function* withSteppingDown(lane: Lane, attempt: Attempt, task: Task<Outcome>): Task<Outcome> {
+  const outcome = yield* task;
+  const { load, rehearsed, experiments } = lane;
+  const { facts } = outcome.takeover ?? {};
+  const job = load?.pauseOf(attempt.trial?.name ?? '')?.point.job;
+  if (!load || !rehearsed || !job || !facts || !isFencedOut(facts)) return outcome;
+  const obstacle = rehearsed.obstacle?.hasFixtures
+    ? 'customers with fixtures come one at a time'
+    : !job.requests.some(({ does, isShared, isClaim }) => does === 'write' && !isShared && !isClaim) &&
+      'its job writes nothing but its claim';
+  if (obstacle) {
+    lane.recorder.notice(`whether an old leader of ${job.role} steps down is untested, because ${obstacle}`);
+    return outcome;
+  }
+  const subject = `stepping down ${facts.job}`;
+  const isBroken = outcome.finding !== undefined && wouldBeInvalid(outcome.finding);
+  if (isBroken || (attempt.purpose === 'trial' && experiments.has(subject))) return outcome;
+  experiments.add(subject);
+  const { instance, oracle } = await lane.instances.open();
+  const former = new FormerLeader(instance, attempt.learned, job, facts);
+  const play = (crowd: Crowd): Promise<[]> =>
+    former.watch(() => crowd.together(rehearsed.size, [attempt.learned]), load.recoverWithinMs).then(() => []);
+  yield* outcomeOfCrowd({ purpose: 'control', hasFaults: false, play });
+  if (!former.goesOn) return outcome;
+  const seen = { ...outcome.seen, formerLeader: former.inWords };
+  return { ...outcome, seen, finding: oracle.assess(seen).finding };
+}
+
+const isFencedOut = ({ successor, hadClaim, staleWrite }: TakeoverFacts): boolean =>
+  successor?.how === 'took over' && hadClaim === true && ['refused', 'matched no row'].includes(staleWrite.fate);
+
+const isInVain = ({ status = 0, effect }: TrafficRecord): boolean => status >= 400 || effect === 'none';
+
+class FormerLeader {
+  readonly #instance: Instance;
+  readonly #job: Job;
+  readonly #facts: TakeoverFacts;
+  /** The names of the requests that are in vain without faults too. */
+  readonly #usuallyInVain: readonly string[];
+  /** Workers without a leader lose claims all the time, so those only show that it still tries. */
+  #lostClaims = 0;
+  #refusals = 0;
+  #refusedAfterMs = 0;
+  #renewals = 0;
+  /** A worker whose job was taken over gets others. And a leader may be elected again. */
+  #isAccepted = false;
+
+  constructor(instance: Instance, { seams }: Learned, job: Job, facts: TakeoverFacts) {
+    this.#instance = instance;
+    this.#job = job;
+    this.#facts = facts;
+    this.#usuallyInVain = seams.flatMap(({ record }) => (record && isInVain(record) ? (record.name ?? []) : []));
+  }
+
+  get goesOn(): boolean {
+    const { pausedAt, resumedAt, lease } = this.#facts;
+    // If the harness has cut the lease short, the node may rightly believe in it until it asks again.
+    const couldKnow = lease?.endedBy === undefined || this.#renewals >= least.renewals;
+    const isLong = this.#refusedAfterMs > Math.max(noticeMs, msOf(resumedAt - pausedAt));
+    return couldKnow && isLong && this.#refusals >= least.refusals && !this.#isAccepted;
+  }
+
+  get inWords(): string {
+    const seconds = Math.floor(this.#refusedAfterMs / 1000);
+    return `the old leader of ${this.#job.role} doesn't step down: ${seconds} s after it has woken, its writes are still refused (${this.#refusals} times)`;
+  }
+
+  /** Sends one round of customers after another, for as long as it keeps trying in vain. */
+  async watch(round: () => Promise<unknown>, limitMs: number): Promise<void> {
+    const { plane, clock, settler, signal } = this.#instance.system;
+    const stop = plane.onTraffic((record) => this.#note(record));
+    const beganAt = clock.now();
+    try {
+      for (let spareRounds = quietRounds; spareRounds > 0 && !this.goesOn && !this.#isAccepted; spareRounds -= 1) {
+        const before = this.#refusals + this.#lostClaims;
+        await round();
+        await settler.activity.untilQuiet(workMs, signal);
+        if (signal.aborted || msOf(clock.now() - beganAt) > limitMs) return;
+        if (this.#refusals + this.#lostClaims > before) spareRounds = quietRounds + 1;
+      }
+    } finally {
+      stop();
+    }
+  }
+
+  #note(record: TrafficRecord): void {
+    const { node, resumedAt, lease } = this.#facts;
+    const { from, to, name = '', receivedAt } = record;
+    if (from !== node || hasFailed(record)) return;
+    const like = this.#job.requests.filter((one) => isLike(one, this.#instance.roleOf(to), record));
+    const namesLease = (object: string): boolean =>
+      lease?.names.some((one) => [one, one.replace(/\.\w+$/, '')].some((table) => isTableOf(object, table))) === true;
+    if (like.length === 0 && objectsOf({ name }).some(namesLease)) this.#renewals += 1;
+    if (!like.some(({ does, isShared }) => does === 'write' && !isShared) || this.#usuallyInVain.includes(name)) return;
+    if (like.some(({ isClaim }) => isClaim)) this.#lostClaims += Number(isInVain(record));
+    else if (!isInVain(record)) this.#isAccepted = true;
+    else {
+      this.#refusals += 1;
+      this.#refusedAfterMs = msOf(receivedAt - resumedAt);
+    }
+  }
+}
