@@ -70,7 +70,7 @@ export function lessonStoreOf({ options, directory, shaping, signal, earlier }: 
 /** Their form is private to one build of the harness. */
 function keyOf(acceptFile: string, shaping: unknown): string {
   // The package is bundled, and has no file of this module.
-  const ctimeMs = statSync(new URL('../cli/main.js', import.meta.url), { throwIfNoEntry: false })?.ctimeMs;
+  const ctimeMs = statSync(new URL('../../../cli/main.js', import.meta.url), { throwIfNoEntry: false })?.ctimeMs;
   const accepted = existsSync(acceptFile) ? readFileSync(acceptFile, 'utf8') : '';
   return digestOf(JSON.stringify([ctimeMs, accepted, shaping]));
 }
