@@ -19,7 +19,7 @@ import { ignoreKeyOf, kindsWith, type Policy, policies } from '../../core/eviden
 import { asWildcards, Secrets } from '../../core/secrets/index.ts';
 import { beginsLike } from '../../nemesis/index.ts';
 import { UsageError } from '../config/index.ts';
-import { type Reading, readingsOf } from './accept-migration.ts';
+import { type Reading, readingsOf, retiredExcuses } from './accept-migration.ts';
 import { openYaml, type YamlFile } from './yaml-file.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
@@ -58,7 +58,7 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
   const { content } = open(file);
   const { ignore, accept, reject, overrule, outside, crashes } = content;
   const overruled = Object.keys(overrule ?? {});
-  const unknown = overruled.find((id) => !excuses.includes(id));
+  const unknown = overruled.find((id) => !excuses.includes(id) && !retiredExcuses.includes(id));
   if (unknown !== undefined) {
     const happened = `${file} overrules ${unknown}, which is not a known excuse`;
     throw new UsageError({ code: 'unknown-name', happened, expected: `one of ${excuses.join(', ')}` });

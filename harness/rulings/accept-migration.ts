@@ -6,6 +6,9 @@
 import { type Form, isDifference, isFormula, parseLine, withColumns } from '../../checkers/effects/index.ts';
 import type { Ending } from '../../core/evidence/exploration.ts';
 
+/** Only the judge of version 0.5.0 had these excuses. To overrule them changes nothing. */
+export const retiredExcuses: readonly string[] = ['swapped-rows', 'repaired-by-restart'];
+
 /** The lines of one side of an entry, and which values of an ending's row their values stand for besides their own. */
 export interface Reading {
   readonly patterns: readonly Form[];

@@ -149,6 +149,12 @@ describe('the file', () => {
     ]));
 });
 
+it('reads an accept file that overrules an excuse which no longer exists, and says so', () => {
+  const { file } = recorded();
+  writeFileSync(file, 'overrule: { swapped-rows: our scripts share nothing }');
+  expect(readAcceptFile(file, []).unused()).toEqual([`nothing matched overrule: swapped-rows in ${file}`]);
+});
+
 it.each([readKnown, (file: string) => readAcceptFile(file, [])])('refuses a huge file of rulings: %#', (read) => {
   const { file } = recorded();
   writeFileSync(file, '#'.repeat(2 ** 19 + 1));

@@ -22,7 +22,7 @@ export function deviationOf(table: string, { missing, extra }: Record<'missing' 
 
 /** Only if it explains each harmed effect. A missing gift must not excuse a missing payment. */
 const explainedBy =
-  (fact: 'withoutFaults' | 'swapped' | 'uncertain' | 'growing' | 'ownerless'): Excuse['applies'] =>
+  (fact: 'withoutFaults' | 'uncertain' | 'growing' | 'ownerless'): Excuse['applies'] =>
   ({ effects }: Violation, facts: Facts) =>
     (effects ?? facts.missing).every(({ table }) =>
       facts.crowd?.[fact]?.some((one) => one === table || one === deviationOf(table, facts)),
@@ -47,13 +47,6 @@ export const crowdExcuses: readonly Excuse[] = [
     because: 'a request without an id has failed, so that customer may not have been served',
     example: 'Two customers run, and one `POST /checkout` gets 500.',
     applies: given('isAnswerUnknown'),
-  },
-  {
-    id: 'swapped-rows',
-    rules: ofBoth,
-    because: 'another customer has the opposite, so their rows may have been mixed up',
-    example: 'Two runs of a script share a cookie jar.',
-    applies: explainedBy('swapped'),
   },
   {
     id: 'uncertain-owner',
@@ -110,12 +103,5 @@ export const crowdExcuses: readonly Excuse[] = [
     because: 'its rows have changed since the harness aged them',
     example: 'A clean-up removes an order that looks an hour old.',
     applies: given('isAged'),
-  },
-  {
-    id: 'repaired-by-restart',
-    rules: ofBoth,
-    because: 'that came right after a later restart; if a run with --skip kill passes, raise --horizon',
-    example: 'An email is missing until the worker starts again, and sweeps its jobs.',
-    applies: given('isRepairedByRestart'),
   },
 ];

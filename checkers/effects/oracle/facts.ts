@@ -68,7 +68,6 @@ export interface Circumstances {
 export interface InCrowd {
   /** Each has tables, or results of `deviationOf`. */
   readonly withoutFaults?: readonly string[];
-  readonly swapped?: readonly string[];
   readonly uncertain?: readonly string[];
   readonly growing?: readonly string[];
   readonly ownerless?: readonly string[];
@@ -78,7 +77,6 @@ export interface InCrowd {
   readonly isAtWork?: boolean;
   readonly isPartlyUnseen?: boolean;
   readonly isAged?: boolean;
-  readonly isRepairedByRestart?: boolean;
 }
 
 /** The harness has sent a failed step again. This is plain data, which is stored with an ending. */

@@ -4,6 +4,7 @@ import { KnownEndings, withoutKnown } from '../../rulings/known.ts';
 import { entriesOf, type Log } from '../verdict/index.ts';
 import { checksOf } from '../verdict/log.ts';
 import { isCutShort } from '../verdict/next.ts';
+import type { Tamper } from './test-support/backends.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploredIn, exploreSimulated, type Simulation } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
@@ -29,12 +30,12 @@ describe('a known loss at a further trial', () => {
   const [first, further] = ['order: lost-request api>db INSERT orders', 'order: lost-request api>db COMMIT'];
 
   /** The invoice of each customer is dropped whom the first fault has hit, and of so many whom the further one has. */
-  async function gate(times: number, more: Simulation = {}) {
+  async function gate(times: number, more: Simulation = {}, harm: Tamper = () => true) {
     let [isHit, left] = [false, times];
     const shop: Blueprint = {
       ...plainShop,
       effect: 'invoice',
-      tamper: ([name, write], rows) => (name === 'INSERT invoices' && isHit) || write(rows),
+      tamper: ([name, write], rows) => (name === 'INSERT invoices' && isHit ? harm([name, write], rows) : write(rows)),
     };
     const system: Simulation['system'] = (simulated) => {
       simulated.plane.onTraffic((record) => {
@@ -54,6 +55,20 @@ describe('a known loss at a further trial', () => {
     expect(endings).toHaveLength(1);
     expect([run.verdict, news, byChance, isCutShort(run.log)]).toEqual(['invalid', [], endings, false]);
     expect(run.notices).toContainEqual(expect.stringContaining(`${further} had the known finding ${endings} once`));
+  });
+
+  it.each([
+    [1, []],
+    [Number.POSITIVE_INFINITY, [further]],
+  ])('is repeated also if it is only to review, and comes %d times', async (times, expected) => {
+    const withNote: Tamper = ([, write], rows) => {
+      const isWritten = write(rows);
+      const [key = '', row] = [...rows].at(-1) ?? [];
+      rows.set(key, { ...row, colour: 'odd' });
+      return isWritten;
+    };
+    const { run, news } = await gate(times, {}, withNote);
+    expect([run.endings.map(({ kind }) => kind), news]).toEqual([['review'], expected]);
   });
 
   it('is by chance in the whole only if it is in each lane that has it', async () => {
