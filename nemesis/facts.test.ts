@@ -10,7 +10,9 @@ const withoutFaults: ReadonlySet<string> = new Set(['none']);
 it('every nemesis has a schema for the facts that it records, under its own name', () => {
   const kinds = [...generalFaults, pauseLeader, retryStorm].map(({ nemesis }) => nemesis);
   expect(new Set(kinds)).toEqual(
-    new Set(registry.nemeses.map(({ name }) => name).filter((name) => !withoutFaults.has(name))),
+    new Set(
+      registry.nemeses.flatMap(({ name, isOnlyPlanned }) => (isOnlyPlanned || withoutFaults.has(name) ? [] : name)),
+    ),
   );
   expect(kinds).toHaveLength(new Set(kinds).size);
 });

@@ -20,7 +20,7 @@ describe('completion', () => {
 
   it('offers flags of the command that are not on the line yet', () => {
     expect(completions('test', '--')).toEqual(expect.arrayContaining(['--time', '--read-quorum', '--help']));
-    expect(completions('test', '--read')).toEqual(['--read-quorum']);
+    expect(completions('test', '--read')).toEqual(['--read-back', '--read-quorum']);
     expect(completions('test', '--json', '--j')).toEqual([]);
   });
 

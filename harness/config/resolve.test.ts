@@ -208,7 +208,7 @@ describe('defaults', () => {
   it('are the ones that the help shows', () => {
     expect(settings.target.defaultText).toBe(defaults.target);
     expect(settings.workload.defaultText).toBe(defaults.workload);
-    expect(settings.nemesis.defaultText).toBe(defaults.nemesis.join(','));
+    expect(settings.nemesis.defaultText).toBe(`all with a command, and otherwise ${defaults.nemesis.join(',')}`);
     expect(parseDurationMs(settings.time.defaultText)).toBe(defaults.timeMs);
     expect(parseDurationMs(settings.recoverWithin.defaultText)).toBe(defaults.recoverWithinMs);
     expect(settings.driver.defaultText.split(',')[0]).toBe(defaults.driver);

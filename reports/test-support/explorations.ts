@@ -1,12 +1,16 @@
 /** Explorations as reporters get them. */
+
 import type { Exploration } from '../../core/evidence/exploration.ts';
 import { endingOf, explorationOf, trialOf } from '../../core/evidence/test-support/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
+import { migratedExploration } from '../../harness/runs/migrations/explorations.ts';
 import type { SubjectStory } from '../sequence/story.ts';
 import type { ReportInput } from '../types.ts';
 import { smallInput, smallResult } from './small.ts';
 
-export function explored(verdict: Verdict, exploration: Exploration): ReportInput {
+/** The endings of tests don't say what they harm, so the migration reads that from their lines. */
+export function explored(verdict: Verdict, given: Exploration): ReportInput {
+  const exploration = migratedExploration(given);
   return smallInput({ endings: smallResult({ verdict }) }, { evidence: { exploration } });
 }
 
