@@ -31,6 +31,8 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))(
     const hit = coverage.entries.flatMap(({ state, nemesis }: Record<string, string>) =>
       state === 'hit' ? nemesis : [],
     );
-    expect(new Set(hit)).toEqual(new Set(['lost-response', 'lost-request', 'pause-leader', 'retry-storm', 'kill']));
+    expect(new Set(hit)).toEqual(
+      new Set(['lost-response', 'lost-request', 'double-click', 'pause-leader', 'retry-storm', 'kill']),
+    );
   },
 );

@@ -306,7 +306,7 @@ describe('the other reports of an exploration', () => {
   });
 
   it('give programs the exploration, and the list of runs its trials', () => {
-    expect(jsonReport(input).exploration).toEqual(mixed);
+    expect(jsonReport(input).exploration).toEqual(input.evidence.exploration);
     expect(runEntry(input, {})).toMatchObject({ trials: 5, headline: expect.stringMatching(/^Doubled: /) as string });
   });
 

@@ -40,8 +40,8 @@ const forbidden = [
   ['harness-imports-run-one-way', 'harness/workloads/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],
   ['drivers-import-only-core', 'drivers/docker.ts', 'harness/config/index.ts'],
-  ['explorer-imports-run-one-way', 'harness/plan/seams.ts', 'checkers/effects/oracle/index.ts'],
-  ['stress-imports-run-one-way', 'harness/commands/test/inject/window.ts', 'harness/commands/test/drive/index.ts'],
+  ['explorer-imports-run-one-way', 'harness/learn/effects/masks.ts', 'harness/learn/sight/index.ts'],
+  ['test-imports-run-one-way', 'harness/commands/test/inject/window.ts', 'harness/commands/test/drive/index.ts'],
   ['explorer-is-behind-its-index', 'harness/cli/review.ts', 'checkers/effects/model/effect.ts'],
 ] as const;
 
