@@ -4,10 +4,11 @@
  */
 
 import { isOpen } from '../../../../checkers/effects/index.ts';
+import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { type Attempt, kindOf, type Outcome, outcomeOf, type Task } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 import { withoutFaults, withoutNoise } from './noise-controls.ts';
-import { withSteppingDown } from './stepping-down.ts';
+import { watchFormerLeader } from './stepping-down.ts';
 
 /** A pool may have a broken connection for each of the next few customers. */
 export const customersToMendPools = 4;
@@ -16,10 +17,17 @@ export const customersToMendPools = 4;
  * In this order: routes, connections, lead-in, attempt, the control for noise, which may repeat those, and the
  * customers after a takeover.
  */
-export function controlled(lane: Lane, attempt: Attempt): Task<Outcome> {
-  const begin = (own: Attempt): Task<Outcome> =>
-    withCompiledRoutes(lane, own, withOpenConnections(lane, own, withLeadIn(lane, own)));
-  return withSteppingDown(lane, attempt, withoutNoise(lane, attempt, begin));
+export async function* controlled(lane: Lane, attempt: Attempt): Task<Outcome> {
+  let earlier: Outcome | undefined;
+  async function* begin(own: Attempt): Task<Outcome> {
+    // A second pause may hit the successor. If the old leader keeps its lease alive, no write is refused ever again.
+    const deposed = earlier && (yield* watchFormerLeader(lane, attempt, earlier));
+    earlier = deposed ?? (yield* withCompiledRoutes(lane, own, withOpenConnections(lane, own, withLeadIn(lane, own))));
+    return earlier;
+  }
+  const outcome = yield* withoutNoise(lane, attempt, begin);
+  if (outcome.finding !== undefined && wouldBeInvalid(outcome.finding)) return outcome;
+  return (yield* watchFormerLeader(lane, attempt, outcome)) ?? outcome;
 }
 
 async function* withLeadIn({ instances }: Lane, attempt: Attempt): Task<Outcome> {

@@ -3,7 +3,6 @@
  * nothing takes over if the successor dies. So after a refused stale write, more customers come, and show whether the
  * old leader goes on.
  */
-import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import type { TakeoverFacts } from '../../../../core/evidence/takeover.ts';
@@ -22,32 +21,32 @@ const quietRounds = 2;
 /** The customers of a round may have ended before their work has. */
 const workMs = 1500;
 
-export async function* withSteppingDown(lane: Lane, attempt: Attempt, task: Task<Outcome>): Task<Outcome> {
-  const outcome = yield* task;
+/** Resolves with the outcome as a finding, if the old leader of its pause doesn't step down. */
+export async function* watchFormerLeader(lane: Lane, attempt: Attempt, outcome: Outcome): Task<Outcome | undefined> {
   const { load, rehearsed, experiments } = lane;
   const { facts } = outcome.takeover ?? {};
   const job = load?.pauseOf(attempt.trial?.name ?? '')?.point.job;
-  if (!load || !rehearsed || !job || !facts || !isFencedOut(facts)) return outcome;
+  if (!load || !rehearsed || !job || !facts || !isFencedOut(facts)) return undefined;
   const obstacle = rehearsed.obstacle?.hasFixtures
     ? 'customers with fixtures come one at a time'
     : !job.requests.some(({ does, isShared, isClaim }) => does === 'write' && !isShared && !isClaim) &&
       'its job writes nothing but its claim';
   if (obstacle) {
     lane.recorder.notice(`whether an old leader of ${job.role} steps down is untested, because ${obstacle}`);
-    return outcome;
+    return undefined;
   }
   const subject = `stepping down ${facts.job}`;
-  const isBroken = outcome.finding !== undefined && wouldBeInvalid(outcome.finding);
-  if (isBroken || (attempt.purpose === 'trial' && experiments.has(subject))) return outcome;
+  if (attempt.purpose === 'trial' && experiments.has(subject)) return undefined;
   experiments.add(subject);
   const { instance, oracle } = await lane.instances.open();
   const former = new FormerLeader(instance, attempt.learned, job, facts);
   const play = (crowd: Crowd): Promise<[]> =>
     former.watch(() => crowd.together(rehearsed.size, [attempt.learned]), load.recoverWithinMs).then(() => []);
   yield* outcomeOfCrowd({ purpose: 'control', hasFaults: false, play });
-  if (!former.goesOn) return outcome;
+  if (!former.goesOn) return undefined;
   const seen = { ...outcome.seen, formerLeader: former.inWords };
-  return { ...outcome, seen, finding: oracle.assess(seen).finding };
+  const { isEarly: _, ...final } = outcome;
+  return { ...final, seen, finding: oracle.assess(seen).finding };
 }
 
 const isFencedOut = ({ successor, hadClaim, staleWrite }: TakeoverFacts): boolean =>
