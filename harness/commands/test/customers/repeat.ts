@@ -8,7 +8,7 @@ export interface Repetition {
   readonly test: string;
 }
 
-/** Without a step, they repeat the whole run. */
+/** Without a step, they repeat the whole run. A harm without faults has no trial, and so no title. */
 export function repetitionOf({ config, registry, isReplay }: Run, title: string, step: Step | undefined): Repetition {
   const { shard: _, changed: __, lanes: ___, ...whole } = withRelativePaths(config);
   const own = { ...whole, ...(step && !isReplay && { only: [step.name] }) };
@@ -16,6 +16,9 @@ export function repetitionOf({ config, registry, isReplay }: Run, title: string,
   const { lines: _lines, ...options } = Object.fromEntries(partsOf(own, registry.nemeses));
   return {
     command: replayCommand(own, registry.nemeses),
-    test: regressionTest(title, 'run', { ...(own.command && { command: own.command }), ...options }),
+    test: regressionTest(title || 'without faults', 'run', {
+      ...(own.command && { command: own.command }),
+      ...options,
+    }),
   };
 }
