@@ -62,7 +62,7 @@ export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]):
 }
 
 /**
- * What a flag stands for if nobody gives it. That holds only by default: `--driver local` keeps a compose project out
+ * What a flag means unless the user gives it. That holds only by default: `--driver local` keeps a compose project out
  * of containers, and `--replicas 3` overrides the configuration file.
  */
 export function usualValuesOf({ replicas, command }: ResolvedConfig): Readonly<Record<string, unknown>> {

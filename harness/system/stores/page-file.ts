@@ -15,7 +15,7 @@ export interface FiledPage {
   readonly digest: string;
 }
 
-/** Any snapshot may still need the file, and nobody closes a snapshot. */
+/** Any snapshot may still need the file, and snapshots have no `close`. */
 const unreachable = new FinalizationRegistry(closeSync);
 
 export class PageFile {
