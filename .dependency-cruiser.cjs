@@ -73,7 +73,7 @@ const harnessFolders = [
   'api',
   'cli',
 ];
-const commands = ['check', 'explore', 'test'];
+const commands = ['check', 'test'];
 
 const rulesOfHarnessFolder = (folder, at) => [
   {
@@ -150,13 +150,6 @@ module.exports = {
       to: { dependencyTypes: ['core'], pathNot: '^(node:)?(crypto|zlib|assert|util|buffer|events)$' },
     },
     ...harnessFolders.flatMap(rulesOfHarnessFolder),
-    {
-      name: 'commands-stand-apart',
-      comment: 'What both `harness test` and `harness explore` need belongs in harness/trials/ or below it.',
-      severity: 'error',
-      from: { path: '^harness/commands/test/', pathNot: aTest },
-      to: { path: '^harness/commands/explore/' },
-    },
     {
       name: 'only-the-command-knows-the-registry',
       comment:

@@ -5,7 +5,7 @@
  */
 import { describe, expect, it } from 'vitest';
 import { registry } from '../harness/registry.ts';
-import { endings } from './endings/index.ts';
+import { endings } from './effects/checker.ts';
 import { clausesOf, evidenceOf, noLimits } from './test-support/evidence.ts';
 import { goldenByChecker } from './test-support/golden/index.ts';
 

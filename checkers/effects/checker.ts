@@ -1,43 +1,71 @@
 /**
- * Exactly-once under load, with no `check`. The explorer's oracle has judged what each customer left. This counts the
- * results, and gives the verdict.
+ * Exactly-once, with no `check`. The oracle has judged what each customer left. This counts the results, and gives the
+ * verdict. It is called `effects` under load, and `endings` in an exploration.
  */
 
 import { faultsOfWhole } from '../../core/evidence/coverage.ts';
 import {
   type CustomerRecord,
+  doubtsIn,
   type EffectFinding,
+  type EffectsEvidence,
   exceptAccepted,
+  findingsIn,
   isViolation,
   subjectOf,
 } from '../../core/evidence/effects.ts';
+import { type Exploration, kindsWith } from '../../core/evidence/exploration.ts';
 import type { FaultRecord, RunEvidence } from '../../core/evidence/index.ts';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
 import { counted } from '../../core/util/counted.ts';
 import { defined } from '../../core/util/defined.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
+import { doubtsOnTrials, madeIn, whatHeldIn } from './trials.ts';
 
-const question = 'Did each customer who was served get every effect exactly once, and did no other get one twice?';
-const clauses = ['doubled', 'lost', 'wrong-state'] as const;
 const openShown = 10;
+
+const ofLoad = {
+  question: 'Did each customer who was served get every effect exactly once, and did no other get one twice?',
+  clauses: ['doubled', 'lost', 'wrong-state'],
+};
+const ofExploration = {
+  question: "Did each effect of a journey happen once, or not at all and the customer wasn't told otherwise?",
+  clauses: [...kindsWith('breaksPromise'), 'rejected'],
+};
 
 export const effects: Checker = {
   name: 'effects',
-  question,
-  clauses,
+  ...ofLoad,
   applies: (evidence) => evidence.effects !== undefined,
-  check: checkEffects,
+  check: (evidence) => check(ofLoad, evidence.effects, evidence),
 };
 
-function checkEffects(evidence: RunEvidence): CheckResult {
-  const [seen, faults] = [evidence.effects, faultsOfWhole(evidence)];
+export const endings: Checker = {
+  name: 'endings',
+  ...ofExploration,
+  applies: ({ exploration }) => exploration !== undefined,
+  check: (evidence) => check(ofExploration, evidence.exploration && effectsOf(evidence.exploration), evidence),
+};
+
+const effectsOf = (judged: Exploration): EffectsEvidence => ({
+  ...{ horizonMs: judged.horizonMs, customers: [], compared: [], summed: [], judged },
+  ...{ findings: findingsIn(judged), doubts: doubtsIn(judged) },
+});
+
+/** The last of `clauses` stands for all other kinds. */
+function check(
+  { question, clauses }: typeof ofLoad,
+  seen: EffectsEvidence | undefined,
+  evidence: RunEvidence,
+): CheckResult {
   if (seen === undefined) return resultMaker(question, {})('unknown', 'No effects of customers were compared.');
+  const [{ exploration }, faults] = [evidence, faultsOfWhole(evidence)];
   const customers = new Map(seen.customers.map((one) => [one.key, one]));
   const served = seen.customers.filter(({ outcome }) => outcome === 'served').length;
-  const examined = { customers: customers.size, served };
+  const examined = exploration ? figuresOf(exploration) : { customers: customers.size, served };
 
-  const findings = collectFindings<(typeof clauses)[number]>();
+  const findings = collectFindings<string>();
   const blamed = seen.findings.filter(isViolation).map((finding) => {
     const customer = customers.get(finding.customer ?? '');
     return { finding, customer, fault: faults.find(({ id }) => id === finding.fault) };
@@ -46,36 +74,37 @@ function checkEffects(evidence: RunEvidence): CheckResult {
   const firsts = [...Map.groupBy(blamed, ({ fault }) => fault).values()].flatMap((same) => same.slice(0, 1));
   for (const { finding, customer, fault } of new Set([...firsts, ...blamed])) {
     const sentences = [
-      `${customer ? 'For one customer' : finding.table ? 'In sum' : 'Under load'}, ${finding.summary}.`,
+      exploration
+        ? sentenceOf(finding, exploration)
+        : `${customer ? 'For one customer' : finding.table ? 'In sum' : 'Under load'}, ${finding.summary}.`,
       finding.kind === 'lost' && `That was still so after ${seen.horizonMs / 1000} s without work (--horizon).`,
     ];
     const when = fault && !finding.part && { atMs: Math.max(customer?.from ?? 0, fault.startedAt) / 1e6 + 1 };
     const hit = fault && { fault: fault.id, ...when };
-    findings.violation(clauses.find((clause) => clause === finding.kind) ?? 'wrong-state', {
+    findings.violation(clauses.find((clause) => clause === finding.kind) ?? String(clauses.at(-1)), {
       summary: sentences.filter(Boolean).join(' '),
       data: { ...dataOf(finding, customer, faults), ...hit },
     });
   }
 
-  const open = [
-    ...toReview(
-      seen.findings.filter((one) => !isViolation(one)),
-      customers,
-    ),
-    ...seen.doubts.map((text): Evidence => ({ kind: 'context', summary: `Not judged: ${text}.` })),
-  ];
-  const context = open.slice(0, openShown);
+  const open = seen.findings.filter((one) => !isViolation(one));
+  // The known file may have added one since.
+  const doubts = [...new Set([...seen.doubts, ...(seen.judged?.doubts ?? [])])];
+  const context = [
+    ...toReview(open, customers),
+    ...doubts.map((text): Evidence => ({ kind: 'context', summary: `Not judged: ${text}.` })),
+  ].slice(0, openShown);
   if (findings.total > 0) return invalidResult(question, findings, examined, context);
   const result = resultMaker(question, examined, context);
-  if (open.length > 0) {
-    const more = open.length > 3 ? ` The report has ${Math.min(open.length, openShown) - 3} more.` : '';
-    return result(
-      'unknown',
-      open
-        .slice(0, 3)
-        .map(({ summary }) => summary)
-        .join(' ') + more,
-    );
+  const reasons = [
+    ...doubts,
+    ...(open.length > 0 ? [counted`${open.length} ending[s] [is|are] to review`] : []),
+    ...(exploration ? doubtsOnTrials(exploration) : []),
+  ];
+  if (reasons.length > 0) return result('unknown', `${reasons.join('; ')}.`);
+  if (exploration) {
+    const held = whatHeldIn(exploration);
+    return held === undefined ? result('unknown', 'No trial was run.') : result('valid', held);
   }
   if (served === 0) return result('unknown', 'No customer was served.');
   const tables = [...seen.compared, ...seen.summed.map((name) => `${name} (in sum)`)];
@@ -85,6 +114,18 @@ function checkEffects(evidence: RunEvidence): CheckResult {
     'valid',
     `${counted`${served} served customer[s]`} got each effect exactly once${others}${exceptAccepted(seen)}. Compared: ${tables.join(', ')}.`,
   );
+}
+
+const figuresOf = (exploration: Exploration): CheckResult['examined'] => ({
+  seams: exploration.journeys.flatMap(({ seams }) => seams).length,
+  trials: madeIn(exploration),
+  endings: exploration.endings.length,
+});
+
+function sentenceOf({ ending: id, summary }: EffectFinding, { endings: all, trials }: Exploration): string {
+  const { journey, trial, retries } = all.find((one) => one.id === id) ?? {};
+  const causes = trials.find(({ name }) => name === trial)?.failures.map(({ inWords }) => inWords) ?? [];
+  return `${journey}: when ${[...causes, ...(retries ? ['the customer retries'] : [])].join(', and ')}, ${summary}.`;
 }
 
 /** One for each cause, however many customers have it. */

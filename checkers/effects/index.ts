@@ -7,6 +7,8 @@
  *
  * `checker.ts` counts the judged endings of a run, and gives the verdict.
  */
+
+export { endings } from './checker.ts';
 export * from './model/index.ts';
 export * from './oracle/index.ts';
 export * from './policy/index.ts';

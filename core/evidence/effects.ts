@@ -3,7 +3,14 @@
 import { counted } from '../util/counted.ts';
 import { defined } from '../util/defined.ts';
 import { atSeam } from './coverage.ts';
-import { breaksPromise, type Ending, type EndingKind, type Exploration, wouldBeInvalid } from './exploration.ts';
+import {
+  breaksPromise,
+  type Ending,
+  type EndingKind,
+  type Exploration,
+  questionsOf,
+  wouldBeInvalid,
+} from './exploration.ts';
 import { type FaultRecord, factsOf } from './faults.ts';
 import type { FixName } from './fixes.ts';
 import type { Subject } from './journeys.ts';
@@ -63,6 +70,15 @@ export function effectFindingOf(ending: Ending): EffectFinding {
     ...(kind === 'stuck' && { isOutage: true }),
   };
 }
+
+export const findingsIn = ({ endings }: Exploration): readonly EffectFinding[] =>
+  endings.filter(({ ruling }) => ruling?.is !== 'accepted').map(effectFindingOf);
+
+export const doubtsIn = (judged: Exploration): readonly string[] => [
+  ...judged.doubts,
+  ...(judged.needs ?? []),
+  ...questionsOf(judged).map(({ text }) => text),
+];
 
 /** Completes a claim that no effect was lost or doubled. */
 export function exceptAccepted(effects: EffectsEvidence | undefined): string {

@@ -110,3 +110,10 @@ export const noEvidence = {
   replicas: [],
   nemeses: [],
 } as const satisfies Partial<RunEvidence>;
+
+/** What the journal of a run has found. `undefined`: it has judged no customer. */
+export const judgedIn = ({ exploration, effects }: RunEvidence): Exploration | undefined =>
+  exploration ?? effects?.judged;
+
+export const withJudged = (evidence: RunEvidence, judged: Exploration): RunEvidence =>
+  evidence.effects ? { ...evidence, effects: { ...evidence.effects, judged } } : { ...evidence, exploration: judged };

@@ -4,5 +4,4 @@
  */
 
 export type { Elsewhere, Launcher, RunReport } from './caller/messages.ts';
-export { notForExplore } from './caller/types.ts';
 export { type StartedSystem, startSystem, testsWorkload } from './session/index.ts';

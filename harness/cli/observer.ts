@@ -12,7 +12,7 @@ const loadPhases = /(?:^| )(?:warm-up|clean-before|faults|clean-after)$/;
 
 export function createObserver(
   io: Pick<RunIo, 'stderr' | 'isTty' | 'colour'>,
-  { quiet, verbose, timeMs, isTimeOpen, describe }: ObserverSettings,
+  { quiet, verbose, timeMs, isTimeOpen, isExploration }: ObserverSettings,
   nowNs: () => number,
 ): RunObserver {
   let counts = { ok: 0, fail: 0, info: 0 };
@@ -21,7 +21,7 @@ export function createObserver(
   let activeFaults: ReadonlySet<string> = new Set();
   let loadBeganMs: number | undefined;
   let violations: number | undefined;
-  let describePhase: typeof describe;
+  let describePhase: (() => readonly string[]) | undefined;
   const progress = createProgress(io, {
     quiet,
     verbose,
@@ -40,7 +40,7 @@ export function createObserver(
         elapsedMs,
         ...counts,
         activeFaults: [...activeFaults],
-        ...defined({ load, violations, parts: (describePhase ?? describe)?.() }),
+        ...defined({ load, violations, parts: describePhase?.() ?? (isExploration && []) }),
       };
     },
   });

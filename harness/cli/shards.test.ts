@@ -1,16 +1,18 @@
 /** `harness report` of stored shards, each of which has explored a simulated shop. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { publish } from '../commands/explore/publish.ts';
+import { composeVerdict } from '../../checkers/index.ts';
+import { noEvidence } from '../../core/evidence/run.ts';
 import { resolveForTest, testCatalogue } from '../config/test-support/index.ts';
 import { registry } from '../registry.ts';
-import type { RunIo } from '../runs/io.ts';
+import { checkersOf, checkLimits, exitCodeOf, type RunIo, secretsOf, writeReports } from '../runs/index.ts';
+import { identify } from '../runs/judge/summary.ts';
 import { createRunDirectory } from '../runs/stored/run-directory.ts';
 import { readRun } from '../runs/stored/saved-run.ts';
 import { startRunClock } from '../runs/time.ts';
-import { openJournal } from '../trials/live/record/journal.ts';
+import { addToJournal } from '../trials/live/record/journal.ts';
 import { type Blueprint, plainShop } from '../trials/live/test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn } from '../trials/live/test-support/index.ts';
 import { explorationOf } from '../trials/verdict/exploration.ts';
@@ -36,24 +38,38 @@ interface Settings {
   readonly skip?: string[];
   readonly allowUnknown?: boolean;
   readonly commit?: string;
-  readonly compareLibraries?: boolean;
+  readonly compareLibraries?: true;
 }
 
 /** They share a single trial, and the shard that has it comes first. Shard n took n minutes. */
 async function shards(settings: Settings = {}): Promise<Shard[]> {
   const { shop = plainShop, of = 2, skip = [], allowUnknown = false, commit = 'a', compareLibraries } = settings;
-  const config = { ...resolveForTest(), runsDirectory, reporters: [], allowUnknown };
-  const usual = { hasNoTargetFile: false, only: [lostCharge], skip, acceptFile: '', ages: true, allowWrites: false };
+  const usual = { ...resolveForTest({ flags: { nemesis: 'explore' } }), runsDirectory, reporters: [], allowUnknown };
   const all: Shard[] = [];
   for (let index = 1; index <= of; index += 1) {
-    const options = { ...usual, compareLibraries, shard: { index, of } };
+    const options = {
+      only: [lostCharge],
+      ...(skip[0] && { skip }),
+      ...(compareLibraries && { compareLibraries }),
+      shard: { index, of },
+    };
+    const config = { ...usual, ...options, workload: 'suite' };
     const explored = await exploreSimulated(shop, options);
     const clock = { ...startRunClock(), now: () => index * 60e9 };
     const directory = createRunDirectory(runsDirectory, config.name, clock.startedAtIso);
-    openJournal(directory, { config, options })(explored.log);
-    const exploration = { ...explorationOf(explored.log), commit };
-    const run = { config: { ...config, workload: 'suite' }, registry, clock, directory, again: '' };
-    const { exitCode } = await publish(run, exploration, io);
+    const run = { config, registry, clock, directory, secrets: secretsOf(config) };
+    addToJournal(run, explored.log);
+    writeFileSync(path.join(directory, 'history.jsonl'), '');
+    const evidence = { ...noEvidence, workload: 'suite', exploration: { ...explorationOf(explored.log), commit } };
+    const verdict = await composeVerdict(evidence, checkersOf(run), checkLimits);
+    const exitCode = exitCodeOf(verdict.verdict, config, []);
+    const stats = { ops: {}, opsPerSecond: 0, missed: 0 };
+    await writeReports(
+      run,
+      { verdict, evidence, run: { ...identify(run), stats, thresholds: [], remarks: [], exitCode } },
+      io,
+      [],
+    );
     all.push({ directory, exitCode, made: madeIn(explored).length });
   }
   return all.sort((a, b) => b.made - a.made);
@@ -80,7 +96,7 @@ describe('shards', () => {
 
   it.each([
     [{ commit: 'b' }, 'they are of the commits a and b'],
-    [{ compareLibraries: true }, 'they were planned differently'],
+    [{ compareLibraries: true as const }, 'they were planned differently'],
   ])('are refused if one has %j', async (other, why) => {
     await expect(report([(await shards())[0], (await shards(other))[1]] as Shard[])).rejects.toThrow(why);
   });

@@ -22,12 +22,12 @@ export {
   exitCodes,
   worstExitCode,
 } from './exit-codes.ts';
-export { ofLoad } from './load-settings.ts';
+export { explorationPlan, ofLoad } from './load-settings.ts';
 export { membersOfAll } from './nemesis-choice.ts';
 export { packageVersion } from './package-version.ts';
 export { type PipelineSetting, pipelineSettings } from './pipeline-settings.ts';
 export { inCode, regressionTest } from './regression-test.ts';
-export { commandOf, partsOf, quoted, replayCommand, usualValuesOf } from './replay-command.ts';
+export { commandNameOf, commandOf, partsOf, quoted, replayCommand, usualValuesOf } from './replay-command.ts';
 export { type ResolveOptions, resolveConfig, resolveReporters, type ScheduleSettings } from './resolve.ts';
 export {
   type Discovery,

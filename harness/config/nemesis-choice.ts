@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NemesisEntry, NemesisOptionValue } from './catalogue.ts';
 import { durationSyntax, parseDurationMs } from './duration.ts';
+import { explorationPlan } from './load-settings.ts';
 import type { NemesisChoice } from './resolved.ts';
 import type { SettingValues } from './settings.ts';
 import { suggest } from './suggest.ts';
@@ -33,6 +34,12 @@ export function resolveNemeses(
   targets?: NemesisTargets,
 ): readonly NemesisChoice[] {
   const items = itemsOf(input, origin);
+  if (items.some(({ name }) => name === explorationPlan))
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened: `${origin}: ${explorationPlan} is a whole plan without a load, so it takes no option and no other nemesis`,
+      advice: `narrow it with --only or --skip, or make two runs`,
+    });
   const given = items.flatMap((item) => (isAll(item, known) ? membersFor(item, items, origin) : item));
   const choices = given.map(({ name, options }) =>
     resolveOne(name, withTargets(name, options ?? {}, known, targets), known, origin),

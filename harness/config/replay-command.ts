@@ -7,6 +7,7 @@ import { describeHost } from '../../core/contracts/ssh.ts';
 import type { NemesisEntry } from './catalogue.ts';
 import { defaults, majorityOf } from './defaults.ts';
 import { formatDuration } from './duration.ts';
+import { explorationPlan } from './load-settings.ts';
 import { membersOfAll } from './nemesis-choice.ts';
 import type { NemesisChoice, ResolvedConfig } from './resolved.ts';
 import { flagOf } from './setting-names.ts';
@@ -20,15 +21,23 @@ type Part = readonly [key: string, value: string | number | boolean | readonly s
  * the user has not named it. It leaves out where the run is stored and how it is shown.
  */
 export function replayCommand(config: ResolvedConfig, known: readonly NemesisEntry[]): string {
+  if (config.recheck !== undefined)
+    return commandOf(commandNameOf(config), [['recheck', config.recheck.ids.join(',')]]);
   const command = config.command === undefined ? [] : ['--', ...config.command];
-  return [commandOf('test', partsOf(config, known)), ...command.map(quoted)].join(' ');
+  return [commandOf(commandNameOf(config), partsOf(config, known)), ...command.map(quoted)].join(' ');
 }
+
+/** The command whose default plan is most like that of this run. */
+export const commandNameOf = ({ isExploration }: Pick<ResolvedConfig, 'isExploration'>): string =>
+  isExploration ? explorationPlan : 'test';
 
 /** A field that is not named here is repeated as the flag of its name, so a new setting needs no change. */
 export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]): readonly Part[] {
   // How often it runs, in which order, where it is stored and how it is shown.
-  const { repeat, keepGoing, since, runsDirectory, name, reporters, json, quiet, verbose, ...influential } = config;
-  const { nemeses, isAll, nemesisIntervalMs, timeMs, isTimeOpen, schedule, ...besideFaults } = influential;
+  const { repeat, keepGoing, since, recheck, runsDirectory, name, reporters, json, quiet, verbose, ...influential } =
+    config;
+  const { nemeses, isAll, isExploration, nemesisIntervalMs, timeMs, isTimeOpen, schedule, ...besideFaults } =
+    influential;
   const { target, use, workload, command, seed, checkers, thresholds, targetOptions, scale, ssh, ...rest } =
     besideFaults;
   const { discovery, only, skip, changed, shard, findsLines, ages, named = [], ...others } = rest;
@@ -38,7 +47,7 @@ export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]):
     target: discovery === undefined ? target : undefined,
     use: use?.join(','),
     workload: command === undefined ? workload : undefined,
-    ...faultsOf(config, known),
+    ...(!isExploration && faultsOf(config, known)),
     seed,
     ...Object.fromEntries(
       Object.entries(others)
@@ -65,7 +74,8 @@ export function partsOf(config: ResolvedConfig, known: readonly NemesisEntry[]):
  * What a flag means unless the user gives it. That holds only by default: `--driver local` keeps a compose project out
  * of containers, and `--replicas 3` overrides the configuration file.
  */
-export function usualValuesOf({ replicas, command }: ResolvedConfig): Readonly<Record<string, unknown>> {
+export function usualValuesOf(config: ResolvedConfig): Readonly<Record<string, unknown>> {
+  const { replicas, command, isExploration, workload, seed, arrivals } = config;
   const { driver, inventoryConsistency, nodeMemoryMb, nodeCpus, sshNetwork, sshNode } = defaults;
   return {
     ...{ driver, inventoryConsistency, nodeMemoryMb, nodeCpus, sshNetwork, sshNode },
@@ -73,6 +83,8 @@ export function usualValuesOf({ replicas, command }: ResolvedConfig): Readonly<R
     ...{ replicas: defaults.replicas, readQuorum: majorityOf(replicas), writeQuorum: majorityOf(replicas) },
     lease: formatDuration(defaults.leaseMs),
     ...(command === undefined && { target: defaults.target }),
+    // It chooses its journeys by itself, and draws nothing.
+    ...(isExploration && { workload, seed, arrivals }),
   };
 }
 

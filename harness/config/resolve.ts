@@ -8,12 +8,13 @@ import { resolveAttach } from './attach.ts';
 import type { Catalogue, CatalogueEntry, TargetEntry } from './catalogue.ts';
 import { defaults } from './defaults.ts';
 import { resolveHosts } from './hosts.ts';
+import { explorationPlan } from './load-settings.ts';
 import { asksForAll, membersOfAll, type NemesisTargets, resolveNemeses } from './nemesis-choice.ts';
 import { refuseUnusedSettings } from './pipeline-settings.ts';
 import { resolveQuorums } from './quorums.ts';
 import { type NemesisChoice, type ResolvedConfig, resolvedConfigSchema } from './resolved.ts';
 import type { SettingKey, SettingValues } from './settings.ts';
-import { type ConfigSources, type ReadSettings, readSettings } from './sources.ts';
+import { asksForExploration, type ConfigSources, type ReadSettings, readSettings } from './sources.ts';
 import { suggest } from './suggest.ts';
 import { resolveTargetOptions } from './target-options.ts';
 import { parseThreshold } from './thresholds/index.ts';
@@ -29,26 +30,8 @@ export interface ResolveOptions extends ConfigSources {
   readonly targetFile?: TargetEntry | undefined;
   /** The files that the setting `use` names, as absolute paths. */
   readonly use?: readonly string[] | undefined;
-  /** What `harness test` is told besides its settings. */
-  readonly customers?:
-    | Pick<
-        ResolvedConfig,
-        | 'command'
-        | 'test'
-        | 'acceptFile'
-        | 'readBack'
-        | 'compareLibraries'
-        | 'findsLines'
-        | 'discovery'
-        | 'budgetMs'
-        | 'only'
-        | 'skip'
-        | 'lanes'
-        | 'shard'
-        | 'changed'
-        | 'since'
-      >
-    | undefined;
+  /** What a run is told besides its settings. */
+  readonly customers?: Partial<ResolvedConfig> | undefined;
   /** Draws a random seed. Called if no seed is given. */
   readonly drawSeed: () => number;
   /** Reads the file that the setting `schedule` names. Throws a `UsageError` if it can't. */
@@ -108,8 +91,9 @@ export function resolveConfig({
 
   refuseConflictsWithSchedule(values, originOf);
   const schedule = values.schedule === undefined ? undefined : readSchedule(values.schedule);
-  const requested =
-    values.nemesis ?? schedule?.nemeses.map((name) => ({ name })) ?? (hasCommand ? ['all'] : [...defaults.nemesis]);
+  const isExploration = asksForExploration(values);
+  const asked = values.nemesis ?? schedule?.nemeses.map((name) => ({ name })) ?? (hasCommand ? ['all'] : undefined);
+  const requested = asked === undefined || isExploration ? [...defaults.nemesis] : asked;
   const nemeses = resolveNemeses(requested, catalogue.nemeses, originOf('nemesis'), nemesisTargetsOf(values, originOf));
   const isAll = asksForAll(requested, catalogue.nemeses, originOf('nemesis'));
   const leaseMs = values.lease ?? defaults.leaseMs;
@@ -128,6 +112,7 @@ export function resolveConfig({
     ...customers,
     nemeses,
     ...(isAll && { isAll }),
+    ...(isExploration && { isExploration }),
     timeMs: values.time ?? schedule?.timeMs ?? defaultTimeMs(nemeses, catalogue),
     ...defined({
       rate: values.rate,
@@ -162,7 +147,7 @@ export function resolveConfig({
     allowUnknown: values.allowUnknown ?? false,
     runsDirectory: values.runsDirectory ?? defaults.runsDirectory,
     ...(values.network === undefined || values.network === 'auto' ? {} : { network: values.network }),
-    name: values.name ?? nameOf(workload, nemeses, isAll, values.bug),
+    name: values.name ?? (isExploration ? explorationPlan : nameOf(workload, nemeses, isAll, values.bug)),
     ...defined({
       nemesisIntervalMs: values.nemesisInterval,
       scale: values.scale,

@@ -37,7 +37,7 @@ export const resolvedConfigSchema = z
     /** Files with workloads, checkers and faults of the user's own. Absent: none besides the target's. */
     use: z.array(name).min(1).readonly().exactOptional(),
     workload: name,
-    /** For `harness test`: the program that is one customer, with its arguments. `workload` is then `command`. */
+    /** The program that is one customer, with its arguments. `workload` is then `command`. */
     command: z.array(z.string()).min(1).readonly().exactOptional(),
     /** Each of these names is one journey of the command. */
     test: z.array(z.string()).readonly().exactOptional(),
@@ -47,6 +47,14 @@ export const resolvedConfigSchema = z
     readBack: name.exactOptional(),
     /** The data of well-known job queues and web frameworks are compared like any others. */
     compareLibraries: z.literal(true).exactOptional(),
+    /** It may age the data of databases that the run did not start. */
+    allowWrites: z.literal(true).exactOptional(),
+    /** A shell command that renews a system which the run did not start. */
+    reset: name.exactOptional(),
+    /** It kills stores and brokers that the run did not start. */
+    killStores: z.literal(true).exactOptional(),
+    /** It kills nodes also where each restart takes longer than the last. */
+    crashPoints: z.literal(true).exactOptional(),
     /** `--no-lines`: the services load no hook that finds lines of code. */
     findsLines: z.literal(false).exactOptional(),
     /** Present if `target` was generated from the working directory, with these flags. */
@@ -57,6 +65,8 @@ export const resolvedConfigSchema = z
     timeMs: durationMs,
     /** `--nemesis all` has chosen its members as `nemeses`. */
     isAll: z.literal(true).exactOptional(),
+    /** `--nemesis explore`: each failure at each request, for one customer at a time, and no load. */
+    isExploration: z.literal(true).exactOptional(),
     /** No time was given, so a plan of faults decides the length of the load. */
     isTimeOpen: z.literal(true).exactOptional(),
     /** How long the run may take beyond `timeMs`, or in all if the time is open. Absent: it has no limit. */
@@ -74,6 +84,8 @@ export const resolvedConfigSchema = z
     changed: name.exactOptional(),
     /** The directory of an earlier run. What is new since comes first. */
     since: name.exactOptional(),
+    /** It only tells whether these findings of the run in that directory are fixed. */
+    recheck: z.strictObject({ run: name, ids: z.array(name).readonly() }).exactOptional(),
     /** Operations per second. Absent: the default of the workload. */
     rate: z.number().positive().exactOptional(),
     /** Absent: `poisson`, whatever the workload. */

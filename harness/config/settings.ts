@@ -118,7 +118,7 @@ export const settings = {
     kind: 'list',
     placeholder: 'names',
     description:
-      'Kinds of faults to inject, separated by commas, or all; an option follows a colon, as in pause-leader:hold=8s',
+      'Kinds of faults to inject, separated by commas, or a whole plan: all or explore. An option follows a colon, as in pause-leader:hold=8s',
     defaultText: 'all with a command, and otherwise none',
     schema: nemesisList,
     expected: 'names from `harness list nemeses`, such as pause-leader or pause-leader:hold=8s',

@@ -4,6 +4,7 @@
  */
 
 import { defined } from '../../core/util/defined.ts';
+import { countsForExploration, explorationPlan } from './load-settings.ts';
 import { environmentNameOf, flagOf, settingVariablesIn } from './setting-names.ts';
 import { type SettingKey, type SettingValues, settingKeys, settings } from './settings.ts';
 import { suggest } from './suggest.ts';
@@ -40,8 +41,13 @@ export function readSettings(sources: ConfigSources): ReadSettings {
       values[key] = value;
     }
   }
-  return { values: values as SettingValues, origins };
+  if (!asksForExploration(values as SettingValues)) return { values: values as SettingValues, origins };
+  const own = new Map([...origins].filter(([key, origin]) => countsForExploration(key, origin)));
+  return { values: Object.fromEntries([...own.keys()].map((key) => [key, values[key]])), origins: own };
 }
+
+export const asksForExploration = ({ nemesis }: SettingValues): boolean =>
+  nemesis?.length === 1 && nemesis[0] === explorationPlan;
 
 function candidates(
   key: SettingKey,

@@ -1,74 +1,33 @@
-/** Chooses what is explored. */
+/** Chooses who the customers of a run are. */
 
 import { digestOf, withoutPart } from '../../checkers/effects/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { UsageError } from '../config/index.ts';
-import type { ExploreOptions, ExploreSettings } from '../plan/index.ts';
+import { type ExploreOptions, refuseImpossible } from '../plan/index.ts';
 import { readRulings } from '../rulings/index.ts';
-import {
-  learnFromCommands,
-  type PreparedRun,
-  prepare,
-  type Registry,
-  scriptedWorkloadOf,
-  watchFirstContact,
-  withDefinitions,
-} from '../runs/index.ts';
-import { findTarget, refuseUnfenced, type Target } from '../system/index.ts';
-import { allJourneys } from '../workloads/index.ts';
+import { type PreparedRun, watchFirstContact } from '../runs/index.ts';
+import { refuseUnfenced } from '../system/index.ts';
 import { codeSource } from './code.ts';
 import { commandSource, commandsIn, whatNames } from './command/index.ts';
 import { scriptSource } from './script.ts';
 import type { JourneySource } from './source.ts';
 
 /** Throws a `UsageError` before anything starts. */
-export async function prepareSource(
-  settings: ExploreSettings,
-  packaged: Registry,
-): Promise<{ prepared: PreparedRun; source: JourneySource }> {
-  const { config, options } = settings;
-  const whole = await sourceOf(settings, packaged);
-  // Under a name that no definition can have.
-  const workload = { ...whole.workload, name: '(explore)', journeys: [] };
-  const registry = { ...packaged, workloads: [...packaged.workloads, workload] };
-  const prepared = await prepare({ ...config, workload: workload.name }, registry);
-  learnFromCommands(prepared.secrets, prepared.target, options.command);
+export async function sourceOf(prepared: PreparedRun, options: ExploreOptions): Promise<JourneySource> {
+  const { config, target, workload } = prepared;
+  const { scripts, journeys = [] } = workload;
+  const ofWorkload = (): JourneySource => (scripts ? scriptSource(workload, scripts, target) : codeSource(journeys));
+  const whole = config.command ? await sourceOfCommand(config.command, options, prepared) : ofWorkload();
   const chosen = chosenFrom(whole.journeys, options);
   const own = whole.areTests ? testsOfShard(chosen, whole.ruled ?? [], options) : undefined;
-  const source = { ...whole, journeys: own ?? chosen, isOfShard: own !== undefined };
-  return {
-    source,
-    prepared: {
-      ...prepared,
-      awaitsSilent: true,
-      workload: whole.workload,
-      config: { ...prepared.config, workload: whole.workload.name },
-    },
-  };
+  refuseImpossible(options.only, own ?? chosen);
+  return { ...whole, journeys: own ?? chosen, isOfShard: own !== undefined };
 }
 
-async function sourceOf({ config, options }: ExploreSettings, packaged: Registry): Promise<JourneySource> {
-  const registry = await withDefinitions(packaged, config);
-  const target = await findTarget(config.target, registry);
-  if (options.command !== undefined) return sourceOfCommand(options.command, options, target, config);
-  await refuseUnfenced(target, config);
-  const workload = registry.workloads.find(({ name }) => name === allJourneys);
-  if (workload?.journeys !== undefined) return codeSource(workload, workload.journeys);
-  const scripted = scriptedWorkloadOf(target, registry);
-  if (scripted?.scripts !== undefined) return scriptSource(scripted, scripted.scripts, target);
-  throw new UsageError({
-    code: 'unsupported-workload',
-    happened: 'the target has no journey to explore',
-    expected:
-      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
-  });
-}
-
-export async function sourceOfCommand(
+async function sourceOfCommand(
   argv: readonly string[],
-  options: Pick<ExploreOptions, 'only' | 'acceptFile' | 'test' | 'readBack' | 'lane'>,
-  target: Target,
-  config: ExploreSettings['config'],
+  options: ExploreOptions,
+  { target, config }: PreparedRun,
 ): Promise<JourneySource> {
   const { project } = target;
   const exposure = await refuseUnfenced(target, config, argv);
@@ -76,9 +35,10 @@ export async function sourceOfCommand(
   const unfenced = exposure?.variablesFor(new Map(exposure.published.map(({ port }) => [port, 1])));
   const commands = await commandsIn(argv, {
     ...options,
+    test: config.test,
     listing: { folders: project?.application?.folders ?? [process.cwd()], unfenced },
   });
-  const readBack = options.readBack?.split(' ') ?? [];
+  const readBack = config.readBack?.split(' ') ?? [];
   const suite = commands[0]?.suite;
   const all = suite?.mayBeWhole ? [...commands, { name: suite.name, argv }] : commands;
   const journeys = commands.map(({ name }) => name);

@@ -5,20 +5,15 @@ import { type CheckOutcome, idLengths } from '../../core/evidence/journeys.ts';
 import type { ToldStep } from '../../core/evidence/steps.ts';
 import { defined } from '../../core/util/defined.ts';
 import { askAll, type Check, checksOf, stageInThread, totalsOf } from '../runs/index.ts';
-import { type JourneyOutline, type Performance, toldIn, type Workload } from '../workloads/index.ts';
+import { type JourneyOutline, type Performance, toldIn } from '../workloads/index.ts';
 import { type Reads, readsOf } from './reads.ts';
 import type { JourneySource, Visit } from './source.ts';
 import { StepTimes } from './step-times.ts';
 
-export function codeSource(
-  workload: Workload,
-  outlines: readonly JourneyOutline[],
-  stageOf = stageInThread,
-): JourneySource {
+export function codeSource(outlines: readonly JourneyOutline[], stageOf = stageInThread): JourneySource {
   const times = new StepTimes();
   const outlineOf = (name: string): JourneyOutline => outlines.find((one) => one.name === name) as JourneyOutline;
   return {
-    workload,
     journeys: outlines.map(({ name }) => name),
     checksEverything: outlines.some(({ hasCheckAll }) => hasCheckAll),
     async open(run, deployment) {

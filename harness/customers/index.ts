@@ -1,6 +1,6 @@
 /** What is explored: journeys in code, a command, or the customers that a workload brings. */
 
-export { prepareSource, sourceOfCommand } from './choose.ts';
+export { sourceOf } from './choose.ts';
 export { codeSource } from './code.ts';
 export { kindOfForm, stepOfCopy, toldBy } from './command/index.ts';
 export { execute } from './execute.ts';

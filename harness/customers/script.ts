@@ -28,7 +28,6 @@ const transient: ReadonlySet<string> = new Set(['not-leader', 'unavailable', 'ov
 export function scriptSource(workload: Workload, scripts: Scripts, target: object): JourneySource {
   const all = scripts.of(target, Object.keys(workload.functions));
   return {
-    workload: { ...workload, journeys: [] },
     journeys: Object.keys(all),
     checksEverything: true,
     async open(run, deployment) {

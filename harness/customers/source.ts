@@ -6,7 +6,7 @@ import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { CheckOutcome, Subject } from '../../core/evidence/journeys.ts';
 import type { ToldStep } from '../../core/evidence/steps.ts';
 import type { Deployment, Run, Stage } from '../runs/index.ts';
-import type { Actor, Workload } from '../workloads/index.ts';
+import type { Actor } from '../workloads/index.ts';
 import type { Abandoner } from './command/abandoned.ts';
 import type { Reads } from './reads.ts';
 
@@ -118,8 +118,6 @@ export interface JourneySource {
   readonly ruled?: readonly string[];
   /** Other shards have the other tests, so all trials of these are this one's. */
   readonly isOfShard?: boolean;
-  /** For the runs. It must have `journeys`, if only an empty list, so that the proxies look for ids. */
-  readonly workload: Workload;
   /** Its checks look at all that has happened, so one that has failed would fail in every later trial. */
   readonly checksEverything: boolean;
   /** What the user must know of how the journeys were found. */

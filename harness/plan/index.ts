@@ -8,7 +8,7 @@ export { pausePointsIn, type RankedPoint } from './jobs.ts';
 export { callAround, seamsWhileServing, unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { gating, type SeamFinder, seamFinder, sharing } from './narrowing.ts';
-export { type ExploreOptions, type ExploreSettings, exploreOptionsSchema } from './options.ts';
+export type { ExploreOptions, LanePlace } from './options.ts';
 export { Pairs } from './pairs.ts';
 export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 export { isAlike, type Overlap } from './races/overlaps.ts';

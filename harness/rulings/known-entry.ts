@@ -36,6 +36,13 @@ export const journeyOf = (trial: string): string => trial.split(':', 1).join();
 /** Without the kind of failure: `place: api>db UPDATE users`. */
 export const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
 
+const isOfLoad = (trial: string): boolean =>
+  /^[^:]+: (?:lost-|closed |kill-|pause-leader |overlapping-retry |retry-storm|race |soak)/.test(trial);
+
+/** Does the plan that has recorded the entry lack this kind of failure, so that the entry couldn't name the trial? */
+export const isOfOtherPlan = (trial: string, entry: Entry): boolean =>
+  entry['under-load'] ? !isOfLoad(trial) && entry.trials.every(isOfLoad) : trial.includes(': lost-requests ');
+
 /** What an ending would be without its excuses. Whether each try has a row is a matter of design, not of chance. */
 export const excusedIn = ({ excuses = [] }: Ending): EndingKind[] =>
   excuses.some(({ id }) => id === 'abandoned-try') ? [] : excuses.map(({ kind }) => kind);

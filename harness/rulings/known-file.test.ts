@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { endings } from '../../checkers/endings/index.ts';
+import { endings } from '../../checkers/effects/checker.ts';
 import type { Ending, Exploration, Trial } from '../../core/evidence/exploration.ts';
 import { noEvidence } from '../../core/evidence/run.ts';
 import { staleFirstSuffix } from '../../core/evidence/takeover.ts';
@@ -47,6 +47,18 @@ it('knows a script of Redis by its SHA-1, or by its key if the entry has none', 
   expect(isKnown('EXEC(EVALSHA jobs)', 'EXEC(EVAL jobs) (sha1:b2)')).toBe(true);
   expect(isKnown('EVAL jobs (sha1:b2)', 'EVAL jobs (sha1:b2)')).toBe(true);
   expect(isKnown('EVAL jobs (sha1:a1)', 'EVAL jobs (sha1:b2)')).toBe(false);
+});
+
+it.each([
+  [{ isUnderLoad: true }, 'error-after', 'POST /charges', true],
+  [{ isUnderLoad: true }, 'error-after', 'POST /refunds', false],
+  [{ isUnderLoad: true }, 'kill-caller', 'POST /charges', false],
+  [{}, 'lost-requests', 'POST /charges', true],
+  [{}, 'error-after', 'POST /charges', false],
+] as const)('a double charge that %j has recorded is known at %s %s: %s', (plan, failure, request, isKnown) => {
+  const { mark } = recorded(doubling([lost('POST /charges')], {}, plan));
+  const later = doubling([trialOf(failure, request, { endings: ['a'] })]);
+  expect(mark(later).endings[0]?.knownBecause !== undefined).toBe(isKnown);
 });
 
 describe('a known ending', () => {

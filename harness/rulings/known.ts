@@ -19,7 +19,7 @@ import { staleFirstSuffix } from '../../core/evidence/takeover.ts';
 import { defined } from '../../core/util/defined.ts';
 import { findingsOf } from '../../reports/findings/index.ts';
 import { columnsIn, movesMoney, outdatedIn, tablesIn } from './known-columns.ts';
-import { type Entry, excusedIn, journeyOf, mayBeOf, requestOf, withoutNumbers } from './known-entry.ts';
+import { type Entry, excusedIn, isOfOtherPlan, journeyOf, mayBeOf, requestOf, withoutNumbers } from './known-entry.ts';
 
 /**
  * A write without any check does its harm in either order. But a check that fails only if it comes first can be lost.
@@ -108,7 +108,9 @@ export class KnownEndings {
     const columns = columnsIn(ending).filter((column) => !unseen.includes(column));
     const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
     const hasRequest = ({ trials }: Entry): boolean => trials.map(requestOf).includes(requestOf(trial));
-    const hasPlace = columns.length === 0 || movesMoney(ending) ? hasTrial : hasRequest;
+    const needsTrial = (entry: Entry): boolean =>
+      columns.length === 0 || (movesMoney(ending) && !isOfOtherPlan(trial, entry));
+    const hasPlace = (entry: Entry): boolean => (needsTrial(entry) ? hasTrial : hasRequest)(entry);
     // A missing fence is another bug than a missing idempotency key, although both double the same row.
     const mayHaveHarm = ({ id, what, trials }: Entry): boolean =>
       (columns.length > 0 || id === ending.id || what === ending.summary) &&

@@ -49,8 +49,12 @@ async function failuresOf(stops: readonly (() => void | Promise<void>)[]): Promi
   return failures;
 }
 
-/** An earlier error is never hidden. */
-async function tearDown(run: Run): Promise<void> {
+const tornDown = new WeakSet<Run>();
+
+/** Stops the system, and closes the files. An earlier error is never hidden, and a second call does nothing. */
+export async function tearDown(run: Run): Promise<void> {
+  if (tornDown.has(run)) return;
+  tornDown.add(run);
   const { traffic, connections, signals, recorder, evidence, observer, seen, signal } = run;
   run.windows.end();
   const ofNodes = await stopCopy(run, () => {

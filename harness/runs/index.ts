@@ -8,7 +8,7 @@ export { type Contact, watchFirstContact } from './deploy/first-contact.ts';
 export { type Deployment, deploy } from './deploy/index.ts';
 export { collectLog, followLog, lastLogLines } from './deploy/logs.ts';
 export { withTwinsAsReplicas } from './deploy/twins.ts';
-export { exercise, stopCopy, type Use } from './exercise.ts';
+export { exercise, stopCopy, tearDown, type Use } from './exercise.ts';
 export { type AimedFaults, type ArmedFault, openAimedFaults } from './faults/aimed-faults.ts';
 export { contextFor, limitsOf } from './faults/context.ts';
 export { type FaultRunnerOptions, type FaultTurns, runFaults, runOne } from './faults/fault-runner.ts';
@@ -20,18 +20,18 @@ export type { ObserverSettings, RunIo, RunObserver } from './io.ts';
 export { isCutOff, judgeCutOff, writeBeginning } from './judge/cut-off.ts';
 export { checkersOf, checkLimits, exitCodeOf, type Judgement, judge } from './judge/index.ts';
 export { type RunResult, report, reportError, writeReports } from './judge/report.ts';
-export { countOperations, type Identity, identify, summarize } from './judge/summary.ts';
+export { summarize } from './judge/summary.ts';
 export { logIn, readEffects, readExploration, versioned } from './migrations/index.ts';
 export { withDefinitions } from './own-definitions.ts';
 export { controlBugOf, controlsOf } from './prepare/control-bug.ts';
-export { defaultWorkloadOf, type PreparedRun, prepare, scriptedWorkloadOf } from './prepare/index.ts';
+export { defaultWorkloadOf, type PreparedRun, prepare } from './prepare/index.ts';
 export { defaultTimeMsFor, mayHavePlan } from './prepare/observed.ts';
 export { partsWithoutEffect } from './prepare/without-effect.ts';
 export type { Registry } from './registry.ts';
 export { entryNamed } from './registry.ts';
-export { mindingMistakes, type Remark } from './remarks.ts';
+export { mindingMistakes, type Remark, takeRemarks } from './remarks.ts';
 export { openRun, type Run, type RunPlace, runLimits } from './run.ts';
-export { learnFromCommands, maskedResults, secretsOf } from './secrets.ts';
+export { maskedResults, secretsOf } from './secrets.ts';
 export { pendingWorkIn, settle } from './settle/index.ts';
 export { heal } from './settle/start-all-nodes.ts';
 export { hasNoRoute, isBrokenStep, pastBrokenPools } from './stage/broken-steps.ts';
@@ -59,7 +59,7 @@ export type { Clock, HorizonWait, Settler, Waited } from './stage/settle.ts';
 export { isLongRun, runFiles } from './stored/files.ts';
 export { readRunOutline } from './stored/outline.ts';
 export { expectOutput, maskAbandonedOutput, maskOutput } from './stored/output.ts';
-export { locatedConfig, type StoredConfig, storedConfig, withRelativePaths } from './stored/project-paths.ts';
+export { type StoredConfig, withRelativePaths } from './stored/project-paths.ts';
 export { copyEvidence, createRunDirectory, createRunsDirectory } from './stored/run-directory.ts';
 export {
   type FilesInstead,
@@ -71,5 +71,5 @@ export {
   secretsOfStored,
 } from './stored/saved-run.ts';
 export { lengthMs, readSchedule, scheduleSettings, withRealRequests, writeSchedule } from './stored/schedule-file.ts';
-export { carryOverSettings, maskedSettings, readOriginals, realSettings, runOf } from './stored/unmasked.ts';
+export { carryOverSettings, readOriginals, runOf } from './stored/unmasked.ts';
 export { startRunClock } from './time.ts';

@@ -22,8 +22,8 @@ export interface ObserverSettings {
   readonly timeMs: number;
   /** A plan of faults decides that instead. */
   readonly isTimeOpen?: true;
-  /** The parts of the progress line, for a run that has no load to count. */
-  readonly describe?: () => readonly string[];
+  /** It has no operations to count. */
+  readonly isExploration?: true;
 }
 
 export interface RunIo {

@@ -50,6 +50,13 @@ export function createRemarks(onAdded: (remark: Remark) => void): Remarks {
   };
 }
 
+/** For a journal, which has the ends of nodes as endings, and says in its own words that the run was stopped. */
+export function takeRemarks(remarks: Remarks): readonly Remark[] {
+  const taken = remarks.all.filter(({ kind }) => kind !== 'node-died' && kind !== 'stopped');
+  remarks.withdraw(() => true);
+  return taken;
+}
+
 const question = 'Did the run go as planned, and did nodes stop only because of faults?';
 
 const ended = (text: string): string => (text.endsWith('?') ? text : `${text}.`);

@@ -69,9 +69,9 @@ it('gives checkers the traffic as it was sent, and reports as it is stored', asy
 it('runs again with the real settings, and never with masks', () => {
   const run = file('run');
   mkdirSync(run);
-  const given = { config: resolveForTest(), options: { reset: 'psql postgres://shop:pw@db' } };
+  const given = { config: { ...resolveForTest(), reset: 'psql postgres://shop:pw@db' } };
   const stored = maskedSettings(run, given);
-  expect(stored.options.reset).toBe('psql postgres://shop:***@db');
+  expect(stored.config.reset).toBe('psql postgres://shop:***@db');
   expect(realSettings(run, stored)).toEqual(given);
   expect(readFileSync(path.join(run, 'data/.settings.json'), 'utf8')).toContain(':pw@');
   rmSync(path.join(run, 'data'), { recursive: true });

@@ -11,6 +11,7 @@ export {
   entriesOf,
   estimateIn,
   explorationOf,
+  type Fact,
   type Log,
   lanesIn,
   type Proof,

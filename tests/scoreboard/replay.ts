@@ -2,13 +2,14 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { effects, endings } from '../../checkers/effects/checker.ts';
 import { judgementIn, loadBaseline, loadObservation, Oracle, type Rulings } from '../../checkers/effects/index.ts';
-import { endings } from '../../checkers/endings/index.ts';
 import { evidenceOf, noLimits } from '../../checkers/test-support/evidence.ts';
-import { type Exploration, type Question, type Trial, wouldBeInvalid } from '../../core/evidence/exploration.ts';
+import { findingsIn } from '../../core/evidence/effects.ts';
+import { type Exploration, type Question, wouldBeInvalid } from '../../core/evidence/exploration.ts';
 import { mergeVerdicts, type Verdict } from '../../core/history/index.ts';
+import { effectsIn } from '../../harness/commands/test/findings/effects.ts';
 import { readRulings } from '../../harness/rulings/index.ts';
-import { explorationOf } from '../../harness/trials/verdict/exploration.ts';
 import { entriesOf, type Log, lanesIn } from '../../harness/trials/verdict/log.ts';
 import { dueQuestionsOf, type Finding, findingsOf } from '../../reports/findings/index.ts';
 import type { Recording } from './recording.ts';
@@ -35,21 +36,21 @@ export async function replay(recording: Recording): Promise<Replayed> {
   };
 }
 
-/** `endings` asks for a trial, but a load without faults passes without any. */
-const loadAlone: Trial = {
-  ...{ name: 'the load', journey: '', failures: [], endings: [] },
-  ...{ isRequired: true, status: 'made', tries: 1, reached: 1 },
-};
+/** A recording doesn't keep the customers of crowds who have passed. */
+const served = { key: '', journey: '', from: 0, to: 0, outcome: 'served' } as const;
 
 async function replayExploration(log: Log, rulings: Rulings): Promise<Judged> {
-  const judged = explorationOf(lanesIn(log).flatMap((lane) => judgeLane(lane, rulings)));
+  const { judged, ...ofLoad } = effectsIn(lanesIn(log).flatMap((lane) => judgeLane(lane, rulings)));
   // A live run would repeat a broken promise that is new. Without this, no change could show as a wrong `invalid`.
   const confirmed = judged.endings.map((ending) =>
     wouldBeInvalid(ending) ? { isConfirmed: true, ...ending } : ending,
   );
-  const trials = judged.isUnderLoad && judged.trials.length === 0 ? [loadAlone] : judged.trials;
-  const exploration = { ...judged, trials, endings: confirmed };
-  const { verdict } = await endings.check(evidenceOf({ exploration }), noLimits);
+  const exploration = { ...judged, endings: confirmed };
+  const compared = judged.journeys.flatMap((journey) => journey.effects);
+  const seen = { ...ofLoad, customers: [served], findings: findingsIn(exploration), compared, summed: [] };
+  const { verdict } = await (judged.isUnderLoad
+    ? effects.check(evidenceOf({ effects: seen }), noLimits)
+    : endings.check(evidenceOf({ exploration }), noLimits));
   return { verdict, exploration };
 }
 

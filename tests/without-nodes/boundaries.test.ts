@@ -35,7 +35,6 @@ const forbidden = [
   ['domains-stand-apart', 'nemesis/retries/storm.ts', 'core/evidence/fencing.ts'],
   ['examples-use-what-is-exported', 'examples/shop.ts', 'harness/system/target.ts'],
   ['harness-folders-are-behind-their-index', 'harness/commands/test/drive.ts', 'harness/runs/time.ts'],
-  ['commands-stand-apart', 'harness/commands/test/load.ts', 'harness/commands/explore/index.ts'],
   ['explorer-logic-touches-no-system', 'harness/trials/verdict/next.ts', 'harness/runs/index.ts'],
   ['harness-imports-run-one-way', 'harness/workloads/client/pool.ts', 'harness/cli/progress.ts'],
   ['proxy-imports-only-core', 'proxy/plane.ts', 'drivers/local.ts'],

@@ -32,8 +32,8 @@ export const effectsGolden: Golden = {
   vacuous: {
     'No customer was served': of({ customers: [failed] }),
     'nothing that was compared': of({ compared: [] }),
-    'To review, for 1 customer': finding('half done'),
-    'but that also happens without faults': finding('doubled', { excuse: 'that also happens without faults' }),
-    'Not judged: search is not read': of({ doubts: ['search is not read'] }),
+    '1 ending is to review': finding('half done'),
+    'ending is to review': finding('doubled', { excuse: 'that also happens without faults' }),
+    'search is not read': of({ doubts: ['search is not read'] }),
   },
 };

@@ -6,15 +6,7 @@ import type { Harness } from './launch.ts';
 import type { Elsewhere, RunReport } from './messages.ts';
 import { throwIfWrong } from './problem.ts';
 import { settingsOf, settingsToStart } from './settings.ts';
-import {
-  type ExploreOptions,
-  notForExplore,
-  ofExplore,
-  ofSystem,
-  type RunOptions,
-  type StartOptions,
-  type System,
-} from './types.ts';
+import { type ExploreOptions, ofSystem, type RunOptions, type StartOptions, type System } from './types.ts';
 
 /** Starts a target, and resolves once it is ready and set up. A relative path begins at the working directory. */
 export async function start<Target = unknown>(
@@ -34,19 +26,18 @@ export async function start<Target = unknown>(
 
 /** `harness test`, with the keys of `harness.config.ts`. Resolves whatever the verdict is; rejects if there is none. */
 export async function run(options: RunOptions = {}): Promise<RunReport> {
-  const { flags, rest } = withoutFlags(settingsOf('run', options), ofSystem);
+  const { flags, rest } = withoutFlags(settingsOf('run', options));
   return await reportOf((harness) => harness('run', rest, flags));
 }
 
 /** `harness explore`. Resolves like `run`. */
 export async function explore(options: ExploreOptions = {}): Promise<RunReport> {
-  const { flags, rest } = withoutFlags(options, ofExplore);
-  const settings = settingsOf('explore', rest, notForExplore);
-  return await reportOf((harness) => harness('explore', settings, flags));
+  const { flags, rest } = withoutFlags(settingsOf('explore', options));
+  return await reportOf((harness) => harness('explore', rest, flags));
 }
 
-/** `keys`: the options that are flags, but no settings. */
-function withoutFlags(options: object, keys: readonly string[]): { flags: object; rest: object } {
+function withoutFlags(options: object): { flags: object; rest: object } {
+  const keys: readonly string[] = ofSystem;
   const given = Object.entries(options);
   return {
     flags: Object.fromEntries(given.flatMap(([key, value]) => (keys.includes(key) ? [[flagOf(key), value]] : []))),

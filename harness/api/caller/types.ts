@@ -1,7 +1,7 @@
 /** A started system, as tests see it. See docs/guides/vitest.md. */
 
 import type { Mail } from '../../../core/evidence/mails.ts';
-import { ofLoad, type UserConfig } from '../../config/index.ts';
+import type { ofLoad, UserConfig } from '../../config/index.ts';
 import type {
   Duration,
   Journey,
@@ -27,15 +27,7 @@ export type StandInOf<Target> = Open<Named<Target>[1]>;
 /** Settings that only the command has. */
 export const ofCommand = ['repeat', 'keepGoing', 'json'] as const;
 
-/** Settings that mean nothing to an exploration. */
-export const notForExplore = [
-  ...ofLoad.filter((key) => key !== 'failFast' && key !== 'allowUnknown'),
-  'seed',
-  'repeat',
-  'keepGoing',
-] as const;
-
-/** The options of `run` that are no settings. Each is a flag of the same name. */
+/** The options of `run` and `explore` that are no settings. Each is a flag of the same name. */
 export const ofSystem = [
   'command',
   'start',
@@ -52,11 +44,6 @@ export const ofSystem = [
   'ageing',
   'compareLibraries',
   'readBack',
-] as const satisfies readonly (keyof CommandOptions)[];
-
-/** The options of `explore` that are no settings of a run. Each is a flag of the same name. */
-export const ofExplore = [
-  ...ofSystem,
   'lanes',
   'since',
   'changed',
@@ -66,9 +53,9 @@ export const ofExplore = [
   'reset',
   'killStores',
   'crashPoints',
-] as const satisfies readonly (keyof ExploreOptions)[];
+] as const satisfies readonly (keyof CommandOptions)[];
 
-/** For `run` and `explore`: a command as the journey, and how its system starts. */
+/** For `run` and `explore`: a command as the journey, how its system starts, and which trials it gets. */
 export interface CommandOptions {
   /** A program and its arguments, as the journey. */
   readonly command?: readonly string[];
@@ -88,7 +75,10 @@ export interface CommandOptions {
   readonly mountAsIs?: readonly string[];
   /** For a command without a target, and without network namespaces: what of yours the commands may change. */
   readonly mayReach?: readonly string[];
-  /** How long a plan of faults may go on beyond `time`. Default: ten minutes, or no limit without `time`. */
+  /**
+   * How long a plan of faults may go on beyond `time`. An exploration fills it with further trials. Default: ten
+   * minutes, or no limit without `time`.
+   */
   readonly budget?: Duration;
   /** Only trials with this in their name; `*` stands for any text. */
   readonly only?: string | readonly string[];
@@ -100,15 +90,9 @@ export interface CommandOptions {
   readonly compareLibraries?: boolean;
   /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
   readonly readBack?: string;
-}
-
-/** The flags of `harness explore`. */
-export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[number]> {
-  /** It ends after this time and two horizons. Default: when the reduced failures have been tried. */
-  readonly budget?: Duration;
   /** Whole copies of the system that run side by side. Default: as many as fill the cores. */
   readonly lanes?: number;
-  /** The directory of an earlier exploration. What is new or has changed since is tried first. */
+  /** The directory of an earlier run. What is new or has changed since is tried first. */
   readonly since?: string;
   /** A revision of git. It tries what has changed since, and the verdict is only of that. */
   readonly changed?: string;
@@ -122,13 +106,15 @@ export interface ExploreOptions extends Omit<RunOptions, (typeof notForExplore)[
   readonly reset?: string;
   /** Also kills stores and brokers that the run didn't start, which may lose their data. */
   readonly killStores?: boolean;
-  /** On Kubernetes: also the trials that kill. */
+  /** On Kubernetes: also kills pods in trials other than those of `kill`. */
   readonly crashPoints?: boolean;
 }
 
 /** The settings of `run`, as in `harness.config.ts`, and a command. */
 export type RunOptions = Omit<UserConfig, 'target' | (typeof ofCommand)[number]> &
   CommandOptions & { readonly target?: string | URL };
+/** The same for `explore`, which only has another default for `nemesis`. */
+export type ExploreOptions = RunOptions;
 /** The settings of `start`: those of a run, without load and scheduled faults. */
 export type StartOptions = Omit<RunOptions, 'target' | keyof CommandOptions | (typeof ofLoad)[number]>;
 

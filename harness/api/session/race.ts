@@ -1,5 +1,5 @@
 /** `system.race`: explores the races of one journey on the system that the tests have started. */
-import { endings } from '../../../checkers/endings/index.ts';
+import { endings } from '../../../checkers/effects/index.ts';
 import { composeVerdict } from '../../../checkers/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
@@ -31,9 +31,9 @@ export async function exploreRaces(
   const { only, budgetMs, acceptFile = usualAcceptFile } = order;
   const rulings = readRulings(acceptFile, secrets);
   const startedAt = clock.now();
-  const source = codeSource(run.workload, [outline], () => Promise.resolve(stage));
+  const source = codeSource([outline], () => Promise.resolve(stage));
   // The nodes belong to the tests, which go on using them.
-  const close = async () => ({ remarks: [], leftovers: [] });
+  const close = async (): Promise<[]> => [];
   const access = { rulings, allowWrites: false };
   const start = async (): Promise<Instance> =>
     new Instance({ ...(await connect(run, deployment, source, access)), startedAt, close });
@@ -43,8 +43,6 @@ export async function exploreRaces(
       skip: [],
       acceptFile,
       ages: run.config.attach === undefined,
-      allowWrites: access.allowWrites,
-      hasNoTargetFile: false,
       failFast: true,
       ...(budgetMs !== undefined && { budgetMs: msOf(startedAt) + budgetMs }),
       clock,

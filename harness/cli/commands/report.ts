@@ -8,7 +8,7 @@ import { runReporters } from '../../../reports/index.ts';
 import { defaults, exitCodes, resolveReporters } from '../../config/index.ts';
 import { forReports, isCutOff, judgeCutOff, readRun } from '../../runs/index.ts';
 import type { Command } from '../command.ts';
-import { isShard, mergeShards } from '../shards.ts';
+import { mergeShards } from '../shards.ts';
 
 export const reportCommand: Command = {
   name: 'report',
@@ -43,7 +43,7 @@ export const reportCommand: Command = {
       : forReports(await readRun(directory, registry));
     const { report } = stored;
     const { runDirectory } = report.run;
-    const isMerged = await isShard(stored);
+    const isMerged = stored.config.shard !== undefined;
     // The files of a shard are written again, but only the verdict of the whole is shown.
     const own = isMerged ? reporters.filter((name) => ['html', 'junit', 'markdown'].includes(name)) : reporters;
     const failures = await runReporters(registry.reporters, own, report, {

@@ -88,29 +88,41 @@ export const testCommand: Command = {
     },
   ],
   ownsNodes: true,
-  run: async (args, given) => {
-    const context = withBeginning(given);
-    if (['recheck', ...ofStoredRun].some((flag) => flagsIn(args).includes(flag)))
-      return (await import('../findings/under-load.ts')).workOnFindings(args, context);
-    const { config, wishes }: { config: ResolvedConfig; wishes?: Wishes } =
-      args['resume'] === undefined
-        ? { config: await testConfigOf(args, context) }
-        : await (await import('../test/resume.ts')).resumedIn(args, context);
-    if (wishes?.lane !== undefined) return runAsLane(config, wishes, context);
-    if (args['dry-run'] === true) return dryRun(args, config, context);
-    const conclude = await announce(config, args, context);
-    await printPlan(config, context);
-    const run = async (): Promise<number> => {
-      const exitCode = await runWhereItFits(args, config, { beganAt: context.beganAt, ...wishes }, context);
-      if (wishes === undefined) conclude();
-      return exitCode;
-    };
-    // Where the command runs again to give nodes networks of their own, a browser could not reach it.
-    if (args['live'] !== true || isInside(context.environment)) return run();
-    const { withLivePage } = await import('../serve/live-page.ts');
-    return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, run);
-  },
+  run: (args, context) => runCommand(args, context),
 };
+
+/** `plan`: that of a new run without `--nemesis`, if the command has one of its own. */
+export async function runCommand(args: Arguments, given: CommandContext, plan?: string): Promise<number> {
+  const context = withBeginning(given);
+  if (args['recheck'] === undefined && ofStoredRun.some((flag) => args[flag] === true))
+    return (await import('../findings/work.ts')).judgeAgain(args, context, plan);
+  const { config, wishes } = await settingsOf(args, context, plan);
+  if (wishes?.lane !== undefined) return runAsLane(config, wishes, context);
+  if (args['dry-run'] === true) return dryRun(args, config, context);
+  const conclude = await announce(config, args, context);
+  await printPlan(config, context);
+  const run = async (): Promise<number> => {
+    const exitCode = await runWhereItFits(args, config, { beganAt: context.beganAt, ...wishes }, context);
+    if (wishes === undefined) conclude();
+    return exitCode;
+  };
+  // Where the command runs again to give nodes networks of their own, a browser could not reach it.
+  if (args['live'] !== true || isInside(context.environment)) return run();
+  const { withLivePage } = await import('../serve/live-page.ts');
+  return withLivePage(path.resolve(context.workingDirectory, config.runsDirectory), context, run);
+}
+
+async function settingsOf(
+  args: Arguments,
+  context: CommandContext,
+  plan: string | undefined,
+): Promise<{ readonly config: ResolvedConfig; readonly wishes?: Wishes }> {
+  if (args['recheck'] !== undefined)
+    return { config: await (await import('../findings/work.ts')).recheckConfigOf(args, context, plan), wishes: {} };
+  if (args['resume'] !== undefined) return (await import('../test/resume.ts')).resumedIn(args, context);
+  const nemesis = args['nemesis'] ?? (args['schedule'] === undefined ? plan : undefined);
+  return { config: await testConfigOf({ ...args, nemesis }, context) };
+}
 
 /** Resolves with the exit code if the command has run again in namespaces. */
 const runElsewhere = async (config: ResolvedConfig, context: CommandContext): Promise<number | undefined> =>
@@ -127,7 +139,7 @@ async function runWhereItFits(
   if (elsewhere !== undefined) return elsewhere;
   const prepared = await prepareAndNote(args, config, context);
   const { mayHavePlan } = await import('../../runs/prepare/observed.ts');
-  const hasCustomers = (config.command ?? prepared.workload.journeys) !== undefined;
+  const hasCustomers = prepared.workload.journeys !== undefined;
   const hasTrials =
     hasCustomers && config.repeat === 1 && (prepared.isReplay || mayHavePlan(config, prepared.registry));
   if (!hasTrials && wanted !== undefined && wanted > 1)
@@ -135,10 +147,8 @@ async function runWhereItFits(
       'note: --lanes has no effect: only a single run with a plan, of a command or journeys, has lanes\n',
     );
   const lanes =
-    hasTrials && wanted !== 1
-      ? (await import('../lanes/lanes.ts')).lanesFor('test', config, wanted, context)
-      : undefined;
-  if (!config.quiet) context.io.stderr(`seed ${config.seed}\n`);
+    hasTrials && wanted !== 1 ? (await import('../lanes/lanes.ts')).lanesFor(config, wanted, context) : undefined;
+  if (!config.quiet && !config.isExploration) context.io.stderr(`seed ${config.seed}\n`);
   return runRepeatedly(config, context, undefined, { ...wishes, lanes });
 }
 

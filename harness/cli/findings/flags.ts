@@ -18,7 +18,6 @@ export function refuseFlagsBut(own: readonly string[], args: Arguments, why: str
 
 const group = 'Findings of an earlier run';
 
-/** Those of `harness test`. */
 export const findingFlags: readonly Flag[] = [
   {
     name: 'recheck',

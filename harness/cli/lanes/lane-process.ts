@@ -1,5 +1,5 @@
 /**
- * One further lane: a process of the same command that resumes a run which the first lane has written for it. Its
+ * One further lane: a process that resumes a run which the first lane has written for it. Its
  * messages come over stdout, because only the standard streams survive if it starts itself again in namespaces.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
@@ -8,8 +8,6 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { entranceFor } from '../../../drivers/networks/enter.ts';
 import { type LaneMessage, laneMessageIn } from '../../trials/index.ts';
-
-export type LaneCommand = 'explore' | 'test';
 
 export class LaneProcess {
   readonly closed: Promise<void>;
@@ -22,10 +20,10 @@ export class LaneProcess {
   readonly #child: ChildProcessWithoutNullStreams;
 
   /** A shell that waits to become the lane. `isApart`: in namespaces of its own. */
-  constructor(command: LaneCommand, environment: NodeJS.ProcessEnv, isApart: boolean) {
+  constructor(environment: NodeJS.ProcessEnv, isApart: boolean) {
     const main = fileURLToPath(new URL('../main.js', import.meta.url));
-    const script = 'echo; read -r run && exec "$0" "$1" "$2" --resume "$run"';
-    const shell = ['sh', '-c', script, process.execPath, main, command];
+    const script = 'echo; read -r run && exec "$0" "$1" test --resume "$run"';
+    const shell = ['sh', '-c', script, process.execPath, main];
     const entrance = isApart ? entranceFor(shell) : { argv: shell, environment: {} };
     const [program = '', ...args] = entrance.argv;
     // Linux may share the CPU between sessions first. In one session, all proxies would wait behind each node.

@@ -11,18 +11,18 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isInside } from '../../../drivers/networks/enter.ts';
 import { exitCodes, type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { runFiles, runLimits } from '../../runs/index.ts';
+import { runFiles, runLimits, writeBeginning } from '../../runs/index.ts';
 import {
   type FirstLane,
+  journalIn,
   type OtherLane,
   type OtherLanes,
-  openJournal,
   restFileIn,
   type Work,
 } from '../../trials/index.ts';
 import type { RegistryContext } from '../command.ts';
 import { withEngine } from '../own-loopback.ts';
-import { type LaneCommand, LaneProcess } from './lane-process.ts';
+import { LaneProcess } from './lane-process.ts';
 import { canBeApart, obstacleIn, obstacleTogether, watchProject } from './one-lane.ts';
 import { lanesMaxOf, lanesThatFit, Room, workLeastMs } from './room.ts';
 
@@ -38,7 +38,6 @@ const restWithinMs = { task: 30_000, load: 180_000 };
 
 /** `wanted` is absent if the user has left it open. */
 export function lanesFor(
-  command: LaneCommand,
   config: ResolvedConfig,
   wanted: number | undefined,
   context: RegistryContext,
@@ -49,12 +48,11 @@ export function lanesFor(
       happened: '--attach and --base-port allow only one lane',
       advice: '--shard, in several jobs',
     });
-  return wanted === 1 ? undefined : new Lanes(command, wanted, context);
+  return wanted === 1 ? undefined : new Lanes(wanted, context);
 }
 
 class Lanes implements OtherLanes {
   readonly areAskedFor: boolean;
-  readonly #command: LaneCommand;
   readonly #countMax: number;
   readonly #context: RegistryContext;
   readonly #lanes: Lane[] = [];
@@ -77,8 +75,7 @@ class Lanes implements OtherLanes {
   /** Why no more lanes fitted when the trials began. Later the reason is always that few trials are left. */
   #whyNoRoom: string | undefined;
 
-  constructor(command: LaneCommand, wanted: number | undefined, context: RegistryContext) {
-    this.#command = command;
+  constructor(wanted: number | undefined, context: RegistryContext) {
     this.areAskedFor = wanted !== undefined;
     this.#countMax = wanted ?? lanesMaxOf(availableParallelism());
     this.#context = context;
@@ -121,8 +118,7 @@ class Lanes implements OtherLanes {
     if (!this.areAskedFor) this.#obstacle = obstacleIn(first, this.#context);
     if (this.#obstacle !== undefined) return;
     if (this.#hasNamespaces)
-      for (let index = 2; index <= this.#countMax; index += 1)
-        this.#shells.push(new LaneProcess(this.#command, environment, true));
+      for (let index = 2; index <= this.#countMax; index += 1) this.#shells.push(new LaneProcess(environment, true));
     await Promise.all(this.#shells.map(({ isWaiting }) => isWaiting));
     io.signal.addEventListener('abort', () => stop(this.#lanes));
     mkdirSync(this.#claims);
@@ -204,17 +200,24 @@ class Lanes implements OtherLanes {
   }
 
   #growTo(count: number): void {
-    const { directory, settings, prepared, nowMs, beginning, beganAt, note } = this.#first;
+    const { directory, prepared, nowMs, beganAt, note } = this.#first;
     const environment = { ...this.#context.environment, ...(this.#hasNamespaces && withEngine) };
     // The first lane reports for all.
-    const config = { ...settings.config, reporters: ['junit'], json: false, quiet: false };
+    const config = {
+      ...prepared.config,
+      reporters: ['junit'],
+      json: false,
+      quiet: false,
+      thresholds: [],
+      control: false,
+    };
     for (let index = this.#lanes.length + 2; index <= count; index += 1) {
       const lane = { index, of: count, beganAt, ...(!this.areAskedFor && { isSpare: true as const }) };
-      const options = { ...settings.options, lane, claims: this.#claims };
       const folder = path.resolve(directory, `lane-${index}`);
       mkdirSync(folder);
-      openJournal(folder, { config, options }, prepared.secrets)(beginning());
-      const process = this.#shells.shift() ?? new LaneProcess(this.#command, environment, this.#hasNamespaces);
+      writeBeginning(folder, { ...prepared, config }, new Date().toISOString());
+      writeFileSync(path.join(folder, runFiles.lane), JSON.stringify({ lane, claims: this.#claims }));
+      const process = this.#shells.shift() ?? new LaneProcess(environment, this.#hasNamespaces);
       process.start(folder, config.verbose, (text) => note(`lane ${index}: ${text}`), this.#onOver);
       const run = path.join(folder, 'latest');
       this.#lanes.push({ index, process, run, beganAfterMs: nowMs(), lastLine: () => process.lastLine });
@@ -249,14 +252,14 @@ class Lanes implements OtherLanes {
   }
 
   async join(atOnce: boolean, killAt = Number.POSITIVE_INFINITY): Promise<readonly OtherLane[]> {
-    const { notice, settings } = this.#first;
+    const { notice, prepared } = this.#first;
     const all = this.#lanes;
     // 1. Start no more, and wait for those that have work.
     this.#joining.abort();
     await this.#growing;
     for (const shell of this.#shells) shell.stop();
     stop(atOnce || this.#context.io.signal.aborted ? all : this.#idle());
-    if (settings.config.failFast) void this.found.then(() => stop(all));
+    if (prepared.config.failFast) void this.found.then(() => stop(all));
     const processes = [...this.#shells, ...all.map(({ process }) => process)];
     const watch = setInterval(() => {
       for (const late of Date.now() > killAt ? processes : []) late.kill();
@@ -296,7 +299,8 @@ const hasLoad = ({ process }: Lane): boolean =>
 
 /** Its journal gets an entry after each attempt. */
 function isOnlyWaiting(lane: Lane): boolean {
-  const { mtimeMs = Date.now() } = statSync(path.join(lane.run, runFiles.attempts), { throwIfNoEntry: false }) ?? {};
+  const journal = journalIn(lane.run);
+  const mtimeMs = journal === undefined ? Date.now() : statSync(journal).mtimeMs;
   const hasPlanned = lane.process.messages.some(({ is }) => is === 'planned');
   return hasPlanned && !hasLoad(lane) && Date.now() - mtimeMs > restWithinMs.task;
 }

@@ -28,10 +28,10 @@ export const canBeApart = ({ prepared: { config, target } }: FirstLane, { enviro
   fitsOwnLoopback(config, target, environment) && canHaveOwnLoopback();
 
 /** For a lane that can't be apart. */
-export function obstacleTogether({ usedPorts, settings }: FirstLane, areAskedFor: boolean): string | undefined {
+export function obstacleTogether({ usedPorts, prepared }: FirstLane, areAskedFor: boolean): string | undefined {
   if (usedPorts.size > 0)
     return `the journey calls the published port ${[...usedPorts].join(', ')}; let a command call $SEAMPROOF_URL, and a journey the name of the service`;
-  return settings.options.command === undefined || areAskedFor
+  return prepared.config.command === undefined || areAskedFor
     ? undefined
     : `without namespaces, copies of the command may share a file, such as a cookie jar; ${overrule}`;
 }

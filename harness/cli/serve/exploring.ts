@@ -2,10 +2,9 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { readJsonLines } from '../../../core/history/index.ts';
 import { plural } from '../../../reports/index.ts';
-import { logIn, runFiles } from '../../runs/index.ts';
-import { type Entry, explorationOf } from '../../trials/index.ts';
+import { runFiles } from '../../runs/index.ts';
+import { explorationOf, readJournal } from '../../trials/index.ts';
 
 export const isExploration = (directory: string): boolean => existsSync(path.join(directory, runFiles.trials));
 
@@ -19,13 +18,9 @@ export async function partsOf(directory: string): Promise<readonly string[]> {
 }
 
 export async function progressOf(directory: string): Promise<string> {
-  const logs = await Promise.all(
-    (await partsOf(directory))
-      .filter(isExploration)
-      .map(async (part) => logIn<Entry>(part, (await readJsonLines(path.join(part, runFiles.trials), Object)).values)),
-  );
+  const logs = await Promise.all((await partsOf(directory)).map(readJournal));
   // The first lane takes over the logs of the others at its end.
-  const all = logs.map(explorationOf);
+  const all = logs.filter(({ length }) => length > 0).map(explorationOf);
   const made = new Set(
     all.flatMap(({ trials }) => trials.flatMap(({ name, status }) => (status === 'made' ? name : []))),
   ).size;

@@ -1,4 +1,4 @@
-/** The flags that `test` and `explore` share: how a system starts, and what its customers do. */
+/** The flags of a run that are no settings: how a system starts, what its customers do, and which trials they get. */
 import { usualAcceptFile } from '../../rulings/index.ts';
 import type { Flag } from '../command.ts';
 
@@ -19,7 +19,7 @@ export const startFlags: readonly Omit<Flag, 'group'>[] = [
   },
 ];
 
-export const systemFlags: readonly Omit<Flag, 'group'>[] = [
+const systemFlags: readonly Omit<Flag, 'group'>[] = [
   ...startFlags,
   {
     name: 'test',
@@ -86,7 +86,8 @@ const planFlags: readonly Omit<Flag, 'group'>[] = [
     name: 'budget',
     kind: 'value',
     placeholder: 'duration',
-    description: 'Time limit beyond --time; the command ends within it and one horizon, and --resume continues',
+    description:
+      'Time limit beyond --time; --resume continues. Ending may add one horizon, or two in an exploration, which fills spare time with more faults',
     defaultText: '10m with --time, or else the whole plan',
   },
   {
@@ -135,8 +136,34 @@ const planFlags: readonly Omit<Flag, 'group'>[] = [
   },
 ];
 
-/** For the help of runs under load. */
-export const commandFlags: readonly Flag[] = [...systemFlags, ...planFlags].map((flag) => ({
-  ...flag,
-  group: 'With a command after --',
-}));
+const foreignFlags: readonly Omit<Flag, 'group'>[] = [
+  {
+    name: 'reset',
+    kind: 'value',
+    placeholder: 'command',
+    description:
+      'With --attach: a shell command that gives the system fresh data, after a trial has corrupted its data',
+  },
+  {
+    name: 'allow-writes',
+    kind: 'switch',
+    description: 'Set timestamps back also in databases that the run did not start, as with --attach',
+  },
+  {
+    name: 'kill-stores',
+    kind: 'switch',
+    description: 'Also kill stores and brokers that the run did not start, which may lose their data',
+  },
+  {
+    name: 'crash-points',
+    kind: 'switch',
+    description:
+      'On Kubernetes: also kill pods in trials other than those of `kill`; the kubelet backs off, so they are slow',
+  },
+];
+
+export const commandFlags: readonly Flag[] = [
+  ...systemFlags.map((flag) => ({ ...flag, group: 'With a command after --' })),
+  ...planFlags.map((flag) => ({ ...flag, group: 'Trials' })),
+  ...foreignFlags.map((flag) => ({ ...flag, group: 'A system that is already running' })),
+];

@@ -24,13 +24,17 @@ export const listOf = (given: unknown): string[] => [given ?? []].flat().map(Str
 export const wrong = (flag: string, given: unknown, expected: string): UsageError =>
   new UsageError({ code: 'invalid-value', happened: `--${flag} is ${JSON.stringify(given)}`, expected });
 
-/** The configuration of a run under load, which may have a command. */
+/** The configuration of a run, which may have a command. */
 export async function testConfigOf(args: Arguments, context: RegistryContext): Promise<ResolvedConfig> {
   const journey = {
-    ...journeyOptionsIn(args, 'test'),
+    ...journeyOptionsIn(args),
     ...planOptionsIn(args, context),
     ...(args['lines'] === false && { findsLines: false as const }),
     ...(args['ageing'] === false && { ages: false as const }),
+    ...(args['allow-writes'] === true && { allowWrites: true as const }),
+    ...(args['kill-stores'] === true && { killStores: true as const }),
+    ...(args['crash-points'] === true && { crashPoints: true as const }),
+    ...defined({ reset: args['reset']?.toString() }),
   };
   const { target, discovery } = await discoverSystem(args, context);
   return configOf({ ...args, ...defined({ target }) }, context, { ...journey, ...defined({ discovery }) });
@@ -43,7 +47,7 @@ export function budgetMsIn({ budget }: Arguments): number | undefined {
 }
 
 /** The run that `--since` names. `runs/latest` is about to lead elsewhere. */
-export function sinceIn(args: Arguments, { workingDirectory }: RegistryContext): string | undefined {
+function sinceIn(args: Arguments, { workingDirectory }: RegistryContext): string | undefined {
   const earlier = args['since'] === undefined ? undefined : path.resolve(workingDirectory, String(args['since']));
   return earlier !== undefined && existsSync(earlier) ? realpathSync(earlier) : earlier;
 }
@@ -71,23 +75,26 @@ function planOptionsIn(
   });
 }
 
-export function journeyOptionsIn(
-  args: Arguments,
-  name: 'test' | 'explore',
-): { command?: string[]; test?: string[]; acceptFile?: string; readBack?: string; compareLibraries?: true } {
+function journeyOptionsIn(args: Arguments): {
+  command?: string[];
+  test?: string[];
+  acceptFile?: string;
+  readBack?: string;
+  compareLibraries?: true;
+} {
   const command = args['command'] === undefined ? undefined : listOf(args['command']);
   if (command !== undefined && !command[0]?.trim())
     throw new UsageError({
       code: 'invalid-arguments',
       happened: 'no command follows --',
-      advice: `harness ${name} -- ./place-order.sh`,
+      advice: 'add the command of one customer, as in -- ./place-order.sh',
     });
   const test = args['test'] === undefined ? undefined : listOf(args['test']);
   if (test !== undefined && command === undefined)
     throw new UsageError({
       code: 'conflicting-settings',
       happened: '--test is for a command as the journey',
-      advice: `to choose among the journeys of a target: ${name === 'test' ? '--workload checkout' : "--only 'checkout:'"}`,
+      advice: 'to choose among the journeys of a target: --workload checkout',
     });
   const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
@@ -109,7 +116,7 @@ export function journeyOptionsIn(
 }
 
 /** For a command without a target file, generates one from the working directory. Otherwise the result is empty. */
-export async function discoverSystem(
+async function discoverSystem(
   args: Arguments,
   context: RegistryContext,
 ): Promise<{ target?: string; discovery?: Discovery }> {

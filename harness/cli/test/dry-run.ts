@@ -1,4 +1,4 @@
-/** `harness test --dry-run`. */
+/** `--dry-run`. */
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { exitCodes, type ResolvedConfig } from '../../config/index.ts';
@@ -10,9 +10,7 @@ import { exitCodeAfter } from '../interrupted-exit.ts';
 /** Does it have trials, which only its running system can tell? With `--json` the result must be a schedule file. */
 export async function needsSystem({ config, registry, workload, isReplay }: PreparedRun): Promise<boolean> {
   const { mayHavePlan } = await import('../../runs/prepare/observed.ts');
-  return (
-    !config.json && !isReplay && (config.command ?? workload.journeys) !== undefined && mayHavePlan(config, registry)
-  );
+  return !config.json && !isReplay && workload.journeys !== undefined && mayHavePlan(config, registry);
 }
 
 export async function printSchedule(

@@ -1,17 +1,23 @@
-/** `harness test --resume`: the settings of a run that is continued, or of a further lane. */
-import { existsSync, realpathSync } from 'node:fs';
+/** `--resume`: the settings of a run that is continued, or of a further lane. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { defined } from '../../../core/util/defined.ts';
 import type { Wishes } from '../../commands/test/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
+import type { LanePlace } from '../../plan/index.ts';
 import { mayHavePlan, readStoredConfig, runFiles, withDefinitions } from '../../runs/index.ts';
-import { readJournal } from '../../trials/index.ts';
+import { journalIn } from '../../trials/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { configOf } from '../config-of.ts';
 import { outputFlags, refuseFlagsBut } from '../findings/flags.ts';
 import { lanesWanted } from '../lanes/command.ts';
 import { budgetMsIn } from '../system/options.ts';
 import { rediscover } from '../system/rediscover.ts';
+
+interface Lane {
+  readonly lane: LanePlace;
+  readonly claims: string;
+}
 
 const refusal = (happened: string, advice: string): UsageError =>
   new UsageError({ code: 'conflicting-settings', happened, advice });
@@ -25,13 +31,10 @@ export async function resumedIn(
   const given = path.resolve(workingDirectory, String(args['resume']));
   // `runs/latest` is about to lead elsewhere.
   const directory = existsSync(given) ? realpathSync(given) : given;
-  if (existsSync(path.join(directory, runFiles.trials))) {
-    const { config, options } = await readJournal(directory, 'resumed');
-    const { lane, claims = '' } = options;
-    if (lane === undefined) throw refusal(`${given} is an exploration`, `harness explore --resume ${given}`);
-    if (!existsSync(claims))
-      throw refusal(`${given} is only one lane of a run`, `harness test --resume ${path.dirname(claims)}`);
-    return { config, wishes: { lane, claims, beganAt: lane.beganAt } };
+  if (existsSync(path.join(directory, runFiles.lane))) {
+    const { lane, claims } = JSON.parse(readFileSync(path.join(directory, runFiles.lane), 'utf8')) as Lane;
+    if (!existsSync(claims)) throw refusal(`${given} is only one lane of a run`, `--resume ${path.dirname(claims)}`);
+    return { config: await readStoredConfig(directory, () => ({})), wishes: { lane, claims, beganAt: lane.beganAt } };
   }
   const stored = await readStoredConfig(directory, (one, run) =>
     rediscover(one, run, workingDirectory, one.config.runsDirectory),
@@ -43,16 +46,14 @@ export async function resumedIn(
     );
   const { workloads, nemeses } = await withDefinitions(registry, stored);
   const hasCustomers = stored.command ?? workloads.find(({ name }) => name === stored.workload)?.journeys;
-  if (
-    !mayHavePlan(stored, { workloads, nemeses }) ||
-    (!hasCustomers && !existsSync(path.join(directory, runFiles.attempts)))
-  )
+  if (!mayHavePlan(stored, { workloads, nemeses }) || (!hasCustomers && journalIn(directory) === undefined))
     throw refusal("a load can't be continued, only the trials of a command or of journeys", `harness replay ${given}`);
   const output = Object.fromEntries(outputFlags.map((flag) => [flag, args[flag]]));
   const { quiet, verbose, json, reporters } = await configOf(output, context);
-  // A budget was for that run alone. The run of `since` has given only the order, and may be gone.
-  const { budgetMs: _, since, ...lasting } = stored;
-  const own = defined({ budgetMs: budgetMsIn(args), lanes: lanesWanted(args) });
+  // The run of `since` has given only the order, and may be gone.
+  const { budgetMs, since, ...lasting } = stored;
+  // A budget was for that run alone. But an exploration has further trials for it, whose findings must come again.
+  const own = defined({ budgetMs: budgetMsIn(args) ?? (stored.isExploration && budgetMs), lanes: lanesWanted(args) });
   const config = { ...lasting, ...own, quiet, verbose, json, reporters, repeat: 1 };
   return { config, wishes: { resumed: directory } };
 }

@@ -3,11 +3,12 @@ import type { Hooks } from '../../../core/contracts/hooks.ts';
 import { isTargetFile } from '../../config/index.ts';
 import type { PreparedRun, Run } from '../../runs/index.ts';
 
-/** Only the oracle's findings have lines, and it judges only customers without a check. */
+/** Only the oracle's findings have lines, and under load it judges only customers without a check. */
 export async function hooksFor({ config, workload, secrets }: PreparedRun): Promise<Hooks | undefined> {
   const isUnchecked =
     config.command !== undefined || workload.journeys?.some((one) => !one.hasCheck && !one.hasCheckAll);
-  if (!isUnchecked || config.findsLines === false || !isTargetFile(config.target)) return undefined;
+  const isWanted = config.isExploration ?? (isUnchecked && isTargetFile(config.target));
+  if (!isWanted || config.findsLines === false) return undefined;
   const { LineFinder } = await import('../../learn/index.ts');
   return new LineFinder({ mask: (text) => secrets.shown(text, 'strict') }).hooks();
 }

@@ -1,5 +1,6 @@
 /**
- * `harness test`. Begin with `run-test.ts`. Each folder imports only those before it:
+ * `harness test`, and `harness explore`, which only has another default plan. Begin with `run-test.ts`. Each folder
+ * imports only those before it:
  *
  * 1. `budget/`: when a run must end.
  * 2. `coverage/`: which faults the flags ask for, and what became of each.

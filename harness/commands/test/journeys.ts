@@ -36,7 +36,7 @@ export async function exerciseJourneys(
   let checks: Check[] = [];
   let customers: Customers | undefined;
   try {
-    const source = codeSource(run.workload, outlines, async (copy, nodes) => {
+    const source = codeSource(outlines, async (copy, nodes) => {
       if (copy !== run) stage = await stageInThread(copy, nodes);
       return stage;
     });

@@ -1,8 +1,9 @@
 /** The story of one run, from the configuration to the exit status. */
-import { renameSync } from 'node:fs';
+import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { Hooks } from '../../../core/contracts/hooks.ts';
+import { judgedIn } from '../../../core/evidence/run.ts';
 import type { SchedulePlan } from '../../../nemesis/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
 import {
@@ -20,6 +21,7 @@ import {
   type Registry,
   type Run,
   type RunIo,
+  type RunPlace,
   type RunResult,
   report,
   reportError,
@@ -34,7 +36,7 @@ import { setDeadline } from './budget/index.ts';
 import { exerciseControl } from './control.ts';
 import { hooksFor, mayRetryWithoutHooks } from './hooks.ts';
 import type { Share, Wishes } from './parts/index.ts';
-import { underLoad } from './under-load.ts';
+import { useOf } from './use.ts';
 
 /**
  * `given` replaces the faults that the configuration asks for. Throws an `InfrastructureError` when the target can't be
@@ -49,7 +51,7 @@ export async function runTest(
 ): Promise<RunResult> {
   const prepared = await prepare(config, registry, given);
   const stopping = new AbortController();
-  const hasCustomers = (config.command ?? prepared.workload.journeys) !== undefined;
+  const hasCustomers = prepared.workload.journeys !== undefined;
   if (config.shard !== undefined && !hasCustomers)
     throw new UsageError({
       code: 'conflicting-settings',
@@ -57,9 +59,9 @@ export async function runTest(
       advice: 'give each job a --nemesis of its own',
     });
   const share = hasCustomers
-    ? await (await import('./parts/index.ts')).Share.open(prepared, wishes, io, stopping)
+    ? await (await import('./parts/index.ts')).Share.open(prepared, registry, wishes, io, stopping)
     : undefined;
-  const use = await underLoad(prepared, share);
+  const use = await useOf(prepared, share);
   const lift = setDeadline(prepared, wishes.beganAt ?? Date.now(), stopping);
   const signal = AbortSignal.any([io.signal, stopping.signal]);
   return carryOut(prepared, { ...io, signal }, use, {
@@ -82,14 +84,14 @@ export async function carryOut(
 ): Promise<RunResult> {
   const { config } = prepared;
   limitGarbage(config, 15);
-  let run = begin(prepared, io, share, hooks);
+  let { run, copy } = begin(prepared, io, share, hooks);
   try {
     await share?.begin(run);
     let hasStarted = false;
     try {
-      await exercise(run, (_, deployment) => {
+      await exercise(copy, (_, deployment) => {
         hasStarted = true;
-        return use(run, deployment);
+        return use(copy, deployment);
       });
     } catch (error) {
       if (hasStarted || !(await mayRetryWithoutHooks(run, error))) throw error;
@@ -97,16 +99,16 @@ export async function carryOut(
       await share?.end(failed, true);
       failed.observer.stop();
       await maskOutput(failed.directory, failed.secrets);
-      run = begin(prepared, io, share);
+      ({ run, copy } = begin(prepared, io, share));
       renameSync(failed.directory, path.join(run.directory, 'with-hooks'));
       await share?.begin(run);
-      await exercise(run, use);
+      await exercise(copy, use);
     }
     const lanes = (await share?.end(run)) ?? [];
     if (config.control && !io.signal.aborted) await exerciseControl({ ...run, hooks: undefined }, use);
     run.observer.phase('check');
-    if (run.seen.effects === undefined) remarkOnPlanFlags(run);
-    const evidence = await gather(run);
+    const evidence = share && config.isExploration ? await share.endExploration() : await gather(run);
+    if (judgedIn(evidence) === undefined) remarkOnPlanFlags(run);
     // The heap is at its largest now, and a pause can't disturb the load any more.
     limitGarbage(config, 5);
     const judgement = await judge(run, evidence);
@@ -133,25 +135,44 @@ function limitGarbage(config: ResolvedConfig, percent: number): void {
   if (isLongRun(config)) setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 
-/** Creates the run's directory, and writes the planned faults into it. */
-function begin(prepared: PreparedRun, io: RunIo, share: Share | undefined, hooks?: Hooks): Run {
-  const { config, plan } = prepared;
-  io.maskWith?.(prepared.secrets);
+/** Creates the run's directory. `copy` has the first copy of the system, and under load it is the run itself. */
+function begin(prepared: PreparedRun, io: RunIo, share: Share | undefined, hooks?: Hooks): Record<'run' | 'copy', Run> {
+  const { config, plan, secrets } = prepared;
+  io.maskWith?.(secrets);
   const clock = startRunClock();
   const directory = createRunDirectory(share?.folderOfLane ?? config.runsDirectory, config.name, clock.startedAtIso);
   io.announceRunDirectory(directory);
-  writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan }, prepared.secrets);
+  if (!config.isExploration)
+    writeSchedule(path.join(directory, runFiles.schedule), { seed: config.seed, plan }, secrets);
   writeBeginning(directory, prepared, clock.startedAtIso);
-  expectOutput(directory, prepared.secrets);
-  const run = openRun(prepared, {
+  expectOutput(directory, secrets);
+  const observer = io.observe(config, clock.now);
+  const place = {
     directory,
     clock,
     signal: io.signal,
-    observer: io.observe(config, clock.now),
+    observer,
     limits: runLimits,
     hooks,
     ...(share && { ports: share.ports }),
-  });
-  for (const text of partsWithoutEffect(prepared)) run.remarks.add({ text, preventsValid: false });
-  return run;
+  };
+  // Each trial would print its fault.
+  const isTalking = (): boolean => config.verbose || (share?.phases?.current ?? 'deploy') === 'deploy';
+  const copy = openRun(prepared, config.isExploration ? placeOfFirstCopy(place, isTalking) : place);
+  for (const text of partsWithoutEffect(prepared)) copy.remarks.add({ text, preventsValid: false });
+  return { copy, run: config.isExploration ? { ...copy, ...place } : copy };
+}
+
+/** Each copy of an exploration has a history and traffic of its own. The exploration shows its phases by itself. */
+function placeOfFirstCopy(place: RunPlace, isTalking: () => boolean): RunPlace {
+  const { directory, observer } = place;
+  for (const file of [runFiles.history, runFiles.trials]) writeFileSync(path.join(directory, file), '');
+  mkdirSync(path.join(directory, 'copy-1'));
+  observer.phase('deploy');
+  const note = (text: string): void => void (isTalking() && observer.note(text));
+  return {
+    ...place,
+    directory: path.join(directory, 'copy-1'),
+    observer: { ...observer, phase: () => undefined, note },
+  };
 }

@@ -38,7 +38,7 @@ import { once } from '../../workloads/generator/test-support/generators.ts';
 import { limitedTo, type Workload } from '../../workloads/kinds/index.ts';
 import { registers, uniqueRegisters } from '../../workloads/kinds/registers.ts';
 import { withLoad } from '../../workloads/kinds/workload.ts';
-import { underLoad } from './under-load.ts';
+import { useOf } from './use.ts';
 
 const none: Nemesis = {
   name: 'none',
@@ -128,7 +128,7 @@ function start(
   };
   const result = (async (): Promise<Results> => {
     const run = openRun(prepared, place);
-    await exercise(run, await underLoad(run, undefined));
+    await exercise(run, await useOf(run, undefined));
     const { seen, recorder, windows, remarks } = run;
     return {
       ...seen,

@@ -10,7 +10,6 @@ import { defined } from '../../../core/util/defined.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
 import type { ExploreOptions } from '../../plan/index.ts';
 import { learningCalmMs, openStage, patienceMsOf, type Run, setUp, type watchFirstContact } from '../../runs/index.ts';
-import { workloadOf } from '../../workloads/index.ts';
 import { type Reads, readsOf } from '../reads.ts';
 import type { Customer, JourneySource, Visit } from '../source.ts';
 import { Abandoned } from './abandoned.ts';
@@ -48,11 +47,9 @@ export function commandSource(
   lane?: ExploreOptions['lane'],
 ): JourneySource {
   const known = new Map(commands.map((one): [string, Known] => [one.name, { ...one, parts: new Map() }]));
-  const name = commands.length > 1 ? 'suite' : (commands[0]?.name ?? '');
 
   const ofSuite = commands[0]?.setUp;
   return {
-    workload: workloadOf(name, 'A command as the journey.', []),
     journeys: [...known.keys()],
     checksEverything: false,
     notices: [

@@ -2,9 +2,8 @@
 
 import path from 'node:path';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
-import { execute, type JourneySource } from '../../customers/index.ts';
-import type { ExploreSettings } from '../../plan/index.ts';
-import { pastBrokenPools, type RunPlace, runFiles } from '../../runs/index.ts';
+import { execute } from '../../customers/index.ts';
+import { type PreparedRun, pastBrokenPools, type RunPlace, runFiles } from '../../runs/index.ts';
 import { Halt } from './halt.ts';
 import type { Instance } from './instance.ts';
 
@@ -17,10 +16,9 @@ export interface Handling {
   readonly notices: readonly string[];
 }
 
-export function handlingOf(
-  { config, options: { ages, allowWrites, reset } }: ExploreSettings,
-  { checksEverything }: JourneySource,
-): Handling {
+export function handlingOf({ config, workload }: Pick<PreparedRun, 'config' | 'workload'>): Handling {
+  const { ages = true, allowWrites = false, reset } = config;
+  const checksEverything = workload.scripts !== undefined;
   if (config.attach === undefined) {
     if (reset === undefined) return { ages, renew: () => Promise.resolve(), notices: [] };
     const happened = '--reset is for --attach; the run restarts a system that it has started itself';

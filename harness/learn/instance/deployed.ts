@@ -1,76 +1,24 @@
-/** Starts the real system for an exploration: a run of its own, in a folder of its own. */
+/** Makes a `RunningSystem` of the real nodes of a run. */
 
-import { mkdirSync, renameSync } from 'node:fs';
 import { readStory } from '../../../reports/index.ts';
 import type { JourneySource } from '../../customers/index.ts';
 import {
   collectLog,
   type Deployment,
-  exercise,
   flush,
   followLog,
   lastLogLines,
   openAimedFaults,
-  openRun,
-  type PreparedRun,
   type Run,
-  type RunPlace,
   withTwinsAsReplicas,
 } from '../../runs/index.ts';
 import { awaitedWebhooks, optionValuesOf } from '../../system/index.ts';
-import { LineFinder, mayBeDueToHooks, tryingWithoutHooks } from '../lines/index.ts';
 import { watchPorts } from './closed-ports.ts';
 import { identitiesOf } from './identities.ts';
 import { reteller } from './retell.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { openState, type StoreAccess } from './state.ts';
 
-export async function deploySystem(
-  prepared: PreparedRun,
-  place: RunPlace,
-  source: JourneySource,
-  access: StoreAccess,
-  findsLines: 'by hooks' | 'in logs' | false,
-): Promise<RunningSystem> {
-  mkdirSync(place.directory);
-  const lines = findsLines
-    ? new LineFinder({
-        mask: (text) => prepared.secrets.shown(text, 'strict'),
-        followLog: (node) => followLog(run.driver, run.directory, node),
-      })
-    : undefined;
-  const run: Run = openRun(prepared, { ...place, hooks: findsLines === 'by hooks' ? lines?.hooks() : undefined });
-  const ready = Promise.withResolvers<Connected>();
-  const closing = Promise.withResolvers<void>();
-  const ended = exercise(run, async (_run, deployment) => {
-    ready.resolve(await connect(run, deployment, source, access));
-    await closing.promise;
-  });
-  let connected: Connected;
-  try {
-    connected = await Promise.race([ready.promise, ended.then(() => Promise.reject(run.signal.reason))]);
-  } catch (error) {
-    if (findsLines !== 'by hooks' || place.signal.aborted || !mayBeDueToHooks(error)) throw error;
-    place.observer.note(tryingWithoutHooks);
-    renameSync(place.directory, `${place.directory}-with-hooks`);
-    return deploySystem(prepared, place, source, access, 'in logs');
-  }
-  return {
-    ...connected,
-    startedAt: run.openedAt,
-    lines,
-    async close() {
-      closing.resolve();
-      await ended;
-      // The explorer hears of these through `ends`, and makes them endings of their trials.
-      // The explorer says both in its own words.
-      const remarks = run.remarks.all.filter(({ kind }) => kind !== 'node-died' && kind !== 'stopped');
-      return { remarks, leftovers: run.seen.leftovers };
-    },
-  };
-}
-
-/** An error may print its fields behind its stack. */
 /** Node.js prints an error with all its properties, and one of `pg` has the whole client. */
 const stackLines = 400;
 

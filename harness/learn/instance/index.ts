@@ -1,9 +1,9 @@
 /** One instance of the system under exploration: its nodes, its stores, and whose each change of them is. */
 
-export { handlingOf, mendPools } from './attached.ts';
+export { type Handling, handlingOf, mendPools } from './attached.ts';
 export { awaitBacklog } from './backlog.ts';
 export { ChangeLog, type LateChange } from './change-log.ts';
-export { connect, deploySystem } from './deployed.ts';
+export { connect } from './deployed.ts';
 export { Halt, isUnrepeatable, Unrepeatable, Withdrawal, withoutReset } from './halt.ts';
 export { type Crash, Instance } from './instance.ts';
 export { anyJourneyId, carriesId, columnOf, Noise, rowOf } from './noise.ts';

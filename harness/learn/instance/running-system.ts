@@ -73,11 +73,6 @@ export interface RunningSystem extends Pick<OpenSource, 'isSparing' | 'visit' | 
   followLog?(node: string): Promise<() => Promise<string>>;
   /** A `SubjectStory` of the reports. */
   storyOf(subject: Subject): Promise<object>;
-  close(): Promise<Closed>;
-}
-
-export interface Closed {
-  readonly remarks: readonly Remark[];
-  /** What could not be cleaned up. */
-  readonly leftovers: readonly string[];
+  /** Resolves with the remarks that the journal must get. */
+  close(): Promise<readonly Remark[]>;
 }

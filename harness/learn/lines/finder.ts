@@ -30,7 +30,6 @@ interface Seen extends Sample {
 
 interface FinderOptions {
   readonly mask: (text: string) => string;
-  readonly followLog?: (node: string) => Promise<() => Promise<string>>;
 }
 
 /** What is needed of an `Instance`. */
@@ -139,9 +138,12 @@ export class LineFinder {
   }
 
   /** Resolves with a function that gives the frames of the error that these nodes have logged from now on. */
-  async watchLogs(nodes: readonly string[]): Promise<() => Promise<readonly CallSite[]>> {
-    const { followLog, mask } = this.#options;
-    const readers = (followLog && (await quietly(() => Promise.all(nodes.map(followLog))))) ?? [];
+  async watchLogs(
+    nodes: readonly string[],
+    followLog: (node: string) => Promise<() => Promise<string>>,
+  ): Promise<() => Promise<readonly CallSite[]>> {
+    const { mask } = this.#options;
+    const readers = (await quietly(() => Promise.all(nodes.map(followLog)))) ?? [];
     const read = async (): Promise<readonly CallSite[]> => {
       const log = (await Promise.all(readers.map((one) => one()))).join('\n\n').slice(0, logLengthMax);
       const frames = framesInLog(log, this.#project).slice(0, loggedFramesMax);

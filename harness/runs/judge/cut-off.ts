@@ -56,9 +56,10 @@ export function writeBeginning(
   writeFileSync(path.join(directory, runFiles.begun), `${JSON.stringify(versioned(begun), undefined, 2)}\n`);
 }
 
-/** Did a run begin here that never finished? It may also be still going. */
+/** Did a run with a history begin here that never finished? It may also be still going. */
 export function isCutOff(directory: string): boolean {
-  return existsSync(path.join(directory, runFiles.begun)) && !existsSync(path.join(directory, runFiles.run));
+  const has = (name: string): boolean => existsSync(path.join(directory, name));
+  return has(runFiles.begun) && !has(runFiles.run) && !has(runFiles.trials);
 }
 
 export async function judgeCutOff(directory: string, registry: Registry): Promise<FinishedRun> {

@@ -25,7 +25,10 @@ export interface Judgement {
 export const checkLimits: CheckLimits = { timeMs: 60_000, memoryBytes: 2 * 1024 ** 3 };
 
 export const checkersOf = ({ config, registry }: Pick<Run, 'config' | 'registry'>): Run['registry']['checkers'] =>
-  registry.checkers.filter(({ name }) => config.checkers?.includes(name) !== false);
+  // All others read the history or the traffic of a load.
+  registry.checkers.filter(({ name }) =>
+    config.isExploration ? name === 'endings' : config.checkers?.includes(name) !== false,
+  );
 
 export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement> {
   const { config, remarks, seen } = run;
@@ -40,14 +43,15 @@ export async function judge(run: Run, evidence: RunEvidence): Promise<Judgement>
     kind === 'node-died' &&
     wanted?.includes('effects') !== false &&
     evidence.nodes.some(({ name, role }) => name === node && judgedRoles.includes(role));
-  const course = remarks.all.filter((remark) => !isJudged(remark));
-  const verdict = await composeVerdict(evidence, [...minding, courseChecker(course)], checkLimits);
+  // An exploration has its remarks in its journal.
+  const course = evidence.exploration ? [] : [courseChecker(remarks.all.filter((remark) => !isJudged(remark)))];
+  const verdict = await composeVerdict(evidence, [...minding, ...course], checkLimits);
   const thresholds = judgeThresholds(config.thresholds, evidence);
   const exitCode = exitCodeOf(verdict.verdict, config, thresholds, seen.leftovers);
   const wentBadly = verdict.verdict === 'unknown' || doubt !== undefined || thresholds.some(({ crossed }) => crossed);
   // No machine excuses a violation, and a run that was stopped has its reason.
   // Nor does it explain a difference in the stores.
-  const hasOwnReason = verdict.checkers['effects']?.verdict === 'unknown';
+  const hasOwnReason = (verdict.checkers['effects'] ?? verdict.checkers['endings'])?.verdict === 'unknown';
   const needsCause = wentBadly && !hasOwnReason && verdict.verdict !== 'invalid' && !run.signal.aborted;
   return { verdict, thresholds, exitCode, ...defined({ busyMachine: needsCause ? blameMachine(run) : undefined }) };
 }

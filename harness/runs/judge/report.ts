@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import type { RunEvidence } from '../../../core/evidence/index.ts';
+import { judgedIn } from '../../../core/evidence/run.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
@@ -59,7 +60,7 @@ export async function writeReports(
     description: 'the findings as Markdown, which every run that compares effects has',
     load: async () => (await import('../../../reports/exploration/findings-file.ts')).findingsReporter,
   };
-  const own = (input.evidence.exploration ?? input.evidence.effects?.judged) ? [summary, findings] : [summary];
+  const own = judgedIn(input.evidence) ? [summary, findings] : [summary];
   await runReporters([...own, ...registry.reporters], [...own.map(({ name }) => name), ...config.reporters], input, {
     runDirectory,
     colour,

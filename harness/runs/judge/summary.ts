@@ -53,7 +53,8 @@ export function identify({
   };
 }
 
-function statsOf({ plan, windows, recorder, seen }: Run): RunSummary['stats'] {
+function statsOf({ config, plan, windows, recorder, seen }: Run): RunSummary['stats'] {
+  if (config.isExploration) return countOperations([], 0, 0);
   // An interrupted run had less load time than configured. Any other run lasts a little longer, because it waits for
   // the last responses.
   const loadedNs = windows.all.reduce((sum, { name, from, to }) => (loadWindows.has(name) ? sum + to - from : sum), 0);

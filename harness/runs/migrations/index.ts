@@ -10,15 +10,16 @@ import { UsageError } from '../../config/index.ts';
 import { runFiles } from '../stored/files.ts';
 import { migratedExploration } from './explorations.ts';
 import { migratedLog } from './logs.ts';
+import { headIn, withOptions } from './options.ts';
 import { migratedEvidence, migratedRequest, migratedSettings } from './runs.ts';
 
 const schemaVersion = 2;
 
-/** For each file that is read without the others, and for the first line of `trials.jsonl`. */
+/** For each file that is read without the others. */
 export const versioned = (content: object): object => ({ schemaVersion, ...content });
 
 const ofFormat1 = {
-  settings: migratedSettings,
+  settings: (stored: unknown, directory: string) => withOptions(migratedSettings(stored), headIn(directory)),
   evidence: migratedEvidence,
   request: migratedRequest,
   exploration: migratedExploration,
@@ -44,7 +45,18 @@ export function migrationOf(stored: unknown, directory: string): Migration {
 
 /** `run.json` or `begun.json`, still to be validated. */
 export const settingsIn = (stored: unknown, directory: string): unknown =>
-  migrationOf(stored, directory).settings(stored);
+  migrationOf(stored, directory).settings(stored, directory);
+
+/** The settings of a run that may never have finished. `undefined`: none has begun there. */
+export function firstSettingsIn(directory: string): unknown {
+  const file = [runFiles.begun, runFiles.run].map((name) => path.join(directory, name)).find((one) => existsSync(one));
+  const stored: unknown = file === undefined ? headIn(directory) : JSON.parse(readFileSync(file, 'utf8'));
+  return stored && settingsIn(stored, directory);
+}
+
+/** The real settings in `data/`, which have no format of their own. */
+export const keptSettingsIn = <Settings extends object>(kept: Settings): Settings =>
+  withOptions(kept, 'options' in kept ? kept : undefined) as Settings;
 
 /** `undefined`: the run has none. */
 export function readExploration(directory: string): Exploration | undefined {
@@ -63,6 +75,9 @@ function readPart<Part>(directory: string, name: string): readonly [Part | undef
   return [part as Part, migrationOf({ schemaVersion }, directory)];
 }
 
-/** The entries among the lines of `trials.jsonl`. */
-export const logIn = <Entry extends object>(directory: string, [head, ...lines]: readonly object[]): readonly Entry[] =>
-  migrationOf(head, directory).log(lines, () => readExploration(directory)) as readonly Entry[];
+/** The entries among the lines of a journal. */
+export function logIn<Entry extends object>(directory: string, lines: readonly object[]): readonly Entry[] {
+  const [head, ...rest] = lines;
+  const hasHead = head !== undefined && !('is' in head);
+  return (hasHead ? migrationOf(head, directory).log(rest, () => readExploration(directory)) : lines) as Entry[];
+}

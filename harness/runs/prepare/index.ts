@@ -48,7 +48,9 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   refuseUnreachableStandIns(target, config);
   const workload =
     config.command === undefined
-      ? workloadFor(target, config.workload, known)
+      ? config.isExploration
+        ? workloadToExplore(target, config, known)
+        : workloadFor(target, config.workload, known)
       : workloadOf(config.workload, 'Each run of the command is one customer.', []);
   const registry = withObservedVariants(known, { config, target, workload });
   await refuseWithoutLibraries(target);
@@ -65,7 +67,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
   const prepared: PreparedRun = {
     ...possible,
     // A replay must not go to whatever context is the current one by then.
-    config: found === undefined ? possible.config : { ...possible.config, kubeContext: found.context },
+    config: { ...possible.config, workload: workload.name, ...(found && { kubeContext: found.context }) },
     registry,
     target,
     found,
@@ -74,7 +76,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     workload,
     plan,
     isReplay: (given ?? config.schedule) !== undefined,
-    ...(config.command !== undefined && { awaitsSilent: true }),
+    ...((config.command ?? config.isExploration) && { awaitsSilent: true }),
     fitsLoad: given === undefined && hasOurDefaultLoad(config),
     breaks: partsToBreak(plan.faults, config, target, registry),
   };
@@ -186,10 +188,19 @@ export function defaultWorkloadOf(target: Target, { workloads }: Registry): stri
   return [defaults.workload, allJourneys].find(canRun) ?? defaults.workload;
 }
 
-/** The first workload with scripts that this target can run. */
-export function scriptedWorkloadOf(target: Target, registry: Registry): Workload | undefined {
-  const found = registry.workloads.find((one) => one.scripts !== undefined && obstacleTo(one, target) === undefined);
-  return found && workloadFor(target, found.name, registry);
+/** Unless the user names one: all journeys, or else the first workload with scripts that this target can run. */
+function workloadToExplore(target: Target, { workload, named }: ResolvedConfig, registry: Registry): Workload {
+  const isWanted = ({ name, scripts }: Workload): boolean =>
+    named?.includes('workload') ? name === workload : name === allJourneys || scripts !== undefined;
+  const possible = registry.workloads.filter((one) => isWanted(one) && obstacleTo(one, target) === undefined);
+  const found = possible.find(({ journeys }) => journeys) ?? possible.find(({ scripts }) => scripts);
+  if (found !== undefined) return { journeys: [], ...workloadFor(target, found.name, registry) };
+  throw new UsageError({
+    code: 'unsupported-workload',
+    happened: `${named?.includes('workload') ? `the workload ${workload}` : 'the target'} has no journey to explore`,
+    expected:
+      'a journey that its file exports (docs/guides/journeys.md), a shop (docs/guides/orders.md), or a command: harness explore -- ./place-order.sh',
+  });
 }
 
 /** The reason why this target can't run this workload; `undefined` when it can. */

@@ -47,7 +47,7 @@ export const mayHavePlan = (
   config: ResolvedConfig,
   { workloads, nemeses }: Pick<Registry, 'workloads' | 'nemeses'>,
 ): boolean =>
-  config.isAll === true ||
+  (config.isAll ?? config.isExploration) === true ||
   (config.nemeses.some(({ name }) => membersOfAll.includes(name) || isOnlyPlanned(name, nemeses)) &&
     learnsBaseline({ config, workload: workloads.find(({ name }) => name === config.workload) }));
 

@@ -25,7 +25,7 @@ export interface PreparedRun {
   readonly inapplicable?: readonly { readonly nemesis: string; readonly why: string }[];
   /** The warm-up may lower the rate. */
   readonly fitsLoad?: boolean;
-  /** The command that repeats the run, if that is not `harness test`. */
+  /** The command that repeats the run, if that is a test file. */
   readonly again?: string;
   /**
    * A service without a port gets all the time that nodes have to connect to another, also after a restart. Without a

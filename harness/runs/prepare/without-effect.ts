@@ -76,6 +76,8 @@ const withoutPlan: Reason = ({ config, registry }) =>
   !mayHavePlan(config, registry) && 'the run has no plan of faults, as --nemesis all has';
 const narrowsPlan: Reason = (run) => (run.isReplay ? 'a schedule is replayed as it is' : withoutPlan(run));
 
+const withoutCustomers: Reason = ({ workload }) => workload.journeys === undefined && 'it is for commands and journeys';
+
 const flagReasons: Readonly<Record<string, Reason>> = {
   'docker-base': onlyWith('docker'),
   'kube-context': onlyWith('kubernetes'),
@@ -96,7 +98,11 @@ const flagReasons: Readonly<Record<string, Reason>> = {
   'keep-going': ({ config }) => config.repeat === 1 && 'there is no --repeat',
   'recover-within': ({ config }) => config.checkers?.includes('recovery') === false && '--checkers leaves out recovery',
   horizon: ({ workload }) => workload.journeys === undefined && 'it is for journeys',
-  'accept-file': ({ workload }) => workload.journeys === undefined && 'it is for commands and journeys',
+  'accept-file': withoutCustomers,
+  'allow-writes': withoutCustomers,
+  reset: withoutCustomers,
+  'kill-stores': withoutPlan,
+  'crash-points': withoutPlan,
   'fail-fast': ({ workload, config, registry }) =>
     !(workload.journeys !== undefined && mayHavePlan(config, registry)) &&
     !['write', 'cas', 'txn'].some((f) => Object.hasOwn(workload.functions, f)) &&

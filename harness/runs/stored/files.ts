@@ -30,11 +30,13 @@ export const runFiles = {
   effects: 'effects.json',
   coverage: 'coverage.json',
   linkLoad: 'links.json',
-  /** Of `harness explore`. The second is written line by line. */
+  /** An exploration has it in place of `effects`. */
   exploration: 'exploration.json',
+  /** The journal, written line by line: of an exploration, and of a run under load. */
   trials: 'trials.jsonl',
-  /** The same log of a run under load. */
   attempts: 'attempts.jsonl',
+  /** Beside `begun`, in the folder from which a further lane starts: which lane it is. */
+  lane: 'lane.json',
   verdict: 'verdict.json',
   /** The structured log lines of the nodes, as the target parsed them. */
   events: 'events.jsonl',

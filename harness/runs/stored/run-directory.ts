@@ -65,23 +65,9 @@ export function createRunDirectory(runsDirectory: string, name: string, startedA
 
 /** For a run that is judged again: the files that `saveRun` doesn't write. The nodes' data stay behind. */
 export function copyEvidence(from: string, to: string): void {
-  const { history, traffic, connections, signals, standIns, restarts, clientLog, schedule, settings, control, faults } =
-    runFiles;
+  const { history, traffic, connections, signals, standIns, restarts, clientLog, schedule, control, faults } = runFiles;
   const ofControl = [faults, traffic].map((name) => path.join(control, name));
-  const names = [
-    history,
-    traffic,
-    connections,
-    signals,
-    standIns,
-    restarts,
-    clientLog,
-    schedule,
-    settings,
-    runFiles.attempts,
-    'logs',
-    ...ofControl,
-  ];
+  const names = [history, traffic, connections, signals, standIns, restarts, clientLog, schedule, 'logs', ...ofControl];
   for (const name of names.flatMap((one) => [one, `${one}.gz`]))
     if (existsSync(path.join(from, name)))
       cpSync(path.join(from, name), path.join(to, name), { recursive: true, mode: constants.COPYFILE_FICLONE });

@@ -25,7 +25,14 @@ import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, UsageError } f
 import { compose, type Target } from '../../system/index.ts';
 import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
-import { migrationOf, readEffects, readExploration, settingsIn, versioned } from '../migrations/index.ts';
+import {
+  firstSettingsIn,
+  migrationOf,
+  readEffects,
+  readExploration,
+  settingsIn,
+  versioned,
+} from '../migrations/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
 import { maskedResults, secretsOf } from '../secrets.ts';
@@ -91,7 +98,7 @@ export async function readRun(
   return unlessUnreadable(directory, async () => {
     const json = await readJson(file(runFiles.run));
     const migration = migrationOf(json, directory);
-    const { summary, evidence, ...stored } = runHeader.parse(migration.settings(json));
+    const { summary, evidence, ...stored } = runHeader.parse(migration.settings(json, directory));
     const config = locatedConfig(stored, directory);
     const { controlBug: bug, ...header } = evidence as unknown as EvidenceHeader;
     const complete = (record: TrafficRecord): TrafficRecord => migration.request(record, registry.conventions);
@@ -185,7 +192,7 @@ export async function readRunSetup(
     const stored = realSettings(directory, runHeader.parse(settingsIn(await readJson(file(runFiles.run)), directory)));
     const instead = filesInstead(stored, directory);
     // They have chosen its faults, which its schedule now lists.
-    const { shard, changed, since, ...whole } = stored.config;
+    const { shard, changed, since, recheck, ...whole } = stored.config;
     const config = locatedConfig({ ...stored, config: { ...whole, ...instead } }, directory);
     refuseMissingFiles(config, instead);
     const registry = await withDefinitions(packaged, config);
@@ -202,10 +209,8 @@ export async function readRunSetup(
 
 /** With its real secrets, to continue a run that may never have finished. Throws like `readRunSetup`. */
 export async function readStoredConfig(directory: string, filesInstead: FilesInstead): Promise<ResolvedConfig> {
-  const file = [runFiles.begun, runFiles.run].map((name) => path.join(directory, name)).find((one) => existsSync(one));
-  if (file === undefined) await finishedRunDirectory(directory);
   return unlessUnreadable(directory, async () => {
-    const settings = settingsIn(await readJson(file ?? ''), directory);
+    const settings = firstSettingsIn(directory) ?? (await finishedRunDirectory(directory));
     const stored = realSettings(directory, runHeader.pick({ config: true, workingDirectory: true }).parse(settings));
     const instead = filesInstead(stored, directory);
     const config = locatedConfig({ ...stored, config: { ...stored.config, ...instead } }, directory);

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { hasMask, type Secrets } from '../../../core/secrets/index.ts';
 import { type ResolvedConfig, UsageError } from '../../config/index.ts';
+import { keptSettingsIn } from '../migrations/index.ts';
 import { secretsOf } from '../secrets.ts';
 import { runFiles } from './files.ts';
 
@@ -55,27 +56,31 @@ export function maskedSettings<Given extends Settings>(
 ): Given {
   const masked = secrets.shown(settings);
   const file = path.join(directory, runFiles.settings);
-  // The first are the whole: an exploration has options besides the configuration that it stores at its end.
+  // A run that is judged again has taken over the real ones.
   if (masked !== settings && !existsSync(file)) keep(file, settings);
   return masked;
 }
 
-/** For an exploration that continues another, with these options changed. */
-export function carryOverSettings(from: string, to: string, changed: object): void {
-  const real = kept(path.join(from, runFiles.settings)) as { readonly options?: object } | undefined;
-  if (real !== undefined) keep(path.join(to, runFiles.settings), { ...real, options: { ...real.options, ...changed } });
+function keptSettings(directory: string): Settings | undefined {
+  const real = kept(path.join(directory, runFiles.settings)) as Settings | undefined;
+  return real && keptSettingsIn(real);
+}
+
+/** For a run that is made of another, with these settings changed. */
+export function carryOverSettings(from: string, to: string, change: (config: ResolvedConfig) => ResolvedConfig): void {
+  const real = keptSettings(from);
+  if (real !== undefined) keep(path.join(to, runFiles.settings), { ...real, config: change(real.config) });
 }
 
 /** For running again. Without `data/`, a masked option of the target is taken from the variable of its name. */
 export function realSettings<Given extends Settings>(directory: string, stored: Given): Given {
-  const real = kept(path.join(directory, runFiles.settings)) as Given | undefined;
+  const real = keptSettings(directory);
   if (real !== undefined) return { ...stored, ...real };
   const options = Object.entries(stored.config.targetOptions).map(
     ([name, value]) => [name, hasMask(String(value)) ? (process.env[name] ?? value) : value] as const,
   );
   const settings = { ...stored, config: { ...stored.config, targetOptions: Object.fromEntries(options) } };
-  const { command, reset } = (stored as { options?: { command?: unknown; reset?: unknown } }).options ?? {};
-  if (!hasMask(JSON.stringify([settings.config, command, reset]))) return settings;
+  if (!hasMask(JSON.stringify(settings.config))) return settings;
   const [missing] = options.find(([, value]) => hasMask(String(value))) ?? [];
   throw new UsageError({
     code: 'run-unreadable',

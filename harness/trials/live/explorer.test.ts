@@ -134,7 +134,7 @@ describe('a service with a restart policy', () => {
     const system = (simulated: RunningSystem) => ({
       ...simulated,
       ends: [{ node: 'api-1', exit: '3', how: 'crashed', at: 0, output } as const],
-      close: async () => ({ ...(await simulated.close()), remarks: [remark] }),
+      close: async () => [...(await simulated.close()), remark],
     });
     const { verdict, doubts } = await exploreSimulated(plainShop, { system, only: ['lost-'] });
     expect([verdict, doubts]).toEqual([

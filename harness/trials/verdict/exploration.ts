@@ -1,5 +1,5 @@
 /**
- * What a log has found, as it is stored in `exploration.json`. `checkers/endings/` gives the verdict on that. It can be
+ * What a log has found, as it is stored in `exploration.json`. `checkers/effects/` gives the verdict on that. It can be
  * asked at any moment, and joins lanes and shards.
  */
 import assert from 'node:assert';

@@ -88,9 +88,9 @@ interface Kinds {
     /** The trials that have passed in the run which this one resumes. */
     readonly held: readonly Trial[];
     readonly proofs?: readonly Proof[];
-    /** Under load and in a repository: a digest of the code that it tests. */
+    /** In a repository: a digest of the code that it tests. */
     readonly code?: string;
-    /** Under load, once it is joined to another log: its name, such as `lane-2`. */
+    /** Once it is joined to another log: its name, such as `lane-2`. */
     readonly part?: string;
   };
   learned: Pick<Exploration, 'journeys' | 'masks' | 'testsLeftOut' | 'change'>;

@@ -1,4 +1,4 @@
-/** `--budget` is a limit: the command ends within it and one horizon, whatever it is waiting for. */
+/** `--budget` is a limit: the command ends soon after it, whatever it is waiting for. */
 import { defaults } from '../../../config/index.ts';
 import { mayHavePlan, type PreparedRun, statedHorizonMs } from '../../../runs/index.ts';
 
@@ -14,6 +14,8 @@ export function deadlineMsOf(prepared: PreparedRun): number | undefined {
   const { budgetMs, isTimeOpen, timeMs } = prepared.config;
   if (budgetMs === undefined || !mayHavePlan(prepared.config, prepared.registry)) return undefined;
   const horizonMs = statedHorizonMs(prepared) ?? defaults.horizonMs;
+  // It fills its budget with trials, and `trials/verdict/budget.ts` plans to be done before this.
+  if (prepared.config.isExploration) return budgetMs + 2 * horizonMs;
   // A short budget must not be all ending.
   return budgetMs + (isTimeOpen ? 0 : timeMs) + horizonMs - Math.min(endingMs, horizonMs + budgetMs / 10);
 }

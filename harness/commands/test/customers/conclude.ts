@@ -1,4 +1,4 @@
-/** Makes evidence of the journal of a run: its remarks, its coverage and its effects. */
+/** Makes evidence of the journal of a run under load: its remarks, its coverage and its effects. */
 
 import { tablesOf } from '../../../../checkers/effects/index.ts';
 import { counted } from '../../../../core/util/counted.ts';
@@ -36,9 +36,7 @@ export function conclude(
   const { load, repeat } = context;
   const { notices, doubts, notCompared = [] } = explorationOf(log);
   const unread = notCompared.map(({ name, why }) => `${name} (${why})`).join(', ');
-  const starts = instances.starts > 1 ? [`the system was started ${instances.starts} times`] : [];
   for (const text of notices) remarks.add({ text, preventsValid: false });
-  for (const text of starts) remarks.add({ text, preventsValid: false, isAside: true });
   // On a busy machine, a process may take so long to exit that its end seems to have no fault.
   const victims = crashedByFaultsIn(log);
   remarks.withdraw(({ kind, node = '' }) => kind === 'node-restarted' && victims.includes(node));

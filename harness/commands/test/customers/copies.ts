@@ -2,8 +2,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import type { JourneySource, OpenSource } from '../../../customers/index.ts';
-import { connect, Instance, LineFinder, mendPools } from '../../../learn/index.ts';
-import { type Deployment, deploy, openRun, type Run, stopCopy } from '../../../runs/index.ts';
+import { connect, Instance, LineFinder, mendPools, type RunningSystem } from '../../../learn/index.ts';
+import { type Deployment, deploy, openRun, type Run, stopCopy, takeRemarks, tearDown } from '../../../runs/index.ts';
 import type { Share } from '../parts/index.ts';
 
 export interface Copy {
@@ -33,42 +33,60 @@ export class Copies {
     const { rulings, options, others } = this.#share;
     const access = {
       rulings,
-      allowWrites: false,
+      allowWrites: options.allowWrites === true,
       hasLanes: options.lane !== undefined || others?.areAskedFor === true,
     };
+    const { config, secrets } = run;
+    // Without hooks, it still finds lines in the logs.
+    const lines = LineFinder.of(run.hooks) ?? new LineFinder({ mask: (text) => secrets.shown(text, 'strict') });
     const instance = new Instance({
       ...(await connect(run, deployment, { ...this.#source, open: async () => source }, access)),
-      lines: LineFinder.of(run.hooks),
+      lines: config.findsLines === false ? undefined : lines,
       startedAt: run.openedAt,
-      close: async () => ({ remarks: [], leftovers: [] }),
+      close: () => this.#close(run),
     });
     // It takes its lines from the first lane, or gives up. Until then, the hooks would keep asking whether they are
     // wanted.
     if (options.lane?.isSpare) await instance.system.lines?.end();
-    const { config } = run;
-    // Journeys in code have a dry run for that.
-    if (config.attach && config.command) await mendPools(instance, config, this.#source.journeys);
+    // Under load, journeys in code have a dry run for that.
+    if (config.attach && (config.command ?? config.isExploration))
+      await mendPools(instance, config, this.#source.journeys);
     this.current = { run, deployment, instance, source };
     return this.current;
   }
 
   /** Stops the last copy, unless that is the run's own. */
   async stop(): Promise<void> {
-    const [failure] = this.#later === undefined ? [] : await stopCopy(this.#later);
-    if (failure !== undefined) throw failure;
+    if (this.#later !== undefined) await this.#stop(this.#later);
+  }
+
+  /** A load still needs its last copy for the checks of its journeys, and has all remarks already. */
+  async #close(copy: Run): ReturnType<RunningSystem['close']> {
+    if (!copy.config.isExploration) return [];
+    await this.#stop(copy);
+    return takeRemarks(copy.remarks);
+  }
+
+  async #stop(copy: Run): Promise<void> {
+    const { seen } = this.#share.run;
+    const failures = await (copy.config.isExploration ? tearDown(copy).then(() => []) : stopCopy(copy));
+    seen.leftovers = [...new Set([...seen.leftovers, ...copy.seen.leftovers])];
+    if (failures.length > 0) throw failures[0];
   }
 
   async #replace(number: number): Promise<Pick<Copy, 'run' | 'deployment'>> {
-    const first = this.#first.run;
-    const [failure] = await stopCopy(this.#later ?? first);
-    if (failure !== undefined) throw failure;
-    const directory = path.join(first.directory, `copy-${number}`);
+    const [first, { run: whole, handling }] = [this.#first.run, this.#share];
+    await this.#stop(this.#later ?? first);
+    await handling.renew?.(whole);
+    const directory = path.join(whole.directory, `copy-${number}`);
     mkdirSync(directory);
+    // An exploration may check the whole history of a copy against its stores.
+    const shared = whole.config.isExploration ? undefined : first;
     // A story reads the traffic beside the logs of its nodes.
     const traffic = path.basename(first.traffic.path);
-    symlinkSync(path.join('..', traffic), path.join(directory, traffic));
+    if (shared) symlinkSync(path.join('..', traffic), path.join(directory, traffic));
     const observer = { ...first.observer, phase: () => undefined };
-    const run = openRun(first, { ...first, directory, observer, hooks: undefined }, first);
+    const run = openRun(first, { ...first, signal: whole.signal, directory, observer, hooks: undefined }, shared);
     this.#later = run;
     return { run, deployment: await deploy(run) };
   }

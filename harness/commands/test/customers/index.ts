@@ -1,6 +1,6 @@
 /**
- * A run whose customers are judged by what they leave behind, with no `check`. The scheduler makes its attempts, as it
- * does for `harness explore`. This gives it copies of the system and a plan, and makes evidence of its journal.
+ * A run whose customers get trials. The scheduler makes its attempts. This gives it copies of the system, and a load
+ * with its plan unless it is an exploration.
  */
 
 import { defaults } from '../../../config/index.ts';
@@ -27,49 +27,48 @@ export interface Customers {
 
 /** The system must have had no customer yet. */
 export async function openCustomers(
-  run: Run,
+  first: Run,
   deployment: Deployment,
   source: JourneySource,
   share: Share,
 ): Promise<Customers> {
-  const { config, clock, observer } = run;
-  const { rulings, options, wishes } = share;
+  const { run, rulings, options, wishes, handling } = share;
+  const { config, clock, observer, secrets } = run;
   const known = readKnown(knownFileOf(options.acceptFile));
   const horizonMs = statedHorizonMs(run) ?? defaults.horizonMs;
   const times = timesOf(run, horizonMs, wishes.beganAt);
-  const copies = new Copies({ run, deployment }, source, share);
+  const copies = new Copies({ run: first, deployment }, source, share);
   // A recheck asks whether a finding is still there, and so takes nothing for known.
-  const isRecheck = wishes.recheck !== undefined;
-  const load = new CustomerLoad(run, copies, share, times, (one) => !isRecheck && known.hasViolation(one));
-  const repeat = (trial: string): Repetition => repetitionOf(run, trial, load.stepOf(trial));
-  let shown = '';
-  const status = (phase: string): void => {
-    const describe = (): readonly string[] => [
-      ...progressOf(wired.recorder, { ...options, budgetMs: times.trialsUntilMs }, share.others?.count ?? 1),
-      ...run.activeFaults,
-    ];
-    if (phase !== shown) observer.phase(phase === 'trials' ? 'faults' : phase, describe);
-    shown = phase;
-  };
-  const shared = share.wiring(run, [horizonMs, source.journeys]);
+  const isRecheck = config.recheck !== undefined;
+  const load = config.isExploration
+    ? undefined
+    : new CustomerLoad(run, copies, share, times, (one) => !isRecheck && known.hasViolation(one));
+  const repeat = (trial: string, journey?: string): Repetition =>
+    repetitionOf(run, trial, load ? load.stepOf(trial)?.name : trial, journey);
+  const describe = (): readonly string[] => [
+    ...progressOf(wired.recorder, { ...options, budgetMs: times.trialsUntilMs }, share.others?.count ?? 1),
+    ...(load ? run.activeFaults : []),
+  ];
+  const status = (phase: string): void => share.phases.enter(load && phase === 'trials' ? 'faults' : phase, describe);
+  const ofPlan = load
+    ? { isKnown: known.hasUnderLoad, ...(!isRecheck && { isKnownAt: known.hasAnyAt }) }
+    : { isKnown: known.has, secrets };
+  const shared = share.wiring([repeat('').command, horizonMs, source.journeys], source, () => wired.recorder.log);
+  for (const text of source.notices ?? []) run.remarks.add({ text, preventsValid: false });
   const wired: WiredExploration = wireExploration({
     ...shared,
-    options: {
-      ...{ ...options, ...shared.options, ...times.options },
-      ...{ failFast: config.failFast, clock, status, isKnown: known.hasUnderLoad },
-      ...(!isRecheck && { isKnownAt: known.hasAnyAt }),
-    },
+    options: { ...options, ...shared.options, ...times.options, ...ofPlan, failFast: config.failFast, clock, status },
     ...{ horizonMs, rulings, source, load },
-    canReset: config.attach === undefined,
+    canReset: handling.renew !== undefined,
     async start(number) {
       const copy = await copies.start(number);
-      load.follow(copy);
+      load?.follow(copy);
       return copy.instance;
     },
-    repeat: ({ name }) => repeat(name),
+    repeat: ({ name, journey }) => repeat(name, journey),
     note: observer.note,
     noteFinding: (text) => share.tell({ is: 'sighted', text }),
-    onEntry: followJournal(run, share, load, known),
+    onEntry: followJournal(share, load, known),
   });
   wired.recorder.ask(share.known.resumed?.questions ?? []);
   await wired.instances.open();
@@ -80,18 +79,20 @@ export async function openCustomers(
     close: () => copies.stop(),
     async test() {
       // Journeys in code have had a dry run.
-      if (config.command === undefined) await forgetLastRun(await wired.instances.open());
+      if (load && config.command === undefined) await forgetLastRun(await wired.instances.open());
       await wired.explore().catch((error: unknown) => {
         if (error instanceof Withdrawal) share.tell({ is: 'withdrawn', why: error.message });
         // What was confirmed until then must not be lost.
         else if (!run.signal.aborted) throw error;
-        else if (wired.recorder.log.some((one) => one.is === 'end of trials' && !one.isLast)) {
+        else if (load && wired.recorder.log.some((one) => one.is === 'end of trials' && !one.isLast)) {
           wired.recorder.add({ is: 'overdue' });
           wired.recorder.doubt('the run was stopped before the checks that follow its trials');
         }
       });
-      for (const text of source.notices ?? []) run.remarks.add({ text, preventsValid: false });
-      return conclude(run, wired, { load, repeat, share });
+      const { starts } = wired.instances;
+      if (starts > 1)
+        run.remarks.add({ text: `the system was started ${starts} times`, preventsValid: false, isAside: true });
+      return load ? conclude(run, wired, { load, repeat, share }) : [];
     },
   };
 }

@@ -1,15 +1,16 @@
 /** Writes the journal of a run, and tells at once what an entry means for the user and the other lanes. */
 import type { KnownEndings } from '../../../rulings/index.ts';
-import type { Run } from '../../../runs/index.ts';
 import {
+  addToJournal,
   confirmedBy,
   type Entry,
   entriesOf,
   estimateIn,
   type Log,
-  openJournalOfLoad,
+  resultAfter,
   roughly,
   timeLeftOf,
+  waitingIn,
 } from '../../../trials/index.ts';
 import { planInWords } from '../coverage/index.ts';
 import type { Share } from '../parts/index.ts';
@@ -19,12 +20,12 @@ import type { CustomerLoad } from './load.ts';
 const notableMs = 60_000;
 
 export function followJournal(
-  { directory, secrets, seen, config, observer }: Run,
   share: Share,
-  load: CustomerLoad,
+  load: CustomerLoad | undefined,
   known: KnownEndings,
 ): (entry: Entry, log: Log) => void {
-  const journal = openJournalOfLoad(directory, secrets);
+  const { secrets, seen, config, observer } = share.run;
+  const journal = (entries: Log): void => addToJournal(share.run, entries);
   let [isPlanned, isMeasured] = [false, false];
 
   function onPlanned(log: Log): void {
@@ -34,14 +35,16 @@ export function followJournal(
     const time = `about ${roughly(timeLeftOf(estimate, 1))} in one lane if all pass, and longer for each finding`;
     const passed = entriesOf(log, 'began')[0]?.held.length ?? 0;
     const text = `the plan: ${total} faults, ${passed > 0 ? `of which ${passed} have passed earlier; the rest takes ` : ''}${time}`;
-    share.tell({ is: 'planned' });
-    share.wishes.onPlanned?.(secrets.shown(`${planInWords(load.planned)}\n${text}\n`));
-    if (share.wishes.onPlanned) share.stop('it is a dry run');
-    else if (total - done > 1) observer.note(text);
+    const { onPlanned: print } = share.wishes;
+    share.markPlanned();
+    print?.(secrets.shown(`${load ? planInWords(load.planned) : `${waitingIn(log).join('\n')}\n`}\n${text}\n`));
+    if (print) share.stop('it is a dry run');
+    // An exploration announces its plan by itself.
+    else if (load && total - done > 1) observer.note(text);
   }
 
   function onTried({ trial, atMs }: Entry<'tried'>, log: Log): void {
-    if (load.screeningOf(trial) === 'undecided') return;
+    if (load === undefined || load.screeningOf(trial) === 'undecided') return;
     const ids = entriesOf(log, 'attempted').flatMap((one) => (one.trial === trial ? (one.faults ?? []) : []));
     const { result, violations = [] } = load.storms.judgementOf(trial) ?? {};
     const faults = seen.faults.filter(({ id }) => ids.includes(id));
@@ -60,10 +63,12 @@ export function followJournal(
 
   return (entry, log) => {
     journal([entry]);
-    if (entry.is === 'planned' && load.hasPlanned && !isPlanned) onPlanned(log);
+    if (entry.is === 'planned' && load?.hasPlanned !== false && !isPlanned) onPlanned(log);
     if (entry.is === 'end of trials' && entry.isLast) share.markOver();
     if (entry.is === 'tried') onTried(entry, log);
     const text = confirmedBy(entry, log, known.has);
     if (text !== undefined) share.tell({ is: 'confirmed', text });
+    const result = config.verbose && load === undefined ? resultAfter(entry, log) : undefined;
+    if (result !== undefined) observer.note(result);
   };
 }

@@ -229,7 +229,7 @@ export class CustomerLoad implements Load {
   }
 
   readonly #forRecheck = (entries: readonly Entry[]): readonly Entry[] => {
-    const { recheck } = this.#share.wishes;
+    const { rechecking: recheck } = this.#share.known;
     if (recheck === undefined) return entries;
     const isOwn = isRechecked(
       recheck,

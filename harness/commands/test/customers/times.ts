@@ -19,6 +19,7 @@ export interface Times {
 export function timesOf(run: Run, horizonMs: number, beganAt: number | undefined): Times {
   const { clock, plan, config } = run;
   const spentMs = beganAt === undefined ? 0 : Date.parse(clock.startedAtIso) - beganAt;
+  if (config.isExploration) return { trialsUntilMs: config.budgetMs, options: { budgetMs: config.budgetMs, spentMs } };
   const deadlineMs = deadlineMsOf(run);
   const budgetMs = deadlineMs && deadlineMs - horizonMs - plan.cleanAfterMs - lastCustomersMs;
   return {

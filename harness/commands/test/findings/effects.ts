@@ -1,6 +1,11 @@
 /** What the journal of a run says of its customers, as the checkers read it. */
-import { type CustomerRecord, type EffectsEvidence, effectFindingOf } from '../../../../core/evidence/effects.ts';
-import { type Ending, type Exploration, questionsOf } from '../../../../core/evidence/exploration.ts';
+import {
+  type CustomerRecord,
+  doubtsIn,
+  type EffectsEvidence,
+  effectFindingOf,
+} from '../../../../core/evidence/effects.ts';
+import type { Ending, Exploration } from '../../../../core/evidence/exploration.ts';
 import { bestExamples } from '../../../../core/evidence/proof-examples.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { entriesOf, explorationOf, type Log, lanesIn, standingIn } from '../../../trials/index.ts';
@@ -32,7 +37,7 @@ export function effectsIn(log: Log): Omit<EffectsEvidence, 'compared' | 'summed'
     horizonMs: judged.horizonMs,
     customers: lanes.flatMap(customersIn),
     findings,
-    doubts: [...judged.doubts, ...(judged.needs ?? []), ...questionsOf(judged).map(({ text }) => text)],
+    doubts: doubtsIn(judged),
     judged,
     ...(ofProofs.length > 0 && { examples: ofProofs }),
   };

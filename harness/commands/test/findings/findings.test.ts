@@ -16,18 +16,17 @@ import { registry } from '../../../registry.ts';
 import { knownFileOf, readKnown, recordKnown } from '../../../rulings/index.ts';
 import {
   checkLimits,
-  countOperations,
   createRunDirectory,
-  identify,
   type RunIo,
   readRun,
   runFiles,
   startRunClock,
   writeReports,
 } from '../../../runs/index.ts';
-import { type Log, openJournalOfLoad, unplaced } from '../../../trials/index.ts';
+import { identify } from '../../../runs/judge/summary.ts';
+import { addToJournal, type Log, unplaced } from '../../../trials/index.ts';
 import type { Fact } from '../../../trials/verdict/index.ts';
-import { effectsIn, idOfStorm, type JudgedStorm, judgeStorm, narrowedTo, StoredLoad, withFindings } from './index.ts';
+import { effectsIn, idOfStorm, type JudgedStorm, judgeStorm, narrowedTo, StoredRun, withFindings } from './index.ts';
 
 const io = { stdout() {}, stderr() {}, colour: false } as unknown as RunIo;
 const checkers = registry.checkers.filter(({ name }) => ['effects', 'storms', 'log-pattern'].includes(name));
@@ -129,15 +128,21 @@ function team() {
       judgement: { exitCode },
     } = await withFindings(run as never, given, { verdict, thresholds: [], exitCode: -1 }, recheck, ofLane?.violations);
     writeFileSync(path.join(directory, runFiles.history), '');
-    openJournalOfLoad(directory, secrets)(log);
-    const summary = { ...identify(run), stats: countOperations([], 0, 0), thresholds: [], remarks: [], exitCode };
+    addToJournal(run, log);
+    const summary = {
+      ...identify(run),
+      stats: { ops: {}, opsPerSecond: 0, missed: 0 },
+      thresholds: [],
+      remarks: [],
+      exitCode,
+    };
     await writeReports(run, { verdict, evidence, run: summary }, io, []);
     return {
       exitCode,
       directory,
       recording,
       judged: evidence.effects?.judged as Exploration,
-      stored: async () => StoredLoad.open(await readRun(directory, registry)),
+      stored: async () => StoredRun.open(await readRun(directory, registry)),
     };
   }
   const record = async (load: Load) =>

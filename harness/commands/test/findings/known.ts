@@ -1,18 +1,17 @@
-/** The verdict that a load would have without some of its findings. */
+/** The verdict that a run would have without some of its findings. */
 import { type Checker, composeVerdict } from '../../../../checkers/index.ts';
 import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import { type Exploration, questionsOf } from '../../../../core/evidence/exploration.ts';
 import type { RunEvidence } from '../../../../core/evidence/index.ts';
+import { judgedIn } from '../../../../core/evidence/run.ts';
 import type { RunVerdict, Verdict } from '../../../../core/history/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { knownFileOf, readKnown, withoutKnown } from '../../../rulings/index.ts';
 import { checkLimits, mindingMistakes } from '../../../runs/index.ts';
 import { withoutViolations } from './of-checkers.ts';
 
-type Effects = EffectsEvidence & { readonly judged: Exploration };
-
-export interface CheckedLoad {
-  readonly evidence: RunEvidence & { readonly effects: Effects };
+export interface CheckedRun {
+  readonly evidence: RunEvidence;
   readonly verdict: RunVerdict;
   readonly checkers: readonly Checker[];
   readonly secrets: Secrets;
@@ -22,25 +21,26 @@ export interface CheckedLoad {
 export const marked = (judged: Exploration, secrets: Secrets): Exploration =>
   readKnown(knownFileOf(judged.acceptFile)).mark(secrets.shown(judged));
 
-export async function verdictOfNew(load: CheckedLoad): Promise<Verdict> {
-  const { judged } = load.evidence.effects;
-  return (judged.known === undefined ? load.verdict : await verdictWith(withoutKnown(judged), load)).verdict;
+export async function verdictOfNew(run: CheckedRun): Promise<Verdict> {
+  const judged = judgedIn(run.evidence);
+  return (judged?.known === undefined ? run.verdict : await verdictWith(withoutKnown(judged), run)).verdict;
 }
 
-const readersOfEffects = ['effects', 'recovery'];
+const readersOfEffects = ['effects', 'endings', 'recovery'];
 
 /** `left`: the endings and questions that count. The checkers that read none of them keep their results. */
 export async function verdictWith(
   left: Exploration,
-  { evidence, verdict, checkers, secrets }: CheckedLoad,
+  { evidence, verdict, checkers, secrets }: CheckedRun,
 ): Promise<RunVerdict> {
   const { effects } = evidence;
-  const mistakes = effects.isAfterMistake ? [{ text: '', preventsValid: true, preventsInvalid: true as const }] : [];
+  const all = judgedIn(evidence) ?? left;
+  const mistakes = effects?.isAfterMistake ? [{ text: '', preventsValid: true, preventsInvalid: true as const }] : [];
   const again = Object.entries(verdict.checkers).map(([name, result]): Checker => {
     const checker = checkers.find((one) => one.name === name);
     if (checker && readersOfEffects.includes(name)) return mindingMistakes(checker, mistakes);
     const isIn = ({ endings }: Exploration): boolean => endings.some((one) => one.checker === name);
-    const isSettled = isIn(effects.judged) && !isIn(left);
+    const isSettled = isIn(all) && !isIn(left);
     return {
       name,
       question: result.question,
@@ -48,17 +48,18 @@ export async function verdictWith(
       check: () => (isSettled ? withoutViolations(name, result, evidence) : result),
     };
   });
-  const now = await composeVerdict({ ...evidence, effects: reducedTo(left, effects, secrets) }, again, checkLimits);
+  const reduced = effects ? { effects: reducedTo(left, all, effects, secrets) } : { exploration: left };
+  const now = await composeVerdict({ ...evidence, ...reduced }, again, checkLimits);
   return { ...now, notExercised: { ...verdict.notExercised, ...now.notExercised } };
 }
 
-function reducedTo(left: Exploration, effects: Effects, secrets: Secrets): Effects {
+function reducedTo(left: Exploration, all: Exploration, effects: EffectsEvidence, secrets: Secrets): EffectsEvidence {
   const partsOf = (one: Exploration): readonly string[] => [
     ...one.endings.map(({ id }) => id),
     ...questionsOf(one).map(({ text }) => text),
   ];
   const kept = new Set(partsOf(left));
-  const dropped = new Set(partsOf(effects.judged).filter((part) => !kept.has(part)));
+  const dropped = new Set(partsOf(all).filter((part) => !kept.has(part)));
   return {
     ...effects,
     judged: left,

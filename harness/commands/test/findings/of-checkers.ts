@@ -119,6 +119,7 @@ const complaintsIn = ({ output = [], nodes }: RunEvidence): readonly Violation[]
   });
 
 export function withViolations(judged: Exploration, violations: readonly Violation[]): Exploration {
+  if (violations.length === 0) return judged;
   const [{ name: journey } = assert.fail('a recording has a journey')] = judged.journeys;
   const unaimed: Trial = {
     name: `${journey}: ${anyFault}`,

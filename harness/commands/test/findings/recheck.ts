@@ -1,18 +1,20 @@
-/** `harness test --recheck`: which faults are injected again, and what they have shown. */
+/** `--recheck`: which faults are injected again, and what they have shown. */
 import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { type Finding, findingsWithIds } from '../../../../reports/findings/index.ts';
 import { membersOfAll, type ResolvedConfig } from '../../../config/index.ts';
 import { type PlannedTrial, seamName } from '../../../plan/index.ts';
-import { type Recheck, resultsOfRecheck } from '../../../trials/index.ts';
+import { type Log, lanesIn, type Recheck, recheckedIn } from '../../../trials/index.ts';
 import type { NamedFaults } from './effects.ts';
-import { type CheckedLoad, verdictWith } from './known.ts';
+import { type CheckedRun, verdictWith } from './known.ts';
 
-/** Keeps the nemeses that have shown these findings, or all if one of them can't be told. */
-export function narrowedTo(findings: readonly Finding[], config: ResolvedConfig, recording: object): ResolvedConfig {
+/** Keeps the trials or the nemeses that have shown these findings, or all nemeses if one of them can't be told. */
+export function narrowedTo(findings: readonly Finding[], config: ResolvedConfig, recording?: object): ResolvedConfig {
+  const trials = findings.flatMap((finding) => finding.trials);
+  if (config.isExploration) return { ...config, only: [...new Set(trials.map(({ name }) => name))] };
   const { faults } = recording as NamedFaults;
-  const shown = findings
-    .flatMap(({ trials }) => trials)
-    .map(({ name, journey }) => faults.find((one) => [one.name, `${journey}: ${one.name}`].includes(name))?.nemesis);
+  const shown = trials.map(
+    ({ name, journey }) => faults.find((one) => [one.name, `${journey}: ${one.name}`].includes(name))?.nemesis,
+  );
   const names = config.nemeses.map(({ name }) => name);
   if (config.schedule !== undefined || !shown.every((one) => one !== undefined && names.includes(one))) return config;
   // `all` always means all its members, and a pattern of `--only` must still match a fault.
@@ -44,11 +46,19 @@ export function isRechecked({ earlier, ids }: Recheck, planned: readonly Planned
 }
 
 /** A finding also goes if no customer was served, or a fault has missed. So all else about the run must be valid. */
-export async function rechecked(load: CheckedLoad, recheck: Recheck): Promise<Exploration> {
-  const { judged } = load.evidence.effects;
-  const rest = await verdictWith({ ...judged, endings: [], trials: [], questions: [] }, load);
+export async function rechecked(
+  judged: Exploration,
+  run: CheckedRun,
+  recheck: Recheck,
+  log: Log,
+): Promise<Exploration> {
+  const rest = await verdictWith({ ...judged, endings: [], trials: [], questions: [] }, run);
   const doubts = Object.entries(rest.checkers).flatMap(([name, { verdict, summary }]) =>
-    verdict === 'valid' ? [] : `${name} is ${verdict}: ${summary.replace(/\.$/, '')}`,
+    // That one knows only what the journal has, and that is asked below.
+    verdict === 'valid' || name === 'endings' ? [] : `${name} is ${verdict}: ${summary.replace(/\.$/, '')}`,
   );
-  return { ...judged, rechecked: resultsOfRecheck({ ...judged, doubts: [...judged.doubts, ...doubts] }, recheck) };
+  return {
+    ...judged,
+    rechecked: recheckedIn({ ...judged, doubts: [...judged.doubts, ...doubts] }, recheck, lanesIn(log)[0]),
+  };
 }

@@ -1,76 +1,92 @@
-/** Judges a finished load again, by what the accept file and the known file say now. It starts nothing. */
+/** Judges a finished run again, by what the accept file and the known file say now. It starts nothing. */
 import assert from 'node:assert';
-import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
 import type { Exploration } from '../../../../core/evidence/exploration.ts';
+import { judgedIn, type RunEvidence, withJudged } from '../../../../core/evidence/run.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
+import { defined } from '../../../../core/util/defined.ts';
 import type { ResolvedConfig } from '../../../config/index.ts';
 import { readRulings } from '../../../rulings/index.ts';
 import {
+  carryOverSettings,
   copyEvidence,
   createRunDirectory,
   exitCodeOf,
   type FinishedRun,
   type Registry,
+  type Run,
   type RunIo,
   type RunResult,
   secretsOfStored,
   startRunClock,
   writeReports,
 } from '../../../runs/index.ts';
-import { type Log, readJournalOfLoad, rejudge } from '../../../trials/index.ts';
+import { addToJournal, explorationOf, type Log, readJournal, rejudge } from '../../../trials/index.ts';
 import { effectsIn } from './effects.ts';
 import { marked, verdictOfNew, verdictWith } from './known.ts';
 import { storedViolationsIn, withViolations } from './of-checkers.ts';
 
-type Judged = EffectsEvidence & { readonly judged: Exploration };
+/** Begins a new run that makes no trial, with the evidence and the journal of a stored one. */
+export async function openSequel(
+  from: string,
+  config: ResolvedConfig,
+  secrets: Secrets,
+): Promise<Pick<Run, 'directory' | 'clock'>> {
+  const clock = startRunClock();
+  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
+  copyEvidence(from, directory);
+  const changed = defined({ acceptFile: config.acceptFile, shard: config.shard });
+  carryOverSettings(from, directory, ({ shard, ...real }) => ({ ...real, ...changed }));
+  addToJournal({ directory, config, secrets }, await readJournal(from));
+  return { directory, clock };
+}
 
-export class StoredLoad {
+export class StoredRun {
   readonly acceptFile: string;
   readonly #run: FinishedRun;
   readonly #secrets: Secrets;
-  readonly #stored: Judged;
+  readonly #stored: Exploration;
   readonly #log: Log;
 
   /** Without an accept file, it takes that of the run. */
-  static async open(run: FinishedRun, acceptFile?: string): Promise<StoredLoad> {
-    return new StoredLoad(run, await readJournalOfLoad(run.report.run.runDirectory), acceptFile);
+  static async open(run: FinishedRun, acceptFile?: string): Promise<StoredRun> {
+    return new StoredRun(run, await readJournal(run.report.run.runDirectory), acceptFile);
   }
 
   private constructor(run: FinishedRun, log: Log, acceptFile?: string) {
-    const { effects } = run.report.evidence;
-    assert(effects?.judged && effects.recording, 'the run has a recording');
     this.#run = run;
-    this.#stored = effects as Judged;
+    this.#stored = judgedIn(run.report.evidence) ?? assert.fail('the run has judged its customers');
     this.#log = log;
     this.#secrets = secretsOfStored(run);
-    this.acceptFile = acceptFile ?? effects.judged.acceptFile;
+    this.acceptFile = acceptFile ?? this.#stored.acceptFile;
   }
 
-  /** Its endings have masks in place of secrets, and are not marked as known. */
-  judge(): Judged {
-    const stored = this.#stored;
+  /** The endings have masks in place of secrets, and are not marked as known. */
+  judge(): { readonly evidence: RunEvidence; readonly judged: Exploration } {
+    const { evidence } = this.#run.report;
     const rulings = readRulings(this.acceptFile, this.#secrets);
-    const now = effectsIn(rejudge(this.#log, rulings, this.acceptFile));
-    const judged = withViolations(now.judged, storedViolationsIn(stored.judged));
-    const compared = stored.compared.filter((table) => !rulings.isIgnored(table));
-    return { ...stored, compared, ...now, judged: this.#secrets.shown(judged) };
+    const log = rejudge(this.#log, rulings, this.acceptFile);
+    const effects = evidence.effects && {
+      ...evidence.effects,
+      ...effectsIn(log),
+      compared: evidence.effects.compared.filter((table) => !rulings.isIgnored(table)),
+    };
+    const judged = withViolations(effects?.judged ?? explorationOf(log), storedViolationsIn(this.#stored));
+    return { evidence: { ...evidence, ...defined({ effects }) }, judged: this.#secrets.shown(judged) };
   }
 
   /** Stores the new verdict as a new run, with these settings changed. */
   async publish(changed: Partial<ResolvedConfig>, registry: Registry, io: RunIo): Promise<RunResult> {
     const [{ report }, secrets] = [this.#run, this.#secrets];
     const config = { ...this.#run.config, ...changed };
-    const effects = this.judge();
-    const judged = marked(effects.judged, secrets);
-    const evidence = { ...report.evidence, effects: { ...effects, judged } };
-    const load = { evidence, verdict: report.verdict, checkers: registry.checkers, secrets };
-    const verdict = await verdictWith(judged, load);
-    const exitCode = exitCodeOf(await verdictOfNew({ ...load, verdict }), config, report.run.thresholds);
-    const clock = startRunClock();
-    const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
-    copyEvidence(report.run.runDirectory, directory);
+    const now = this.judge();
+    const judged = marked(now.judged, secrets);
+    const evidence = withJudged(now.evidence, judged);
+    const checked = { evidence, verdict: report.verdict, checkers: registry.checkers, secrets };
+    const verdict = await verdictWith(judged, checked);
+    const exitCode = exitCodeOf(await verdictOfNew({ ...checked, verdict }), config, report.run.thresholds);
+    const place = await openSequel(report.run.runDirectory, config, secrets);
     // It keeps its time of start, by which stories place the lines of logs.
-    const run = { ...report.run, runDirectory: directory, exitCode };
-    return writeReports({ config, registry, clock, directory, secrets }, { verdict, evidence, run }, io, []);
+    const run = { ...report.run, runDirectory: place.directory, exitCode };
+    return writeReports({ config, registry, secrets, ...place }, { verdict, evidence, run }, io, []);
   }
 }

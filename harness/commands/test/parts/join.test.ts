@@ -9,7 +9,7 @@ import { noEvidence } from '../../../../core/evidence/run.ts';
 import type { CheckResult, Verdict } from '../../../../core/history/index.ts';
 import { resolveForTest } from '../../../config/test-support/index.ts';
 import { secretsOf } from '../../../runs/index.ts';
-import { type Log, openJournalOfLoad } from '../../../trials/index.ts';
+import { addToJournal, type Log } from '../../../trials/index.ts';
 import { type Blueprint, plainShop } from '../../../trials/live/test-support/blueprints.ts';
 import { exploreSimulated, lostCharge } from '../../../trials/live/test-support/index.ts';
 import { simulatedLoad } from '../../../trials/live/test-support/load.ts';
@@ -52,7 +52,7 @@ async function joined(
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-join-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [log, secrets] = [await logOf(plainShop), secretsOf(resolveForTest())];
-  openJournalOfLoad(directory, secrets)(log);
+  addToJournal({ directory, config: {}, secrets }, log);
   writeFileSync(path.join(directory, 'schedule.json'), '{ "faults": [] }');
   const evidence = {
     ...{ ...noEvidence, workload: 'command' },
@@ -67,7 +67,10 @@ async function joined(
     entries: [entry('a', 'left out', owner), entry('b', 'hit')],
     ...other,
   };
-  return join({ directory, evidence, verdict, checkers: [effects, efficacy], secrets }, [part], whole, gaps);
+  return join({ directory, config: {}, evidence, verdict, checkers: [effects, efficacy], secrets }, [part], whole, {
+    choice: { only: [], skip: [] },
+    gaps,
+  });
 }
 
 it('is valid if each trial has passed in some part', async () => {
@@ -115,7 +118,7 @@ it.each([
 
 it('keeps the doubt of another part about its recovery, for when the checkers are asked again', async () => {
   const { evidence } = await joined({ verdict: saying({ recovery: result('unknown') }) });
-  expect(evidence.effects.doubts).toEqual(['another part of the plan has not seen its system recover']);
+  expect(evidence.effects?.doubts).toEqual(['another part of the plan has not seen its system recover']);
 });
 
 it('has the finding of another part, with a fault and a customer of that', async () => {
@@ -125,7 +128,7 @@ it('has the finding of another part, with a fault and a customer of that', async
   });
   const ofPart = expect.stringMatching(/^lane-2\//);
   expect(verdict.verdict).toBe('invalid');
-  expect(evidence.effects.findings).toMatchObject([
+  expect(evidence.effects?.findings).toMatchObject([
     { kind: 'doubled', part: 'lane-2', fault: ofPart, customer: ofPart },
   ]);
 });

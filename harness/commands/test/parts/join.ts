@@ -9,15 +9,17 @@ import type { RunEvidence } from '../../../../core/evidence/index.ts';
 import type { CheckResult, RunVerdict } from '../../../../core/history/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import type { SchedulePlan } from '../../../../nemesis/index.ts';
+import type { ResolvedConfig } from '../../../config/index.ts';
 import { checkLimits, mindingMistakes, runFiles } from '../../../runs/index.ts';
-import { entriesOf, explorationOf, type Log, openJournalOfLoad } from '../../../trials/index.ts';
+import { addToJournal, entriesOf, explorationOf, type Fact, type Log } from '../../../trials/index.ts';
 import { effectsIn, idOfStorm, type NamedFaults, storedViolationsIn, type Violation } from '../findings/index.ts';
 import { logOfPart, type Part } from './part.ts';
 
 export interface Base {
   /** Its journal and its schedule get those of the parts. */
   readonly directory: string;
-  readonly evidence: RunEvidence & { readonly effects: EffectsEvidence };
+  readonly config: Pick<ResolvedConfig, 'isExploration'>;
+  readonly evidence: RunEvidence;
   readonly verdict: RunVerdict;
   /** Those that the run asks. */
   readonly checkers: readonly Checker[];
@@ -33,35 +35,25 @@ export interface Joined extends Pick<Base, 'evidence' | 'verdict'> {
 }
 
 /** They judge the whole from its journal and its coverage. Any other has judged each part by itself. */
-const ofWhole = ['effects', 'efficacy', 'recovery'];
+const ofWhole = ['effects', 'endings', 'efficacy', 'recovery'];
 
-/** `whole`: all such parts should be here now. `gaps`: why they are not, as clauses. */
+/** `whole`: all such parts should be here now, and have made the trials of `choice`. `gaps`: why not, as clauses. */
 export async function join(
   base: Base,
   parts: readonly Part[],
   whole: NonNullable<CoverageEntry['elsewhere']>,
-  gaps: readonly string[] = [],
+  { choice, gaps }: Omit<Fact<'joined'>, 'is'>,
 ): Promise<Joined> {
   const { directory, evidence: own, secrets } = base;
-  const choice = { only: [], skip: [] };
-  openJournalOfLoad(directory, secrets)([...parts.flatMap(entriesOfPart), { is: 'joined', atMs: 0, choice, gaps }]);
-  joinSchedules(path.join(directory, runFiles.schedule), parts);
+  addToJournal(base, [...parts.flatMap(entriesOfPart), { is: 'joined', atMs: 0, choice, gaps }]);
+  if (own.effects) joinSchedules(path.join(directory, runFiles.schedule), parts);
   // From the file, so that names have the same masks in all parts.
   const log = await logOfPart(directory);
-  const ofParts = parts.flatMap(({ effects }) => effects ?? []);
-  const compared = [...new Set([own.effects, ...ofParts].flatMap((one) => one.compared))];
-  const named = [...(own.effects.recording as NamedFaults).faults, ...parts.flatMap((part) => part.named)];
-  const effects = {
-    ...own.effects,
-    ...effectsIn(log),
-    compared,
-    summed: own.effects.summed.filter((table) => !compared.includes(table)),
-    recording: { faults: named },
-    ...(ofParts.some(({ isAfterMistake }) => isAfterMistake) && { isAfterMistake: true as const }),
+  const evidence = {
+    ...own,
+    ...(own.effects ? { effects: joinedEffects(own.effects, parts, log) } : { exploration: explorationOf(log) }),
+    ...(own.coverage && { coverage: joinedCoverage(secrets.shown(own.coverage), parts, whole) }),
   };
-  const coverage = own.coverage && joinedCoverage(secrets.shown(own.coverage), parts, whole);
-  const evidence = { ...own, effects, ...(coverage && { coverage }) };
-
   const earlier = entriesOf(log, 'began').flatMap(({ proofs = [] }) => proofs.map(({ results = {} }) => results));
   const inParts = `the plan was made in ${parts.length + 1} ${whole}s; the timeline, the load graph and the signals are those of the first`;
   const ofStorms = [base.verdict.checkers, ...parts.map(({ verdict }) => verdict?.checkers), ...earlier].flatMap(
@@ -70,9 +62,22 @@ export async function join(
   return {
     evidence,
     verdict: await joinedVerdict({ ...base, evidence }, [...parts.map(resultsOf), ...earlier], ofStorms),
-    violations: ofParts.flatMap(({ judged }) => (judged ? storedViolationsIn(judged) : [])),
+    violations: parts.flatMap(({ effects }) => (effects?.judged ? storedViolationsIn(effects.judged) : [])),
     inParts,
-    remarks: [...(parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
+    remarks: [...(own.effects && parts.length > 0 ? [inParts] : []), ...explorationOf(log).notices],
+  };
+}
+
+function joinedEffects(own: EffectsEvidence, parts: readonly Part[], log: Log): EffectsEvidence {
+  const ofParts = parts.flatMap(({ effects }) => effects ?? []);
+  const compared = [...new Set([own, ...ofParts].flatMap((one) => one.compared))];
+  return {
+    ...own,
+    ...effectsIn(log),
+    compared,
+    summed: own.summed.filter((table) => !compared.includes(table)),
+    recording: { faults: [...(own.recording as NamedFaults).faults, ...parts.flatMap((part) => part.named)] },
+    ...(ofParts.some(({ isAfterMistake }) => isAfterMistake) && { isAfterMistake: true as const }),
   };
 }
 
@@ -155,7 +160,7 @@ async function joinedVerdict(
   others: readonly Results[],
   ofStorms: readonly CheckResult[],
 ): Promise<RunVerdict> {
-  const mistakes = evidence.effects.isAfterMistake
+  const mistakes = evidence.effects?.isAfterMistake
     ? [{ text: '', preventsValid: true, preventsInvalid: true as const }]
     : [];
   const again = checkers.filter(({ name }) => ofWhole.includes(name)).map((one) => mindingMistakes(one, mistakes));

@@ -8,7 +8,7 @@ import type { FaultRecord } from '../../../../core/evidence/index.ts';
 import type { RunVerdict } from '../../../../core/history/index.ts';
 import type { PlannedFault, SchedulePlan } from '../../../../nemesis/index.ts';
 import { readEffects, runFiles } from '../../../runs/index.ts';
-import { type Log, readJournalOfLoad } from '../../../trials/index.ts';
+import { type Log, type OtherLane, readJournal, seenFrom } from '../../../trials/index.ts';
 import { inPart, type NamedFaults } from '../findings/index.ts';
 
 export interface Part {
@@ -25,7 +25,7 @@ export interface Part {
 }
 
 export async function logOfPart(directory: string, name?: string): Promise<Log> {
-  const log = existsSync(path.join(directory, runFiles.attempts)) ? await readJournalOfLoad(directory) : [];
+  const log = await readJournal(directory);
   if (name === undefined) return log;
   return log.map((one) => (one.is === 'began' ? { ...one, part: one.part ? inPart(name, one.part) : name } : one));
 }
@@ -49,6 +49,12 @@ export async function readPart(directory: string, name: string): Promise<Part> {
     named: ((effects?.recording as NamedFaults | undefined)?.faults ?? []).map(renamed),
     schedule: (read<SchedulePlan>(runFiles.schedule)?.faults ?? []).map(renamed),
   };
+}
+
+/** `first`: the directory of the first lane. */
+export async function readLane({ run, index, beganAfterMs }: OtherLane, first: string): Promise<Part> {
+  const part = await readPart(run, `lane-${index}`);
+  return { ...part, log: seenFrom(await readJournal(first), part.log, beganAfterMs) };
 }
 
 /** The folders in a run's directory that are named like `lane-2` or `copy-3`. */

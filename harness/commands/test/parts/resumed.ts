@@ -1,7 +1,9 @@
 /** `--resume`: the trials that an earlier run has passed. It may have been stopped, or killed. */
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import type { Rulings } from '../../../../checkers/effects/index.ts';
 import type { Question, Trial } from '../../../../core/evidence/exploration.ts';
+import { type ExploreOptions, isWholeName } from '../../../plan/index.ts';
 import { type PreparedRun, readNodeLogs } from '../../../runs/index.ts';
 import { entriesOf, type Log, lanesIn, type Proof, stillHeldIn } from '../../../trials/index.ts';
 import { inPart } from '../findings/index.ts';
@@ -35,7 +37,7 @@ export async function readResumed(
   }
   const planned = runs.filter((one) => one.log.some(({ is }) => is === 'planned'));
   const log = planned.flatMap((one) => one.log);
-  const isOfOtherCode = own.length > 0 && entriesOf(own, 'began')[0]?.code !== code;
+  const isOfOtherCode = (entriesOf(own, 'began')[0]?.code ?? code) !== code;
   // No checker has read the output of a run that was killed, and no threshold its measures.
   const killed = planned.filter((one) => !one.log.some(({ is }) => is === 'ended'));
   let isClean = log.length > 0 && !isOfOtherCode && !entriesOf(log, 'ended').some(({ isSpoilt }) => isSpoilt);
@@ -51,7 +53,9 @@ export async function readResumed(
       .map((proof) => [proof.trial, proof]),
   );
   for (const { trial } of entriesOf(log, 'refuted')) proofs.delete(trial);
-  const done = isClean ? stillHeldIn(log, rulings, acceptFile).filter(({ name }) => proofs.has(name)) : [];
+  // An exploration has no coverage that would need the proof of a fault.
+  const isProven = ({ name }: Trial): boolean => config.isExploration ?? proofs.has(name);
+  const done = isClean ? stillHeldIn(log, rulings, acceptFile).filter(isProven) : [];
   const asked = done.length === 0 ? [] : entriesOf(log, 'question').filter(({ name }) => !rulings.isIgnored(name));
   const questions = asked.map(({ name, text }) => ({ name, text }));
   return { done, proofs: [...proofs.values()], questions, isOfOtherCode };
@@ -65,4 +69,24 @@ function proofsIn(lane: Log): readonly Proof[] {
     faults: faults.map((fault) => ({ ...fault, id: inPart(name, fault.id) })),
     ...(results && { results }),
   }));
+}
+
+const earlierRunsMax = 20;
+
+/** The runs whose lessons may do for the run in `directory`, the best first. */
+export function runsToLearnFrom(
+  directory: string,
+  { only, changed }: ExploreOptions,
+  resumed?: string,
+): readonly string[] {
+  if (resumed !== undefined) return [resumed];
+  // Lessons have the marks of the change that they were learned for.
+  if (only.length === 0 || !only.every(isWholeName) || changed !== undefined) return [];
+  const runs = path.dirname(directory);
+  const names = readdirSync(runs, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
+  return names
+    .sort()
+    .slice(-earlierRunsMax)
+    .reverse()
+    .map((name) => path.join(runs, name));
 }

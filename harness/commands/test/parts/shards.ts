@@ -1,22 +1,20 @@
 /** `harness report` of the shards of a plan. The result is a new run. */
 import assert from 'node:assert';
+import { judgedIn, withJudged } from '../../../../core/evidence/run.ts';
 import { maxOf } from '../../../../core/util/extremes.ts';
 import { type ResolvedConfig, replayCommand } from '../../../config/index.ts';
 import {
   checkersOf,
-  copyEvidence,
-  createRunDirectory,
   exitCodeOf,
   type FinishedRun,
   type Registry,
   type RunIo,
   type RunResult,
   secretsOfStored,
-  startRunClock,
   withRelativePaths,
   writeReports,
 } from '../../../runs/index.ts';
-import { marked, storedViolationsIn, verdictOfNew, withViolations } from '../findings/index.ts';
+import { marked, openSequel, storedViolationsIn, verdictOfNew, withViolations } from '../findings/index.ts';
 import { join } from './join.ts';
 import { readPart } from './part.ts';
 
@@ -27,31 +25,33 @@ export async function mergeShards(
   registry: Registry,
   io: RunIo,
 ): Promise<RunResult> {
-  const first = shards.find(({ report }) => report.evidence.effects?.judged) ?? assert.fail('a shard has a plan');
+  const first = shards.find(({ report }) => judgedIn(report.evidence)) ?? assert.fail('a shard has a plan');
   const { evidence: own, verdict: ownVerdict, run: summary } = first.report;
-  assert(own.effects?.judged);
   const { shard: _, ...config } = { ...first.config, ...changed };
-  const [secrets, clock, checkers] = [secretsOfStored(first), startRunClock(), checkersOf({ config, registry })];
-  const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
-  copyEvidence(summary.runDirectory, directory);
+  const [secrets, checkers] = [secretsOfStored(first), checkersOf({ config, registry })];
+  const { directory, clock } = await openSequel(summary.runDirectory, config, secrets);
   const parts = await Promise.all(
     shards.flatMap((one) =>
       one === first ? [] : readPart(one.report.run.runDirectory, `shard-${one.config.shard?.index}`),
     ),
   );
-  const base = { directory, evidence: { ...own, effects: own.effects }, verdict: ownVerdict, checkers, secrets };
-  const { evidence: whole, verdict, violations, remarks } = await join(base, parts, 'shard', gaps);
-  assert(whole.effects.judged);
-  const found = withViolations(whole.effects.judged, [...storedViolationsIn(own.effects.judged), ...violations]);
+  const base = { directory, config, evidence: own, verdict: ownVerdict, checkers, secrets };
+  // A load has narrowed its plan before it has written its journal.
+  const { only = [], skip = [] }: Partial<ResolvedConfig> = config.isExploration ? config : {};
+  const {
+    evidence: whole,
+    verdict,
+    violations,
+    remarks,
+  } = await join(base, parts, 'shard', { choice: { only, skip }, gaps });
+  const [before, joined] = [judgedIn(own), judgedIn(whole)];
+  assert(before && joined);
+  const found = withViolations(joined, [...storedViolationsIn(before), ...violations]);
   const coverage = whole.coverage && {
     ...whole.coverage,
     scope: whole.coverage.scope.filter((flag) => !flag.startsWith('--shard')),
   };
-  const evidence = {
-    ...whole,
-    effects: { ...whole.effects, judged: marked(found, secrets) },
-    ...(coverage && { coverage }),
-  };
+  const evidence = { ...withJudged(whole, marked(found, secrets)), ...(coverage && { coverage }) };
   const thresholds = shards.flatMap(({ report }) => report.run.thresholds);
   const run = {
     ...summary,

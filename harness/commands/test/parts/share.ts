@@ -7,39 +7,43 @@ import type { RunEvidence } from '../../../../core/evidence/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { quoted } from '../../../config/index.ts';
+import { commandNameOf, quoted } from '../../../config/index.ts';
+import type { JourneySource } from '../../../customers/index.ts';
+import { type Handling, handlingOf } from '../../../learn/index.ts';
 import type { ExploreOptions } from '../../../plan/index.ts';
 import { knownFileOf, readKnown, readRulings, usualAcceptFile } from '../../../rulings/index.ts';
-import type { Judgement, PreparedRun, Run, RunIo } from '../../../runs/index.ts';
+import type { Judgement, PreparedRun, Registry, Run, RunIo } from '../../../runs/index.ts';
 import {
   changeSince,
   claim,
   currentCommit,
   digestOfCode,
+  type Fact,
   folderOfLane,
   isTaken,
   type LaneMessage,
+  type Log,
   lessonStoreOf,
   type OtherLanes,
-  type Recheck,
   readEarlier,
+  reportsDue,
   restFileIn,
   soakClaim,
   tellerOf,
   type Wiring,
 } from '../../../trials/index.ts';
 import { budgetIsUsedUp, deadlineMsOf } from '../budget/index.ts';
-import { withFindings } from '../findings/index.ts';
-import { joinLanes } from './lanes.ts';
-import { type Part, readPart } from './part.ts';
-import { type Resumed, readResumed } from './resumed.ts';
+import { endJournal, publishSoFar, withFindings } from '../findings/index.ts';
+import { joinLanes, logSoFar } from './lanes.ts';
+import { type Part, readLane } from './part.ts';
+import { Phases } from './phases.ts';
+import { type Resumed, readResumed, runsToLearnFrom } from './resumed.ts';
 import { awaitStormLanes, postStormLanes, type Rehearsed, removeStormLanes } from './storm-lanes.ts';
 
 /** What only the command knows. */
 export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
   /** From then on the budget counts, in milliseconds since 1970. */
   readonly beganAt?: number | undefined;
-  readonly recheck?: Recheck | undefined;
   readonly lanes?: OtherLanes | undefined;
   /** The directory of the run that this one continues. */
   readonly resumed?: string | undefined;
@@ -47,7 +51,7 @@ export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
   readonly onPlanned?: ((plan: string) => void) | undefined;
 }
 
-type Known = Pick<Wiring['options'], 'change' | 'earlier'> &
+type Known = Pick<Wiring['options'], 'change' | 'earlier' | 'rechecking'> &
   Pick<Wiring, 'commit' | 'code'> & { readonly resumed?: Resumed };
 
 /** The first lane needs the verdicts of the others before its own time is up. */
@@ -61,18 +65,32 @@ export class Share {
   readonly rulings: Rulings;
   readonly options: ExploreOptions;
   readonly ports: { readonly areLeftOut: boolean; readonly used: Set<number> };
+  readonly handling: Handling;
+  /** Once it has begun. */
+  run!: Run;
+  phases!: Phases;
   others: OtherLanes | undefined;
   tell: (message: LaneMessage) => void = () => undefined;
   readonly #io: RunIo;
   readonly #stopping: AbortController;
   #claims: string | undefined;
-  #directory = '';
-  #isOver = false;
+  readonly #notices: readonly string[];
+  /** The shard whose trials it makes, if the shards don't share out whole tests. */
+  #shard: ExploreOptions['shard'];
+  #state: 'learning' | 'planned' | 'over' = 'learning';
+  #isDone = false;
 
   /** Throws a `UsageError` before anything starts. */
-  static async open(prepared: PreparedRun, wishes: Wishes, io: RunIo, stopping: AbortController): Promise<Share> {
+  static async open(
+    prepared: PreparedRun,
+    packaged: Registry,
+    wishes: Wishes,
+    io: RunIo,
+    stopping: AbortController,
+  ): Promise<Share> {
     const { config, secrets } = prepared;
-    const { acceptFile = usualAcceptFile, runsDirectory, changed, since } = config;
+    const { acceptFile = usualAcceptFile, runsDirectory, changed, since, recheck } = config;
+    const handling = handlingOf(prepared);
     // A mistake in the known file would otherwise show only after the whole load.
     readKnown(knownFileOf(acceptFile));
     const rulings = readRulings(acceptFile, secrets);
@@ -83,22 +101,31 @@ export class Share {
     const known = defined({
       change: changed === undefined ? undefined : await changeSince(changed, runsDirectory),
       earlier: since === undefined ? undefined : await readEarlier(since),
+      rechecking: recheck && { earlier: await readEarlier(recheck.run), ids: recheck.ids },
       resumed,
       code,
       commit: await currentCommit(),
     });
-    // The data of a system that the run has not started are not its own.
-    const ages = config.ages !== false && config.attach === undefined;
+    const { allowWrites, crashPoints, killStores, compareLibraries } = config;
+    // A load has narrowed its plan before the scheduler gets it.
+    const { only = [], skip = [], shard }: Partial<typeof config> = config.isExploration ? config : {};
     const options = {
-      ...{ hasNoTargetFile: false, only: [], skip: [], acceptFile, ages, allowWrites: false },
-      ...defined({ readBack: config.readBack, compareLibraries: config.compareLibraries }),
-      ...defined({ command: config.command && [...config.command], changed, lane: wishes.lane, claims: wishes.claims }),
+      ...{ only, skip, shard, changed, acceptFile, ages: handling.ages },
+      ...{ allowWrites, crashPoints, killStores, compareLibraries, lane: wishes.lane, claims: wishes.claims },
     };
-    return new Share({ wishes, known, rulings, options }, io, stopping);
+    const unasked = prepared.registry.checkers.filter(
+      (one) => config.isExploration && !packaged.checkers.includes(one),
+    );
+    const notices = [
+      ...handling.notices,
+      ...unasked.map(({ name }) => `only \`harness test\` asks the checker ${name}`),
+    ];
+    return new Share({ wishes, known, rulings, options, handling }, notices, io, stopping);
   }
 
   private constructor(
-    own: Pick<Share, 'wishes' | 'known' | 'rulings' | 'options'>,
+    own: Pick<Share, 'wishes' | 'known' | 'rulings' | 'options' | 'handling'>,
+    notices: readonly string[],
     io: RunIo,
     stopping: AbortController,
   ) {
@@ -106,6 +133,8 @@ export class Share {
     this.known = own.known;
     this.rulings = own.rulings;
     this.options = own.options;
+    this.handling = own.handling;
+    this.#notices = notices;
     this.ports = { areLeftOut: own.wishes.lane !== undefined, used: new Set() };
     this.others = own.wishes.lanes;
     this.#claims = own.wishes.claims;
@@ -120,8 +149,10 @@ export class Share {
   /** A clause for what is left when the run ends early. */
   get howToGoOn(): string {
     const { claims, changed, lane } = this.options;
-    const whole = lane && claims ? path.dirname(claims) : this.#directory;
-    return changed ? '' : `; continue with: harness test --resume ${quoted(path.relative('.', whole))}`;
+    const whole = lane && claims ? path.dirname(claims) : this.run.directory;
+    return changed
+      ? ''
+      : `; continue with: harness ${commandNameOf(this.run.config)} --resume ${quoted(path.relative('.', whole))}`;
   }
 
   stop(why: string): void {
@@ -132,12 +163,12 @@ export class Share {
   async begin(run: Run): Promise<void> {
     const { config, directory, clock, observer, remarks, secrets } = run;
     const { others, options } = this;
-    this.#directory = directory;
+    [this.run, this.phases] = [run, new Phases(run)];
+    for (const text of this.#notices) remarks.add({ text, preventsValid: false });
     this.tell = tellerOf(options.lane !== undefined, this.#io, secrets, observer.note);
     if (this.known.resumed?.isOfOtherCode)
       observer.note('the code has changed since the run that this one continues, so all its trials are made again');
     await others?.begin({
-      settings: { config: { ...config, thresholds: [], control: false }, options },
       prepared: run,
       directory,
       beganAt: (this.wishes.beganAt ?? Date.now()) - headStartMs,
@@ -147,28 +178,32 @@ export class Share {
         for (const what of [soakClaim, ...(this.known.resumed?.done ?? []).map(({ name }) => name)]) this.#claim(what);
       },
       nowMs: () => msOf(clock.now()),
-      beginning: () => [],
       note: observer.note,
       notice: (text) => remarks.add({ text, preventsValid: false, ...(!others.areAskedFor && { isAside: true }) }),
     });
-    if (config.failFast || options.changed) void others?.found.then(() => this.stop('another lane has a finding'));
+    // An exploration ends after its present trial, but a storm takes minutes.
+    if (!config.isExploration && (config.failFast || options.changed))
+      void others?.found.then(() => this.stop('another lane has a finding'));
   }
 
   /** `shaping`: what learning depends on. */
   wiring(
-    run: Run,
     shaping: unknown,
+    source: JourneySource,
+    logOf: () => Log,
   ): Pick<Wiring, 'lessons' | 'done' | 'proofs' | 'commit' | 'code'> & {
     readonly options: Partial<Wiring['options']>;
   } {
-    const { directory, signal, config } = run;
-    const { options, others, wishes } = this;
+    const { directory, signal, config } = this.run;
+    const { options, others } = this;
+    this.#shard = source.isOfShard ? undefined : options.shard;
     const { resumed, commit, code, ...ofChange } = this.known;
     // The first runs show how many trials an exploration would have, which is a fair guess only for a whole plan.
     const isWhole = config.isAll && !config.only && !config.skip && !config.shard && !options.changed && !resumed;
     const ofOthers = others && {
       started: () => others.started(),
-      offer: (work: Parameters<OtherLanes['offer']>[0]) => void ((isWhole || !work.isGuess) && others.offer(work)),
+      offer: (work: Parameters<OtherLanes['offer']>[0]) =>
+        void ((config.isExploration || isWhole || !work.isGuess) && others.offer(work)),
       get count() {
         return others.count;
       },
@@ -176,15 +211,21 @@ export class Share {
         return others.haveFound;
       },
     };
-    const earlier = (): readonly string[] => (wishes.resumed ? [wishes.resumed] : []);
-    const lessons = lessonStoreOf({ options, directory, shaping, signal, earlier });
+    const lessons = lessonStoreOf({
+      options,
+      directory,
+      shaping,
+      signal,
+      earlier: () => runsToLearnFrom(directory, options, this.wishes.resumed),
+    });
+    const isReportDue = reportsDue();
     return {
       ...defined({ commit, code, done: resumed?.done, proofs: resumed?.proofs }),
       lessons: {
         ...lessons,
         // The first lane chooses the rate by its rehearsal, which so many other lanes would slow down.
         find: async () => {
-          if ((options.lane?.index ?? 1) > 2) await this.rehearsed(signal);
+          if (!config.isExploration && (options.lane?.index ?? 1) > 2) await this.rehearsed(signal);
           return lessons.find();
         },
       },
@@ -193,7 +234,14 @@ export class Share {
         others: ofOthers,
         claim: (what) => this.#claim(what),
         isTaken: (what) => this.#claims !== undefined && isTaken(this.#claims, options.lane?.index ?? 1, what),
-        onPause: () => this.#rest(signal),
+        onDone: () => {
+          this.#isDone = true;
+        },
+        onPause: async () => {
+          await this.#rest(signal);
+          if (!config.isExploration || options.lane || !isReportDue(logOf(), others?.findings ?? 0)) return;
+          await publishSoFar(this.run, await logSoFar(logOf(), others?.all ?? [], this.#choice), this.#io);
+        },
       },
     };
   }
@@ -203,17 +251,17 @@ export class Share {
     const { others } = this;
     this.others = undefined;
     if (others === undefined) return [];
-    if (others.count > 1) run.observer.phase('other lanes');
+    if (others.count > 1) this.phases.enter('other lanes');
     // Each lane keeps the budget by itself. If this one has ended without a plan, they have none either.
     const isStopped = run.signal.aborted && messageOf(run.signal.reason) !== budgetIsUsedUp;
-    const isOver = this.#isOver || run.seen.coverage === undefined;
+    const isOver = this.#state !== 'planned';
     const deadlineMs = deadlineMsOf(run);
     const claims = this.#claims;
     const killAt = deadlineMs && (this.wishes.beganAt ?? Date.parse(run.clock.startedAtIso)) + deadlineMs + graceMs;
     const lanes = await others.join(isBroken || isStopped || isOver, killAt);
     if (claims !== undefined) removeStormLanes(claims);
     run.seen.leftovers = [...run.seen.leftovers, ...others.leftovers];
-    const parts = await Promise.all(lanes.map((lane) => readPart(lane.run, `lane-${lane.index}`)));
+    const parts = await Promise.all(lanes.map((lane) => readLane(lane, run.directory)));
     for (const lane of lanes.filter((_, at) => parts[at]?.verdict === undefined))
       run.doubt(`lane ${lane.index} ended without a verdict: ${lane.lastLine()}`);
     this.#claims = undefined;
@@ -230,10 +278,32 @@ export class Share {
     return this.#claims === undefined ? undefined : awaitStormLanes(this.#claims, signal);
   }
 
+  markPlanned(): void {
+    this.#state = 'planned';
+    this.tell({ is: 'planned' });
+  }
+
   /** This lane has ended its trials at a finding, so the others may stop too. */
   markOver(): void {
-    this.#isOver = true;
+    this.#state = 'over';
     this.tell({ is: 'over' });
+  }
+
+  /** Call it after `end`. */
+  async endExploration(): Promise<RunEvidence> {
+    const { only, skip, shard, changed } = this.options;
+    const isWhole = this.#isDone && only.length + skip.length === 0 && (shard ?? changed) === undefined;
+    const ended = { ...(isWhole && { unused: this.rulings.unused() }), phasesMs: this.phases.end() };
+    const stopped = { isByUser: this.#io.signal.aborted, howToGoOn: this.howToGoOn };
+    const evidence = await endJournal(this.run, ended, this.run.signal.aborted && !this.#isDone ? stopped : undefined);
+    const isIdle = !evidence.exploration?.trials.some(
+      ({ status, leftOutBy }) => status === 'made' || leftOutBy === 'shard',
+    );
+    if (isIdle && this.run.config.allowUnknown)
+      this.#io.stderr(
+        'warning: no trial was run, so nothing was checked; the exit code is 0 only because of --allow-unknown\n',
+      );
+    return evidence;
   }
 
   /** With its other parts, and with what the team knows of its findings. */
@@ -243,15 +313,19 @@ export class Share {
     judgement: Judgement,
     lanes: readonly Part[],
   ): ReturnType<typeof withFindings> {
-    const joined = await joinLanes(run, evidence, judgement, lanes);
+    const joined = await joinLanes(run, evidence, judgement, lanes, this.#choice);
     const verdict = joined?.verdict ?? judgement.verdict;
     return withFindings(
       run,
       joined?.evidence ?? evidence,
       { ...judgement, verdict },
-      this.wishes.recheck,
+      this.known.rechecking,
       joined?.violations,
     );
+  }
+
+  get #choice(): Fact<'joined'>['choice'] {
+    return { only: this.options.only, skip: this.options.skip, shard: this.#shard };
   }
 
   #claim(what: string): boolean {

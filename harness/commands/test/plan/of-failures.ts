@@ -11,10 +11,13 @@ import type { Setting } from './setting.ts';
 const isDoubleClick = ({ schedule }: PlannedTrial): boolean =>
   schedule !== undefined && isSentTwice(schedule.race) && schedule.race.repeated?.from === clients;
 
-export function stepsOfFailure({ nemesis, options }: PlannedFault, { context, journeys }: Setting): readonly Entry[] {
+export function stepsOfFailure(
+  { nemesis, options }: PlannedFault,
+  { run, context, journeys }: Setting,
+): readonly Entry[] {
   const { system } = context.instance;
   const seams = journeys.flatMap((journey) => journey.seams);
-  const precautions = precautionsFor(system, seams, {});
+  const precautions = precautionsFor(system, seams, run.config);
   const own = journeys
     .flatMap((journey) => trialsOf(journey, context))
     .filter((trial) => (nemesis === 'double-click' ? isDoubleClick(trial) : trial.failures[0]?.failure === nemesis))

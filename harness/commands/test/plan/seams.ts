@@ -105,12 +105,14 @@ function lossOf({ kind, seam }: PlannedFailure, journey: Learned, fault: Planned
 }
 
 /** The loss of a whole store would drown all other findings, or destroy data that are not the run's. */
-function whySpared(planned: PlannedFailure, { instance: { system }, journeys }: Setting): string | undefined {
+function whySpared(planned: PlannedFailure, { run, instance: { system }, journeys }: Setting): string | undefined {
   const role = killedBy(planned);
   if (role === undefined) return undefined;
   const advice = `kill:role=${role} kills it`;
   if ((system.state.survives.get(role) ?? 'a kill') !== 'a kill') return `${role} has persistence disabled; ${advice}`;
   const seams = journeys.flatMap((journey) => journey.seams);
-  const isForeign = precautionsFor(system, seams, { crashPoints: true }).some(({ covers }) => covers(planned));
-  return isForeign ? `${role} may have data that are not the run's; ${advice}` : undefined;
+  const isForeign = precautionsFor(system, seams, { ...run.config, crashPoints: true }).some(({ covers }) =>
+    covers(planned),
+  );
+  return isForeign ? `${role} may have data that are not the run's; --kill-stores allows that` : undefined;
 }

@@ -5,7 +5,6 @@ import path from 'node:path';
 import { defined } from '../../../../core/util/defined.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { UsageError } from '../../../config/index.ts';
-import type { ExploreOptions } from '../../../plan/index.ts';
 import type { JourneySource } from '../../source.ts';
 import { inViewOf, type Listing } from './in-run.ts';
 import { playwright } from './playwright.ts';
@@ -36,7 +35,7 @@ export async function commandsIn(
     test = [],
     listing = { folders: [process.cwd()], unfenced: undefined },
     ...naming
-  }: Pick<ExploreOptions, 'test'> & Naming & { readonly listing?: Listing },
+  }: { readonly test?: readonly string[] | undefined } & Naming & { readonly listing?: Listing },
   known = runners,
 ): Promise<readonly Command[]> {
   const script = argv.find((word) => /^[\w./-]+\.\w{1,3}$/.test(word)) ?? argv[0] ?? '';

@@ -54,7 +54,6 @@ const oracleOf = (journeys: readonly Learned[], rulings: Rulings): Oracle =>
 export class Instances {
   readonly options: InstancesOptions;
   readonly masks: Masks;
-  readonly leftovers: string[] = [];
   /** Of all instances. A table that is too large is added only once it has changed. */
   readonly unread: Snapshot['unread'][number][] = [];
   starts = 0;
@@ -264,7 +263,7 @@ export class Instances {
       recorder.notice(
         `${table} could not be aged, perhaps because a trigger would have fired, so the horizon must cover the jobs that recover it`,
       );
-    const { remarks, leftovers } = await recorder.timesheet.during('other', () => instance.system.close(), 'stopping');
+    const remarks = await recorder.timesheet.during('other', () => instance.system.close(), 'stopping');
     const untold = remarks.filter(({ kind, node = '' }) => kind !== 'node-restarted' || !this.#doubted.has(node));
     recorder.remark(
       untold.map(({ text, preventsValid }) =>
@@ -273,6 +272,5 @@ export class Instances {
           : { text, preventsValid },
       ),
     );
-    this.leftovers.push(...leftovers);
   }
 }

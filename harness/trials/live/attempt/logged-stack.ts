@@ -12,11 +12,11 @@ export async function watchForStack(
 ): Promise<(outcome: Outcome) => Promise<void>> {
   const [placed, second] = trial?.failures ?? [];
   const seam = placed && learned.seams.find((one) => seamName(one) === seamName(placed.seam));
-  const { lines, nodes } = instance.system;
+  const { lines, nodes, followLog } = instance.system;
   const callers = nodes.flatMap(({ name, role }) => (role === seam?.from ? name : []));
   const isWanted = resets.includes(placed?.failure ?? '') && second === undefined && callers.length > 0;
-  if (!isWanted || lines === undefined || seam === undefined || seam.sites !== undefined) return async () => undefined;
-  const sitesSince = await lines.watchLogs(callers);
+  if (!isWanted || !lines || !followLog || seam === undefined || seam.sites !== undefined) return async () => undefined;
+  const sitesSince = await lines.watchLogs(callers, followLog);
   return async ({ missed }) => {
     const sites = missed === undefined ? await sitesSince() : [];
     const kind = `${seam.name} ${seam.view?.shape}`;

@@ -2,12 +2,10 @@
 
 export { changeSince, currentCommit, digestOfCode } from './change.ts';
 export {
-  type Journal,
-  openJournal,
-  openJournalOfLoad,
+  addToJournal,
+  journalIn,
   readEarlier,
   readJournal,
-  readJournalOfLoad,
 } from './journal.ts';
 export {
   claim,

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { digestOf } from '../../../../checkers/effects/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
-import { type ExploreSettings, labelOf, type PlannedTrial } from '../../../plan/index.ts';
+import { type ExploreOptions, labelOf, type PlannedTrial } from '../../../plan/index.ts';
 import type { PreparedRun, RunIo } from '../../../runs/index.ts';
 import { entriesOf, type Log } from '../../verdict/index.ts';
 
@@ -67,7 +67,6 @@ export interface Work {
 }
 
 export interface FirstLane {
-  readonly settings: Omit<ExploreSettings, 'done'>;
   readonly prepared: PreparedRun;
   readonly directory: string;
   /** See `lane` of the options. */
@@ -77,15 +76,13 @@ export interface FirstLane {
   /** The folder of the claims, or `undefined` once it is clear that no other lane starts. */
   shareAt(claims: string | undefined): void;
   nowMs(): number;
-  /** What the log of a further lane begins with. */
-  beginning(): Log;
   /** A note is only shown. A notice is a part of the report. */
   note(text: string): void;
   notice(text: string): void;
 }
 
 /** Where a further lane keeps its run: beside the claims, in the run of the first. */
-export const folderOfLane = ({ claims, lane }: ExploreSettings['options']): string | undefined =>
+export const folderOfLane = ({ claims, lane }: ExploreOptions): string | undefined =>
   claims && lane && path.join(claims, '..', `lane-${lane.index}`);
 
 const laneMessage = z.discriminatedUnion('is', [

@@ -26,7 +26,7 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   const context = await instances.open();
   const { clock, startedAt, settler, state } = context.instance.system;
   const pace = { startMs: msOf(clock.now() - startedAt), horizonMs: settler.horizonMs };
-  for (const text of noticesOnForeignStores(state, options.allowWrites)) recorder.notice(text);
+  for (const text of noticesOnForeignStores(state, options.allowWrites === true)) recorder.notice(text);
   options.others?.started();
   const scope = scopeOf(lane, context, pace);
   await learn(lane, context, scope);

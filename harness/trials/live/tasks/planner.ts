@@ -25,7 +25,7 @@ import {
   withPartsOfNames,
 } from '../../../plan/index.ts';
 import { withOneNameForScripts } from '../../../workloads/index.ts';
-import type { Planned } from '../../verdict/index.ts';
+import type { Planned, Recheck } from '../../verdict/index.ts';
 import type { AttemptContext } from '../attempt/index.ts';
 import type { Recorder } from '../record/index.ts';
 
@@ -64,6 +64,8 @@ export function trialsOf(
   );
 }
 
+type PlannerOptions = ExploreOptions & { readonly secrets?: Secrets; readonly rechecking?: Recheck | undefined };
+
 export class Planner {
   /** All that are possible, by name. */
   readonly planned = new Map<string, PlannedTrial>();
@@ -80,9 +82,9 @@ export class Planner {
   groupOf: (trial: PlannedTrial) => Planned['group'] = () => undefined;
   readonly #groups = new Map<SampleGroup, number>();
   readonly #recorder: Recorder;
-  readonly #options: ExploreOptions & { readonly secrets?: Secrets };
+  readonly #options: PlannerOptions;
 
-  constructor(recorder: Recorder, options: ExploreOptions & { readonly secrets?: Secrets }) {
+  constructor(recorder: Recorder, options: PlannerOptions) {
     this.#recorder = recorder;
     this.#options = options;
   }
@@ -174,7 +176,7 @@ export class Planner {
   /** A text that matches nothing would let a test pass that tries nothing. `isLast`: no pairs are to come. */
   remarkOnChoice(isLast: boolean): void {
     // After a fix, the trials of a finding may rightly be gone.
-    if (this.lacksJourney || this.#options.recheck !== undefined) return;
+    if (this.lacksJourney || this.#options.rechecking !== undefined) return;
     const { only, skip } = this.#choice();
     const given = this.#masked({ only: this.#options.only, skip: this.#options.skip });
     const isIdle = (pattern: string): boolean =>

@@ -5,8 +5,8 @@
  * Try it: npx vitest run --project unit harness/trials/live
  */
 
+import { endings } from '../../../../checkers/effects/checker.ts';
 import type { Rulings } from '../../../../checkers/effects/index.ts';
-import { endings } from '../../../../checkers/endings/index.ts';
 import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
 import { noEvidence } from '../../../../core/evidence/run.ts';
 import type { CheckResult } from '../../../../core/history/index.ts';
@@ -78,7 +78,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     source,
     ...given
   } = simulation;
-  const usual = { hasNoTargetFile: false, only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
+  const usual = { only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
   const options: ExploreOptions = { ...usual, ...given };
   const time = createTime();
   const clock: Clock = {

@@ -153,7 +153,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     storyOf: async () => ({ rows: [] }),
     async close() {
       nodes.stop();
-      return { remarks: backends.standIns.mistakes.map((text) => ({ text, preventsValid: true })), leftovers: [] };
+      return backends.standIns.mistakes.map((text) => ({ text, preventsValid: true }));
     },
   };
 }

@@ -1,74 +1,34 @@
-/**
- * Endings: the verdict of an exploration. It is valid only if every required trial was run, reached its seam, and had
- * an ending that was expected or accepted.
- */
-import {
-  breaksPromise,
-  type Ending,
-  type Exploration,
-  kindsWith,
-  questionsOf,
-  verdictOfEnding,
-} from '../../core/evidence/exploration.ts';
-import type { RunEvidence } from '../../core/evidence/index.ts';
-import type { CheckResult, Evidence } from '../../core/history/index.ts';
+/** What an exploration has tried, and what it still lacks. For a load, `efficacy` tells that from its coverage. */
+import type { Exploration } from '../../core/evidence/exploration.ts';
 import { counted } from '../../core/util/counted.ts';
-import type { Checker } from '../checker.ts';
-import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
 
-const question = "Did each effect of a journey happen once, or not at all and the customer wasn't told otherwise?";
-const clauses = [...kindsWith('breaksPromise'), 'rejected'] as const;
-type Clause = (typeof clauses)[number];
+export const madeIn = ({ trials }: Exploration): number => trials.filter(({ status }) => status === 'made').length;
 
-export const endings: Checker = {
-  name: 'endings',
-  question,
-  clauses,
-  applies: ({ exploration }) => exploration !== undefined,
-  check: checkEndings,
-};
+const partOf = ({ shards }: Exploration): string | undefined =>
+  shards !== undefined && shards.made.length < shards.of
+    ? `this is shard ${shards.made.join(', ')} of ${shards.of}`
+    : undefined;
 
-function checkEndings({ exploration }: RunEvidence): CheckResult {
-  if (exploration === undefined) return resultMaker(question, { trials: 0 })('unknown', 'Nothing was explored.');
-  const { trials, journeys, shards } = exploration;
-  const made = trials.filter(({ status }) => status === 'made').length;
-  const examined = {
-    seams: journeys.flatMap(({ seams }) => seams).length,
-    trials: made,
-    endings: exploration.endings.length,
-  };
-  const findings = collectFindings<Clause>();
-  const open: Evidence[] = [];
-  for (const ending of exploration.endings) {
-    const found = { summary: sentenceOf(ending, exploration), data: { ending: ending.id, repeat: ending.command } };
-    const verdict = verdictOfEnding(ending);
-    if (verdict === 'invalid') findings.violation(breaksPromise(ending) ? ending.kind : 'rejected', found);
-    else if (verdict === 'unknown') open.push({ ...found, kind: 'context' });
-  }
-  if (findings.total > 0) return invalidResult(question, findings, examined, open);
-  const result = resultMaker(question, examined, open);
+export function doubtsOnTrials(exploration: Exploration): readonly string[] {
   const undone = Map.groupBy(
-    trials.filter(({ isRequired, status }) => isRequired && status !== 'made'),
+    exploration.trials.filter(({ isRequired, status }) => isRequired && status !== 'made'),
     ({ status, why = '' }) => (status === 'skipped' ? `skipped: ${why}` : status),
   );
-  const doubts = [
-    ...exploration.doubts,
-    ...(exploration.needs ?? []),
-    ...(made > 0 ? doubtsOnChange(exploration) : []),
-    ...questionsOf(exploration).map(({ text }) => text),
-    ...(open.length > 0 ? [counted`${open.length} ending[s] [is|are] to review`] : []),
+  return [
+    ...(madeIn(exploration) > 0 ? doubtsOnChange(exploration) : []),
     ...[...undone].map(([why, some]) => `${counted`${some.length} trial[s] [was|were]`} ${why}`),
   ];
-  if (doubts.length > 0) return result('unknown', `${doubts.join('; ')}.`);
-  const part =
-    shards !== undefined && shards.made.length < shards.of
-      ? `this is shard ${shards.made.join(', ')} of ${shards.of}`
-      : undefined;
+}
+
+/** If nothing is in doubt. `undefined`: it has tested nothing. */
+export function whatHeldIn(exploration: Exploration): string | undefined {
+  const { trials, shards, endings } = exploration;
+  const [made, part] = [madeIn(exploration), partOf(exploration)];
   // A shard speaks only for its own trials. That some shard has made one is asked when they are merged.
   if (made === 0)
     return part !== undefined && (shards?.byTests || trials.some(({ leftOutBy }) => leftOutBy === 'shard'))
-      ? result('valid', `No trial was due here; ${part}.`)
-      : result('unknown', 'No trial was run.');
+      ? `No trial was due here; ${part}.`
+      : undefined;
   const [leftOut = 0, alike = 0] = ['flag', 'sample'].map(
     (by) => trials.filter(({ leftOutBy }) => leftOutBy === by).length,
   );
@@ -78,7 +38,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
   ).length;
   const tests = exploration.testsLeftOut?.filter(({ like }) => like !== undefined).length ?? 0;
   const parts = [
-    counted`${made} trial[s] had only endings that were expected${examined.endings > 0 ? ' or accepted' : ''}`,
+    counted`${made} trial[s] had only endings that were expected${endings.length > 0 ? ' or accepted' : ''}`,
     ...coverageOf(exploration),
     ...(unmade > 0 ? [counted`${unmade} optional trial[s] [was|were] not run`] : []),
     ...(leftOut > 0 ? [counted`${leftOut} [was|were] left out`] : []),
@@ -86,7 +46,7 @@ function checkEndings({ exploration }: RunEvidence): CheckResult {
     ...(tests > 0 ? [counted`${tests} test[s] [has|have] only steps that others have too`] : []),
     ...(part === undefined ? [] : [part]),
   ];
-  return result('valid', `${parts.join('; ')}.`);
+  return `${parts.join('; ')}.`;
 }
 
 const filesShownMax = 3;
@@ -135,9 +95,4 @@ function coverageOf(exploration: Exploration): readonly string[] {
     ...(made.length > touched ? [chosen] : []),
     ...(rest.length > 0 ? [`the rest of the system was not tried (${rest.join(' and ')})`] : []),
   ];
-}
-
-function sentenceOf({ journey, trial, summary, retries }: Ending, { trials }: Exploration): string {
-  const causes = trials.find(({ name }) => name === trial)?.failures.map(({ inWords }) => inWords) ?? [];
-  return `${journey}: when ${[...causes, ...(retries ? ['the customer retries'] : [])].join(', and ')}, ${summary}.`;
 }
