@@ -9,6 +9,8 @@ export interface Place {
   /** Counts from 1. */
   readonly lane: number;
   readonly hasCompany: boolean;
+  /** Of the first lane: there has been a third. */
+  readonly hasThird?: boolean;
   /** Another lane has begun this storm. The first lane makes it too, unless it has passed there by then. */
   isScreened?(trial: string): boolean;
 }
@@ -71,11 +73,14 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
   const begun = new Set(trials.filter(({ tries }) => tries.length > 0).map(kindOf));
   const preference = preferenceOf(lane, trials, place);
   const round = place.lane === 1 ? firstRoundOf(trials, place) : [];
+  // The storms make the first lane the longest, and the second is for quick findings.
+  const beginsSlowKinds = place.lane === 3 || (round.includes('loss') && !place.hasThird);
   /** Breadth comes first: each kind of failure gets one trial before any gets a second. */
   const placeInRound = (state: TrialState): number => {
     const { sort = 'loss', expectedMs = 0 } = state;
-    if (!round.includes(sort) || begun.has(kindOf(state))) return round.length + 1;
-    return sort === 'loss' && expectedMs >= horizonMsIn(lane) ? round.length : round.indexOf(sort);
+    if (begun.has(kindOf(state))) return round.length + 1;
+    if (sort === 'loss' && expectedMs >= horizonMsIn(lane)) return round.length + Number(!beginsSlowKinds);
+    return round.includes(sort) ? round.indexOf(sort) : round.length + 1;
   };
   return sortedByRanks(trials, (state) => {
     const { sort = 'loss', isUrgent, trial } = state;

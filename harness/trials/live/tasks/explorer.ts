@@ -56,15 +56,20 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
   const races = new Races(lane);
   const tries = new Tries(lane, races, (await instances.open()).instance.nodesOf);
   const policy = { ...options, budgetMs: limitsOf(options).budgetMs, lastLookMs: lastLookAfterMs };
-  let hasCompany = false;
+  let lanes = 1;
   for (;;) {
     // Also once the others have ended, since a change of the order would cost a horizon.
-    hasCompany ||= (options.others?.count ?? 1) > 1;
+    lanes = Math.max(lanes, options.others?.count ?? 1);
     if (lane.load !== undefined) tries.leaveOutTaken();
     const due = next(recorder.log, {
       ...policy,
       isInvalidElsewhere: options.others?.haveFound === true,
-      place: { lane: options.lane?.index ?? 1, hasCompany, isScreened: (trial) => options.isTaken?.(trial) === true },
+      place: {
+        lane: options.lane?.index ?? 1,
+        hasCompany: lanes > 1,
+        hasThird: lanes > 2,
+        isScreened: (trial) => options.isTaken?.(trial) === true,
+      },
     });
     if (due === undefined) return;
     const entries = recorder.log.length;

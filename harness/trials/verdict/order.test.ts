@@ -1,0 +1,35 @@
+import { expect, it } from 'vitest';
+import { trialOf } from '../../../core/evidence/test-support/exploration.ts';
+import type { Log, Planned } from './log.ts';
+import { inTurn, type Place } from './order.ts';
+import { trialsIn } from './trials.ts';
+
+const planned = (failure: string, request: string, sort: Planned['sort'] & string, expectedMs: number): Planned => ({
+  trial: trialOf(failure, request, { status: 'skipped', tries: 0 }),
+  ...{ sort, expectedMs },
+});
+const trials = [
+  planned('lost-response', 'POST /a', 'loss', 1000),
+  planned('lost-requests', 'POST /a', 'loss', 300_000),
+  planned('kill-caller', 'POST /a', 'kill', 5000),
+  planned('retry-storm', 'fail', 'storm', 20_000),
+  planned('retry-storm', 'stall', 'storm', 20_000),
+];
+const log: Log = [
+  { is: 'began', atMs: 0, settings: { horizonMs: 25_000, acceptFile: '' }, held: [] },
+  { is: 'planned', atMs: 0, trials },
+  ...[0, 2, 3].map((at) => ({
+    ...({ is: 'tried', atMs: 0, trial: trials[at]?.trial.name ?? '', ms: 0 } as const),
+    ...{ retries: false, isDisturbed: false, mayRetry: false, isAged: false },
+  })),
+];
+
+it.each<[Place, string]>([
+  [{ lane: 1, hasCompany: false }, 'lost-requests'],
+  [{ lane: 1, hasCompany: true }, 'lost-requests'],
+  [{ lane: 1, hasCompany: true, hasThird: true }, 'retry-storm'],
+  [{ lane: 3, hasCompany: false }, 'lost-requests'],
+])('one lane tries giving up before a kind gets a second trial: %j goes on with %s', (place, failure) => {
+  const next = inTurn(log, trialsIn(log), place).find(({ nextTry }) => nextTry !== undefined);
+  expect(next?.trial.failures[0]?.failure).toBe(failure);
+});
