@@ -213,7 +213,7 @@ if (deep)
     it('is not valid if a lane dies', async () => {
       const run = startHarness(directory.path, `explore --target ${target} --lanes 2 --horizon 300ms --verbose`);
       await run.seen(/lane 2: .*: passed/);
-      const { stdout } = await execa('pgrep', ['--newest', '--full', `explore --resume ${directory.path}/.*/lane-2$`]);
+      const { stdout } = await execa('pgrep', ['--newest', '--full', `test --resume ${directory.path}/.*/lane-2$`]);
       process.kill(Number(stdout), 'SIGKILL');
       expect(await run.finished).toMatchObject({
         code: 2,

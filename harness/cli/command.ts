@@ -6,8 +6,6 @@ export interface Flag {
   readonly name: string;
   /** Heading in the help. */
   readonly group: string;
-  /** Help only names it, in one row for its group. */
-  readonly isFolded?: true;
   readonly kind: 'switch' | 'value' | 'list';
   /** Describes the value in the help: `--time <duration>`. */
   readonly placeholder?: string;

@@ -43,12 +43,7 @@ export function describeProgram(
 }
 
 export function describeCommand(command: CommandDescription, colour: boolean): string {
-  const flags = [...command.flags.filter(({ isFolded }) => !isFolded), ...commonFlags];
-  const rare = command.flags.filter(({ isFolded }) => isFolded);
-  const folded = [...Map.groupBy(rare, ({ group }) => group)].map(([left, some]) => ({
-    left,
-    right: some.map(({ name }) => `--${name}`).join(' '),
-  }));
+  const flags = [...command.flags, ...commonFlags];
   const groups = [...new Set(flags.map(({ group }) => group))];
   const leftWidth = Math.max(...flags.map((flag) => flagLabel(flag).length));
   return layout(colour, [
@@ -59,7 +54,6 @@ export function describeCommand(command: CommandDescription, colour: boolean): s
     ...groups.map(
       (group) => [group, columns(flags.filter((flag) => flag.group === group).map(flagRow), leftWidth)] as const,
     ),
-    ['More flags, which `harness test --help` describes', columns(folded)],
     ['Exit codes', describeExitCodes().split('\n')],
   ]);
 }

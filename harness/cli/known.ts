@@ -35,10 +35,10 @@ async function describeEverything(): Promise<Known> {
 }
 
 /** A flag that comes from a setting also has a schema. */
-const plainFlag = ({ name, group, kind, placeholder, description, defaultText, isFolded }: Flag): Flag => ({
+const plainFlag = ({ name, group, kind, placeholder, description, defaultText }: Flag): Flag => ({
   name,
   group,
   kind,
   description,
-  ...defined({ placeholder, defaultText, isFolded }),
+  ...defined({ placeholder, defaultText }),
 });

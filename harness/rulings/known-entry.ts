@@ -40,8 +40,11 @@ const isOfLoad = (trial: string): boolean =>
   /^[^:]+: (?:lost-|closed |kill-|pause-leader |overlapping-retry |retry-storm|race |soak)/.test(trial);
 
 /** Does the plan that has recorded the entry lack this kind of failure, so that the entry couldn't name the trial? */
-export const isOfOtherPlan = (trial: string, entry: Entry): boolean =>
-  entry['under-load'] ? !isOfLoad(trial) && entry.trials.every(isOfLoad) : trial.includes(': lost-requests ');
+export function isOfOtherPlan({ seen }: Ending, trial: string, entry: Entry): boolean {
+  const isUnderLoad = seen !== undefined && 'judgedBy' in seen;
+  if (isUnderLoad === (entry['under-load'] === true)) return false;
+  return isUnderLoad ? trial.includes(': lost-requests ') : !isOfLoad(trial) && entry.trials.every(isOfLoad);
+}
 
 /** What an ending would be without its excuses. Whether each try has a row is a matter of design, not of chance. */
 export const excusedIn = ({ excuses = [] }: Ending): EndingKind[] =>

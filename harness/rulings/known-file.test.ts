@@ -50,14 +50,17 @@ it('knows a script of Redis by its SHA-1, or by its key if the entry has none', 
 });
 
 it.each([
-  [{ isUnderLoad: true }, 'error-after', 'POST /charges', true],
-  [{ isUnderLoad: true }, 'error-after', 'POST /refunds', false],
-  [{ isUnderLoad: true }, 'kill-caller', 'POST /charges', false],
-  [{}, 'lost-requests', 'POST /charges', true],
-  [{}, 'error-after', 'POST /charges', false],
-] as const)('a double charge that %j has recorded is known at %s %s: %s', (plan, failure, request, isKnown) => {
-  const { mark } = recorded(doubling([lost('POST /charges')], {}, plan));
-  const later = doubling([trialOf(failure, request, { endings: ['a'] })]);
+  ['load', 'exploration', 'error-after', 'POST /charges', true],
+  ['load', 'exploration', 'error-after', 'POST /refunds', false],
+  ['load', 'exploration', 'kill-caller', 'POST /charges', false],
+  ['load', 'load', 'error-after', 'POST /charges', false],
+  ['exploration', 'load', 'lost-requests', 'POST /charges', true],
+  ['exploration', 'exploration', 'error-after', 'POST /charges', false],
+])('a double charge of a %s is known in a %s at %s %s: %s', (first, then, failure, request, isKnown) => {
+  const of = (plan: string, trial: Trial) =>
+    plan === 'load' ? doubling([trial], { seen: { judgedBy: 'effects' } }, { isUnderLoad: true }) : doubling([trial]);
+  const { mark } = recorded(of(first, lost('POST /charges')));
+  const later = of(then, trialOf(failure, request, { endings: ['a'] }));
   expect(mark(later).endings[0]?.knownBecause !== undefined).toBe(isKnown);
 });
 

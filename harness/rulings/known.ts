@@ -109,7 +109,7 @@ export class KnownEndings {
     const hasTrial = ({ trials }: Entry): boolean => trials.map(withoutNumbers).includes(withoutNumbers(trial));
     const hasRequest = ({ trials }: Entry): boolean => trials.map(requestOf).includes(requestOf(trial));
     const needsTrial = (entry: Entry): boolean =>
-      columns.length === 0 || (movesMoney(ending) && !isOfOtherPlan(trial, entry));
+      columns.length === 0 || (movesMoney(ending) && !isOfOtherPlan(ending, trial, entry));
     const hasPlace = (entry: Entry): boolean => (needsTrial(entry) ? hasTrial : hasRequest)(entry);
     // A missing fence is another bug than a missing idempotency key, although both double the same row.
     const mayHaveHarm = ({ id, what, trials }: Entry): boolean =>

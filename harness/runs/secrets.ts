@@ -37,7 +37,7 @@ export function secretsOf(
 }
 
 /** An application, `--prepare` and the customer's command load files such as `.env.local` by themselves. */
-export function learnFromCommands(secrets: Secrets, target?: Partial<Target>, customer?: readonly string[]): void {
+function learnFromCommands(secrets: Secrets, target?: Partial<Target>, customer?: readonly string[]): void {
   // The target of a stored run has masks in place of its secrets.
   for (const variables of unlessUnreadable(() => variablesOfCommands(target?.project, customer), []))
     secrets.learn(Object.fromEntries(Object.entries(variables).filter(([, value]) => !hasMask(value))));

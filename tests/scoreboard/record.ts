@@ -31,11 +31,14 @@ export const recordingOf = (run: string): Recording =>
   existsSync(path.join(run, 'trials.jsonl')) ? ofExploration(run) : ofLoad(run);
 
 function ofExploration(run: string): Recording {
-  const lines = read(run, 'trials.jsonl').trim().split('\n');
-  const { workingDirectory, options } = JSON.parse(lines[0] ?? '');
-  const log: Log = lines.slice(1).map((line) => JSON.parse(line, portable));
+  const { workingDirectory } = JSON.parse(read(run, 'run.json'));
+  const { acceptFile } = JSON.parse(read(run, 'exploration.json'));
+  const log: Log = read(run, 'trials.jsonl')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line, portable));
   return {
-    accepted: textIfAny(path.resolve(run, workingDirectory, options.acceptFile)),
+    accepted: textIfAny(path.resolve(run, workingDirectory, acceptFile)),
     log: lanesIn(log).flatMap(withoutJudgements),
   };
 }

@@ -103,7 +103,7 @@ export async function runCommand(args: Arguments, given: CommandContext, plan?: 
   await printPlan(config, context);
   const run = async (): Promise<number> => {
     const exitCode = await runWhereItFits(args, config, { beganAt: context.beganAt, ...wishes }, context);
-    if (wishes === undefined) conclude();
+    conclude();
     return exitCode;
   };
   // Where the command runs again to give nodes networks of their own, a browser could not reach it.
@@ -118,7 +118,7 @@ async function settingsOf(
   plan: string | undefined,
 ): Promise<{ readonly config: ResolvedConfig; readonly wishes?: Wishes }> {
   if (args['recheck'] !== undefined)
-    return { config: await (await import('../findings/work.ts')).recheckConfigOf(args, context, plan), wishes: {} };
+    return { config: await (await import('../findings/work.ts')).recheckConfigOf(args, context, plan) };
   if (args['resume'] !== undefined) return (await import('../test/resume.ts')).resumedIn(args, context);
   const nemesis = args['nemesis'] ?? (args['schedule'] === undefined ? plan : undefined);
   return { config: await testConfigOf({ ...args, nemesis }, context) };

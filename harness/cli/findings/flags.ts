@@ -1,11 +1,19 @@
 /** The flags that work on the findings of a stored run. */
 import { defined } from '../../../core/util/defined.ts';
-import { UsageError } from '../../config/index.ts';
-import type { Arguments, Flag } from '../command.ts';
+import { type ResolvedConfig, UsageError } from '../../config/index.ts';
+import type { Arguments, Flag, RegistryContext } from '../command.ts';
+import { configOf } from '../config-of.ts';
 
 export const ofStoredRun = ['review', 'rejudge', 'record-known'];
 
-export const outputFlags = ['quiet', 'verbose', 'json', 'reporter', 'add-reporter'];
+const outputFlags = ['quiet', 'verbose', 'json', 'reporter', 'add-reporter'];
+
+/** How the results are shown is all that such a command takes from its own settings. */
+export async function outputOf(args: Arguments, context: RegistryContext): Promise<Partial<ResolvedConfig>> {
+  const given = Object.fromEntries([...outputFlags, 'config'].map((flag) => [flag, args[flag]]));
+  const { quiet, verbose, json, reporters } = await configOf(given, context);
+  return { quiet, verbose, json, reporters };
+}
 
 /** For a command that takes its settings from a stored run, as `why` says. */
 export function refuseFlagsBut(own: readonly string[], args: Arguments, why: string, advice?: string): void {

@@ -9,7 +9,7 @@ import { configOf, settingsIn } from '../config-of.ts';
 import { lanesWanted } from '../lanes/command.ts';
 import { budgetMsIn, listOf } from '../system/options.ts';
 import { rediscover } from '../system/rediscover.ts';
-import { ofStoredRun, outputFlags, refuseFlagsBut } from './flags.ts';
+import { ofStoredRun, outputOf, refuseFlagsBut } from './flags.ts';
 import { askAbout, recordAsKnown } from './review.ts';
 import { runsWithFindings, runToRecheck } from './stored-runs.ts';
 
@@ -27,7 +27,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext, plan?
   );
   // `--review` creates the file.
   const changed = defined({ acceptFile: args['accept-file']?.toString() });
-  const { quiet, verbose, json, reporters, allowUnknown, runsDirectory } = await configOf(args, context);
+  const { quiet, allowUnknown, runsDirectory } = await configOf(args, context);
   const [last] = await runsWithFindings(flag, args, context, plan);
   const { StoredRun } = await import('../../commands/test/findings/index.ts');
   const run = await StoredRun.open(await readRun(last, registry), changed.acceptFile);
@@ -35,10 +35,7 @@ export async function judgeAgain(args: Arguments, context: CommandContext, plan?
   if (args['review'] === true) await askAbout(() => run.judge().judged, run.acceptFile, io);
   if (args['record-known'] === true) recordAsKnown(run.judge().judged, io);
   const output = {
-    quiet,
-    verbose,
-    json,
-    reporters,
+    ...(await outputOf(args, context)),
     allowUnknown,
     runsDirectory: path.resolve(workingDirectory, runsDirectory),
   };
@@ -68,32 +65,20 @@ export async function recheckConfigOf(
     rediscover(one, run, workingDirectory, runsDirectory),
   );
   const { narrowedTo } = await import('../../commands/test/findings/index.ts');
-  const output = Object.fromEntries(outputFlags.map((flag) => [flag, args[flag]]));
+  const output = await outputOf(args, context);
   const options = args['target-option'] && { target: stored.target, 'target-option': args['target-option'] };
-  const { quiet, verbose, json, reporters, targetOptions } = await configOf(
-    { ...output, ...(options as object) },
-    context,
-  );
+  const { targetOptions = {} } = options ? await configOf(options as Arguments, context) : {};
   const ids = findings.map(({ id }) => id);
   if (Number(args['repeat']) > 1) io.stderr('note: --repeat has no effect: a recheck runs once\n');
   // Inside, the command runs for the second time.
-  if (!quiet && !isInside(context.environment))
+  if (!output.quiet && !isInside(context.environment))
     io.stderr(`rechecking ${ids.join(', ')} of ${path.relative(workingDirectory, directory)}\n`);
   return {
     ...narrowedTo(findings, stored, readEffects(directory)?.recording),
     ...defined({ budgetMs: budgetMsIn(args), lanes: lanesWanted(args) }),
-    ...{
-      quiet,
-      verbose,
-      json,
-      reporters,
-      runsDirectory,
-      thresholds: [],
-      repeat: 1,
-      failFast: false,
-      allowUnknown: false,
-    },
-    targetOptions: { ...stored.targetOptions, ...(options ? targetOptions : {}) },
+    ...output,
+    ...{ runsDirectory, thresholds: [], repeat: 1, failFast: false, allowUnknown: false },
+    targetOptions: { ...stored.targetOptions, ...targetOptions },
     recheck: { run: directory, ids },
   };
 }

@@ -4,19 +4,26 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { readUserFile } from '../../../core/util/user-file.ts';
 import { isInside } from '../../../drivers/networks/enter.ts';
-import { commandOf, describeTested, type NemesisEntry, partsOf, type ResolvedConfig } from '../../config/index.ts';
+import {
+  commandNameOf,
+  commandOf,
+  describeTested,
+  type NemesisEntry,
+  partsOf,
+  type ResolvedConfig,
+} from '../../config/index.ts';
 import { secretsOf } from '../../runs/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
 import { composeFiles } from '../compose-files.ts';
 import { settingsIn } from '../config-of.ts';
 
-/** Prints the first lines of `harness test`. Resolves with the function that prints the last ones. */
+/** Prints the first lines of a run. Resolves with the function that prints the last ones. */
 export async function announce(config: ResolvedConfig, args: Arguments, context: RegistryContext): Promise<() => void> {
   const { io, environment, workingDirectory, registry } = context;
   // Inside, the command runs for the second time.
   if (isInside(environment)) return () => undefined;
   const { target } = await settingsIn(args, context);
-  const isChosen = (target ?? config.bug) !== undefined;
+  const isChosen = (target ?? config.bug ?? args['resume'] ?? args['recheck']) !== undefined;
   const advice = isChosen ? [] : adviceIn(workingDirectory, config, registry.nemeses);
   if (!config.quiet)
     io.stderr(secretsOf(config).shown([`testing ${describeTested(config)}`, ...advice, ''].join('\n')));
@@ -44,7 +51,7 @@ export function adviceIn(
   const faults = partsOf(config, nemeses).filter(([key]) => key === 'nemesis' || key === 'time');
   return [
     'The reference pipeline is not the system in this folder. To test that one:',
-    `  ${commandOf('test', faults)} ${words}`,
+    `  ${commandOf(commandNameOf(config), faults)} ${words}`,
   ];
 }
 

@@ -88,7 +88,7 @@ const planFlags: readonly Omit<Flag, 'group'>[] = [
     placeholder: 'duration',
     description:
       'Time limit beyond --time; --resume continues. Ending may add one horizon, or two in an exploration, which fills spare time with more faults',
-    defaultText: '10m with --time, or else the whole plan',
+    defaultText: 'the whole plan, or 10m for a load with --time',
   },
   {
     name: 'only',

@@ -8,8 +8,7 @@ import type { LanePlace } from '../../plan/index.ts';
 import { mayHavePlan, readStoredConfig, runFiles, withDefinitions } from '../../runs/index.ts';
 import { journalIn } from '../../trials/index.ts';
 import type { Arguments, RegistryContext } from '../command.ts';
-import { configOf } from '../config-of.ts';
-import { outputFlags, refuseFlagsBut } from '../findings/flags.ts';
+import { outputOf, refuseFlagsBut } from '../findings/flags.ts';
 import { lanesWanted } from '../lanes/command.ts';
 import { budgetMsIn } from '../system/options.ts';
 import { rediscover } from '../system/rediscover.ts';
@@ -31,9 +30,12 @@ export async function resumedIn(
   const given = path.resolve(workingDirectory, String(args['resume']));
   // `runs/latest` is about to lead elsewhere.
   const directory = existsSync(given) ? realpathSync(given) : given;
-  if (existsSync(path.join(directory, runFiles.lane))) {
-    const { lane, claims } = JSON.parse(readFileSync(path.join(directory, runFiles.lane), 'utf8')) as Lane;
-    if (!existsSync(claims)) throw refusal(`${given} is only one lane of a run`, `--resume ${path.dirname(claims)}`);
+  // A lane's own run lies two folders below.
+  const ofLane = ['.', '../..'].map((up) => path.join(directory, up, runFiles.lane)).find((file) => existsSync(file));
+  if (ofLane !== undefined) {
+    const { lane, claims } = JSON.parse(readFileSync(ofLane, 'utf8')) as Lane;
+    if (!existsSync(claims) || path.dirname(ofLane) !== directory)
+      throw refusal(`${given} is only one lane of a run`, `--resume ${path.dirname(claims)}`);
     return { config: await readStoredConfig(directory, () => ({})), wishes: { lane, claims, beganAt: lane.beganAt } };
   }
   const stored = await readStoredConfig(directory, (one, run) =>
@@ -48,12 +50,10 @@ export async function resumedIn(
   const hasCustomers = stored.command ?? workloads.find(({ name }) => name === stored.workload)?.journeys;
   if (!mayHavePlan(stored, { workloads, nemeses }) || (!hasCustomers && journalIn(directory) === undefined))
     throw refusal("a load can't be continued, only the trials of a command or of journeys", `harness replay ${given}`);
-  const output = Object.fromEntries(outputFlags.map((flag) => [flag, args[flag]]));
-  const { quiet, verbose, json, reporters } = await configOf(output, context);
   // The run of `since` has given only the order, and may be gone.
   const { budgetMs, since, ...lasting } = stored;
   // A budget was for that run alone. But an exploration has further trials for it, whose findings must come again.
   const own = defined({ budgetMs: budgetMsIn(args) ?? (stored.isExploration && budgetMs), lanes: lanesWanted(args) });
-  const config = { ...lasting, ...own, quiet, verbose, json, reporters, repeat: 1 };
+  const config = { ...lasting, ...own, ...(await outputOf(args, context)), repeat: 1 };
   return { config, wishes: { resumed: directory } };
 }

@@ -59,7 +59,7 @@ export async function runTest(
       advice: 'give each job a --nemesis of its own',
     });
   const share = hasCustomers
-    ? await (await import('./parts/index.ts')).Share.open(prepared, registry, wishes, io, stopping)
+    ? await (await import('./parts/index.ts')).Share.open(prepared, wishes, io, stopping)
     : undefined;
   const use = await useOf(prepared, share);
   const lift = setDeadline(prepared, wishes.beganAt ?? Date.now(), stopping);
@@ -95,17 +95,24 @@ export async function carryOut(
       });
     } catch (error) {
       if (hasStarted || !(await mayRetryWithoutHooks(run, error))) throw error;
-      const failed = run;
+      const [failed, hadLanes] = [run, share?.others?.areAskedFor];
       await share?.end(failed, true);
       failed.observer.stop();
       await maskOutput(failed.directory, failed.secrets);
       ({ run, copy } = begin(prepared, io, share));
       renameSync(failed.directory, path.join(run.directory, 'with-hooks'));
+      if (hadLanes)
+        run.remarks.add({ text: 'it has started again with one lane; for more, add --no-lines', preventsValid: false });
       await share?.begin(run);
       await exercise(copy, use);
     }
     const lanes = (await share?.end(run)) ?? [];
-    if (config.control && !io.signal.aborted) await exerciseControl({ ...run, hooks: undefined }, use);
+    if (config.control && !io.signal.aborted)
+      await exerciseControl({ ...run, hooks: undefined }, async (control, deployment) => {
+        // It has a journal and findings of its own.
+        await share?.begin(control);
+        await use(control, deployment);
+      });
     run.observer.phase('check');
     const evidence = share && config.isExploration ? await share.endExploration() : await gather(run);
     if (judgedIn(evidence) === undefined) remarkOnPlanFlags(run);

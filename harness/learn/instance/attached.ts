@@ -18,7 +18,7 @@ export interface Handling {
 
 export function handlingOf({ config, workload }: Pick<PreparedRun, 'config' | 'workload'>): Handling {
   const { ages = true, allowWrites = false, reset } = config;
-  const checksEverything = workload.scripts !== undefined;
+  const checksEverything = workload.scripts !== undefined || workload.journeys?.some((one) => one.hasCheckAll);
   if (config.attach === undefined) {
     if (reset === undefined) return { ages, renew: () => Promise.resolve(), notices: [] };
     const happened = '--reset is for --attach; the run restarts a system that it has started itself';

@@ -1,11 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { registry } from '../../registry.ts';
-import { logIn, migrationOf, readEffects, readExploration, settingsIn, versioned } from './index.ts';
+import {
+  firstSettingsIn,
+  keptSettingsIn,
+  logIn,
+  migrationOf,
+  readEffects,
+  readExploration,
+  settingsIn,
+  versioned,
+} from './index.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-format-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -79,4 +88,27 @@ it.each([
   for (const name of ['exploration.json', 'effects.json']) write(name, { schemaVersion: 3 });
   const problem = { happened: expect.stringContaining('has format 3'), advice: expect.stringContaining('upgrade') };
   expect(read).toThrow(expect.objectContaining({ problem: expect.objectContaining(problem) }));
+});
+
+it('makes the options of an exploration a part of its settings, without those of a load', () => {
+  const run = path.join(directory, 'killed');
+  mkdirSync(run);
+  const config = { target: 'reference', thresholds: ['x:p(99)<1'], rate: 5 };
+  const ofSystem = { hasNoTargetFile: true, start: ['./serve'], command: ['sh', 'order.sh'], reset: './reset.sh' };
+  const options = {
+    ...ofSystem,
+    only: ['lost'],
+    skip: [],
+    ages: false,
+    allowWrites: false,
+    shard: { index: 1, of: 2 },
+  };
+  writeFileSync(path.join(run, 'trials.jsonl'), `${JSON.stringify({ config, options })}\n{"is":"began"}\n`);
+  const expected = {
+    ...{ target: 'reference', isExploration: true, isTimeOpen: true, thresholds: [], repeat: 1, ages: false },
+    ...{ command: ofSystem.command, reset: './reset.sh', discovery: { start: ['./serve'] } },
+    ...{ only: ['lost'], shard: options.shard },
+  };
+  expect(firstSettingsIn(run)).toEqual({ config: expected, workingDirectory: process.cwd() });
+  expect(keptSettingsIn({ config, options })).toEqual({ config: expected });
 });

@@ -21,16 +21,19 @@ const ofConfig = [
 
 export function withOptions(settings: unknown, head: { readonly options?: unknown } | undefined): unknown {
   if (head === undefined) return settings;
-  const { config, options: _, ...rest } = settings as { readonly config?: object; readonly options?: unknown };
+  const { config, options: _, ...rest } = settings as { readonly config?: Fields; readonly options?: unknown };
   const options = (head.options ?? {}) as Fields;
   // What is off or empty is absent today.
   const given = (keys: readonly string[]): Fields =>
     Object.fromEntries(keys.flatMap((key) => (options[key] && String(options[key]) ? [[key, options[key]]] : [])));
-  const own = {
+  const ofOptions = {
     ...given(ofConfig),
     ...(options['hasNoTargetFile'] === true && { discovery: given(ofDiscovery) }),
     ...(options['ages'] === false && { ages: false }),
     ...(options['findsLines'] === false && { findsLines: false }),
   };
-  return { ...rest, config: { ...config, ...own, isExploration: true, isTimeOpen: true } };
+  // It had ignored the settings that were meant for a load.
+  const { rate, concurrency, arrivals, recoverWithinMs, nemesisIntervalMs, checkers, ...own } = config ?? {};
+  const plan = { isExploration: true, isTimeOpen: true, thresholds: [], repeat: 1 };
+  return { ...rest, config: { ...own, ...ofOptions, ...plan } };
 }

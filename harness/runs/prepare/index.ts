@@ -75,6 +75,7 @@ export async function prepare(config: ResolvedConfig, packaged: Registry, given?
     secrets: secretsOf(config, target),
     workload,
     plan,
+    unaskedCheckers: config.isExploration && known.checkers.filter((one) => !packaged.checkers.includes(one)),
     isReplay: (given ?? config.schedule) !== undefined,
     ...((config.command ?? config.isExploration) && { awaitsSilent: true }),
     fitsLoad: given === undefined && hasOurDefaultLoad(config),

@@ -23,6 +23,8 @@ export interface PreparedRun {
   readonly isReplay?: boolean;
   /** The members of `all` that are impossible on this target. */
   readonly inapplicable?: readonly { readonly nemesis: string; readonly why: string }[];
+  /** The user's own, in an exploration. */
+  readonly unaskedCheckers?: Registry['checkers'] | undefined;
   /** The warm-up may lower the rate. */
   readonly fitsLoad?: boolean;
   /** The command that repeats the run, if that is a test file. */

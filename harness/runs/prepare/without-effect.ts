@@ -17,8 +17,10 @@ export function partsWithoutEffect({
   target,
   workload,
   absentRoles = [],
+  unaskedCheckers = [],
 }: PreparedRun): readonly string[] {
   const found = [...ignoredOptions(registry, { config, target, workload })];
+  for (const { name } of unaskedCheckers) found.push(`only \`harness test\` asks the checker ${name}`);
   if (target.file === undefined) return found;
   const { client, operations, setup, teardown, options = {}, work = {} } = target;
   const add = (part: string, reason: string): void =>

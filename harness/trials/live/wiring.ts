@@ -27,8 +27,8 @@ export interface Wiring
 export interface WiredExploration {
   readonly recorder: Recorder;
   readonly instances: Instances;
-  /** Resolves with `false` if no further trial could be judged. A doubt then says why. */
-  explore(): Promise<boolean>;
+  /** If no further trial can be judged, a doubt says why. */
+  explore(): Promise<void>;
 }
 
 const nothing = (): void => undefined;
@@ -69,14 +69,12 @@ export function wireExploration({ options, horizonMs, commit, code, done = [], .
   };
   const own = { load, ages, timeLeftMs, outwaited, recorder, comparesLibraries: compareLibraries };
   const instances = new Instances({ ...wiring, ...own, usualDelays: new UsualDelays() });
-  async function explore(): Promise<boolean> {
+  async function explore(): Promise<void> {
     try {
       await exploreLane(instances, options, repeat, load);
-      return true;
     } catch (error) {
       if (!(error instanceof Halt)) throw error;
       recorder.doubt(error.message);
-      return false;
     } finally {
       recorder.add({ is: 'closed', notCompared: instances.notCompared });
     }

@@ -118,6 +118,8 @@ interface Kinds {
     readonly faults: readonly { readonly id: string; readonly name: string; readonly failure: PlacedFailure }[];
     /** The endings that were not expected, each once. */
     readonly harms: readonly Harm[];
+    /** Those that the accept file has settled since. It may change again. */
+    readonly settled?: readonly Harm[];
   };
   /** A control has shown that a retry or a takeover changes these tables and columns by itself. */
   bookkeeping: { readonly names: readonly string[] };

@@ -12,7 +12,7 @@ import { type Ending, type Exploration, wouldBeInvalid } from '../../../core/evi
 import { hasMask } from '../../../core/secrets/index.ts';
 import { reasonsToRunAgain } from '../earlier/index.ts';
 import { explorationOf } from './exploration.ts';
-import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
+import { type Entry, entriesOf, type Harm, type Log, lanesIn } from './log.ts';
 
 /** Has it stored all that its judge was given? */
 export const canRejudge = ({ ignored }: Exploration): boolean => ignored !== undefined;
@@ -47,11 +47,14 @@ function rejudgeLane(lane: Log, rulings: Rulings, acceptFile: string): Log {
     }
     if (entry.is === 'observed') return judgeAgain(withSecondTry(entry, lane, oracle), oracle, rulings);
     if (entry.is === 'crowded') {
-      const harms = entry.harms.flatMap((harm) => {
+      const harms: Harm[] = [];
+      const settled: Harm[] = [];
+      for (const harm of [...entry.harms, ...(entry.settled ?? [])]) {
         const { ending } = judgeAgain({ suspects: [], ending: harm.ending }, oracle, rulings);
-        return ending === undefined || ending.ruling?.is === 'accepted' ? [] : { ...harm, ending };
-      });
-      return { ...entry, harms };
+        if (ending === undefined || ending.ruling?.is === 'accepted') settled.push(harm);
+        else harms.push({ ...harm, ending });
+      }
+      return { ...entry, harms, settled };
     }
     // Its ending may have another id now, and would look withdrawn.
     if (entry.is === 'sighted') return observed.has(entry.id) ? [] : entry;

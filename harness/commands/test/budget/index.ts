@@ -1,13 +1,11 @@
 /** `--budget` is a limit: the command ends soon after it, whatever it is waiting for. */
-import { defaults } from '../../../config/index.ts';
+import { defaults, longestDurationMs } from '../../../config/index.ts';
 import { mayHavePlan, type PreparedRun, statedHorizonMs } from '../../../runs/index.ts';
 
 export const budgetIsUsedUp = 'the budget was used up';
 
 /** To stop the system, judge the run and write its reports. */
 const endingMs = 10_000;
-/** A timer can't be set for longer. */
-const timerMsMax = 2 ** 31 - 1;
 
 /** When the run is stopped, counted from the start of its command. `undefined`: it has no budget, or no plan. */
 export function deadlineMsOf(prepared: PreparedRun): number | undefined {
@@ -24,6 +22,6 @@ export function deadlineMsOf(prepared: PreparedRun): number | undefined {
 export function setDeadline(prepared: PreparedRun, beganAt: number, stopping: AbortController): () => void {
   const leftMs = (deadlineMsOf(prepared) ?? Number.POSITIVE_INFINITY) - (Date.now() - beganAt);
   const stop = (): void => stopping.abort(new Error(budgetIsUsedUp));
-  const timer = leftMs > timerMsMax ? undefined : setTimeout(stop, Math.max(0, leftMs)).unref();
+  const timer = leftMs > longestDurationMs ? undefined : setTimeout(stop, Math.max(0, leftMs)).unref();
   return () => clearTimeout(timer);
 }

@@ -48,8 +48,8 @@ export class Copies {
     // It takes its lines from the first lane, or gives up. Until then, the hooks would keep asking whether they are
     // wanted.
     if (options.lane?.isSpare) await instance.system.lines?.end();
-    // Under load, journeys in code have a dry run for that.
-    if (config.attach && (config.command ?? config.isExploration))
+    // Under load, journeys in code have a dry run for that, on the first copy.
+    if (config.attach && (config.command ?? config.isExploration ?? number > 1))
       await mendPools(instance, config, this.#source.journeys);
     this.current = { run, deployment, instance, source };
     return this.current;

@@ -54,7 +54,7 @@ export async function openCustomers(
     ? { isKnown: known.hasUnderLoad, ...(!isRecheck && { isKnownAt: known.hasAnyAt }) }
     : { isKnown: known.has, secrets };
   const shared = share.wiring([repeat('').command, horizonMs, source.journeys], source, () => wired.recorder.log);
-  for (const text of source.notices ?? []) run.remarks.add({ text, preventsValid: false });
+  for (const text of [...(source.notices ?? []), ...handling.notices]) run.remarks.add({ text, preventsValid: false });
   const wired: WiredExploration = wireExploration({
     ...shared,
     options: { ...options, ...shared.options, ...times.options, ...ofPlan, failFast: config.failFast, clock, status },

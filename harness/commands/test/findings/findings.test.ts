@@ -24,7 +24,7 @@ import {
   writeReports,
 } from '../../../runs/index.ts';
 import { identify } from '../../../runs/judge/summary.ts';
-import { addToJournal, type Log, unplaced } from '../../../trials/index.ts';
+import { addToJournal, entriesOf, type Log, readJournal, unplaced } from '../../../trials/index.ts';
 import type { Fact } from '../../../trials/verdict/index.ts';
 import { effectsIn, idOfStorm, type JudgedStorm, judgeStorm, narrowedTo, StoredRun, withFindings } from './index.ts';
 
@@ -247,6 +247,26 @@ describe('--rejudge', () => {
     const { runDirectory } = await (await stored()).publish({}, registry, io);
     expect((await readRun(runDirectory, registry)).report.verdict.verdict).toBe(verdict);
     expect(await readRun(directory, registry)).toEqual(before);
+  });
+
+  it('stores its judgement for a merge of shards, and takes it back once the accept file does', async () => {
+    const { test, acceptFile } = team();
+    const crowd = { is: 'crowded', purpose: 'group', customers: [], trials: [], inDoubt: [], faults: [] } as const;
+    const { ending } = entriesOf(journalOf({ receipts: 2 }, acceptFile), 'observed')[0] ?? {};
+    const { stored } = await test({
+      receipts: 2,
+      facts: [{ ...crowd, harms: [{ ending: ending as never, example: {} }] }],
+    });
+    const openAfter = async (run: StoredRun, file: string) => {
+      writeFileSync(acceptFile, file);
+      const { runDirectory } = await run.publish({}, registry, io);
+      const log = await readJournal(runDirectory);
+      const open = [effectsIn(log).findings.length, entriesOf(log, 'crowded')[0]?.harms.length];
+      return { open, run: await StoredRun.open(await readRun(runDirectory, registry)) };
+    };
+    const first = await openAfter(await stored(), String(ending?.acceptance?.replace(/because:.*/, 'because: fine')));
+    expect(first.open).toEqual([0, 0]);
+    expect((await openAfter(first.run, '{}')).open).toEqual([1, 1]);
   });
 
   it('writes no secret, and keeps a finding whose secret is lost', async () => {

@@ -25,18 +25,19 @@ import { effectsIn } from './effects.ts';
 import { marked, verdictOfNew, verdictWith } from './known.ts';
 import { storedViolationsIn, withViolations } from './of-checkers.ts';
 
-/** Begins a new run that makes no trial, with the evidence and the journal of a stored one. */
-export async function openSequel(
+/** Begins a new run that makes no trial, with the evidence of a stored one. */
+export function openSequel(
   from: string,
   config: ResolvedConfig,
   secrets: Secrets,
-): Promise<Pick<Run, 'directory' | 'clock'>> {
+  log: Log,
+): Pick<Run, 'directory' | 'clock'> {
   const clock = startRunClock();
   const directory = createRunDirectory(config.runsDirectory, config.name, clock.startedAtIso);
   copyEvidence(from, directory);
   const changed = defined({ acceptFile: config.acceptFile, shard: config.shard });
   carryOverSettings(from, directory, ({ shard, ...real }) => ({ ...real, ...changed }));
-  addToJournal({ directory, config, secrets }, await readJournal(from));
+  addToJournal({ directory, config, secrets }, log);
   return { directory, clock };
 }
 
@@ -61,7 +62,7 @@ export class StoredRun {
   }
 
   /** The endings have masks in place of secrets, and are not marked as known. */
-  judge(): { readonly evidence: RunEvidence; readonly judged: Exploration } {
+  judge(): { readonly evidence: RunEvidence; readonly judged: Exploration; readonly log: Log } {
     const { evidence } = this.#run.report;
     const rulings = readRulings(this.acceptFile, this.#secrets);
     const log = rejudge(this.#log, rulings, this.acceptFile);
@@ -71,7 +72,7 @@ export class StoredRun {
       compared: evidence.effects.compared.filter((table) => !rulings.isIgnored(table)),
     };
     const judged = withViolations(effects?.judged ?? explorationOf(log), storedViolationsIn(this.#stored));
-    return { evidence: { ...evidence, ...defined({ effects }) }, judged: this.#secrets.shown(judged) };
+    return { evidence: { ...evidence, ...defined({ effects }) }, judged: this.#secrets.shown(judged), log };
   }
 
   /** Stores the new verdict as a new run, with these settings changed. */
@@ -84,7 +85,8 @@ export class StoredRun {
     const checked = { evidence, verdict: report.verdict, checkers: registry.checkers, secrets };
     const verdict = await verdictWith(judged, checked);
     const exitCode = exitCodeOf(await verdictOfNew({ ...checked, verdict }), config, report.run.thresholds);
-    const place = await openSequel(report.run.runDirectory, config, secrets);
+    // Shards are merged by their journals, so it must have the new judgement.
+    const place = openSequel(report.run.runDirectory, config, secrets, now.log);
     // It keeps its time of start, by which stories place the lines of logs.
     const run = { ...report.run, runDirectory: place.directory, exitCode };
     return writeReports({ config, registry, secrets, ...place }, { verdict, evidence, run }, io, []);

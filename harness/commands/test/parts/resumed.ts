@@ -35,14 +35,16 @@ export async function readResumed(
     const run = path.join(directory, lane, 'latest');
     runs.push({ run, log: await logOfPart(run, lane) });
   }
-  const planned = runs.filter((one) => one.log.some(({ is }) => is === 'planned'));
+  const planned = runs.filter((one) =>
+    one.log.some((entry) => entry.is === 'planned' || (entry.is === 'began' && entry.held.length > 0)),
+  );
   const log = planned.flatMap((one) => one.log);
   const isOfOtherCode = (entriesOf(own, 'began')[0]?.code ?? code) !== code;
   // No checker has read the output of a run that was killed, and no threshold its measures.
   const killed = planned.filter((one) => !one.log.some(({ is }) => is === 'ended'));
   let isClean = log.length > 0 && !isOfOtherCode && !entriesOf(log, 'ended').some(({ isSpoilt }) => isSpoilt);
   isClean &&= killed.length === 0 || config.thresholds.length === 0;
-  for (const { run } of killed)
+  for (const { run } of config.isExploration ? [] : killed)
     for (const copy of ['', ...foldersOf(run, 'copy')]) {
       const { output } = await readNodeLogs(path.join(run, copy), target);
       isClean &&= output.every(({ counts }) => Object.keys(counts).length === 0);

@@ -16,7 +16,7 @@ import {
 } from '../../../runs/index.ts';
 import { marked, openSequel, storedViolationsIn, verdictOfNew, withViolations } from '../findings/index.ts';
 import { join } from './join.ts';
-import { readPart } from './part.ts';
+import { logOfPart, readPart } from './part.ts';
 
 /** The first of `shards` has the storms, if any does. `gaps`: the shards that are missing or doubled, as clauses. */
 export async function mergeShards(
@@ -29,7 +29,7 @@ export async function mergeShards(
   const { evidence: own, verdict: ownVerdict, run: summary } = first.report;
   const { shard: _, ...config } = { ...first.config, ...changed };
   const [secrets, checkers] = [secretsOfStored(first), checkersOf({ config, registry })];
-  const { directory, clock } = await openSequel(summary.runDirectory, config, secrets);
+  const { directory, clock } = openSequel(summary.runDirectory, config, secrets, await logOfPart(summary.runDirectory));
   const parts = await Promise.all(
     shards.flatMap((one) =>
       one === first ? [] : readPart(one.report.run.runDirectory, `shard-${one.config.shard?.index}`),

@@ -12,7 +12,7 @@ import type { JourneySource } from '../../../customers/index.ts';
 import { type Handling, handlingOf } from '../../../learn/index.ts';
 import type { ExploreOptions } from '../../../plan/index.ts';
 import { knownFileOf, readKnown, readRulings, usualAcceptFile } from '../../../rulings/index.ts';
-import type { Judgement, PreparedRun, Registry, Run, RunIo } from '../../../runs/index.ts';
+import type { Judgement, PreparedRun, Run, RunIo } from '../../../runs/index.ts';
 import {
   changeSince,
   claim,
@@ -74,20 +74,13 @@ export class Share {
   readonly #io: RunIo;
   readonly #stopping: AbortController;
   #claims: string | undefined;
-  readonly #notices: readonly string[];
   /** The shard whose trials it makes, if the shards don't share out whole tests. */
   #shard: ExploreOptions['shard'];
   #state: 'learning' | 'planned' | 'over' = 'learning';
   #isDone = false;
 
   /** Throws a `UsageError` before anything starts. */
-  static async open(
-    prepared: PreparedRun,
-    packaged: Registry,
-    wishes: Wishes,
-    io: RunIo,
-    stopping: AbortController,
-  ): Promise<Share> {
+  static async open(prepared: PreparedRun, wishes: Wishes, io: RunIo, stopping: AbortController): Promise<Share> {
     const { config, secrets } = prepared;
     const { acceptFile = usualAcceptFile, runsDirectory, changed, since, recheck } = config;
     const handling = handlingOf(prepared);
@@ -113,19 +106,11 @@ export class Share {
       ...{ only, skip, shard, changed, acceptFile, ages: handling.ages },
       ...{ allowWrites, crashPoints, killStores, compareLibraries, lane: wishes.lane, claims: wishes.claims },
     };
-    const unasked = prepared.registry.checkers.filter(
-      (one) => config.isExploration && !packaged.checkers.includes(one),
-    );
-    const notices = [
-      ...handling.notices,
-      ...unasked.map(({ name }) => `only \`harness test\` asks the checker ${name}`),
-    ];
-    return new Share({ wishes, known, rulings, options, handling }, notices, io, stopping);
+    return new Share({ wishes, known, rulings, options, handling }, io, stopping);
   }
 
   private constructor(
     own: Pick<Share, 'wishes' | 'known' | 'rulings' | 'options' | 'handling'>,
-    notices: readonly string[],
     io: RunIo,
     stopping: AbortController,
   ) {
@@ -134,7 +119,6 @@ export class Share {
     this.rulings = own.rulings;
     this.options = own.options;
     this.handling = own.handling;
-    this.#notices = notices;
     this.ports = { areLeftOut: own.wishes.lane !== undefined, used: new Set() };
     this.others = own.wishes.lanes;
     this.#claims = own.wishes.claims;
@@ -164,7 +148,6 @@ export class Share {
     const { config, directory, clock, observer, remarks, secrets } = run;
     const { others, options } = this;
     [this.run, this.phases] = [run, new Phases(run)];
-    for (const text of this.#notices) remarks.add({ text, preventsValid: false });
     this.tell = tellerOf(options.lane !== undefined, this.#io, secrets, observer.note);
     if (this.known.resumed?.isOfOtherCode)
       observer.note('the code has changed since the run that this one continues, so all its trials are made again');
@@ -200,17 +183,6 @@ export class Share {
     const { resumed, commit, code, ...ofChange } = this.known;
     // The first runs show how many trials an exploration would have, which is a fair guess only for a whole plan.
     const isWhole = config.isAll && !config.only && !config.skip && !config.shard && !options.changed && !resumed;
-    const ofOthers = others && {
-      started: () => others.started(),
-      offer: (work: Parameters<OtherLanes['offer']>[0]) =>
-        void ((config.isExploration || isWhole || !work.isGuess) && others.offer(work)),
-      get count() {
-        return others.count;
-      },
-      get haveFound() {
-        return others.haveFound;
-      },
-    };
     const lessons = lessonStoreOf({
       options,
       directory,
@@ -231,7 +203,8 @@ export class Share {
       },
       options: {
         ...ofChange,
-        others: ofOthers,
+        others,
+        offersGuess: config.isExploration ?? Boolean(isWhole),
         claim: (what) => this.#claim(what),
         isTaken: (what) => this.#claims !== undefined && isTaken(this.#claims, options.lane?.index ?? 1, what),
         onDone: () => {

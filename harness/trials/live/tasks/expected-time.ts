@@ -14,8 +14,8 @@ export interface Pace {
 
 /** A node starts again without migrations, and without waiting for the others. */
 const restartShare = 0.4;
-/** A race has two customers, and its serial orders are learned. */
-const runsOfRace = 2;
+/** A race has two customers, and its serial orders are learned. Under load, few schedules share that work. */
+const runsOfRace = { explored: 2, underLoad: 8 };
 
 /** A storm of the usual length, with its recovery. */
 const loadMs = 20_000;
@@ -24,13 +24,13 @@ const loadMs = 20_000;
 const takeoverMs = 6000;
 
 export function expectedMsOf(
-  { planned, load }: PlannedTrial,
+  { planned, load, nemesis }: PlannedTrial,
   { runMs, repeatable }: Pick<Learned, 'runMs' | 'repeatable'>,
   { startMs, horizonMs }: Pace,
 ): number {
   const [first] = planned;
   if (load !== undefined) return loadMs + 2 * runMs;
-  if (first === undefined) return runsOfRace * runMs;
+  if (first === undefined) return (nemesis ? runsOfRace.underLoad : runsOfRace.explored) * runMs;
   const { failure, lasts, isLong, isRepeated } = first.kind;
   const waits = [
     failure.name === 'crash-point' || failure.name === 'restart' ? restartShare * startMs : 0,

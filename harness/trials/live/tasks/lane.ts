@@ -24,6 +24,8 @@ export interface ExplorerOptions extends ExploreOptions {
   readonly earlier?: Earlier | undefined;
   readonly rechecking?: Recheck | undefined;
   readonly others?: Pick<OtherLanes, 'started' | 'offer' | 'count' | 'haveFound'> | undefined;
+  /** The other lanes may start by what the first runs show. */
+  readonly offersGuess?: boolean;
   /** What `changed` names. */
   readonly change?: CodeChange | undefined;
   /** How much of a budget, or of a gate's time, had passed when `clock` began. */

@@ -32,6 +32,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
     change,
     earlier,
     onSurveyed(journeys, isEarly = false) {
+      if (options.offersGuess === false) return;
       const times = journeys.flatMap(({ name, seams }) => {
         const runMs = runMsOf(seams);
         return trialsAt(name, seams, instance.nodesOf).flatMap((trial) =>

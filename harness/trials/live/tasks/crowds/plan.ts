@@ -18,7 +18,8 @@ import { obstacleToLanes } from '../scope.ts';
 
 function sortOf({ load, planned }: PlannedTrial): Sort {
   const last = planned.at(-1);
-  if (load !== undefined || last === undefined) return load ?? 'soak';
+  // A race has no failure of its own. Like a loss, it ends no node.
+  if (load !== undefined || last === undefined) return load ?? 'loss';
   return last.kind.failure.name === 'pause-leader' ? 'pause' : endsNode(last.kind) ? 'kill' : 'loss';
 }
 
