@@ -1,7 +1,9 @@
 /** SQLite as the only store, wherever its file lies. */
+import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hasCompose } from '../test-support/engine.ts';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
+import { runHarness } from '../test-support/whole-run.ts';
 import { patient, projectOf, type Report } from './support/project.ts';
 import { expectFinding, expectVerdict } from './support/verdicts.ts';
 
@@ -28,6 +30,28 @@ describe.runIf(hasOwnNetworksAnd('curl'))('of a process', patient, () => {
     expect(JSON.stringify(report.exploration.notCompared ?? [])).not.toContain('files in');
   });
 });
+
+it.runIf(hasOwnNetworksAnd('curl'))(
+  'asks once about its statements, which a whole plan leaves untested',
+  patient,
+  async () => {
+    const project = await projectOf('sqlite');
+    const flags = { target: 'target.ts', command: 'sh journey.sh', horizon: '1s', options: { FIX: 'on' } };
+    const first = await project.test({
+      ...flags,
+      more: ['retry-storm', 'kill', 'lost-request', 'lost-responses', 'race', 'client>'].flatMap((one) => [
+        '--skip',
+        one,
+      ]),
+    });
+    expect([first.code, first.stdout]).toEqual([2, expect.stringContaining('statements:shop')]);
+    writeFileSync(
+      project.file('explore.accepted.yaml'),
+      'ignore: { "statements:shop": each order is one transaction }',
+    );
+    expect((await runHarness(project.file('.'), 'test --rejudge')).code).toBe(0);
+  },
+);
 
 describe.runIf(hasCompose())('of a container', patient, () => {
   it.each([

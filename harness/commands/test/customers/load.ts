@@ -35,6 +35,7 @@ const soakLeastMs = 1000;
 const afterSoakMs = 10_000;
 
 export class CustomerLoad implements Load {
+  readonly isWhole: boolean;
   readonly recoverWithinMs: number;
   readonly reaperMs: number;
   readonly concurrency: number | undefined;
@@ -68,6 +69,7 @@ export class CustomerLoad implements Load {
 
   constructor(run: Run, copies: Copies, share: Share, times: Times, isKnown: IsKnown) {
     const { recoverWithinMs = defaults.recoverWithinMs, budgetMs = 0, concurrency } = run.config;
+    this.isWhole = run.config.isAll === true && run.config.only === undefined;
     this.recoverWithinMs = recoverWithinMs;
     // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
     this.reaperMs = Math.max(budgetMs, defaults.budgetMs) / 2;

@@ -18,8 +18,8 @@ import type { Lane } from './lane.ts';
 import { limitsOf, spareLeastMs } from './limits.ts';
 import { trialsOf } from './planner.ts';
 import { obstacleToLanes, scopeOf } from './scope.ts';
-import { questionsOnWebhooks } from './unsent-webhooks.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
+import { questionsOnUnreadWrites, questionsOnWebhooks } from './untested.ts';
 
 export async function learnAndPlan(lane: Lane): Promise<void> {
   const { options, instances, recorder } = lane;
@@ -70,8 +70,10 @@ async function learn(
     ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
     ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
   });
-  // A load doesn't promise to try each handler.
-  if (load === undefined) recorder.ask(questionsOnWebhooks(journeys, context));
+  // A user who names the faults has chosen what stays untested.
+  const isWhole = load?.isWhole ?? options.only.length === 0;
+  if (isWhole || load === undefined) recorder.ask(questionsOnWebhooks(journeys, context));
+  if (isWhole) recorder.ask(questionsOnUnreadWrites(journeys, context));
   recorder.ask(journeys.flatMap(({ reads }) => reads?.questions ?? []));
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)

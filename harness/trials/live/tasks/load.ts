@@ -6,6 +6,8 @@ import type { Fact } from '../../verdict/index.ts';
 import type { AttemptContext, Crowd, PlayedFault, Sightings, UnderLoad } from '../attempt/index.ts';
 
 export interface Load extends UnderLoad {
+  /** Its plan is `all`, and not narrowed to some trials. */
+  readonly isWhole: boolean;
   /** How long later customers may go unserved. */
   readonly recoverWithinMs: number;
   /** From the end of one trial to the next fault. With it, there are no groups. */

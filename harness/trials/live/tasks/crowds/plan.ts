@@ -15,6 +15,7 @@ import type { Lane } from '../lane.ts';
 import { limitsOf, spareLeastMs } from '../limits.ts';
 import type { Load, Rehearsal } from '../load.ts';
 import { obstacleToLanes } from '../scope.ts';
+import { questionsOnUnsteadyWrites } from '../unsteady-seams.ts';
 
 function sortOf({ load, planned }: PlannedTrial): Sort {
   const last = planned.at(-1);
@@ -36,6 +37,11 @@ export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehear
   };
   if (load.stormLanes) recorder.add({ is: 'storm lanes', lanes: load.stormLanes });
   const trials = load.plan(context, rehearsed);
+  // A load can aim at an unsteady write only by its customer's id.
+  const isUntried = ({ planned: [first] }: PlannedTrial): boolean =>
+    first !== undefined && (first.seam.occurrence > 1 || !owners?.haveIds(first.seam));
+  for (const learned of load.isWhole ? instances.journeys : [])
+    recorder.ask(questionsOnUnsteadyWrites(learned, context, isUntried));
   const { earlier, others } = options;
   if (entriesOf(recorder.log, 'learned')[0]?.change === undefined)
     planner.add(trials, earlier && changedSince(earlier, (journey) => journeyOf(journey).seams));
