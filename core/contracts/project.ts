@@ -62,7 +62,7 @@ export interface ComposeProject {
   readonly mountAsIs: readonly string[];
   /** By service, in place of what the files say. */
   readonly replicas?: Readonly<Record<string, number>>;
-  /** The nodes that exist only because of `--scale`. */
+  /** The nodes that exist only because of `--scale`, or as the successor in a pause. */
   readonly addedNodes?: readonly string[];
   readonly application?: Application;
   /** See `ComposeOptions`. */

@@ -44,6 +44,8 @@ export const takeover = faultKind(
     job: z.string().exactOptional(),
     /** It had claimed the work, or led. Otherwise another node could do that work at any time. Absent: not known. */
     hadClaim: z.boolean().exactOptional(),
+    /** Another node was a standby, and has won the election during the pause. */
+    hadLed: z.literal(true).exactOptional(),
     lease: lease.exactOptional(),
     /** Absent: no node took over. `blocked`: its `request` waited for the paused node's lock. */
     successor: z
@@ -56,7 +58,7 @@ export const takeover = faultKind(
     staleWrite: z.object({
       fate: z.enum(['refused', 'matched no row', 'changed nothing', 'never sent', 'applied', 'unknown']),
       request: request.exactOptional(),
-      /** As `table.column`: the masked values of the successor that it has replaced. */
+      /** As `table.column`: the masked values of the successor that it, or the rest of its job, has replaced. */
       overwritten: z.array(z.string()).exactOptional(),
     }),
     /** Who did background work when, from just before the pause until just after it. */
@@ -88,7 +90,7 @@ export function takeoverInWords(facts: TakeoverFacts): string {
   const write = `${staleWrite.request?.name ?? 'write'}${order} ${fates[staleWrite.fate]}`;
   if (successor.how === 'blocked')
     return `${paused}, ${successor.node} came after ${seconds} s and waited for its lock, and the delayed ${write}`;
-  const replaced = staleWrite.overwritten ? ` and replaced ${staleWrite.overwritten.join(', ')}` : '';
+  const replaced = staleWrite.overwritten ? `, and its job replaced ${staleWrite.overwritten.join(', ')}` : '';
   return hadClaim
     ? `${paused}, ${successor.node} took over after ${seconds} s, and the stale ${write}${replaced}`
     : `${paused}, ${successor.node} did the same work after ${seconds} s, and the delayed ${write}${replaced}`;

@@ -7,6 +7,8 @@ export const defaults = {
   recoverWithinMs: 30_000,
   budgetMs: 600_000,
   horizonMs: 25_000,
+  /** Two minutes and a bit. That covers cron's minute, and the usual circuit breakers. */
+  timersMs: 130_000,
   driver: 'local',
   sshPort: 22,
   sshNetwork: 'tunnel',

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
-import { isClaimed } from '../../nemesis/takeover/index.ts';
+import { isClaimed, isLocked } from '../../nemesis/takeover/index.ts';
 import { pausePointsIn } from './jobs.ts';
 import { trialsAt } from './plan.ts';
 import type { SeenSeam } from './seams.ts';
@@ -77,6 +77,18 @@ describe('the points of a pause', () => {
       ['EVAL wait', { ...script, effect: 'unknown', isEmpty: true, receivedAt: 1.01e9 }],
     ];
     expect(pointsOf(...lines)).toEqual(['write INSERT payouts', 'write EVAL wait', 'write EVAL active']);
+  });
+
+  it('are behind a row lock until the transaction of the poll ends, also at a call outside it', () => {
+    const lines: readonly Line[] = [
+      ['SELECT outbox', { effect: 'none', transaction: '1', path: 'select * from outbox for update skip locked' }],
+      ['PUB events', { protocol: 'nats', to: 'nats' }],
+      ['DELETE outbox', { effect: 'pending', transaction: '1' }],
+      ['COMMIT', { transaction: '1' }],
+      ['POST /hook', { protocol: 'http1', to: 'crm' }],
+    ];
+    const free = pausePointsIn(seamsOf(lines), (role) => role === 'app').filter((point) => !isLocked(point));
+    expect(free.map(({ request }) => request.name)).toEqual(['POST /hook']);
   });
 
   it('leave out heartbeats', () => {

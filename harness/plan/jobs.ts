@@ -4,8 +4,9 @@
  */
 
 import { namesLog } from '../../checkers/effects/index.ts';
+import type { Question } from '../../core/evidence/exploration.ts';
 import type { PointKind } from '../../core/evidence/takeover.ts';
-import { isStatement, type TrafficRecord } from '../../core/evidence/traffic.ts';
+import { isStatement, recordedSqlLength, type TrafficRecord } from '../../core/evidence/traffic.ts';
 import { defined } from '../../core/util/defined.ts';
 import { msOf } from '../../core/util/nanoseconds.ts';
 import type { Job, JobRequest, PausePoint } from '../../nemesis/takeover/index.ts';
@@ -48,6 +49,12 @@ export function pausePointsIn(
     .flatMap((steps) => pointsOf(steps, all))
     .sort((a, b) => a.rank - b.rank);
 }
+
+/** For a role whose pauses can't have a successor. `why` is a clause. */
+export const questionOnSecondNode = (role: string, why: string): Question => ({
+  name: `a second ${role}`,
+  text: `${role} claims its work, so a pause could harm it wherever it runs twice, as during a deployment. That is untested, because it has one node, and ${why}. If it never runs twice, ignore this`,
+});
 
 /** A poll that only reads is no seam, but the write behind it knows of it. */
 function stepsOf(seam: SeenSeam): readonly Step[] {
@@ -180,8 +187,15 @@ function kindsOf(step: Step, steps: readonly Step[]): readonly PointKind[] {
 /** It has taken a message, or changed something. A poll that only reads leaves the job to any node. */
 const takes = ({ record }: Step): boolean => record.purpose === 'delivery' || record.effect !== 'none';
 
+const isLocking = ({ does, record: { transaction, path } }: Step): boolean =>
+  does === 'start' && transaction !== undefined && /\bfor\s+(?:no\s+key\s+)?update\b|advisory_xact_lock/i.test(path);
+
 function claimIn(steps: readonly Step[]): readonly Step[] {
-  const first = steps.find(takes);
+  // A record has only the beginning of a long statement, and a lock is named at its end.
+  const mayLock = (step: Step): boolean =>
+    (isLocking(step) || (step.does === 'start' && step.record.path.length >= recordedSqlLength)) &&
+    writesIn(unitOf(step, steps)).length > 0;
+  const first = steps.find((step) => takes(step) || mayLock(step));
   // Without a poll, a call is no claim: nothing shows that another node could have made it.
   return first === undefined || (first.does !== 'start' && !isStatement(first.record)) ? [] : unitOf(first, steps);
 }
@@ -206,10 +220,12 @@ function pointsOf(steps: readonly Step[], all: readonly Step[]): readonly Ranked
       return {
         ...request,
         ...(claim.includes(step) && { isClaim: true }),
+        ...(claim.includes(step) && isLocking(step) && { isLocking: true }),
         ...(record.purpose === 'ack' && { isAck: true }),
       };
     }),
     durationMs: msOf((steps.at(-1) ?? first).record.endedAt - first.record.endedAt),
+    ...(first.does === 'start' && first.seam.poll && { pollMs: msOf(first.seam.poll.periodNs) }),
   };
   const isUnqueued = first.does !== 'start' && all.some(({ to }) => to === role);
   return steps.flatMap((step, at) => {

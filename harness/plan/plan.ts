@@ -52,6 +52,8 @@ export interface PlannedTrial
   readonly rank: number;
   /** Trials with the same value are made by one lane, since each needs what the earlier ones have shown. */
   readonly series?: string;
+  /** This role has one node, and needs another for this trial. */
+  readonly secondNode?: string;
 }
 
 interface Choice {

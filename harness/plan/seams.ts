@@ -226,6 +226,12 @@ export class SeamWatch {
     return this.#ofRequest.get(request);
   }
 
+  /** Has the journey come as far as this seam with that request? `undefined`: it is no occurrence of the seam. */
+  isAt({ name, occurrence, isPoll }: SeenSeam, request: object): boolean | undefined {
+    const seen = this.seamOf(request as RequestView);
+    return seen?.name === name && !isPoll ? seen.occurrence >= occurrence : undefined;
+  }
+
   /** Redis didn't have the script, so the client sends it again. That is the same occurrence, and not a further one. */
   #uncount(request: RequestView): void {
     const seam = this.#ofRequest.get(request);

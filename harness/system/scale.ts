@@ -40,8 +40,8 @@ export function scaled(target: Target, config: ResolvedConfig): Target {
     project: {
       ...project,
       replicas: { ...project.replicas, ...scale },
-      addedNodes,
-      ...(hostsOf && { hostsOf: (values) => hostsOf(values, scale) }),
+      addedNodes: [...(project.addedNodes ?? []), ...addedNodes],
+      ...(hostsOf && { hostsOf: (values, more) => hostsOf(values, { ...scale, ...more }) }),
       ...(application && { application: { ...application, processes } }),
     },
   };

@@ -2,7 +2,15 @@
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { Holding } from './lease.ts';
 import { customersInHand, type Scene } from './successor.ts';
-import { bringsWork, hasEffect, isBegin, type Sent, transactionOf, withItsTransaction } from './watch.ts';
+import {
+  bringsWork,
+  endsTransaction,
+  hasEffect,
+  isBegin,
+  type Sent,
+  transactionOf,
+  withItsTransaction,
+} from './watch.ts';
 import { isClaimed, type PausePoint } from './work.ts';
 
 /** The node's requests that have claimed this work, as far as the watch has seen them. */
@@ -20,11 +28,15 @@ export function holdingIn(scene: Scene): Holding {
   const { sent, held, point } = scene;
   const own = sent.slice(0, sent.indexOf(held)).filter(({ from }) => from === held.from);
   const claim = claimOf(held, point, sent);
-  const isInTransaction =
-    transactionOf(held) !== undefined &&
+  const isInOpen = (request: Sent | undefined): boolean => {
     // Redis carries out nothing before EXEC.
-    held.head.protocol !== 'redis' &&
-    withItsTransaction(held, own).some((one) => one !== held && !isBegin(one.head));
+    if (request === undefined || transactionOf(request) === undefined || request.head.protocol === 'redis')
+      return false;
+    const statements = withItsTransaction(request, own);
+    return statements.some(({ head }) => !isBegin(head)) && !statements.some(endsTransaction);
+  };
+  // The held request may be a call or a publish, while the transaction of the poll waits.
+  const isInTransaction = isInOpen(held) || isInOpen(own.findLast(bringsWork));
   return { node: held.from, point, customers: customersInHand(scene), claim, isInTransaction };
 }
 

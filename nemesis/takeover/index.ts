@@ -8,9 +8,10 @@ import { NoLeader } from '../targets.ts';
 import { type PauseOptions, pauseAtWork } from './pause-at-work.ts';
 
 export type { BackgroundWork } from './background-work.ts';
+export { holdForPoll } from './hold-for-poll.ts';
 export type { Aftermath, EndedLease, Holding, Leases, LeaseWatch } from './lease.ts';
 export { pauseAtWork } from './pause-at-work.ts';
-export { isClaimed, isLike, type Job, type JobRequest, type PausePoint } from './work.ts';
+export { isClaimed, isLike, isLocked, type Job, type JobRequest, type PausePoint } from './work.ts';
 
 const horizonsUntilGivingUp = 3;
 /** Nobody knows the lease. The schedule assumes a short one, and leaves out the faults for which no time is left. */

@@ -33,13 +33,15 @@ export interface LeaseWatch {
   /** Only if no successor has come by itself: finds the lease, and ends it if that is possible. */
   end(): Promise<EndedLease>;
   beforeResume(isTakenOver: boolean): Promise<void>;
-  /** By its end, the ageing is taken back where no other node has written since. */
-  afterStaleWrite(): Promise<Aftermath>;
+  /** Is asked after the held write, and again at the end of the woken node's job. */
+  aftermath(): Promise<Aftermath>;
+  /** Takes the ageing back where no other node has written since. */
+  restore(): Promise<void>;
 }
 
-/** What the stores show of a stale write. */
+/** What the stores show of the woken node's writes. */
 export interface Aftermath {
-  /** Has it changed the rows of its job? `undefined`: they are not known. */
+  /** Have they changed the rows of its job? `undefined`: those are not known. */
   readonly hasChanged: boolean | undefined;
   readonly overwritten: readonly string[];
 }

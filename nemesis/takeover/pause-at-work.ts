@@ -1,6 +1,6 @@
 /**
  * Catches a node in the middle of a job, holds its next request, and pauses it, so that its heartbeats stop too. Once
- * another node has taken that job over, the node is resumed and its request goes on.
+ * another node has taken that job over, the node is resumed, and is watched until its job ends.
  */
 import type { FaultRecord } from '../../core/evidence/index.ts';
 import {
@@ -19,11 +19,11 @@ import { waitFor } from '../wait.ts';
 import type { BackgroundWork } from './background-work.ts';
 import { claimOf, electionIn, holdingIn } from './claim.ts';
 import type { Aftermath, EndedLease, LeaseWatch } from './lease.ts';
-import { fateOf } from './stale-write.ts';
+import { fateOf, lastWorkOf } from './stale-write.ts';
 import { customersInHand, type Scene } from './successor.ts';
-import { awaitTakeover, type Patience, takeoverIn, timeOf } from './wait.ts';
+import { awaitTakeover, type Patience, rowLock, takeoverIn, timeOf } from './wait.ts';
 import { bringsWork, does, hasEffect, isBegin, type Sent, watchWork } from './watch.ts';
-import { isClaimed, isLike, type PausePoint } from './work.ts';
+import { isClaimed, isLike, isLocked, type PausePoint } from './work.ts';
 
 export interface PauseOptions extends Patience {
   readonly work: BackgroundWork;
@@ -41,6 +41,11 @@ export interface PauseOptions extends Patience {
    * and not whose it is, lets the stale write pass then. There must be only one customer.
    */
   readonly isStaleFirst?: boolean;
+  /**
+   * The harness has added the second node, so the role may rely on a restart to free its jobs. If no node comes for one
+   * whose lease has ended, or was not found, nothing hands it over.
+   */
+  readonly hasAddedNode?: boolean;
   /** Among others, whose requests the same pause holds: its own customer, who is known once `isDue` has said so. */
   readonly shared?: { readonly joint: Joint; customer(): string | undefined };
 }
@@ -55,6 +60,8 @@ interface Pause {
 
 /** How long the resumed node gets to end its transaction, beyond the usual time of its job. */
 const staleWriteMs = 3000;
+/** Its job has ended if it is silent for this much longer than the whole job usually takes. */
+const silenceMs = 300;
 /** Requests of one node that are closer than this are one stretch of work. */
 const stretchNs = 500e6;
 
@@ -124,9 +131,17 @@ export async function pauseAtWork(
     if (shared === undefined) await pauseNodes([held.from], untilTakeover, outage);
     else await shared.joint.strike(outage, (ofAll, during) => pauseNodes([held.from], during, ofAll), untilTakeover);
     released.resolve();
-    await waitFor(context, () => fateOf(held, watch.sent), point.job.durationMs + staleWriteMs, signal);
+    const { durationMs } = point.job;
+    await waitFor(context, () => fateOf(held, watch.sent), durationMs + staleWriteMs, signal);
+    const { hasChanged } = (await lease?.aftermath()) ?? {};
+    const hasEnded = (): true | undefined =>
+      msOf(context.now() - lastWorkOf(sceneAt(pause.to), context.now())) > durationMs + silenceMs || undefined;
+    await waitFor(context, hasEnded, 2 * durationMs + staleWriteMs, signal);
+    const { overwritten = [] } = (await lease?.aftermath()) ?? {};
+    await lease?.restore();
 
-    const facts = factsIn(sceneAt(pause.to), pause, await lease?.afterStaleWrite(), work);
+    const mayLackLease = options.hasAddedNode === true && !signal.aborted;
+    const facts = factsIn(sceneAt(pause.to), pause, { hasChanged, overwritten }, work, mayLackLease);
     const missing = `none did in ${secondsOf(pause.to - pause.from)} s before ${point.place}; ${whyNoTakeover(facts)}`;
     const isProven = facts.successor !== undefined;
     recorder.prove('another node took over', isProven, isProven ? takeoverInWords(facts) : missing);
@@ -145,7 +160,7 @@ const mayBeOf = (customer: string | undefined, one: Sent): boolean =>
 
 const secondsOf = (ns: number): number => Math.round(ns / 1e9);
 
-function isAt(
+export function isAt(
   { job, request, kind }: PausePoint,
   one: Sent,
   sent: readonly Sent[],
@@ -191,17 +206,18 @@ const requestOf = ({ head, to }: Sent): TakeoverFacts['held'] => ({
 function factsIn(
   scene: Scene,
   { from: pausedAt, lease }: Pause,
-  aftermath: Aftermath | undefined,
+  aftermath: Aftermath,
   { points }: BackgroundWork,
+  mayLackLease: boolean,
 ): TakeoverFacts {
   const { sent, held, point, until } = scene;
   const found = takeoverIn(scene, lease);
-  const { fate, by } = fateOf(held, sent, aftermath?.hasChanged) ?? { fate: 'unknown' };
+  const { fate, by } = fateOf(held, sent, aftermath.hasChanged) ?? { fate: 'unknown' };
   // A successor that is held has written no result yet.
-  const overwritten = found?.how === 'took over' && !scene.rival ? [...(aftermath?.overwritten ?? [])] : [];
+  const overwritten = found?.how === 'took over' && !scene.rival ? [...aftermath.overwritten] : [];
+  const hadLed = electionIn(scene) !== undefined;
   // A lease that no claim explains is that of a leader.
-  const hadClaim =
-    isClaimed(point) || electionIn(scene) !== undefined || lease?.heldBy === 'store' || lease?.endedBy !== undefined;
+  const hadClaim = isClaimed(point) || hadLed || lease?.heldBy === 'store' || lease?.endedBy !== undefined;
   return {
     node: held.from,
     role: point.job.role,
@@ -213,7 +229,10 @@ function factsIn(
     pausedAt,
     job: `${point.job.role} ${point.job.requests.map(({ name }) => name).join(', ')}${isClaimed(point) ? '' : ' unclaimed'}`,
     hadClaim,
-    ...(lease && { lease: leaseFactsOf(lease, found !== undefined) }),
+    ...(hadLed && { hadLed }),
+    ...(lease && {
+      lease: !found && isLocked(point) ? rowLock : leaseFactsOf(lease, found !== undefined, mayLackLease),
+    }),
     ...(found && {
       successor: {
         node: found.by.from,
@@ -230,8 +249,11 @@ function factsIn(
 }
 
 /** A broker that doesn't deliver again after the end of a connection has had its acknowledgement, or wants none. */
-const leaseFactsOf = ({ isOfJob: _, ...lease }: EndedLease, isTakenOver: boolean): LeaseFacts =>
-  lease.endedBy === 'disconnecting' && !isTakenOver ? { ...lease, heldBy: 'nothing' } : lease;
+function leaseFactsOf({ isOfJob: _, ...lease }: EndedLease, isTakenOver: boolean, mayLackLease: boolean): LeaseFacts {
+  const { heldBy, endedBy } = lease;
+  const isNone = endedBy === 'disconnecting' || (mayLackLease && (endedBy === 'ageing' || heldBy === 'unknown'));
+  return isNone && !isTakenOver ? { ...lease, heldBy: 'nothing' } : lease;
+}
 
 function stretchesIn(sent: readonly Sent[]): TakeoverFacts['work'] {
   const stretches: TakeoverFacts['work'] = [];

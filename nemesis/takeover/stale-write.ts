@@ -1,13 +1,26 @@
-/** What has become of the write that a node was about to make when it was paused. */
+/** What has become of the write that a node was about to make when it was paused, and of the rest of its job. */
 
 import type { TakeoverFacts } from '../../core/evidence/takeover.ts';
 import { isStatement } from '../../core/evidence/traffic.ts';
+import { customersInHand, type Scene } from './successor.ts';
 import { does, endsTransaction, hasEffect, hasFailed, type Sent, transactionOf, withItsTransaction } from './watch.ts';
 
 export interface Fate {
   readonly fate: TakeoverFacts['staleWrite']['fate'];
   /** The request that shows it. */
   readonly by?: Sent;
+}
+
+/** When the woken node last worked on its job. It may also work for others meanwhile, and poll. */
+export function lastWorkOf(scene: Scene, now: number): number {
+  const { sent, held, until: resumedAt } = scene;
+  const inHand = customersInHand(scene);
+  const isOfJob = (one: Sent): boolean =>
+    one.customers.length > 0
+      ? one.customers.some((customer) => inHand.includes(customer))
+      : one.like.length > 0 && !does(one, 'start');
+  const own = sent.slice(sent.indexOf(held)).filter((one) => one.from === held.from && isOfJob(one));
+  return Math.max(resumedAt, ...own.map(({ record }) => record?.endedAt ?? now));
 }
 
 /** `hasChanged`: see `Aftermath`. `undefined`: the held request, or its transaction, has not ended yet. */

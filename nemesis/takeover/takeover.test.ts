@@ -31,13 +31,21 @@ async function play(
     hasChanged = undefined as boolean | undefined,
     isClaim = true,
     isStaleFirst = false,
+    isLocking = false,
+    durationMs = 10,
+    more = {} as { unseenLeaseMs?: number; hasAddedNode?: boolean },
   } = {},
 ) {
   const world = createWorld();
   const request: JobRequest = { to: 'replica', name: 'INSERT payouts', does: 'write', namesCustomer, isShared: false };
   const start: JobRequest = { ...request, name: 'UPDATE jobs', does: 'start', ...(isClaim && { isClaim }) };
   const check: JobRequest = { ...request, name: 'SELECT payouts', does: 'read' };
-  const job = { role: 'order', requests: [start, check, request], durationMs: 10 };
+  const inOne: readonly JobRequest[] = [
+    { ...start, isLocking: true },
+    request,
+    { ...start, name: 'COMMIT', does: 'commit' },
+  ];
+  const job = { role: 'order', requests: isLocking ? inOne : [start, check, request], durationMs };
   const point = { job, request: kind === 'begin' ? check : request, kind, place: 'here' };
   const nodes = world.context.target.nodes.map((name) => ({ name, role: name.slice(0, -2) }));
   for (const [atMs, node, call] of steps)
@@ -52,11 +60,16 @@ async function play(
     holdMs: 0,
     isStaleFirst,
     reaperMs,
+    ...more,
     lease: ended && {
       paused: async () => undefined,
       end: async () => ended,
       beforeResume: async () => undefined,
-      afterStaleWrite: async () => ({ hasChanged, overwritten: [] }),
+      aftermath: async () => ({
+        hasChanged,
+        overwritten: world.records.some(({ name }) => name === 'UPDATE reports') ? ['reports.text'] : [],
+      }),
+      restore: async () => undefined,
     },
   };
   const fault = { id: 'pause-leader-1', nemesis: 'pause-leader', atMs: 0, options: {} };
@@ -208,6 +221,37 @@ describe('a pause with a long lease', () => {
     expect(record.proofs.at(-1)?.detail).toMatch(advice);
   });
 
+  it.each(['nothing', 'unknown'] as const)('outlasts a reaper although %s seems to hold the job', async (holder) => {
+    const { facts } = await play([...caught, [60_000, 2, claim(1)], [60_100, 2, pay(1)]], {
+      ended: heldBy(holder),
+      more: { unseenLeaseMs: 130_000 },
+    });
+    expect(facts?.successor).toMatchObject({ node: 'order-2', how: 'took over' });
+  });
+
+  it('awaits no reaper for a job behind a row lock, although its node has a heartbeat', async () => {
+    const { facts, resumedMs } = await play(caught, { ended: { ...aged, isOfJob: false }, isLocking: true });
+    expect(facts?.lease).toEqual({ heldBy: 'lock', names: [] });
+    expect(resumedMs / horizonMs).toBeCloseTo(1, 1);
+  });
+
+  it.each<[EndedLease, number, string]>([
+    [aged, 1e6, 'nothing'],
+    [heldBy('unknown'), 1e6, 'nothing'],
+    [heldBy('broker'), 1e6, 'broker'],
+    [aged, 9000, 'store'],
+  ])('finds that %j, with an added node that never comes in %d ms, is held by %s', async (ended, abortMs, holder) => {
+    const { facts } = await play(caught, { ended, abortMs, more: { hasAddedNode: true } });
+    expect(facts?.lease?.heldBy).toBe(holder);
+  });
+
+  it('judges a write that the woken node makes seconds after the held one', async () => {
+    const second: Step = [10_500, 1, { name: 'UPDATE reports', path: keyOf(1) }];
+    const { facts, resumedMs } = await play([...caught, [2000, 2, pay(1)], second], { ended: aged, durationMs: 3000 });
+    expect(resumedMs).toBeLessThan(8500);
+    expect(facts?.staleWrite.overwritten).toEqual(['reports.text']);
+  });
+
   const election: readonly Step[] = [
     [1000, 2, { name: 'SET leader', effect: 'none' }],
     [3000, 2, { name: 'SET leader' }],
@@ -216,7 +260,7 @@ describe('a pause with a long lease', () => {
 
   it('takes a standby that has won the lock for a successor', async () => {
     const { facts } = await play([...caught, ...election], { ended: heldBy('unknown'), isClaim: false });
-    expect(facts).toMatchObject({ hadClaim: true, successor: { node: 'order-2' } });
+    expect(facts).toMatchObject({ hadClaim: true, hadLed: true, successor: { node: 'order-2' } });
   });
 
   it.each<[string, readonly Step[], EndedLease]>([

@@ -1,10 +1,12 @@
 /** How long a node stays paused: until its successor is done, or until none can be expected any more. */
+import type { LeaseFacts } from '../../core/evidence/takeover.ts';
 import { msOf } from '../../core/util/nanoseconds.ts';
 import type { NemesisContext } from '../nemesis.ts';
 import { electionIn } from './claim.ts';
 import type { EndedLease, LeaseWatch } from './lease.ts';
 import { type Scene, type Succession, successionIn } from './successor.ts';
 import { does, type Sent } from './watch.ts';
+import { isLocked } from './work.ts';
 
 export interface Patience {
   /** Without a certain takeover the pause lasts at least a horizon. */
@@ -12,6 +14,8 @@ export interface Patience {
   /** It lasts at most `giveUpMs`, or `reaperMs` if a lease was found, whose end the queue has to notice. */
   readonly giveUpMs: number;
   readonly reaperMs?: number;
+  /** If none was found, it lasts at least this long. A reaper may keep its times in memory, as that of Bull does. */
+  readonly unseenLeaseMs?: number;
 }
 
 const lookMs = 100;
@@ -20,6 +24,9 @@ const finishMs = 300;
 const shortLeaseMs = 5000;
 /** No wait ends a session's lock. But a server may end the node's other connections, and its stale write with them. */
 const sessionLockMs = 1000;
+
+/** Unlike the lock of a session, it has no name. */
+export const rowLock: LeaseFacts = { heldBy: 'lock', names: [] };
 
 /** A new leader is a successor even if it finds the job half done, and skips it. But not for a job's own lease. */
 export function takeoverIn(scene: Scene, lease: EndedLease | undefined): Succession | undefined {
@@ -52,8 +59,10 @@ export async function awaitTakeover(
     const pausedMs = msOf(scene.until - pausedAt);
     if (watch && lease === undefined && !found?.isCertain && pausedMs >= graceMs) {
       lease = await watch.end();
-      limitMs = limitFor(lease, patience, msOf(now() - pausedAt));
-      if (found === undefined && limitMs > pausedMs) note(waitInWords(scene.held.from, lease, limitMs));
+      // No reaper can free a row that is locked, whatever other leases its node has.
+      const holder = isLocked(scene.point) ? rowLock : lease;
+      limitMs = limitFor(holder, patience, msOf(now() - pausedAt));
+      if (found === undefined && limitMs > pausedMs) note(waitInWords(scene.held.from, holder, limitMs));
       continue;
     }
     if (found === undefined && pausedMs >= limitMs) break;
@@ -70,15 +79,16 @@ export async function awaitTakeover(
   return lease;
 }
 
-function limitFor({ heldBy, endedBy }: EndedLease, patience: Patience, pausedMs: number): number {
-  const { horizonMs, giveUpMs, reaperMs = giveUpMs } = patience;
-  if (heldBy === 'nothing') return horizonMs;
-  if (heldBy === 'lock' || heldBy === 'unknown') return giveUpMs;
+function limitFor({ heldBy, names, endedBy }: LeaseFacts, patience: Patience, pausedMs: number): number {
+  const { horizonMs, giveUpMs, reaperMs = giveUpMs, unseenLeaseMs = 0 } = patience;
+  if (heldBy === 'nothing') return Math.max(horizonMs, unseenLeaseMs);
+  if (heldBy === 'unknown') return Math.max(giveUpMs, unseenLeaseMs);
+  if (heldBy === 'lock') return names.length === 0 ? horizonMs : giveUpMs;
   // A broker delivers again as soon as a connection has ended.
   return endedBy === 'disconnecting' ? pausedMs + giveUpMs : Math.max(reaperMs, giveUpMs);
 }
 
-function waitInWords(node: string, { heldBy, names, endedBy }: EndedLease, limitMs: number): string {
+function waitInWords(node: string, { heldBy, names, endedBy }: LeaseFacts, limitMs: number): string {
   const limit = limitMs < 120_000 ? `${Math.round(limitMs / 1000)} s` : `${Math.round(limitMs / 60_000)} min`;
   const where = names.join(', ');
   const how = { ageing: 'its lease was aged', disconnecting: 'its connection was ended' };
@@ -90,7 +100,7 @@ function waitInWords(node: string, { heldBy, names, endedBy }: EndedLease, limit
     lock: endedBy
       ? `a node to take the lock that ${node}'s session had (${how[endedBy]})`
       : `a node to come for the job that ${node} has locked`,
-    nothing: `a takeover, although nothing holds a lease for ${node}`,
+    nothing: `a takeover, although no store shows a lease of ${node}`,
     unknown: `a node to take over from ${node}`,
   };
   return `waiting at most ${limit} for ${awaited[heldBy]}`;

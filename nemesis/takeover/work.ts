@@ -12,6 +12,8 @@ export interface JobRequest {
   readonly does: 'start' | 'read' | 'write' | 'commit';
   /** It belongs to the delivery, or the first commit of the job, by which the node makes the work its own. */
   readonly isClaim?: true;
+  /** It is a claim by a poll that locks the job's row until its transaction ends. */
+  readonly isLocking?: true;
   readonly isAck?: true;
   /** It carries the id of its customer. */
   readonly namesCustomer: boolean;
@@ -24,6 +26,8 @@ export interface Job {
   readonly role: string;
   readonly requests: readonly JobRequest[];
   readonly durationMs: number;
+  /** The period of the poll that brings it, if that only reads. 0: it is not known. */
+  readonly pollMs?: number;
 }
 
 /** The moment before one request of a job. */
@@ -43,6 +47,9 @@ export function isClaimed({ job: { requests }, request }: PausePoint): boolean {
   const end = requests.findLastIndex(({ isClaim }) => isClaim);
   return end !== -1 && end < requests.indexOf(request);
 }
+
+/** Does a node at this point hold its job by the row lock of an open transaction, as after SKIP LOCKED? */
+export const isLocked = (point: PausePoint): boolean => point.job.requests[0]?.isLocking === true && !isClaimed(point);
 
 const segmentsOf = (name: string): readonly string[] => name.replaceAll('/:id', '/*').split(/[ /:.]/);
 

@@ -4,7 +4,7 @@
  * 1. `paused` finds the lease timestamps that the worker has set.
  * 2. `end` moves them into the past, so that a successor takes over without a wait of minutes.
  * 3. `beforeResume` takes a snapshot of the successor's work.
- * 4. `afterStaleWrite` compares the stores with that snapshot, and restores the timestamps.
+ * 4. `aftermath` compares the stores with that snapshot, and `restore` puts the timestamps back.
  */
 
 import { type Baseline, tablesOf } from '../../../checkers/effects/index.ts';
@@ -127,14 +127,14 @@ export class Watch implements LeaseWatch {
   async beforeResume(isTakenOver: boolean): Promise<void> {
     const { instance } = this.#options;
     // After a takeover, a write that is fenced by its own lease must find that ended.
-    if (!isTakenOver) await this.#restore();
+    if (!isTakenOver) await this.restore();
     this.#beforeResume = await instance.snapshot();
     const { holding, stamps } = this.#paused;
     const rows = new Set(stamps.ofJob.map(rowOf));
     if (isTakenOver) this.#leases.onTakeover?.({ holding, snapshot: this.#beforeResume, rows });
   }
 
-  async afterStaleWrite(): ReturnType<LeaseWatch['afterStaleWrite']> {
+  async aftermath(): ReturnType<LeaseWatch['aftermath']> {
     const { instance, masks, idPrefix } = this.#options;
     const { holding, stores, stamps } = this.#paused;
     const leased = new Set(stamps.ofJob.map(rowOf));
@@ -153,13 +153,10 @@ export class Watch implements LeaseWatch {
       afterwards: await instance.snapshot(),
     };
     const isOfOtherCustomer = (text: string): boolean => this.#isOfOtherCustomer(text, holding.customers);
-    const { durationMs } = holding.point.job;
-    if (this.#aged.length > 0) await instance.system.clock.sleep(durationMs).then(() => this.#restore());
     return aftermathOf({ ...snapshots, isOfJob, isOfClaim, isOfOtherCustomer }, masks);
   }
 
-  /** Undoes the ageing of each timestamp that no other node has replaced. */
-  async #restore(): Promise<void> {
+  async restore(): Promise<void> {
     const { state } = this.#options.instance.system;
     for (const { table, key, cell } of this.#aged.splice(0))
       if (cell !== undefined) await state.age([{ table, key, cell: { ...cell, from: cell.to, to: cell.from } }]);

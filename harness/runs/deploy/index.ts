@@ -71,8 +71,10 @@ export async function deploy(run: Run): Promise<Deployment> {
     atEnd: run.atEnd,
   });
   for (const variables of ('attach' in driver && driver.variables?.values()) || []) run.secrets.learn(variables);
+  // An earlier copy may have had other nodes, which its traffic names.
+  const earlier = seen.nodes.filter((one) => !target.nodes(deploymentOptions).some(({ name }) => name === one.name));
   const seeNodes = (): void => {
-    seen.nodes = deployment.nodes.map(({ name, role }) => ({ name, role }));
+    seen.nodes = [...deployment.nodes.map(({ name, role }) => ({ name, role })), ...earlier];
     seen.replicas = deployment.replicas;
   };
   // Also now, for the report of a run that is interrupted while it waits.

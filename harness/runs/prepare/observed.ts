@@ -91,7 +91,10 @@ export function ignoredOptions({ nemeses }: Registry, setting: Setting): readonl
   });
 }
 
-/** Which role does background work shows only later. But if none has two nodes, no node can have a successor. */
+/**
+ * Which role does background work shows only later. But if none has two nodes, and no plan can add one, no node can
+ * have a successor.
+ */
 export function refuseWithoutSuccessor({ faults }: SchedulePlan, { nemeses }: Registry, setting: Setting): void {
   const { config, target } = setting;
   const fault = faults.find(
@@ -99,6 +102,7 @@ export function refuseWithoutSuccessor({ faults }: SchedulePlan, { nemeses }: Re
   );
   // The nodes of a system that runs already are counted when the run attaches to it.
   if (fault === undefined || config.attach !== undefined) return;
+  if (target.project !== undefined && learnsBaseline(setting)) return;
   const roles = withTwinsAsReplicas(setting, target.nodes(config)).flatMap(({ role }) =>
     isStoreRole(target, role) ? [] : role,
   );

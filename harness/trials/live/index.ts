@@ -14,6 +14,7 @@ export {
   type PlannedPause,
   type PlayedFault,
   pausePointsOf,
+  type SecondNode,
   type Share,
   type Sum,
 } from './attempt/index.ts';

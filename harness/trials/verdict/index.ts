@@ -20,7 +20,7 @@ export {
   type Proof,
   type Sort,
 } from './log.ts';
-export { type DueTry, next } from './next.ts';
+export { type Due, type DueTry, next } from './next.ts';
 export { examplesIn } from './order.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';
 export { canRejudge, rejudge } from './rejudge.ts';

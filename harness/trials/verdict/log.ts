@@ -40,6 +40,8 @@ export interface Planned {
   /** Under load: its kind of fault, and whether a change of the code makes it come first. */
   readonly sort?: Sort;
   readonly isUrgent?: true;
+  /** Under load: it needs a copy of the system in which this role has a second node. */
+  readonly secondNode?: string;
   /** Under load: it may be screened with trials that have the same `key`, in groups of this `size`. */
   readonly group?: { readonly key: string; readonly size: number };
 }

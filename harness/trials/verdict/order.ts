@@ -20,7 +20,7 @@ const firstRound: readonly Sort[] = ['loss', 'pause', 'kill', 'storm'];
 
 /** The first trial of each of those. */
 export function examplesIn(lane: Log): readonly string[] {
-  const due = trialsIn(lane).filter(({ nextTry }) => nextTry !== undefined);
+  const due = trialsIn(lane).filter(({ nextTry, secondNode }) => nextTry !== undefined && secondNode === undefined);
   return firstRound.flatMap((sort) => due.find((one) => one.sort === sort)?.trial.name ?? []);
 }
 
@@ -87,6 +87,8 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
     return [
       Number(sort === 'soak'),
       Number(!isUrgent),
+      // Each change of the copy costs a horizon and a start.
+      state.secondNode === undefined ? -1 : trials.findIndex((one) => one.secondNode === state.secondNode),
       Number(sort === 'storm' && placeInRound(state) > round.length && place.isScreened?.(trial.name) === true),
       // Each outage costs a long wait and a new copy.
       Number(outages.has(state)),

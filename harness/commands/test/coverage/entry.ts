@@ -15,6 +15,8 @@ interface Omitted extends Place {
   readonly state: 'not hit' | 'left out' | 'does not apply';
   readonly why: string;
   readonly elsewhere?: 'shard';
+  /** It is left out, and a question says why. */
+  readonly isAsked?: true;
 }
 
 export type Entry = Step | Omitted;

@@ -52,7 +52,7 @@ export function planOf(
     }
     const hasSteps = own.some(isStep);
     // Options may name what no customer writes, such as a read or a database's node. Those faults keep their times.
-    const namesNoSeam = !hasSteps && own.some((one) => !isStep(one) && one.state === 'left out');
+    const namesNoSeam = !hasSteps && own.some((one) => !isStep(one) && one.state === 'left out' && !one.isAsked);
     if (namesNoSeam)
       remarks.add({
         text: `the options of ${nemesis} name no seam of the plan, so it aims by chance`,

@@ -36,6 +36,7 @@ export class Arrivals {
   /** The load graph and the history go on with this copy. */
   follow({ run, instance }: Copy): void {
     this.#copy = run;
+    this.#meter.know(instance.system.nodes);
     measure(run, this.#meter);
     if (run.config.command !== undefined) this.#history.follow(run, instance.names.steady);
   }

@@ -4,6 +4,8 @@ import path from 'node:path';
 import type { JourneySource, OpenSource } from '../../../customers/index.ts';
 import { connect, Instance, LineFinder, mendPools, type RunningSystem } from '../../../learn/index.ts';
 import { type Deployment, deploy, openRun, type Run, stopCopy, takeRemarks, tearDown } from '../../../runs/index.ts';
+import { scaled } from '../../../system/index.ts';
+import type { SecondNode } from '../../../trials/index.ts';
 import type { Share } from '../parts/index.ts';
 
 export interface Copy {
@@ -20,6 +22,8 @@ export class Copies {
   readonly #source: JourneySource;
   readonly #share: Share;
   #later: Run | undefined;
+  /** Those that have a history, traffic and remarks of their own, besides the copies of an exploration. */
+  readonly #apart = new WeakSet<Run>();
 
   constructor(first: Pick<Copy, 'run' | 'deployment'>, source: JourneySource, share: Share) {
     this.#first = first;
@@ -27,8 +31,8 @@ export class Copies {
     this.#share = share;
   }
 
-  async start(number: number): Promise<Copy> {
-    const { run, deployment } = number === 1 ? this.#first : await this.#replace(number);
+  async start(number: number, secondNode?: SecondNode): Promise<Copy> {
+    const { run, deployment } = number === 1 ? this.#first : await this.#replace(number, secondNode);
     const source = await this.#source.open(run, deployment);
     const { rulings, options, others } = this.#share;
     const access = {
@@ -62,32 +66,47 @@ export class Copies {
 
   /** A load still needs its last copy for the checks of its journeys, and has all remarks already. */
   async #close(copy: Run): ReturnType<RunningSystem['close']> {
-    if (!copy.config.isExploration) return [];
+    if (!this.#isApart(copy)) return [];
     await this.#stop(copy);
     return takeRemarks(copy.remarks);
   }
 
+  #isApart(copy: Run): boolean {
+    return copy.config.isExploration === true || this.#apart.has(copy);
+  }
+
   async #stop(copy: Run): Promise<void> {
     const { seen } = this.#share.run;
-    const failures = await (copy.config.isExploration ? tearDown(copy).then(() => []) : stopCopy(copy));
+    const failures = await (this.#isApart(copy) ? tearDown(copy).then(() => []) : stopCopy(copy));
     seen.leftovers = [...new Set([...seen.leftovers, ...copy.seen.leftovers])];
     if (failures.length > 0) throw failures[0];
   }
 
-  async #replace(number: number): Promise<Pick<Copy, 'run' | 'deployment'>> {
+  async #replace(
+    number: number,
+    { role, control }: Partial<SecondNode> = {},
+  ): Promise<Pick<Copy, 'run' | 'deployment'>> {
     const [first, { run: whole, handling }] = [this.#first.run, this.#share];
     await this.#stop(this.#later ?? first);
     await handling.renew?.(whole);
     const directory = path.join(whole.directory, `copy-${number}`);
     mkdirSync(directory);
     // An exploration may check the whole history of a copy against its stores.
-    const shared = whole.config.isExploration ? undefined : first;
+    const shared = whole.config.isExploration || control ? undefined : first;
     // A story reads the traffic beside the logs of its nodes.
     const traffic = path.basename(first.traffic.path);
     if (shared) symlinkSync(path.join('..', traffic), path.join(directory, traffic));
-    const observer = { ...first.observer, phase: () => undefined };
-    const run = openRun(first, { ...first, signal: whole.signal, directory, observer, hooks: undefined }, shared);
+    const observer = { ...first.observer, phase: () => undefined, ...(control && { note: () => undefined }) };
+    const target = role ? scaled(first.target, { ...first.config, scale: { [role]: 2 } }) : first.target;
+    const own = { ...first, target, signal: whole.signal, directory, observer, hooks: undefined };
+    const run = openRun(own, own, shared);
     this.#later = run;
+    if (control) this.#apart.add(run);
+    // Nodes that share the machine's network may only have met at a port.
+    if (control && this.#first.deployment.unfenced === undefined)
+      run.driver.onExit((node, { expected }) => {
+        control.hasRefused ||= !expected && node.startsWith(`${role}-`);
+      });
     return { run, deployment: await deploy(run) };
   }
 }

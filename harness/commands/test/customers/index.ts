@@ -60,9 +60,9 @@ export async function openCustomers(
     options: { ...options, ...shared.options, ...times.options, ...ofPlan, failFast: config.failFast, clock, status },
     ...{ horizonMs, rulings, source, load },
     canReset: handling.renew !== undefined,
-    async start(number) {
-      const copy = await copies.start(number);
-      load?.follow(copy);
+    async start(number, secondNode) {
+      const copy = await copies.start(number, secondNode);
+      if (secondNode?.control === undefined) load?.follow(copy);
       return copy.instance;
     },
     repeat: ({ name, journey }) => repeat(name, journey),

@@ -88,9 +88,9 @@ export class CustomerLoad implements Load {
     return hasCheck || this.#run.config.checkers?.includes('effects') === false ? 'check' : 'effects';
   }
 
-  onLearned({ masks, journeys, ages, instance }: AttemptContext): void {
+  onLearned({ masks, journeys, ages, rulings, instance }: AttemptContext): void {
     void instance.system.lines?.end();
-    this.#learned = { masks, journeys, ages };
+    this.#learned = { masks, journeys, ages, rulings };
     this.#arrivals = new Arrivals(this.#copies.current, journeys);
     this.follow(this.#copies.current);
   }

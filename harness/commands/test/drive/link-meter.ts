@@ -26,15 +26,20 @@ export class LinkMeter {
   /** The same by the names of nodes, which each record has. */
   readonly #byEdge = new Map<string, Counted>();
   readonly #customers = { arrived: [] as number[], served: [] as number[] };
-  readonly #roles: ReadonlyMap<string, string>;
+  readonly #roles = new Map<string, string>();
   readonly #failedConnections = new Set<number | undefined>();
 
   /** `seams`: those of each journey, if they were learned. */
   constructor(nodes: readonly EvidenceNode[], seams: readonly (readonly EdgeName[])[] = []) {
-    this.#roles = new Map(nodes.map(({ name, role }) => [name, role]));
+    this.know(nodes);
     for (const [name, [first, ...others]] of Map.groupBy(seams.flat(), (edge) => linkNameOf({ edge })))
       if (first !== undefined)
         this.#links.set(name, { ...this.#newLink(first), perCustomer: (others.length + 1) / seams.length });
+  }
+
+  /** A later copy of the system may have other nodes. */
+  know(nodes: readonly EvidenceNode[]): void {
+    for (const { name, role } of nodes) this.#roles.set(name, role);
   }
 
   readonly roleOf = (node: string): string => this.#roles.get(node) ?? node;

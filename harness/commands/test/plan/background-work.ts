@@ -1,8 +1,10 @@
 /** Tells the nemeses that aim at background work what the baseline has shown of it. */
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import { isDrawn } from '../../../../core/evidence/pairs.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
+import { isLocked } from '../../../../nemesis/takeover/index.ts';
 import { type Instance, type Learned, StoreLeases } from '../../../learn/index.ts';
-import type { RankedPoint } from '../../../plan/index.ts';
+import { questionOnSecondNode, type RankedPoint } from '../../../plan/index.ts';
 import { entryNamed, type Run } from '../../../runs/index.ts';
 import { type AttemptContext, pausePointsOf } from '../../../trials/index.ts';
 
@@ -17,8 +19,36 @@ export const needsBaseline = (run: Run): boolean =>
 
 export const noBackgroundWork = 'no node wrote anything for a customer outside a request';
 
-export const withOneNode = (role: string): string =>
-  `${role} does background work, but has one node, so none could take over; if it may run twice, add --scale ${role}=2`;
+type Seen = Pick<AttemptContext, 'instance' | 'journeys' | 'rulings'>;
+
+/** It takes a message, a lock or a row for itself, or it may lead. */
+function claimsWork({ instance, journeys }: Seen, { job: { role, requests } }: RankedPoint): boolean {
+  const { nodes, plane, settler } = instance.system;
+  return (
+    requests.some(({ does, isClaim }) => does === 'start' && isClaim) ||
+    distinctPointsOf(instance, journeys).some(({ job, kind }) => job.role === role && kind === 'claim') ||
+    journeys.some(({ seams }) => seams.some(({ from, isLock }) => from === role && isLock)) ||
+    nodes.some((node) => node.role === role && plane.sessionLocksOf(node.name).length > 0) ||
+    settler.activity.background.writesWhenIdle(role)
+  );
+}
+
+/** For a point whose role has one node. `undefined`: it gets a second one. A `question` is for one that should. */
+export function whyNoSecondNode(
+  { config, target }: Run,
+  seen: Seen,
+  point: RankedPoint,
+): { readonly why: string; readonly question?: Question } | undefined {
+  const { role } = point.job;
+  if (config.scale?.[role] === 1 || seen.rulings.isIgnored(questionOnSecondNode(role, '').name))
+    return { why: `${role} never runs twice, as ${config.scale?.[role] === 1 ? '--scale' : 'the accept file'} says` };
+  if (isLocked(point)) return { why: `a transaction holds the job of ${role}, which needs no takeover` };
+  if (point.isUnqueued || !claimsWork(seen, point))
+    return { why: `${role} has one node, and doesn't claim its work; if it may run twice, add --scale ${role}=2` };
+  if (config.attach === undefined && target.project !== undefined) return undefined;
+  const obstacle = config.attach === undefined ? 'only its target can give it another' : "--attach can't add one";
+  return { why: `${role} has one node, and ${obstacle}`, question: questionOnSecondNode(role, obstacle) };
+}
 
 /** The most telling first, each once. */
 export function distinctPointsOf(
@@ -36,17 +66,21 @@ export function distinctPointsOf(
  */
 export function noteBackgroundWork(
   run: Run,
-  { instance, masks, journeys, ages }: Pick<AttemptContext, 'instance' | 'masks' | 'journeys' | 'ages'>,
+  seen: Seen & Pick<AttemptContext, 'masks' | 'ages'>,
 ): StoreLeases | string | undefined {
+  const { instance, masks, journeys, ages } = seen;
   if (aimedAtWork(run).length === 0) return undefined;
   const found = distinctPointsOf(instance, journeys);
-  const single = [...new Set(found.map(({ job }) => job.role))].filter((role) => instance.nodesOf(role) === 1);
-  const advice = single.map(withOneNode);
-  const points = found.filter(({ job }) => !single.includes(job.role));
+  const points = found.filter(({ job }) => instance.nodesOf(job.role) > 1);
+  const ofSingles = found.flatMap((point) => (points.includes(point) ? [] : [whyNoSecondNode(run, seen, point)?.why]));
+  const advice = [...new Set(ofSingles.flatMap((why) => why ?? []))];
+  // Faults that aim by themselves, such as those of random pairs, must not look for the nodes of an earlier copy.
+  delete run.seen.backgroundWork;
   const obstacle =
     advice.join('; ') ||
     `there is no leader to pause, because ${noBackgroundWork}; if such work comes later, raise --horizon, and otherwise try --nemesis pause`;
-  if (points.length === 0) return needsBaseline(run) && !run.config.isAll ? obstacle : undefined;
+  const isHopeless = needsBaseline(run) && !run.config.isAll && !ofSingles.includes(undefined);
+  if (points.length === 0) return isHopeless ? obstacle : undefined;
 
   const foreign = [...(ages ? instance.system.state.foreign : [])].map(
     ([store, why]) => `the run may not have started ${store}, since ${why}; so no lease is aged there`,

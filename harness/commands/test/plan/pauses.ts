@@ -18,9 +18,10 @@ import {
   seamName,
   withAliasesOfScripts,
 } from '../../../plan/index.ts';
+import { statedHorizonMs } from '../../../runs/index.ts';
 import type { Load, PlannedPause } from '../../../trials/index.ts';
-import { anywhere, type Entry, omitted, type Step } from '../coverage/index.ts';
-import { distinctPointsOf, noBackgroundWork, withOneNode } from './background-work.ts';
+import { anywhere, type Entry, isStep, narrowed, omitted, type Step } from '../coverage/index.ts';
+import { distinctPointsOf, noBackgroundWork, whyNoSecondNode } from './background-work.ts';
 import { rowOf } from './seams.ts';
 import type { Setting } from './setting.ts';
 
@@ -38,10 +39,10 @@ interface Made extends TakeoverFacts {
 
 export class Pauses {
   /** By the name of a trial. */
-  readonly #planned = new Map<string, Pick<PlannedPause, 'point' | 'holdMs' | 'reaperMs' | 'isStaleFirst'>>();
+  readonly #planned = new Map<string, Omit<PlannedPause, 'horizonMs' | 'giveUpMs' | 'leases' | 'onMade'>>();
   readonly #made: Made[] = [];
 
-  stepsOf({ nemesis, options }: PlannedFault, { run, instance, journeys }: Setting): readonly Entry[] {
+  stepsOf({ nemesis, options }: PlannedFault, { run, context, instance, journeys }: Setting): readonly Entry[] {
     const points = distinctPointsOf(instance, journeys);
     if (points.length === 0) return [omitted(anywhere(nemesis), 'does not apply', noBackgroundWork)];
     const { budgetMs = defaults.budgetMs, isAll } = run.config;
@@ -52,17 +53,27 @@ export class Pauses {
       const alias = withAliasesOfScripts(name, journeys.find((one) => one.name === journey)?.seams ?? []);
       const names = { name, ...defined({ alias }) };
       const place = { ...names, nemesis, seam: rowOf(seam) };
-      if (instance.nodesOf(job.role) === 1) return omitted(place, 'does not apply', withOneNode(job.role));
       if (point.isUnqueued && isAll)
         return omitted(place, 'does not apply', 'no queue or poll brings this work, so no node could take it over');
-      const pause = { point, holdMs: Number(options['holdMs']), reaperMs: budgetMs };
+      const hasAddedNode = instance.nodesOf(job.role) === 1;
+      const { why, question } = (hasAddedNode && whyNoSecondNode(run, context, point)) || {};
+      if (question && narrowed([{ ...place, options }], run.config).some(isStep)) context.recorder.ask([question]);
+      if (why !== undefined)
+        return question ? { ...omitted(place, 'left out', why), isAsked: true } : omitted(place, 'does not apply', why);
+      const pause = {
+        ...{ point, hasAddedNode, holdMs: Number(options['holdMs']) },
+        // A singleton may have no reaper, so it is not awaited for longer than after a kill.
+        reaperMs: hasAddedNode ? (context.load?.reaperMs ?? budgetMs) : budgetMs,
+        unseenLeaseMs: statedHorizonMs(run) ?? defaults.timersMs,
+      };
       this.#planned.set(name, pause);
       const inWords = `a node of ${job.role} is paused before ${point.place}`;
       const failures = [{ failure: nemesis, seam: { from, to, request }, inWords }];
       const planned = failureKinds.flatMap((kind) => (kind.name === nemesis ? { kind, seam } : []));
       // Behind a lock, only the lease that an earlier pause has measured says how long to wait.
       const series = mayLock(point) && { series: `pauses of job ${points.findIndex((one) => one.job === job)}` };
-      const trial: PlannedTrial = { ...names, journey, failures, planned, rank, tier: 'reduced', ...series };
+      const copy = hasAddedNode && { secondNode: job.role, series: `pauses of ${job.role}` };
+      const trial: PlannedTrial = { ...names, journey, failures, planned, rank, tier: 'reduced', ...series, ...copy };
       const step = { ...place, options, trial };
       if (point.kind !== 'write') return step;
       const twin = withStaleFirst(step, trial);
@@ -73,7 +84,7 @@ export class Pauses {
 
   /** What the earlier pauses of its job have shown. */
   whyNot(trial: string): ReturnType<Load['whyNot']> {
-    const { point, isStaleFirst } = this.#planned.get(trial) ?? {};
+    const { point, isStaleFirst, hasAddedNode } = this.#planned.get(trial) ?? {};
     if (point === undefined) return undefined;
     const here = this.#made.filter(({ at }) => at === point);
     if (isStaleFirst && here.length > 0 && here.every(({ successor }) => successor?.how !== 'took over'))
@@ -84,6 +95,8 @@ export class Pauses {
       };
     if (isHeldByLock(this.#ofJob(point), point))
       return { status: 'skipped', isRequired: false, why: 'a transaction holds its job, and has no lease' };
+    if (hasAddedNode && hasNoReaper(this.#ofJob(point)))
+      return { status: 'skipped', isRequired: false, why: 'no reaper hands its job over to a second node' };
     return isInVain(this.#ofJob(point))
       ? { status: 'not reached', why: 'no node took over at earlier points of its job' }
       : undefined;
@@ -92,13 +105,14 @@ export class Pauses {
   of(trial: string, leases: StoreLeases): PlannedPause | undefined {
     const planned = this.#planned.get(trial);
     if (planned === undefined) return undefined;
-    const { point, reaperMs } = planned;
+    const { point, reaperMs, unseenLeaseMs = 0 } = planned;
     const { horizonMs } = leases.options.instance.system.settler;
     return {
       ...planned,
       ...pauseTimesOf(horizonMs, mayLock(point) ? leaseMsIn(this.#ofJob(point)) : undefined),
       leases,
       reaperMs: Math.min(reaperMs, reaperMsAfter(this.#ofJob(point))),
+      unseenLeaseMs: unseenLeaseMsAfter(this.#ofJob(point)) ?? unseenLeaseMs,
       onMade: (facts) =>
         this.#made.push({ ...facts, at: point, reaperPeriodMs: leases.reaperPeriodMs(facts.pausedAt) }),
     };
@@ -129,6 +143,13 @@ const isHeldByLock = (pauses: readonly Made[], point: RankedPoint): boolean =>
   !pauses.some(outlastedLease) &&
   pauses.some((one) => hasNoLease(one) && one.lease?.heldBy === 'lock');
 
+/** Elsewhere a row lock may keep a successor away, or the job may count as done. */
+const isRightAfterClaim = ({ at }: Made): boolean => at.opening.length > 0 && (at.kind === 'begin' || !mayLock(at));
+
+const hasNoReaper = (pauses: readonly Made[]): boolean =>
+  !pauses.some(outlastedLease) &&
+  pauses.some((one) => isRightAfterClaim(one) && hasNoLease(one) && one.lease?.endedBy === 'ageing');
+
 /** One wait for a reaper or a broker has taken the whole budget. */
 function isInVain(pauses: readonly Made[]): boolean {
   const waited = pauses.filter((one) => one.successor === undefined && !hasNoLease(one));
@@ -142,6 +163,15 @@ function leaseMsIn(pauses: readonly TakeoverFacts[]): number | undefined {
     .filter(outlastedLease)
     .flatMap(({ pausedAt, successor }) => (successor ? successor.at - pausedAt : []));
   return all.length === 0 ? undefined : msOf(Math.max(...all));
+}
+
+/**
+ * A reaper that has come at one point may come at another, where no lease is in sight. If none has, one wait will do.
+ */
+function unseenLeaseMsAfter(pauses: readonly Made[]): number | undefined {
+  const leaseMs = leaseMsIn(pauses);
+  if (leaseMs !== undefined) return 2 * leaseMs + usualMs;
+  return pauses.some((one) => isRightAfterClaim(one) && one.successor === undefined) ? 0 : undefined;
 }
 
 /** An earlier takeover may have come just before the reaper's turn, so its own time is no limit. */

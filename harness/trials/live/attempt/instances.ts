@@ -32,13 +32,22 @@ import { withRaces } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
 
+export interface SecondNode {
+  readonly role: string;
+  /**
+   * The copy only shows whether the role can run twice. `hasRefused`: one of its nodes has ended, although it had a
+   * network of its own.
+   */
+  readonly control?: { readonly recorder: AttemptContext['recorder']; hasRefused: boolean };
+}
+
 export interface InstancesOptions
   extends Pick<
     AttemptContext,
     'rulings' | 'ages' | 'timeLeftMs' | 'outwaited' | 'usualDelays' | 'recorder' | 'source' | 'load'
   > {
   /** `number` counts from 1. */
-  start(number: number): Promise<Instance>;
+  start(number: number, secondNode?: SecondNode): Promise<Instance>;
   /** `false`: there can't be a second instance. */
   readonly canReset: boolean;
   readonly lessons?: LessonStore | undefined;
@@ -63,6 +72,8 @@ export class Instances {
   readonly orders = new Map<Race, Orders>();
   /** Under load, once the journeys are learned. */
   crowding: Crowding | undefined;
+  /** Of the instances that start from now on. */
+  secondNode: SecondNode | undefined;
   /** Why a journey can't come in a crowd. */
   fixtures: string | undefined;
   /** What the readers have left out, and why. */
@@ -114,7 +125,10 @@ export class Instances {
     const { start, canReset, rulings } = this.options;
     if (this.starts > 0 && !canReset) throw new Halt(withoutReset);
     this.starts += 1;
-    const instance = await start(this.starts);
+    const instance = await start(this.starts, this.secondNode);
+    const identities = this.secondNode && (await instance.system.identities?.());
+    if (identities !== undefined) this.masks.nodes.know(identities);
+    const { control } = this.secondNode ?? {};
     const changeLog = new ChangeLog<Attempt>(instance, this.noise);
     const oracle = oracleOf(this.journeys, rulings);
     const sameStart = new SameStart(instance, changeLog, this.options.source.checksEverything);
@@ -132,11 +146,12 @@ export class Instances {
       recovery: this.#recovery,
       watched: this.watched,
       heldChecks: new Map(),
+      ...(control && { recorder: control.recorder, lasting: new Set(), recovery: { isSlow: false } }),
     };
     await awaitBacklog(instance, (text) => this.options.recorder.announce({ name: text, text }));
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));
     await this.#learning?.warmUp(this.#context);
-    await doubtCrashes(this.#context, this.#doubted);
+    await doubtCrashes(this.#context, control ? new Set() : this.#doubted);
     return this.#context;
   }
 

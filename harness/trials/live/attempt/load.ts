@@ -18,6 +18,8 @@ export interface PlannedPause extends Pick<ReturnType<typeof pauseTimesOf>, 'hor
   /** Of the whole copy, so they know heartbeats from before this attempt. */
   readonly leases: StoreLeases;
   readonly reaperMs: number;
+  readonly unseenLeaseMs?: number;
+  readonly hasAddedNode?: boolean;
   readonly holdMs: number;
   readonly isStaleFirst?: boolean;
   onMade(facts: TakeoverFacts): void;

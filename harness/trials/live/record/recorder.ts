@@ -35,6 +35,14 @@ export class Recorder {
     return this.#options.nowMs();
   }
 
+  /** For attempts that are no evidence of the run. Nothing that it gets is stored or shown. */
+  aside(): Recorder {
+    const nothing = (): void => undefined;
+    const aside = new Recorder({ nowMs: this.#options.nowMs, note: nothing, noteFinding: nothing, onEntry: nothing });
+    aside.#log.push(...this.#log.filter(({ is }) => is === 'began' || is === 'learned'));
+    return aside;
+  }
+
   add(fact: Fact): void {
     assertFollows(this.#log, fact);
     const entry = { ...fact, atMs: this.nowMs };

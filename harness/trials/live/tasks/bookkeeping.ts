@@ -28,7 +28,12 @@ const isOwnToCustomer = (column: string): boolean =>
   [namesState, namesValue, namesQuantity, countsTries].some((is) => is(column));
 
 /** The cells of a customer's rows that have a higher whole number than without faults, or another node's name. */
-function raisedIn({ instance }: AttemptContext, { states }: Learned, { seen: { effects } }: Look): readonly Cell[] {
+function raisedIn(
+  { instance }: AttemptContext,
+  { states }: Learned,
+  { seen: { effects } }: Look,
+  withNumbers = true,
+): readonly Cell[] {
   const roles = instance.system.nodes.map(({ role }) => role).filter((role) => instance.nodesOf(role) > 1);
   if (roles.every((role) => instance.system.state.stores.includes(role))) return [];
   const [missing, extra] = [minus(states.at(-1) ?? [], effects), minus(effects, states.at(-1) ?? [])];
@@ -38,10 +43,16 @@ function raisedIn({ instance }: AttemptContext, { states }: Learned, { seen: { e
       const [before = '', now = ''] = [usual.cells.get(column), found.cells.get(column)];
       const isHigher = /^\d+$/.test(before) && /^\d+$/.test(now) && Number(now) > Number(before);
       const isOfNode = roles.some((role) => before.includes(role) && now.includes(role));
-      return (isHigher || isOfNode) && !isOwnToCustomer(column) ? [[`${usual.table}.${column}`, now]] : [];
+      return ((withNumbers && isHigher) || isOfNode) && !isOwnToCustomer(column)
+        ? [[`${usual.table}.${column}`, now]]
+        : [];
     });
   });
 }
+
+/** As `table.column`: only those with a name. */
+export const nodeNamesIn = (context: AttemptContext, learned: Learned, look: Look): readonly string[] =>
+  raisedIn(context, learned, look, false).map(([name]) => name);
 
 /**
  * The numbers in shared rows that have gone up, and that no customer changes without faults, with what they are now.
@@ -131,7 +142,7 @@ export async function learnRetryMarks(lane: Lane, { learned, trial }: Attempt, o
 }
 
 /** Returns whether that is news. Earlier endings are judged again without it. */
-function leaveOut({ recorder }: Lane, context: AttemptContext, found: readonly string[], why: string): boolean {
+export function leaveOut({ recorder }: Lane, context: AttemptContext, found: readonly string[], why: string): boolean {
   const { masks, rulings, oracle, changeLog } = context;
   const { bookkeeping, reasons } = changeLog.noise;
   const names = [...new Set(found)].filter((name) => !rulings.isNamed(name) && !bookkeeping.has(name));

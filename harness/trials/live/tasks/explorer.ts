@@ -24,6 +24,7 @@ import { limitsOf } from './limits.ts';
 import type { Load } from './load.ts';
 import { Planner } from './planner.ts';
 import { Races } from './races.ts';
+import { onFittingCopy } from './second-node.ts';
 import { Tries } from './tries.ts';
 
 /** Closes the system in the end, whatever has happened. */
@@ -72,6 +73,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
       },
     });
     if (due === undefined) return;
+    if (!(await runTask(lane, onFittingCopy(lane, due)))) continue;
     const entries = recorder.log.length;
     // The time between two tasks belongs to neither.
     recorder.timesheet.take();
@@ -85,13 +87,14 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
 }
 
 /** Performs each action that the task asks for, and hands it the outcome or the error. */
-async function runTask(lane: Lane, task: Task): Promise<void> {
+async function runTask<Result>(lane: Lane, task: Task<Result>): Promise<Result> {
   let asked = await task.next();
   while (!asked.done)
     asked = await perform(lane, asked.value).then(
       (outcome) => task.next(outcome),
       (error: unknown) => task.throw(error),
     );
+  return asked.value;
 }
 
 async function perform(lane: Lane, action: Action): Promise<Outcome | CrowdOutcome | undefined> {

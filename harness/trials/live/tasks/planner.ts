@@ -169,6 +169,7 @@ export class Planner {
         doubt: seam?.doubt,
         group: this.groupOf(trial),
         sort: this.sortOf(trial),
+        secondNode: trial.secondNode,
       }),
     };
   }

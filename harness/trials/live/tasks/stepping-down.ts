@@ -1,13 +1,13 @@
 /**
  * A fence keeps the data right while two nodes lead. But the old leader may keep its successor's lease alive, so that
- * nothing takes over if the successor dies. So after a refused stale write, more customers come, and show whether the
- * old leader goes on.
+ * nothing takes over if the successor dies. So after a refused stale write or an election, more customers come, and
+ * show whether the old leader goes on.
  */
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { hasFailed } from '../../../../core/evidence/storm.ts';
 import type { TakeoverFacts } from '../../../../core/evidence/takeover.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { isLike, type Job } from '../../../../nemesis/takeover/index.ts';
+import { isClaimed, isLike, type Job } from '../../../../nemesis/takeover/index.ts';
 import type { Instance, Learned } from '../../../learn/index.ts';
 import { isTableOf, objectsOf } from '../../../plan/index.ts';
 import { type Attempt, type Crowd, type Outcome, outcomeOfCrowd, type Task } from '../attempt/index.ts';
@@ -25,32 +25,40 @@ const workMs = 1500;
 export async function* watchFormerLeader(lane: Lane, attempt: Attempt, outcome: Outcome): Task<Outcome | undefined> {
   const { load, rehearsed, experiments } = lane;
   const { facts } = outcome.takeover ?? {};
-  const job = load?.pauseOf(attempt.trial?.name ?? '')?.point.job;
-  if (!load || !rehearsed || !job || !facts || !isFencedOut(facts)) return undefined;
-  const obstacle = rehearsed.obstacle?.hasFixtures
-    ? 'customers with fixtures come one at a time'
-    : !job.requests.some(({ does, isShared, isClaim }) => does === 'write' && !isShared && !isClaim) &&
-      'its job writes nothing but its claim';
-  if (obstacle) {
-    lane.recorder.notice(`whether an old leader of ${job.role} steps down is untested, because ${obstacle}`);
-    return undefined;
+  const point = load?.pauseOf(attempt.trial?.name ?? '')?.point;
+  if (!load || !rehearsed || !point || facts?.successor?.how !== 'took over' || !facts.hadClaim) return undefined;
+  const { job } = point;
+  const isFencedOut = ['refused', 'matched no row'].includes(facts.staleWrite.fate);
+  const hasFixtures = rehearsed.obstacle?.hasFixtures === true;
+  const mayShowRefusals =
+    isFencedOut && job.requests.some(({ does, isShared, isClaim }) => does === 'write' && !isShared && !isClaim);
+  const ask = (why: string): undefined => {
+    const name = `${job.role} steps down`;
+    const text = `whether an old leader of ${job.role} steps down is untested, because ${why}`;
+    if (!lane.instances.options.rulings.isIgnored(name)) lane.recorder.ask([{ name, text }]);
+  };
+  if (hasFixtures || !(mayShowRefusals || facts.hadLed)) {
+    // Workers that compete for each job have no leader.
+    const mayHaveLed = facts.hadLed || (isFencedOut && !isClaimed(point));
+    const why = hasFixtures ? 'customers with fixtures come one at a time' : 'its job writes nothing but its claim';
+    return mayHaveLed ? ask(why) : undefined;
   }
-  const subject = `stepping down ${facts.job}`;
+  const subject = `stepping down ${facts.job} ${mayShowRefusals}`;
   if (attempt.purpose === 'trial' && experiments.has(subject)) return undefined;
-  experiments.add(subject);
+  experiments.add(subject).add(`stepping down ${facts.job} false`);
   const { instance, oracle } = await lane.instances.open();
   const former = new FormerLeader(instance, attempt.learned, job, facts);
   const play = (crowd: Crowd): Promise<[]> =>
     former.watch(() => crowd.together(rehearsed.size, [attempt.learned]), load.recoverWithinMs).then(() => []);
   yield* outcomeOfCrowd({ purpose: 'control', hasFaults: false, play });
-  if (!former.goesOn) return undefined;
+  if (!former.goesOn)
+    return former.isBesideSuccessor
+      ? ask('it still works beside its successor, but no refusal shows that it could know better')
+      : undefined;
   const seen = { ...outcome.seen, formerLeader: former.inWords };
   const { isEarly: _, ...final } = outcome;
   return { ...final, seen, finding: oracle.assess(seen).finding };
 }
-
-const isFencedOut = ({ successor, hadClaim, staleWrite }: TakeoverFacts): boolean =>
-  successor?.how === 'took over' && hadClaim === true && ['refused', 'matched no row'].includes(staleWrite.fate);
 
 const isInVain = ({ status = 0, effect }: TrafficRecord): boolean => status >= 400 || effect === 'none';
 
@@ -67,6 +75,8 @@ class FormerLeader {
   #renewals = 0;
   /** A worker whose job was taken over gets others. And a leader may be elected again. */
   #isAccepted = false;
+  /** The nodes that have sent a request of the job in the latest round. */
+  readonly #atWork = new Set<string>();
 
   constructor(instance: Instance, { seams }: Learned, job: Job, facts: TakeoverFacts) {
     this.#instance = instance;
@@ -83,23 +93,30 @@ class FormerLeader {
     return couldKnow && isLong && this.#refusals >= least.refusals && !this.#isAccepted;
   }
 
+  /** Before the pause, only one node did this work at a time. */
+  get isBesideSuccessor(): boolean {
+    return this.#facts.hadLed === true && this.#atWork.has(this.#facts.node) && this.#atWork.size > 1;
+  }
+
   get inWords(): string {
     const seconds = Math.floor(this.#refusedAfterMs / 1000);
     return `the old leader of ${this.#job.role} doesn't step down: ${seconds} s after it has woken, its writes are still refused (${this.#refusals} times)`;
   }
 
-  /** Sends one round of customers after another, for as long as it keeps trying in vain. */
+  /** Sends one round of customers after another, for as long as it keeps trying in vain, or beside its successor. */
   async watch(round: () => Promise<unknown>, limitMs: number): Promise<void> {
     const { plane, clock, settler, signal } = this.#instance.system;
     const stop = plane.onTraffic((record) => this.#note(record));
     const beganAt = clock.now();
     try {
-      for (let spareRounds = quietRounds; spareRounds > 0 && !this.goesOn && !this.#isAccepted; spareRounds -= 1) {
+      for (let spareRounds = quietRounds; spareRounds > 0 && !this.goesOn; spareRounds -= 1) {
         const before = this.#refusals + this.#lostClaims;
+        this.#atWork.clear();
         await round();
         await settler.activity.untilQuiet(workMs, signal);
         if (signal.aborted || msOf(clock.now() - beganAt) > limitMs) return;
-        if (this.#refusals + this.#lostClaims > before) spareRounds = quietRounds + 1;
+        if (this.#isAccepted && !this.isBesideSuccessor) return;
+        if (this.#refusals + this.#lostClaims > before || this.isBesideSuccessor) spareRounds = quietRounds + 1;
       }
     } finally {
       stop();
@@ -109,8 +126,10 @@ class FormerLeader {
   #note(record: TrafficRecord): void {
     const { node, resumedAt, lease } = this.#facts;
     const { from, to, name = '', receivedAt } = record;
-    if (from !== node || hasFailed(record)) return;
+    if (this.#instance.roleOf(from) !== this.#job.role || hasFailed(record)) return;
     const like = this.#job.requests.filter((one) => isLike(one, this.#instance.roleOf(to), record));
+    if (like.some(({ does, isShared }) => does !== 'commit' && !isShared)) this.#atWork.add(from);
+    if (from !== node) return;
     const namesLease = (object: string): boolean =>
       lease?.names.some((one) => [one, one.replace(/\.\w+$/, '')].some((table) => isTableOf(object, table))) === true;
     if (like.length === 0 && objectsOf({ name }).some(namesLease)) this.#renewals += 1;

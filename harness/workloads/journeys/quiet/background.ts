@@ -81,6 +81,11 @@ export class Background {
     return [...this.#polls];
   }
 
+  /** Does this role change something even when idle, as a leader does that renews its lease? */
+  writesWhenIdle(role: string): boolean {
+    return [...this.#seen.keys()].some((key) => key.startsWith(`${role} → `) && !/ (?:none|empty)$/.test(key));
+  }
+
   /** The tables from which the idle system keeps deleting rows, and which it doesn't refill. */
   get drained(): readonly string[] {
     return [...this.#deletions].flatMap(([table, count]) => (count > 1 ? table : []));

@@ -1,7 +1,6 @@
 /** An attempt in which a node is paused in the middle of its background work, until another has taken that over. */
 
 import { tablesOf } from '../../../../../checkers/effects/index.ts';
-import type { RequestView } from '../../../../../core/contracts/links.ts';
 import { whyUnproven } from '../../../../../core/evidence/faults.ts';
 import { type FaultRecord, factsOf } from '../../../../../core/evidence/index.ts';
 import { type TakeoverFacts, takeover, whyNoTakeover } from '../../../../../core/evidence/takeover.ts';
@@ -38,10 +37,7 @@ async function visitWithPause(context: AttemptContext, attempt: Attempt): Promis
 
   const { point, leases, onMade, ...times } = planned;
   const catchMs = requestWaitMs.inTrial(point.seam.atMs) + learned.pauseMs + settler.horizonMs;
-  const isDue = (request: object): boolean | undefined => {
-    const seen = instance.seams.seamOf(request as RequestView);
-    return seen?.name === point.seam.name && !point.seam.isPoll ? seen.occurrence >= point.seam.occurrence : undefined;
-  };
+  const isDue = (request: object): boolean | undefined => instance.seams.isAt(point.seam, request);
   const options = { ...times, isDue, work: { points: [point], nodes }, lease: await leases.open(), point, catchMs };
   const { latest } = changeLog;
   let after: AfterTakeover | undefined;
