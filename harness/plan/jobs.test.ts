@@ -91,6 +91,17 @@ describe('the points of a pause', () => {
     expect(free.map(({ request }) => request.name)).toEqual(['POST /hook']);
   });
 
+  it('leave out the write that queues a job, although the blocking poll of its own node returns first', () => {
+    const redis = { protocol: 'redis', to: 'redis' };
+    const lines: readonly Line[] = [
+      ['POST /orders', { from: 'client', to: 'app', endedAt: 2.5e9 }],
+      ['EVAL add', { ...redis, endedAt: 2.1e9 }],
+      ['BRPOPLPUSH wait', { ...redis, isPoll: true, receivedAt: 0 }],
+      ['INSERT payouts'],
+    ];
+    expect(pointsOf(...lines)).toEqual(['write INSERT payouts']);
+  });
+
   it('leave out heartbeats', () => {
     const beat: Line = ['UPDATE jobs', { shape: 'beat', path: 'update jobs set alive_at = now() where id = $1' }];
     expect(pointsOf(claim, beat, beat, ['POST /pay', { protocol: 'http1' }])).toEqual(['call POST /pay']);

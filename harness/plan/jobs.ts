@@ -84,8 +84,10 @@ const isAlike = (a: Step, b: Step): boolean =>
  * A node that both serves and works may get a job while a request is open, such as a customer's wait for the result.
  */
 function isServing({ record }: Step, all: readonly Step[]): boolean {
+  // The write that queues a job may end after the blocking poll which it wakes.
   const start = all.findLast(
-    (one) => one.does === 'start' && one.record.from === record.from && one.record.endedAt <= record.endedAt,
+    ({ does, record: one }) =>
+      does === 'start' && one.from === record.from && (one === record || one.endedAt <= record.receivedAt),
   );
   return all.some(({ record: request, does }) => {
     if (request.to !== record.from || request.receivedAt > record.receivedAt || request.endedAt < record.endedAt)
