@@ -30,7 +30,7 @@ const runs = {
   /** The explorer's cases mostly wait for their horizons. Those under load are `light-run`s. */
   'case-run': {
     maxWorkers: 3 * availableParallelism(),
-    include: ['tests/explore-cases/!(customers|storms|takeover|under-load).deep.test.ts'],
+    include: ['tests/explore-cases/!(customers|storms|takeover*|under-load).deep.test.ts'],
   },
 };
 
