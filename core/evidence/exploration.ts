@@ -64,6 +64,8 @@ export interface Exploration {
   /** It is of `harness test`, and its trials are the faults of that run. */
   readonly isUnderLoad?: true;
   readonly horizonMs: number;
+  /** A loss counts only once it has lasted for at least so long. Absent: for a horizon. */
+  readonly timersMs?: number;
   /** All kinds of failures, in the order in which they are tried. */
   readonly failures: readonly { readonly name: string; readonly description: string }[];
   readonly journeys: readonly ExploredJourney[];

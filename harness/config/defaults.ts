@@ -22,6 +22,10 @@ export const defaults = {
   runsDirectory: 'runs',
 } as const;
 
+/** How long the system gets at least to repair a loss or an outage. A time that the user has stated replaces ours. */
+export const timersMsOf = (horizonMs: number | undefined, recoverWithinMs: number | undefined): number =>
+  horizonMs ?? recoverWithinMs ?? defaults.timersMs;
+
 /**
  * The smallest quorum size for which any two quorums share a replica. Used for reads and for writes, it makes R + W >
  * N.

@@ -6,7 +6,7 @@ export const inCode = (value: unknown): string => inspect(value, { breakLength: 
 /** `caller`: the function of the library that gets the options. */
 export const regressionTest = (title: string, caller: 'run' | 'explore', options: object): string =>
   [
-    `test(${inCode(title)}, { timeout: 300_000 }, async () => {`,
+    `test(${inCode(title)}, { timeout: 600_000 }, async () => {`,
     `  const { verdict, summary } = await ${caller}(${inCode(options)});`,
     "  expect(verdict, summary).toBe('valid');",
     '});',

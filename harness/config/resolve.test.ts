@@ -210,7 +210,10 @@ describe('defaults', () => {
     expect(settings.workload.defaultText).toBe(defaults.workload);
     expect(settings.nemesis.defaultText).toBe(`all with a command, and otherwise ${defaults.nemesis.join(',')}`);
     expect(parseDurationMs(settings.time.defaultText)).toBe(defaults.timeMs);
-    expect(parseDurationMs(settings.recoverWithin.defaultText)).toBe(defaults.recoverWithinMs);
+    expect(settings.recoverWithin.defaultText.match(/\d+/g)?.map(parseDurationMs)).toEqual([
+      defaults.recoverWithinMs,
+      defaults.timersMs,
+    ]);
     expect(settings.driver.defaultText.split(',')[0]).toBe(defaults.driver);
     expect(settings.replicas.defaultText).toBe(String(defaults.replicas));
     expect(parseDurationMs(settings.lease.defaultText)).toBe(defaults.leaseMs);

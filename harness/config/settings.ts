@@ -198,14 +198,14 @@ export const settings = {
   recoverWithin: {
     group: 'Load',
     ...duration,
-    description: 'If a kind of operation was not served again when the load ends: how long clients go on at a low rate',
-    defaultText: '30',
+    description: 'How long the system may take to serve its clients again after a fault',
+    defaultText: '30; for a command or journeys without --horizon, 130',
   },
   horizon: {
     group: 'Load',
     ...duration,
     description:
-      "Your system's longest timeout or retry delay; a check counts as failed if it still fails after this much idle time",
+      "Your system's longest timeout or retry delay; a check counts as failed if it still fails after this much idle time. Without it, a lost effect gets 130 s to be repaired",
     defaultText: "the target's, or 25",
   },
   failFast: {

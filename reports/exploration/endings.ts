@@ -5,6 +5,7 @@ import {
   type Exploration,
   endingKinds,
   ignoreKeyOf,
+  isAbsence,
   keepsMoney,
   type Trial,
   verdictOfEnding,
@@ -97,9 +98,12 @@ function withKnown(
   };
 }
 
-function standingOf(ending: Ending, { horizonMs, acceptFile }: Exploration): { status: string; standing: string } {
+function standingOf(
+  ending: Ending,
+  { horizonMs, timersMs = 0, acceptFile }: Exploration,
+): { status: string; standing: string } {
   const { ruling, isConfirmed } = ending;
-  const horizon = formatDuration(horizonMs).replace('.0 ', ' ');
+  const horizon = formatDuration(Math.max(horizonMs, isAbsence(ending) ? timersMs : 0)).replace('.0 ', ' ');
   const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
   if (ruling?.is === 'accepted') return { status: 'accepted', standing: `Accepted ${reason}` };
   if (ruling === undefined && !breaksPromise(ending))

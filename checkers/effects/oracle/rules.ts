@@ -65,7 +65,7 @@ export const rules: readonly Rule[] = [
     kind: 'stuck',
     fix: 'error-handling',
     means:
-      'The fault is over, but new customers are still refused or harmed after a horizon. A passing fault must not cause a lasting outage.',
+      'The fault is over, but new customers are still refused or harmed after two minutes, or after the time that you state. A passing fault must not cause a lasting outage.',
     example: 'The database was restarted, and the API never connects again.',
     always: ({ laterCustomers: got }) => got && `the system does not recover: for later customers, ${got}`,
   },
@@ -83,7 +83,7 @@ export const rules: readonly Rule[] = [
     kind: 'repaired',
     fix: 'lease',
     means:
-      'The data were wrong for longer than the horizon, and were then repaired. Only you can say whether that is soon enough.',
+      'A stored run says that the data were wrong for longer than its horizon, and were then repaired. Run again, since a new run waits for the repair.',
     example: 'The horizon is 5 s, and a sweeper sends the missing email after 20 s.',
     always: (facts) =>
       facts.repairedAfterMs !== undefined &&

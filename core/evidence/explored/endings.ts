@@ -122,6 +122,10 @@ export interface PlayedSchedule {
 
 export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean => endingKinds[kind].breaksPromise === true;
 
+/** Time can repair it. What a race has lost, no timer knows of. */
+export const isAbsence = ({ kind, isOfRace }: Pick<Ending, 'kind' | 'isOfRace'>): boolean =>
+  endingKinds[kind].isAbsence === true && isOfRace !== true;
+
 /** Money has moved, and its work was given up. No report offers to accept that. */
 export const keepsMoney = ({ kind, declinedCharge }: Ending): boolean =>
   declinedCharge !== undefined || kind === 'orphaned' || kind === 'paid for nothing';

@@ -15,6 +15,7 @@ import type { Waiting } from '../../workloads/index.ts';
 import { tablesOfCalls } from '../effects/index.ts';
 import { Compilation } from './compilation.ts';
 import { Declines } from './declines.ts';
+import { Periods } from './periods.ts';
 import { PollTurns } from './poll-turns.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { SentValues } from './sent-values.ts';
@@ -32,6 +33,7 @@ export class Instance {
   readonly system: RunningSystem;
   readonly seams: SeamWatch;
   readonly polls: PollTurns;
+  readonly periods: Periods;
   readonly declines: Declines;
   readonly sent: SentValues;
   readonly compilation: Compilation;
@@ -71,6 +73,7 @@ export class Instance {
     this.declines = new Declines(system, this.seams);
     takeWebhookTurns(system, this.seams);
     this.polls = new PollTurns(system);
+    this.periods = new Periods(system);
     this.compilation = new Compilation(system, () => this.names.run === 'warm-up');
   }
 

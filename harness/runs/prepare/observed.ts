@@ -53,8 +53,9 @@ export const mayHavePlan = (
 
 /** The rest of the run then sees one nemesis under each name. */
 export function withObservedVariants(registry: Registry, setting: Setting): Registry {
-  const horizonMs = setting.config.horizonMs ?? parseDurationMs(setting.target.horizon ?? '') ?? defaults.horizonMs;
-  const { recoverWithinMs = defaults.recoverWithinMs } = setting.config;
+  const statedMs = setting.config.horizonMs ?? parseDurationMs(setting.target.horizon ?? '');
+  const horizonMs = statedMs ?? defaults.horizonMs;
+  const { recoverWithinMs = Math.max(defaults.recoverWithinMs, statedMs ?? defaults.timersMs) } = setting.config;
   const nemeses = registry.nemeses.map((nemesis) =>
     isObserving(nemesis, setting)
       ? { ...nemesis, requires: () => [], ...nemesis.observed?.create({ horizonMs, recoverWithinMs }) }

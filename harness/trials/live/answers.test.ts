@@ -108,13 +108,10 @@ describe('a crash under a restart policy', () => {
 });
 
 describe('a loss that comes right later', () => {
-  it('is to review if it does so again when it is left alone, also after the last trials', async () => {
+  it('passes if it does so again when it is left alone, also after the last trials', async () => {
     const shop = { ...plainShop, handOver: 'timer', retryMs: 14_000 } as const;
     const found = await exploreSimulated(shop, { only: ['error*>pay.example POST /charges'], skip: ['error-after'] });
-    expect([found.verdict, found.endings]).toMatchObject([
-      'unknown',
-      [{ kind: 'repaired', summary: expect.stringMatching(/repaired after 1\d s/) }],
-    ]);
+    expect([found.verdict, found.notices]).toEqual(['valid', [expect.stringMatching(/repaired .* after 1\d s/)]]);
   });
 
   it('stands if only a later kill has repaired it', async () => {

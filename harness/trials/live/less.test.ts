@@ -232,8 +232,7 @@ describe('a budget', () => {
       0,
       log.findIndex(({ is }) => is === 'withdrawn'),
     );
-    const ended = [...soFar, { is: 'overdue', atMs: 0 } as const];
-    expect([(await exploredIn(soFar)).verdict, (await exploredIn(ended)).verdict]).toEqual(['invalid', 'unknown']);
+    expect((await exploredIn(soFar)).verdict).toBe('unknown');
   });
 
   it('puts further failures at a request with a confirmed finding last', async () => {

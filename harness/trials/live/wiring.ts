@@ -16,6 +16,8 @@ export interface Wiring
   /** Absent: it is an exploration. */
   readonly load?: Load | undefined;
   readonly horizonMs: number;
+  /** See `Exploration`. */
+  readonly timersMs?: number | undefined;
   readonly commit?: string | undefined;
   readonly code?: string | undefined;
   /** The trials of a stopped exploration that need not be made again. */
@@ -52,7 +54,7 @@ export function wireExploration({ options, horizonMs, commit, code, done = [], .
       acceptFile,
       ignored,
       rejected,
-      ...defined({ shards, commit }),
+      ...defined({ shards, commit, timersMs: wiring.timersMs }),
       ...(load && { isUnderLoad: true }),
     },
     held,

@@ -3,7 +3,8 @@
  * one horizon. An exploration has a second horizon for what takes longer than expected; then the command ends the run.
  */
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
-import { mayBeRepaired, standingIn } from './endings.ts';
+import { mayBeRepaired, suspectsIn, timersMsIn } from './absences.ts';
+import { standingIn } from './endings.ts';
 import { cutTimersIn } from './late-changes.ts';
 import { horizonMsIn, isUnderLoad, type Log } from './log.ts';
 import type { TrialState } from './trials.ts';
@@ -46,7 +47,7 @@ export function timeIn(
   };
 }
 
-/** The trials whose timers were cut are made again, each journey runs once more, and a loss gets a last look. */
+/** The trials whose timers were cut are made again, each journey runs once more, and a loss gets its wait. */
 function closingMsOf(lane: Log, trials: readonly TrialState[], lastLookMs: number): number {
   const cut = new Set(cutTimersIn(lane).map(({ trial }) => trial));
   const timed = trials.filter(({ expectedMs }) => expectedMs !== undefined);
@@ -54,6 +55,7 @@ function closingMsOf(lane: Log, trials: readonly TrialState[], lastLookMs: numbe
   return sum([
     ...trials.flatMap(({ trial }) => (cut.has(trial.name) ? (trial.ms ?? 0) : [])),
     ...journeys.map((same) => minOf(same.map(({ expectedMs = 0 }) => expectedMs))),
+    suspectsIn(lane).length > 0 ? timersMsIn(lane) : 0,
     standingIn(lane).some(mayBeRepaired) ? Math.max(0, lastLookMs - horizonMsIn(lane)) : 0,
   ]);
 }

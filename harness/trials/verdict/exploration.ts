@@ -15,7 +15,8 @@ import {
 import { defined } from '../../../core/util/defined.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { failureKinds, leftOutByName, raceKinds, seamName, withPartsOfNames } from '../../plan/index.ts';
-import { changedAfterTheirEnd, endingsIn } from './endings.ts';
+import { noticesOnRepairs, suspectsIn } from './absences.ts';
+import { endingsIn } from './endings.ts';
 import { noticesOnChance } from './known-harms.ts';
 import { lateChangesIn } from './late-changes.ts';
 import { type Entry, entriesOf, type Log, lanesIn } from './log.ts';
@@ -46,9 +47,7 @@ export function explorationOf(log: Log): Exploration {
   const [settings] = beginnings;
   assert(settings !== undefined, 'a log must begin with its settings');
   const late = lanes.map(lateChangesIn);
-  const endings = joinedEndings(
-    lanes.map((lane, at) => withoutUnchecked(lane, endingsIn(lane, late[at]?.distrusted ?? []))),
-  );
+  const endings = joinedEndings(lanes.map((lane, at) => endingsIn(lane, late[at]?.distrusted ?? [], suspectsIn(lane))));
   const isInvalid = endings.some((ending) => verdictOfEnding(ending) === 'invalid');
   const states = lanes.map(trialsIn);
   const joined = entriesOf(log, 'joined').at(-1);
@@ -85,7 +84,7 @@ export function explorationOf(log: Log): Exploration {
     trials: stored,
     endings,
     doubts: [...new Set(doubts)],
-    notices: [...withLongestOfEach(textsOf('notice')), ...noticesOnChance(lanes, stored)],
+    notices: [...withLongestOfEach(textsOf('notice')), ...noticesOnChance(lanes, stored), ...noticesOnRepairs(log)],
     questions: firstOfEachName(
       remarks.flatMap((one) =>
         one.is === 'question' ? { name: one.name, text: one.text, ...(one.lateIn && { lateIn: one.lateIn }) } : [],
@@ -115,15 +114,6 @@ function asStored({ trial, nextTry, ifUnmade }: TrialState, lane: Log, isInvalid
   // Once the verdict is invalid, it needs no more trials.
   const isRequired = (trial.isRequired || trial.isOfChange === true) && !(isLast && isInvalid);
   return [{ ...trial, why, isRequired, ...ifUnmade }];
-}
-
-/** The data of such an ending have changed since, and there was no time to find out whether that was a late repair. */
-function withoutUnchecked(lane: Log, endings: readonly Ending[]): readonly Ending[] {
-  const changed = entriesOf(lane, 'overdue').length === 0 ? [] : changedAfterTheirEnd(lane);
-  return endings.map((ending) => {
-    const { isConfirmed: _, ...unconfirmed } = ending;
-    return changed.some((one) => one.ending.id === ending.id) ? unconfirmed : ending;
-  });
 }
 
 /** A file that the stacks of one shard name is known, though another has not met it. */

@@ -1,18 +1,31 @@
 /** The log of an exploration, and the pure functions that read it: what is due, and what was found. */
 
+export {
+  isRepairable,
+  mayBeRepaired,
+  mustWaitAlone,
+  patienceMsFor,
+  type Suspect,
+  startUpMsIn,
+  suspectsIn,
+  timersMsIn,
+  toWaitFor,
+} from './absences.ts';
 export { crashedByFaultsIn } from './crashes.ts';
 export { type DueGroup, likelyOutagesIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
-export { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from './endings.ts';
+export { type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
 export { servedAfterFaultsMs } from './late-changes.ts';
 export {
   type AttemptOfTrial,
+  attemptIn,
   type Check,
   type Entry,
   entriesOf,
   type Fact,
   type Harm,
+  isRepetitionOf,
   isUnderLoad,
   type Log,
   lanesIn,

@@ -6,7 +6,7 @@ import { parseLine } from '../../../checkers/effects/index.ts';
 import type { CustomerRecord } from '../../../core/evidence/effects.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
-import { repairedTrialsIn, standingIn } from './endings.ts';
+import { standingIn } from './endings.ts';
 import {
   type AttemptOfTrial,
   checkedIn,
@@ -63,7 +63,7 @@ export function spoiltLaterIn(lane: Log): AttemptOfTrial | undefined {
 
 /** By what has changed. A change that also comes without faults counts as that. */
 function distinctIn(lane: Log): readonly Entry<'late'>[] {
-  const repaired = repairedTrialsIn(lane);
+  const repaired = standingIn(lane).flatMap(({ trial, ending }) => (ending.kind === 'repaired' ? trial : []));
   const found = new Map<string, Entry<'late'>>();
   for (const late of withoutExpected(lane))
     if (late.owner === undefined || !(found.has(late.change) || repaired.includes(late.owner.trial)))
@@ -88,10 +88,21 @@ function withoutExpected(lane: Log): readonly Entry<'late'>[] {
       ending?.without.map((line) => line.replace(/\$[a-z\d]+/gi, '*')),
     ]),
   );
-  return entriesOf(lane, 'late').filter(({ owner, change }) => {
+  return withoutRepairs(lane).filter(({ owner, change }) => {
     const lines = missing.get(owner?.attempt ?? -1) ?? [];
     const at = lines.findIndex((line) => line === change || completes(change, line));
     return at === -1 || lines.splice(at, 1).length === 0;
+  });
+}
+
+/** A change that puts an ending right is no news, and neither are those that lead to it. But any later one is. */
+function withoutRepairs(lane: Log): readonly Entry<'late'>[] {
+  const all = entriesOf(lane, 'late');
+  const repaired = entriesOf(lane, 'repaired').map(({ trial }) => trial);
+  return all.filter(({ owner, isRight }, at) => {
+    if (isRight === undefined) return true;
+    const rightAt = all.findLastIndex((one) => one.isRight && one.owner?.attempt === owner?.attempt);
+    return rightAt === -1 ? !repaired.includes(owner?.trial ?? '') : at > rightAt;
   });
 }
 

@@ -78,6 +78,7 @@ export type Check =
   | { readonly is: 'cut timers' | 'late change' | 'race control'; readonly of: AttemptOfTrial }
   /** `isOfTrial`: the question is whether this trial causes the ending. See `known-harms.ts`. */
   | { readonly is: 'confirmation'; readonly of: AttemptOfTrial; readonly isOfTrial?: true }
+  /** As a result: its ending has lasted for `afterMs`. See `absences.ts`. */
   | { readonly is: 'repair'; readonly of: AttemptOfTrial; readonly afterMs: number };
 
 interface Kinds {
@@ -85,7 +86,7 @@ interface Kinds {
   began: {
     readonly settings: Pick<
       Exploration,
-      'horizonMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected' | 'commit' | 'lanes' | 'isUnderLoad'
+      'horizonMs' | 'timersMs' | 'acceptFile' | 'shards' | 'ignored' | 'rejected' | 'commit' | 'lanes' | 'isUnderLoad'
     >;
     /** The trials that have passed in the run which this one resumes. */
     readonly held: readonly Trial[];
@@ -194,7 +195,15 @@ interface Kinds {
     readonly isOutside: boolean;
     readonly journey?: string;
     readonly owner?: AttemptOfTrial & { readonly isDoubleClick: boolean };
+    /** If that attempt had ended wrong: whether its customer has all its effects now. */
+    readonly isRight?: boolean;
   };
+  /** The system has a lease or a period that is longer than the horizon. */
+  timer: { readonly ms: number };
+  /** Left alone, the system has put this ending right after so long. */
+  repaired: { readonly trial: string; readonly ending: string; readonly summary: string; readonly ms: number };
+  /** The suspects of these trials have shared a wait. Of those in `alone`, no shared wait can tell anything. */
+  waited: { readonly trials: readonly string[]; readonly alone: readonly string[] };
   /** A service has ended by itself, perhaps because of a fault. */
   crashed: {
     readonly crash: Crash;
@@ -220,8 +229,6 @@ interface Kinds {
   };
   /** `causes`: the trials that may have led to it, and that `--resume` must make again. */
   doubt: { readonly text: string; readonly causes?: readonly string[] | 'any trial' };
-  /** The budget and its grace were over, so whatever was under way has been ended. */
-  overdue: Record<never, never>;
   notice: { readonly text: string };
   question: Question;
   /** The system has been stopped. */

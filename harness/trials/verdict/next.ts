@@ -4,9 +4,10 @@
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
+import { hasSlowRepair, mayBeRepaired, type SharedWait, suspectsIn, waitIn } from './absences.ts';
 import { type Times, timeIn } from './budget.ts';
 import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
-import { changedAfterTheirEnd, endingsIn, mayBeRepaired, type Standing, standingIn } from './endings.ts';
+import { endingsIn, type Standing, standingIn } from './endings.ts';
 import { type IsKnown, knowingChance, toConfirmAtTrial } from './known-harms.ts';
 import { cutTimersIn, lateChangesIn, mayRepeat, spoiltLaterIn } from './late-changes.ts';
 import {
@@ -43,10 +44,7 @@ export interface DueTry extends NextTry {
   readonly claims: readonly string[];
 }
 
-export type Due = DueTry | DueGroup | Fact<'end of trials'> | Check;
-
-/** What took longer is most likely the work of a later trial, and the repetition would take as long. */
-const repairMsMaxOf = (horizonMs: number): number => Math.max(10 * horizonMs, 60_000);
+export type Due = DueTry | DueGroup | Fact<'end of trials'> | Check | SharedWait;
 
 const uncheckedMsMax = 90_000;
 
@@ -59,14 +57,18 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   const end = entriesOf(lane, 'end of trials').at(-1);
   const atTrial = end?.isLast ? undefined : toConfirmAtTrial(lane, policy.isKnown);
   if (atTrial !== undefined) return atTrial;
-  const endings = endingsIn(lane, lateChangesIn(lane).distrusted);
+  const suspects = suspectsIn(lane);
+  const endings = endingsIn(lane, lateChangesIn(lane).distrusted, suspects);
   const news = policy.isKnown ? newAmong(endings, lane, policy.isKnown) : endings;
   const isInvalid = news.some((ending) => verdictOfEnding(ending) === 'invalid');
   if (end === undefined) {
     const why = policy.failFast ? 'stopped by --fail-fast' : 'the gate has a finding, and its time is over';
     if (failFast && (isInvalid || policy.isInvalidElsewhere)) return { is: 'end of trials', why, isLast: true };
     // So a user who stops the run early has confirmed findings.
-    const confirmation = toConfirm(lane, trials, endings);
+    // But the wait for the system's timers would hold up all other trials, so it comes now only if it may end the run.
+    const isNew = ({ ending }: Standing): boolean => news.some(({ id }) => id === ending.id) && wouldBeInvalid(ending);
+    const mayEnd = entriesOf(lane, 'spoilt').length > 0 || (failFast && suspects.some(isNew) && !hasSlowRepair(lane));
+    const confirmation = toConfirm(lane, trials, endings, suspects) ?? (mayEnd ? waitIn(lane) : undefined);
     if (confirmation !== undefined) return confirmation;
     return isUnderLoad(lane)
       ? underLoad(lane, trials, { ...policy, failFast })
@@ -82,8 +84,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     (isBroken ? undefined : cutTimers(lane)) ??
     horizon(lane) ??
     (isBroken ? undefined : crashControl(lane)) ??
-    repair(lane) ??
-    toConfirm(lane, trials, endings) ??
+    (failFast && policy.isInvalidElsewhere ? undefined : waitIn(lane)) ??
+    toConfirm(lane, trials, endings, suspects) ??
     (failFast ? undefined : lastLook(lane)) ??
     (isInvalid ? undefined : lateChange(lane)) ??
     afterLastFault(lane)
@@ -232,15 +234,9 @@ const crashControl = (lane: Log): Due | undefined =>
     ? { is: 'crash control' }
     : undefined;
 
-/** Would the ending come right by itself, beyond the horizon? */
-function repair(lane: Log): Due | undefined {
-  const changed = changedAfterTheirEnd(lane).find(({ afterMs }) => afterMs <= repairMsMaxOf(horizonMsIn(lane)));
-  return changed && { is: 'repair', of: attemptIn(changed), afterMs: changed.afterMs };
-}
-
 /** The last endings have had the least time to be repaired. After a repair, others may have become the last. */
 function lastLook(lane: Log): Due | undefined {
-  const isRepair = (entry: Entry): boolean => entry.is === 'observed' && entry.ending?.kind === 'repaired';
+  const isRepair = (entry: Entry): boolean => entry.is === 'repaired';
   return standingIn(lane).some(mayBeRepaired) && !comesLast(lane, 'last look', isRepair)
     ? { is: 'last look' }
     : undefined;
@@ -253,7 +249,12 @@ function lateChange(lane: Log): Due | undefined {
 }
 
 /** The serial orders of a race are checked first. Then the simplest trial of each harmful ending is repeated. */
-function toConfirm(lane: Log, trials: readonly TrialState[], endings: readonly Ending[]): Due | undefined {
+function toConfirm(
+  lane: Log,
+  trials: readonly TrialState[],
+  endings: readonly Ending[],
+  suspects: readonly Standing[],
+): Due | undefined {
   const standing = standingIn(lane);
   const isChecked = (kind: Check['is'], number: number): boolean =>
     checkedIn(lane, kind).some(({ attempt }) => attempt === number);
@@ -266,6 +267,6 @@ function toConfirm(lane: Log, trials: readonly TrialState[], endings: readonly E
   const [first] = endings
     .filter((ending) => ending.isConfirmed === undefined && wouldBeInvalid(ending))
     .flatMap(({ id }) => standing.find(({ ending }) => ending.id === id) ?? [])
-    .filter(({ attempt }) => !isChecked('confirmation', attempt));
+    .filter(({ attempt }) => !isChecked('confirmation', attempt) && !suspects.some((one) => one.attempt === attempt));
   return first && { is: 'confirmation', of: attemptIn(first) };
 }

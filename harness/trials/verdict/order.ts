@@ -29,10 +29,12 @@ const expectedMsOf = (trials: readonly TrialState[], ofStorms: boolean): number 
 
 /**
  * A storm must wait a horizon after a loss or a pause. So if the storms are much of the work, those two examples come
- * last.
+ * last. A pause may wait minutes for a takeover, so a lane without company makes all other trials first.
  */
 const firstRoundOf = (trials: readonly TrialState[], { hasCompany }: Place): readonly Sort[] =>
-  hasCompany && 2 * expectedMsOf(trials, true) > expectedMsOf(trials, false) ? ['kill', 'storm'] : firstRound;
+  hasCompany && 2 * expectedMsOf(trials, true) > expectedMsOf(trials, false)
+    ? ['kill', 'storm']
+    : firstRound.filter((sort) => hasCompany || sort !== 'pause');
 
 /** Without its storms, and in one lane. */
 const shortPlanMs = 120_000;
@@ -52,7 +54,7 @@ const ofFurtherLanes: Readonly<Record<'long' | 'short', readonly (readonly Sort[
 
 /** Storms and kills must wait until the timers of losses and pauses have fired, so those stay together. */
 function preferenceOf(log: Log, trials: readonly TrialState[], { lane, hasCompany }: Place): readonly Sort[] {
-  if (lane === 1 && !hasCompany) return ['loss', 'pause', 'storm', 'kill'];
+  if (lane === 1 && !hasCompany) return ['loss', 'storm', 'kill', 'pause'];
   // While it makes its example of a pause, the others may take the last losses. Then it needn't wait for those.
   const hasPaused = trials.some(({ sort, tries }) => sort === 'pause' && tries.length > 0);
   if (lane === 1) return ['storm', 'kill', hasPaused ? 'loss' : 'pause', hasPaused ? 'pause' : 'loss'];

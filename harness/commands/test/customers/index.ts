@@ -3,7 +3,7 @@
  * with its plan unless it is an exploration.
  */
 
-import { defaults } from '../../../config/index.ts';
+import { defaults, timersMsOf } from '../../../config/index.ts';
 import type { JourneySource } from '../../../customers/index.ts';
 import { forgetLastRun, Withdrawal } from '../../../learn/index.ts';
 import { knownFileOf, readKnown } from '../../../rulings/index.ts';
@@ -59,6 +59,7 @@ export async function openCustomers(
     ...shared,
     options: { ...options, ...shared.options, ...times.options, ...ofPlan, failFast: config.failFast, clock, status },
     ...{ horizonMs, rulings, source, load },
+    timersMs: timersMsOf(statedHorizonMs(run), config.recoverWithinMs),
     canReset: handling.renew !== undefined,
     async start(number, secondNode) {
       const copy = await copies.start(number, secondNode);
@@ -84,10 +85,8 @@ export async function openCustomers(
         if (error instanceof Withdrawal) share.tell({ is: 'withdrawn', why: error.message });
         // What was confirmed until then must not be lost.
         else if (!run.signal.aborted) throw error;
-        else if (load && wired.recorder.log.some((one) => one.is === 'end of trials' && !one.isLast)) {
-          wired.recorder.add({ is: 'overdue' });
+        else if (load && wired.recorder.log.some((one) => one.is === 'end of trials' && !one.isLast))
           wired.recorder.doubt('the run was stopped before the checks that follow its trials');
-        }
       });
       const { starts } = wired.instances;
       if (starts > 1)

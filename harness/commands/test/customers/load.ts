@@ -9,7 +9,7 @@ import type { PlannedFault } from '../../../../nemesis/index.ts';
 import { defaults } from '../../../config/index.ts';
 import { Halt, type Learned, type StoreLeases } from '../../../learn/index.ts';
 import type { PlannedTrial } from '../../../plan/index.ts';
-import type { Run } from '../../../runs/index.ts';
+import { type Run, statedHorizonMs } from '../../../runs/index.ts';
 import {
   type AttemptContext,
   type Crowd,
@@ -72,7 +72,8 @@ export class CustomerLoad implements Load {
     this.isWhole = run.config.isAll === true && run.config.only === undefined;
     this.recoverWithinMs = recoverWithinMs;
     // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
-    this.reaperMs = Math.max(budgetMs, defaults.budgetMs) / 2;
+    const leastMs = statedHorizonMs(run) === undefined ? defaults.budgetMs / 2 : defaults.timersMs;
+    this.reaperMs = Math.max(budgetMs / 2, leastMs);
     this.concurrency = concurrency;
     this.intervalMs = run.config.nemesisIntervalMs;
     this.#run = run;

@@ -32,8 +32,7 @@ interface Stopped {
 }
 
 function factsOf({ isByUser, howToGoOn }: Stopped, { reason }: AbortSignal): readonly Fact[] {
-  const doubt: Fact = { is: 'doubt', text: `${isByUser ? 'it was stopped' : messageOf(reason)}${howToGoOn}` };
-  return isByUser ? [doubt] : [{ is: 'overdue' }, doubt];
+  return [{ is: 'doubt', text: `${isByUser ? 'it was stopped' : messageOf(reason)}${howToGoOn}` }];
 }
 
 /** Adds the remarks that are left. `stopped`: the run has ended before its last check. */

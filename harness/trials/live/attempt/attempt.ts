@@ -23,6 +23,7 @@ import { readBack } from './read-back.ts';
 import { tryAgain } from './second-try/index.ts';
 import { KeptRequests } from './second-try/request.ts';
 import { Settling } from './settling.ts';
+import { learnLeaseRows } from './timers.ts';
 import type { Attempt, AttemptContext, NumberedAttempt, Outcome } from './types.ts';
 
 export async function makeAttempt(instances: Instances, wanted: Attempt): Promise<Outcome> {
@@ -31,8 +32,10 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
   const { log, timesheet } = context.recorder;
   const attempt = { ...wanted, number: entriesOf(log, 'attempted').length + 1 };
   const kind = kindOf(attempt);
+  const fromMs = Date.now();
+  learnLeaseRows(context);
   const isJudged = attempt.trial !== undefined && !attempt.isUnjudged;
-  const requests = isJudged && kind.isTriedAgain ? new KeptRequests(context.instance) : undefined;
+  const requests = isJudged && kind.isTriedAgain && !attempt.isParked ? new KeptRequests(context.instance) : undefined;
   const keepStack = await watchForStack(context, attempt);
 
   const examples = await watchForExamples(context, isJudged && attempt.trial ? [attempt.trial] : []);
@@ -68,6 +71,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
     : read;
   const outcome = await timesheet.during('visit', () => afterCleanUp(context, attempt, judged));
   record(context, attempt, outcome);
+  if (isJudged) context.openEndings.add(attempt.learned, outcome, fromMs);
   if (attempt.trial && !isOpen(outcome.finding)) await examples?.take({ ...outcome, trial: attempt.trial });
   if (!attempt.isUnjudged) await conclude(context, attempt, kind, outcome);
   return outcome;

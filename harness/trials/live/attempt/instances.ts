@@ -28,6 +28,7 @@ import type { LessonStore, Singles } from '../record/index.ts';
 import { groupOf, Observer } from './crowd/effects/index.ts';
 import type { Crowding } from './crowd/types.ts';
 import { doubtCrashes, recordLateEnds } from './ends.ts';
+import { OpenEndings } from './open-endings.ts';
 import { withRaces } from './races/learn.ts';
 import { SameStart } from './races/same-start.ts';
 import type { Attempt, AttemptContext, Orders, Outcome } from './types.ts';
@@ -147,6 +148,7 @@ export class Instances {
       watched: this.watched,
       heldChecks: new Map(),
       ...(control && { recorder: control.recorder, lasting: new Set(), recovery: { isSlow: false } }),
+      openEndings: new OpenEndings(),
     };
     await awaitBacklog(instance, (text) => this.options.recorder.announce({ name: text, text }));
     this.unread.push(...(await changeLog.open()).filter(({ name }) => !rulings.isIgnored(name)));

@@ -1,14 +1,18 @@
 /** Writes into the log what has changed after its attempt. */
 
-import { isOutside, linesOf } from '../../../../checkers/effects/index.ts';
+import { isOpen, isOutside, linesOf } from '../../../../checkers/effects/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { anyJourneyId, type LateChange } from '../../../learn/index.ts';
 import type { Attempt, AttemptContext } from './types.ts';
 
 export function recordLate(context: AttemptContext, all: readonly LateChange<Attempt | undefined>[]): void {
-  const { masks, recorder, recovery } = context;
-  for (const { change, owner, at } of all) {
+  const { masks, recorder, recovery, openEndings } = context;
+  for (const { change, owner } of all) openEndings.touch(owner?.number, change);
+  const news = all.filter(({ change, owner }) => owner !== undefined || !openEndings.explain(context, change));
+  const numbers = [...new Set(news.flatMap(({ owner }) => owner?.number ?? []))].filter((one) => openEndings.has(one));
+  const areRight = new Map(numbers.map((one) => [one, !isOpen(openEndings.judge(context, one).finding)]));
+  for (const { change, owner, at } of news) {
     const [line] = linesOf(masks.effectsOf([change]));
     // The orders of a double click stop in the middle of a journey, which a sweeper may well tidy up.
     if (line === undefined || owner?.isUnfinished || owner?.schedule?.race.repeated !== undefined) continue;
@@ -27,7 +31,7 @@ export function recordLate(context: AttemptContext, all: readonly LateChange<Att
       table,
       name: change.is === 'changed' && cells.size === 1 ? `${table}.${[...cells.keys()].join()}` : table,
       isOutside: isOutside(change),
-      ...defined({ journey: owner?.learned.name, owner: attempt }),
+      ...defined({ journey: owner?.learned.name, owner: attempt, isRight: areRight.get(owner?.number ?? 0) }),
     });
   }
 }

@@ -79,7 +79,7 @@ const isNews = ({ oddReads = [] }: Outcome, ofStores: Outcome): boolean =>
 /** An index may lag. So what is odd must last for a horizon, as in the stores. */
 async function readUntilLasting(
   context: AttemptContext,
-  { mode }: Attempt,
+  { mode, watchMs }: Attempt,
   outcome: Outcome,
   usual: UsualReads,
   reads: Reads,
@@ -93,14 +93,17 @@ async function readUntilLasting(
     if (!isNews(assessed, outcome)) return seen;
     const key = JSON.stringify(assessed.oddReads);
     const isKnown = mode === undefined && lasting.has(key);
-    const leftMs = Math.min(settler.horizonMs, isKnown ? noteAfterMs : settler.horizonMs) - calmMs;
+    const leftMs = (watchMs || Math.min(settler.horizonMs, isKnown ? noteAfterMs : settler.horizonMs)) - calmMs;
     const isFailing = assessed.oddReads?.some(({ is }) => is === 'failing');
     if ((leftMs <= 0 || isOverdue) && tries >= triesLeast[isFailing ? 'failing' : 'usual']) {
       lasting.add(key);
       return seen;
     }
     // The pauses grow, so that no rate limit is met.
-    await clock.sleep(Math.min(lookPauseMs.first * 2 ** tries, Math.max(leftMs, lookPauseMs.max)), signal);
+    await clock.sleep(
+      Math.min(lookPauseMs.first * 2 ** tries, settler.horizonMs, Math.max(leftMs, lookPauseMs.max)),
+      signal,
+    );
   }
 }
 

@@ -33,6 +33,8 @@ export class Settling {
   #wasMadeDue = false;
   /** Held work has come or become due, and needs a horizon even if its ending is known to last. */
   #hasMoved = false;
+  /** The first ending that has stayed long enough to be more than a state on the way. */
+  #passing: Outcome['finding'];
   #ageings = 0;
   #restarts = 0;
   /** A glance waits only for the pollers whose tables a request has touched. See `mayFeedPollers`. */
@@ -77,6 +79,9 @@ export class Settling {
       if (mayHurry && (await this.#makeDue(this.#inStores(state)))) wait.markProgress();
       const isLongCalm = state.calmMs > noteAfterMs + this.#attempt.learned.pauseMs;
       awaited = next === 'wait' && isLongCalm && !this.#hasMoved ? state.finding?.id : undefined;
+      if (next === 'wait' && isOpen(state.finding) && state.calmMs >= this.#glanceMs) this.#passing ??= state.finding;
+      // It waits for longer than a horizon, so a change that comes now doesn't show a system that never rests.
+      if (next === 'wait' && state.isHorizonOver) wait.markProgress();
       if (next === 'wait') await this.#pause(wait, state);
       if (next !== 'lasted') continue;
       if (state.finding !== undefined) this.#context.lasting.add(state.finding.id);
@@ -85,6 +90,11 @@ export class Settling {
       if (final) return this.#end(visited, { ...final, ...(isHurried && { isHurried }) }, look.isHorizonOver);
       wait.markProgress();
     }
+  }
+
+  /** A state that stays for so long is no longer one on the way. */
+  get #glanceMs(): number {
+    return Math.min(this.#context.instance.system.settler.horizonMs, noteAfterMs + this.#attempt.learned.pauseMs);
   }
 
   async #hasRetryCome({ finding, mistake }: State): Promise<boolean> {
@@ -109,7 +119,7 @@ export class Settling {
     const [context, attempt] = [this.#context, this.#attempt];
     const { instance, oracle, lasting, ages } = context;
     const { finding, changes } = state;
-    if (!isOpen(finding) || state.seen.race || attempt.mode === 'left alone') return state;
+    if (!isOpen(finding) || state.seen.race) return state;
     const inStores = this.#inStores(state);
     const jobs = inStores.waiting;
     // The id of an ending doesn't tell a job that waits for its retry from one that is claimed.
@@ -117,6 +127,9 @@ export class Settling {
     if (attempt.mode === undefined && lasting.has(inVain)) return state;
     if (await this.#makeDue(inStores)) return undefined;
     const look = async (): Promise<InStores> => this.#inStores(await this.#read(visited, wait, undefined));
+    // That wait may take minutes.
+    if (attempt.trial && !attempt.isUnjudged && (inStores.held.length > 0 || (await this.#held.isAnyInBrokers())))
+      context.recorder.suspect(finding, attempt.trial);
     const after = await this.#held.outwait(attempt.trial ? inStores : { ...inStores, held: [] }, look);
     this.#hasMoved ||= after === 'moved';
     if (after === 'moved') return undefined;
@@ -175,13 +188,13 @@ export class Settling {
 
   #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {
     const { instance, lasting, recovery, watched } = this.#context;
-    const { learned, trial, mode, watchMs = 0 } = this.#attempt;
+    const { learned, trial, mode, watchMs } = this.#attempt;
     const differs = finding !== undefined || compared.with.length + compared.without.length + suspects.length > 0;
     // Fault-free work pauses too. Until such a pause is over, the state may be a passing one.
     const isPauseOver = calmMs >= learned.pauseMs;
     const mayWaitUnseen = trial !== undefined && hasUnreadQueue(learned, instance);
-    const isLeftAlone = mode === 'left alone';
-    const mayHurry = !isLeftAlone && !this.#hasMoved && !recovery.isSlow && isPauseOver;
+    const isCalm = this.#hasMoved ? isHorizonOver : calmMs >= this.#glanceMs;
+    const mayHurry = watchMs === undefined && !this.#hasMoved && !recovery.isSlow && isPauseOver;
     return {
       finding,
       calmMs,
@@ -193,7 +206,8 @@ export class Settling {
       mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && (!isPauseOver || mayWaitUnseen),
       mayAge: this.#ageings < ageingsMax && isPauseOver,
       isKnownToLast: mayHurry && finding !== undefined && lasting.has(finding.id),
-      isHorizonOver: isLeftAlone ? msOf(instance.system.clock.now() - this.#before.at) > watchMs : isHorizonOver,
+      isHorizonOver:
+        watchMs === undefined ? isHorizonOver : isCalm && msOf(instance.system.clock.now() - this.#before.at) > watchMs,
     };
   }
 
@@ -217,13 +231,16 @@ export class Settling {
     const alone = { from: this.#before.at, to: instance.system.clock.now() };
     // From now on, a change of these rows is late, and belongs to this attempt.
     const isUnfinished =
-      this.#attempt.purpose === 'probe' && (state.compared.told !== 'success' || isOpen(state.finding));
+      (this.#attempt.purpose === 'probe' && (state.compared.told !== 'success' || isOpen(state.finding))) ||
+      (this.#attempt.isParked === true && isOpen(state.finding));
+    const passing = this.#passing?.id === state.finding?.id ? undefined : this.#passing;
     const owner = { ...this.#attempt, isUnfinished, wasHurried: state.isHurried === true };
     changeLog.close({ owner, changes: state.changes, ids: visited.visit.ids });
     return {
       ...(state.finding === undefined && missedIfExpected !== undefined && { missed: missedIfExpected }),
       ...visited,
       ...state,
+      ...(passing && { passing, repairedAfterMs: msOf(alone.to - alone.from) }),
       number: this.#attempt.number,
       findingInStores: state.finding,
       suspects: [...new Set([...state.suspects, ...state.lateSuspects])],

@@ -25,6 +25,7 @@ import type { Recorder } from '../record/index.ts';
 import type { UsualDelays } from './held/usual-delays.ts';
 import type { Injected } from './inject.ts';
 import type { UnderLoad } from './load.ts';
+import type { OpenEndings } from './open-endings.ts';
 import type { SameStart } from './races/same-start.ts';
 
 export interface Attempt {
@@ -35,12 +36,12 @@ export interface Attempt {
   /** Of a race, without a trial: one of its orders. */
   readonly schedule?: Schedule;
   readonly retries: boolean;
-  /**
-   * Both are without ageing. `watched`: for the whole horizon, whatever the state is. `left alone`: until the state is
-   * right, for `watchMs` at most.
-   */
+  /** Both are without ageing. `watched`: for the whole horizon, whatever the state is. */
   readonly mode?: 'watched' | 'left alone';
+  /** A state that is wrong gets this time from the beginning of the attempt, in place of a horizon. */
   readonly watchMs?: number;
+  /** It is judged again after a wait that it shares with others. */
+  readonly isParked?: true;
   /** That of an earlier attempt at this race. See `Injected`. */
   readonly silentMs?: number | undefined;
   /** In an earlier try, the fault at a compensation has hit nothing. It may have ended too soon. */
@@ -85,6 +86,9 @@ export interface Outcome extends Injected, Assessed {
   readonly wasWatched: boolean;
   /** Its ending was not given a horizon, since the same has lasted for one before. */
   readonly isHurried?: true;
+  /** It had looked like this ending for a while, and has moved on after so long. */
+  readonly passing?: JudgedEnding;
+  readonly repairedAfterMs?: number;
   /** `finding` also has what reading back has shown. */
   readonly findingInStores: JudgedEnding | undefined;
   /** Absent: nothing was read back, or it shows nothing that the stores don't. */
@@ -140,6 +144,7 @@ export interface AttemptContext extends LearningContext {
   readonly watched: ReadonlySet<string>;
   /** The journey's checks that have held on this instance. */
   readonly heldChecks: Map<Attempt, NonNullable<Visit['recheck']>>;
+  readonly openEndings: OpenEndings;
   readonly recorder: Recorder;
 }
 

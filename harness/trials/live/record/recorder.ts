@@ -96,6 +96,15 @@ export class Recorder {
     return (earlier?.atMs ?? this.nowMs) - (entriesOf(this.#log, 'planned')[0]?.atMs ?? 0);
   }
 
+  /** Shows an ending that is not recorded yet, because the wait for its repair has only begun. */
+  suspect({ id, summary }: JudgedEnding, trial?: PlannedTrial): void {
+    const cause = trial
+      ? `when ${trial.failures.map(({ inWords }) => inWords).join(', and ')}`
+      : 'among several customers';
+    if (!entriesOf(this.#log, 'sighted').some((one) => one.id === id))
+      this.announce({ name: id, text: `suspect: ${cause}, ${summary}; it may still come right` });
+  }
+
   async crash({ node, role, exit, output, lifeMs, journeys }: Crash, trial: string | undefined): Promise<void> {
     const crash = crashOf(role, exit, await output);
     const visits = Object.fromEntries([...Map.groupBy(journeys, String)].map(([name, { length }]) => [name, length]));

@@ -7,7 +7,7 @@ import { checkAsBefore, outlastTrials, repeatCrowd } from './crowds/index.ts';
 import { awaitHorizon } from './horizon.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
-import { checkRepair, lookAgain } from './repairs.ts';
+import { lookAgain, waitAlone } from './repairs.ts';
 import { makeAmongSuspects, makeAndProbe, probeUnprobed } from './suspects.ts';
 
 /** As the progress line and `phasesMs` call them. */
@@ -17,7 +17,7 @@ const phaseOf: Readonly<Record<Check['is'], string>> = {
   'cut timers': 'late effects',
   horizon: 'late effects',
   'crash control': 'control',
-  repair: 'late effects',
+  repair: 'confirm',
   'race control': 'confirm',
   confirmation: 'confirm',
   'last look': 'confirm',
@@ -61,8 +61,7 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
       yield* controlCrashes(lane);
       return record();
     case 'repair':
-      yield* checkRepair(lane, standing(check.of.attempt), check.afterMs);
-      return record();
+      return yield* waitAlone(lane, standing(check.of.attempt), check.afterMs);
     case 'last look':
       await lookAgain(lane);
       return record();

@@ -24,6 +24,7 @@ import { limitsOf } from './limits.ts';
 import type { Load } from './load.ts';
 import { Planner } from './planner.ts';
 import { Races } from './races.ts';
+import { shareWait } from './repairs.ts';
 import { onFittingCopy } from './second-node.ts';
 import { Tries } from './tries.ts';
 
@@ -78,6 +79,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
     // The time between two tasks belongs to neither.
     recorder.timesheet.take();
     if (due.is === 'end of trials') tries.end(due);
+    else if (due.is === 'shared wait') await runTask(lane, shareWait(lane));
     else if (due.is === 'group') await runTask(lane, tries.screen(due));
     else await runTask(lane, due.is === 'try' ? tries.make(due) : makeCheck(lane, races, due));
     const isRecorded = recorder.log.slice(entries).some(({ is }) => is !== 'attempted');

@@ -1,12 +1,12 @@
 /** Makes an attempt count for its trial, and replaces a system that it has left unfit. */
 
 import { isOpen, type JudgedEnding, judgementIn } from '../../../../checkers/effects/index.ts';
-import type { Ending } from '../../../../core/evidence/exploration.ts';
+import { type Ending, isAbsence, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { withoutReset } from '../../../learn/index.ts';
 import { entriesOf, standingIn } from '../../verdict/index.ts';
-import { type Outcome, type Task, type TrialAttempt, watchKey } from '../attempt/index.ts';
+import { type Outcome, seeTimers, type Task, type TrialAttempt, watchKey } from '../attempt/index.ts';
 import type { Lane } from './lane.ts';
 
 /**
@@ -29,6 +29,16 @@ export async function* keep(lane: Lane, attempt: TrialAttempt, outcome: Outcome)
   const { finding, missed, mistake } = outcome;
   if ((missed ?? mistake) === undefined) {
     await recordEnding(lane, attempt, outcome);
+    const { passing, repairedAfterMs: ms = 0 } = outcome;
+    if (passing && wouldBeInvalid(passing) && !isOpen(finding) && !outcome.seen.secondTry)
+      lane.recorder.add({
+        is: 'repaired',
+        trial: attempt.trial.name,
+        ending: passing.id,
+        summary: passing.summary,
+        ms,
+      });
+    if (finding && isAbsence(finding) && wouldBeInvalid(finding)) await seeTimers(await lane.instances.open());
     if (finding !== undefined && outcome.wasWatched && !isDisturbed(outcome))
       lane.instances.watched.add(watchKey(attempt, finding));
   }
@@ -49,7 +59,12 @@ export async function* resetAfter({ instances, recorder }: Lane, { trial }: Tria
   }
 }
 
-export async function recordEnding(lane: Lane, attempt: TrialAttempt, outcome: Outcome): Promise<void> {
+export async function recordEnding(
+  lane: Lane,
+  attempt: TrialAttempt,
+  outcome: Outcome,
+  proof?: Pick<Ending, 'isConfirmed'>,
+): Promise<void> {
   const { trial, retries, mode } = attempt;
   const { number, finding, suspects, beganMs, endedMs } = outcome;
   const { ends } = (await lane.instances.open()).instance.system;
@@ -64,7 +79,7 @@ export async function recordEnding(lane: Lane, attempt: TrialAttempt, outcome: O
     beganMs,
     suspects,
     ...(outcome.excuses && { excuses: outcome.excuses }),
-    ...(finding && { ending: await endingOf(lane, finding, attempt, outcome) }),
+    ...(finding && { ending: { ...(await endingOf(lane, finding, attempt, outcome)), ...proof } }),
     ...(finding?.isFinal && { isFinal: true }),
     ...(outcome.isHurried && { isHurried: true }),
     ...(mayHaveTimers && { hasTimersFromMs: endedMs }),

@@ -1,55 +1,255 @@
 /**
- * Tells a late repair from a loss. A trial whose data have changed since it ended may have been repaired by a timer
- * beyond the horizon. But our own later kills and customers repair things too. So it is repeated alone and without
- * ageing, for as long as that took, and only if it comes right again is its ending one to review.
+ * Tells a late repair from a loss. Our own kills and customers repair things too, and our kills end timers. So the
+ * trials of all suspects are repeated in a row, and are then left alone together, for as long as the system's timers
+ * take. A suspect whose rows can't be told from those of others waits alone, on a fresh copy.
+ *
+ * Each is repeated with ageing and without. One sweeper takes only rows that are minutes old, and another only those of
+ * the last minutes.
  */
 
-import { type JudgedEnding, loadObservation } from '../../../../checkers/effects/index.ts';
-import { lastLookAfterMs } from '../../../runs/index.ts';
-import { changedAfterTheirEnd, mayBeRepaired, type Standing, standingIn } from '../../verdict/index.ts';
-import { readLateChanges, type Task, watchKey } from '../attempt/index.ts';
+import { isOpen } from '../../../../checkers/effects/index.ts';
+import { isAbsence, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { formatDuration } from '../../../config/index.ts';
+import { killedBy } from '../../../learn/index.ts';
+import { lastLookAfterMs, lookPauseMs } from '../../../runs/index.ts';
+import {
+  attemptIn,
+  isRepairable,
+  isRepetitionOf,
+  mayBeRepaired,
+  mustWaitAlone,
+  patienceMsFor,
+  type Standing,
+  type Suspect,
+  sortOf,
+  standingIn,
+  startUpMsIn,
+  suspectsIn,
+  toWaitFor,
+} from '../../verdict/index.ts';
+import {
+  type AttemptContext,
+  type Outcome,
+  readLateChanges,
+  recordLateEnds,
+  seeTimers,
+  type Task,
+  type TrialAttempt,
+  watchKey,
+} from '../attempt/index.ts';
 import { controlled } from './controls.ts';
-import { recordEnding } from './keep.ts';
+import { isDisturbed, recordEnding } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
-import { makeAndProbe } from './suspects.ts';
+import { probeUnprobed } from './suspects.ts';
 
-/** A sweeper may come a little later the second time. */
-const margin = 1.5;
-
-/** Repeats one attempt. The others with its ending that changed within the same time are taken to be like it. */
-export async function* checkRepair(lane: Lane, first: Standing, afterMs: number): Task {
-  const { instances, recorder } = lane;
-  if (first.isHurried && (yield* passesWithPatience(lane, first))) return;
-  const { instance, oracle } = await instances.open();
-  const { horizonMs } = instance.system.settler;
-  const attempt = attemptOf(lane, first);
-  const watchMs = margin * afterMs + horizonMs;
-  const outcome = yield* controlled(lane, { ...attempt, mode: 'left alone', watchMs });
-  if (outcome.finding === undefined) instances.watched.delete(watchKey(attempt, first.ending));
-  const tookMs = outcome.endedMs - outcome.beganMs;
-  if ((outcome.finding ?? outcome.missed ?? outcome.mistake) !== undefined || tookMs < horizonMs) {
-    if (instances.needsResetAfter(outcome)) yield 'reset';
-    return;
-  }
-  const repaired = oracle.assess({ ...loadObservation(first.ending), repairedAfterMs: tookMs }).finding as JudgedEnding;
-  const { id } = first.ending;
-  // Meanwhile the last trials have had as much time.
-  const alike = changedAfterTheirEnd(recorder.log).filter((one) => one.ending.id === id && one.afterMs <= watchMs);
-  const names = [first, ...alike].map(({ trial }) => trial);
-  const withdrawn = standingIn(recorder.log).filter((one) => one.ending.id === id && names.includes(one.trial));
-  recorder.add({ is: 'withdrawn', attempts: withdrawn.map((one) => one.attempt) });
-  const asRepaired = { ...outcome, finding: repaired, suspects: [] };
-  for (const one of withdrawn)
-    await recordEnding(lane, attemptOf(lane, one), { ...asRepaired, number: one.attempt, beganMs: one.beganMs });
+/** One repetition of a suspect, as it was last judged. */
+interface Repetition {
+  readonly attempt: TrialAttempt;
+  outcome: Outcome;
 }
 
-/** Its state may only have looked like an ending that lasts. Then that ending is withdrawn from this trial. */
-async function* passesWithPatience(lane: Lane, first: Standing): Task<boolean> {
-  (await lane.instances.open()).recovery.isSlow = true;
-  const { finding, missed, mistake } = yield* makeAndProbe(lane, attemptOf(lane, first));
-  const hasPassed = (finding ?? missed ?? mistake) === undefined;
-  if (hasPassed) lane.recorder.add({ is: 'withdrawn', attempts: [first.attempt] });
-  return hasPassed;
+const triesAloneMax = 3;
+
+export async function* shareWait(lane: Lane): Task {
+  const { instances, recorder, options } = lane;
+  if (yield* probeUnprobed(lane)) return;
+  options.status?.('confirm');
+  const due = toWaitFor(recorder.log);
+  if (settleByOthers(lane)) return;
+  const killed = (one: Suspect): string => attemptOf(lane, one).trial.planned.map(killedBy).join('');
+  // A kill would end the timers of those before it.
+  const suspects = due
+    .filter((one) => !mustWaitAlone(recorder.log, one))
+    .filter((one) => attemptOf(lane, one).trial.secondNode === instances.secondNode?.role)
+    .sort((a, b) => killed(b).localeCompare(killed(a)));
+  const parked = new Map<Suspect, readonly Repetition[]>();
+  const alone: Suspect[] = suspects.filter(needsCustomer);
+  for (const suspect of suspects.filter((one) => !alone.includes(one))) {
+    const all = yield* repeat(lane, suspect, { watchMs: 0, isParked: true });
+    const { openEndings } = await instances.open();
+    if (all.some(({ outcome }) => instances.needsResetAfter(outcome))) {
+      yield 'reset';
+      parked.clear();
+      alone.push(suspect);
+    } else if (all.some(({ outcome }) => isOpen(outcome.finding) && !openEndings.has(outcome.number)))
+      alone.push(suspect);
+    else if (all.every(({ outcome }) => counts(outcome) && isOpen(outcome.finding))) parked.set(suspect, all);
+  }
+  if (parked.size > 0) alone.push(...(await waitTogether(lane, await instances.open(), parked)));
+  const namesOf = (all: readonly Suspect[]): readonly string[] => all.map(({ trial }) => trial);
+  recorder.add({ is: 'waited', trials: namesOf(suspects), alone: namesOf(alone) });
+}
+
+/** Only the customer's second try, or its reads, show whether it is over. */
+const needsCustomer = ({ ending }: Standing): boolean => ['locked out', 'stale', 'unreadable'].includes(ending.kind);
+
+const counts = (outcome: Outcome): boolean =>
+  (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
+
+/** Returns whether another trial or lane has settled any suspect. */
+function settleByOthers(lane: Lane): boolean {
+  const { recorder } = lane;
+  const { length } = recorder.log;
+  for (const one of suspectsIn(recorder.log))
+    if (one.isServed && isRepairable(recorder.log, one)) recordRepair(lane, one, one.changedAfterMs ?? 0);
+    else if (
+      one.changedAfterMs === undefined &&
+      lane.options.isTaken?.(claimOfLasting(one)) &&
+      !hasWaitedFor(lane, one)
+    )
+      recordLasting(lane, one, patienceMsFor(recorder.log, [one]));
+  return recorder.log.length > length;
+}
+
+const claimOfLasting = ({ ending }: Standing): string => `lasting ${ending.id}`;
+
+const hasWaitedFor = ({ experiments }: Lane, one: Standing): boolean => experiments.has(claimOfLasting(one));
+
+/** The last is the one without ageing. */
+async function* repeat(lane: Lane, suspect: Standing, how: Partial<TrialAttempt>): Task<readonly Repetition[]> {
+  const aged = { ...attemptOf(lane, suspect), ...how };
+  const first = { attempt: aged, outcome: yield* controlled(lane, aged) };
+  const { outcome } = first;
+  if (!outcome.hasAged || !isOpen(outcome.finding) || lane.instances.needsResetAfter(outcome)) return [first];
+  // Its late work would count as that of the next.
+  if (!how.isParked && lane.instances.options.canReset) yield 'reset';
+  const attempt = { ...aged, mode: 'left alone' } as const;
+  return [first, { attempt, outcome: yield* controlled(lane, attempt) }];
+}
+
+/** Resolves with the suspects that must wait alone. */
+async function waitTogether(
+  lane: Lane,
+  context: AttemptContext,
+  parked: Map<Suspect, readonly Repetition[]>,
+): Promise<readonly Suspect[]> {
+  const { recorder, options } = lane;
+  const { instance, openEndings } = context;
+  const { clock, signal, ends } = instance.system;
+  const foreignEndsMs = ({ outcome }: Repetition): readonly number[] => {
+    const own = outcome.ends.map(({ node }) => instance.roleOf(node));
+    return ends.flatMap(({ node, at }) => (own.includes(instance.roleOf(node)) ? [] : msOf(at)));
+  };
+  /** `mayMove`: a new ending is the work of a timer, unless a node has just started. */
+  async function look(mayMove: boolean): Promise<void> {
+    await instance.settle();
+    await readLateChanges(context);
+    for (const [suspect, all] of parked)
+      for (const one of all) {
+        const now = await judgedAgain(context, one.outcome);
+        const isHelped = !mayMove || foreignEndsMs(one).some((ms) => recorder.nowMs - ms < startUpMsIn(recorder.log));
+        if (now.finding?.id === one.outcome.finding?.id) continue;
+        if (isHelped) parked.delete(suspect);
+        one.outcome = { ...now, repairedAfterMs: recorder.nowMs - now.beganMs };
+      }
+  }
+  await look(false);
+  const beganMs = recorder.nowMs;
+  const patienceMs = (): number => patienceMsFor(recorder.log, [...parked.keys()]);
+  await seeTimers(context);
+  const text = `waiting ${formatDuration(1000 * Math.ceil(patienceMs() / 1000))} to see whether a timer of the system repairs what is missing`;
+  if (parked.size > 0) recorder.announce({ name: text, text });
+  while (parked.size > 0 && recorder.nowMs < beganMs + patienceMs()) {
+    if (options.failFast && options.others?.haveFound) return [];
+    const ms = Math.min(lookPauseMs.whenCalm, beganMs + patienceMs() - recorder.nowMs);
+    await recorder.timesheet.during('horizon', () => clock.sleep(ms, signal), 'waiting for a repair');
+    await look(true);
+    // The wait itself may have shown a slow job.
+    if (recorder.nowMs >= beganMs + patienceMs()) await seeTimers(context);
+  }
+  await recordLateEnds(context);
+  const alone: Suspect[] = [];
+  const waitedMs = recorder.nowMs - beganMs;
+  for (const [suspect, all] of parked) {
+    const best = mostTelling(all);
+    const { finding, number, beganMs: fromMs } = best.outcome;
+    const isWrong = isOpen(finding) && (isAbsence(finding) || !wouldBeInvalid(finding));
+    if (isWrong && openEndings.isUnclear(number)) alone.push(suspect);
+    else if (!isWrong || foreignEndsMs(best).every((ms) => ms < fromMs)) await conclude(lane, suspect, best, waitedMs);
+  }
+  return alone;
+}
+
+async function judgedAgain(context: AttemptContext, outcome: Outcome): Promise<Outcome> {
+  const check = await context.instance.seams.without(() => outcome.visit.check?.());
+  const failedCheck =
+    check && check.is !== 'error' ? { message: check.is === 'failed' ? check.message : undefined } : undefined;
+  return { ...outcome, ...context.openEndings.judge(context, outcome.number, failedCheck) };
+}
+
+/** Ageing may bring a repair sooner. But a harm that only ageing has caused doesn't count. */
+function mostTelling(all: readonly Repetition[]): Repetition {
+  const isBroken = ({ outcome: { finding } }: Repetition): boolean => finding !== undefined && wouldBeInvalid(finding);
+  const unaged = all.at(-1) as Repetition;
+  if (unaged.outcome.finding?.kind === 'doubled') return unaged;
+  return all.findLast(({ outcome }) => !isOpen(outcome.finding)) ?? all.findLast((one) => !isBroken(one)) ?? unaged;
+}
+
+/** Records what has become of a suspect whose repetition has had `waitedMs`. */
+async function conclude(
+  lane: Lane,
+  suspect: Standing,
+  { attempt, outcome }: Repetition,
+  waitedMs: number,
+): Promise<void> {
+  const { recorder } = lane;
+  const { finding, number, repairedAfterMs, hasAged } = outcome;
+  const watched = { ...attempt, mode: 'left alone' } as const;
+  if (finding?.id === suspect.ending.id || (isOpen(finding) && repairedAfterMs === undefined)) {
+    recordLasting(lane, suspect, waitedMs);
+    // Otherwise the usual confirmation follows.
+    if (finding.id !== suspect.ending.id || !wouldBeInvalid(finding) || (attempt.mode === undefined && hasAged)) return;
+    lane.options.claim?.(`confirm ${finding.id}`);
+    await recordEnding(lane, watched, outcome);
+    return recorder.add({ is: 'checked', check: { is: 'confirmation', of: attemptIn(suspect) }, again: number });
+  }
+  if (isOpen(finding)) withdraw(lane, suspect);
+  else recordRepair(lane, suspect, repairedAfterMs ?? 0);
+  // The trial has broken a promise twice, and this is how that ends.
+  await recordEnding(lane, watched, outcome, finding && wouldBeInvalid(finding) ? { isConfirmed: true } : {});
+  const now = standingIn(recorder.log).find((one) => one.attempt === number);
+  if (now !== undefined) recordLasting(lane, now, waitedMs);
+}
+
+function recordLasting(lane: Lane, suspect: Standing, afterMs: number): void {
+  const { recorder, options, experiments, instances } = lane;
+  recorder.add({ is: 'checked', check: { is: 'repair', of: attemptIn(suspect), afterMs } });
+  experiments.add(claimOfLasting(suspect));
+  options.claim?.(claimOfLasting(suspect));
+  instances.options.outwaited.add(`lasting ${sortOf(suspect.ending)}`);
+}
+
+function recordRepair(lane: Lane, suspect: Standing, ms: number): void {
+  const { trial, ending } = suspect;
+  withdraw(lane, suspect);
+  lane.recorder.add({ is: 'repaired', trial, ending: ending.id, summary: ending.summary, ms });
+}
+
+function withdraw(lane: Lane, suspect: Standing): void {
+  const { recorder, instances } = lane;
+  const same = standingIn(recorder.log).filter(
+    (one) => one.ending.id === suspect.ending.id && isRepetitionOf(one, suspect),
+  );
+  instances.watched.delete(watchKey(attemptOf(lane, suspect), suspect.ending));
+  recorder.add({ is: 'withdrawn', attempts: same.map(({ attempt }) => attempt) });
+}
+
+/** On a fresh copy, whatever changes is its own. */
+export async function* waitAlone(lane: Lane, suspect: Standing, watchMs: number): Task {
+  const { instances, recorder } = lane;
+  for (let left = triesAloneMax; left > 0; left -= 1) {
+    if (instances.options.canReset) yield 'reset';
+    const best = mostTelling(yield* repeat(lane, suspect, { watchMs }));
+    const { outcome } = best;
+    const hasRecurred = counts(outcome) && (isOpen(outcome.finding) || outcome.repairedAfterMs !== undefined);
+    if (hasRecurred) await conclude(lane, suspect, best, watchMs);
+    if (instances.needsResetAfter(outcome) && instances.options.canReset) yield 'reset';
+    if (hasRecurred) return;
+  }
+  // A shorter confirmation must not stand in for the wait.
+  recorder.add({ is: 'checked', check: { is: 'repair', of: attemptIn(suspect), afterMs: watchMs } });
+  recorder.add({ is: 'checked', check: { is: 'confirmation', of: attemptIn(suspect) } });
 }
 
 /** Gives the last ending some time, and reads what has changed. */

@@ -6,11 +6,12 @@
 
 import { isOpen } from '../../../../checkers/effects/index.ts';
 import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
-import { nsOf } from '../../../../core/util/nanoseconds.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { Learned } from '../../../learn/index.ts';
 import { endsNode } from '../../../plan/index.ts';
+import { noteAfterMs } from '../../../runs/index.ts';
 import { likelyOutagesIn, standingIn } from '../../verdict/index.ts';
-import type { Outcome, Task, TrialAttempt } from '../attempt/index.ts';
+import { type Outcome, seeTimers, type Task, type TrialAttempt } from '../attempt/index.ts';
 import { claimOfOutage } from '../record/index.ts';
 import { learnTokens } from './bookkeeping.ts';
 import { controlled, customersToMendPools } from './controls.ts';
@@ -125,37 +126,59 @@ export async function* probe(
   before: Outcome,
   { isHasty = false, trial = '', isWaitedOut = false }: Patience = {},
 ): Task<Outcome | undefined> {
-  const { instance, oracle } = await lane.instances.open();
+  const context = await lane.instances.open();
+  const { instance, oracle, recorder, outwaited } = context;
   const { clock, signal, settler } = instance.system;
-  // A circuit breaker may stay open for a while, and each step may have to be compiled.
+  // Each step may have to be compiled.
   const compileMs = instance.isColdFor(learned.name) ? learned.steps.length * instance.compilation.patienceMs : 0;
   const patienceMs = Math.max(settler.horizonMs, isHasty ? 0 : (lane.load?.recoverWithinMs ?? 0));
-  const until = clock.now() + nsOf(patienceMs + compileMs);
+  const beganAt = clock.now();
+  const waitedMs = (): number => msOf(clock.now() - beganAt);
   let last = yield* withoutFaults(lane, learned, 'probe');
   if (lane.load && (await learnTokens(lane, learned, last))) last = yield* withoutFaults(lane, learned, 'probe');
   const outageBy = ({ finding, compared }: Outcome): Outcome['finding'] =>
     oracle.assess({ ...before.seen, laterCustomers: finding?.summary ?? compared.steps.at(-1) ?? 'no answer' }).finding;
   const isOld = (outage: Outcome['finding']): boolean =>
     isKnownOutage(lane, outage, trial) && (isWaitedOut || isWaitedOutInAnyLane(lane, outage?.id ?? ''));
-  const goesOn = (made: number): boolean =>
-    made < customersToMendPools || (clock.now() <= until && !isOld(outageBy(last)));
-  for (let made = 1; !isServed(last) && goesOn(made); made += 1) {
+  // A circuit breaker may stay open for a minute. An outage that has outlasted such timers once needn't do so again.
+  const timersMs = isServed(last) || isHasty || isWaitedOut ? 0 : await seeTimers(context);
+  const lasting = (): string => `lasting ${outageBy(last)?.summary}`;
+  const isInTime = (): boolean =>
+    waitedMs() <= compileMs + Math.max(patienceMs, outwaited.has(lasting()) || mayDrift(lane, last) ? 0 : timersMs);
+  let isLong = false;
+  for (
+    let made = 1;
+    !isServed(last) && (made < customersToMendPools || (isInTime() && !isOld(outageBy(last))));
+    made += 1
+  ) {
+    const text = `customers are not served after a fault; waiting for the system to recover`;
+    isLong ||= made > customersToMendPools && waitedMs() > noteAfterMs && !mayDrift(lane, last);
+    if (isLong) recorder.announce({ name: text, text });
     await clock.sleep(Math.min(100 * made, 2000), signal);
     last = yield* withoutFaults(lane, learned, 'probe');
   }
+  if (isLong && isServed(last))
+    recorder.notice(
+      `after a fault, customers were not served for ${(waitedMs() / 1000).toFixed(1)} s, until the system recovered`,
+    );
   if (isServed(last)) return undefined;
-  const { finding, compared } = last;
-  // A state may also drift with the number of customers, so what is no harm in a trial is none here.
-  const mayDrift = finding?.kind === 'review' && !finding.ruling && !finding.seen.busy;
-  // But work that still fails for customers without faults has outlasted `--recover-within`, even if it is tried again.
-  const isFailing = lane.load !== undefined && finding?.excuses?.some(({ id }) => id === 'pending-retry');
-  if (compared.told === 'success' && mayDrift && !isFailing)
-    return { ...before, laterDifference: `later customers are served, but ${finding.summary}` };
+  if (waitedMs() > timersMs && !isHasty) outwaited.add(lasting());
+  if (mayDrift(lane, last))
+    return { ...before, laterDifference: `later customers are served, but ${last.finding?.summary}` };
   // A race in which neither succeeds has been played all the same.
   const { missed: _, ...played } = before;
   const outage = outageBy(last);
   if (isKnownOutage(lane, outage, trial)) lane.options.claim?.(claimOfOutage(outage?.id ?? ''));
   return { ...(before.seen.race?.told.includes(null) === false ? played : before), finding: outage };
+}
+
+/** A state may also drift with the number of customers, so what is no harm in a trial is none in a probe. */
+function mayDrift({ load }: Lane, { finding, compared }: Outcome): boolean {
+  // But work that still fails for customers without faults is an outage, even if it is tried again.
+  const isFailing = load !== undefined && finding?.excuses?.some(({ id }) => id === 'pending-retry');
+  return (
+    compared.told === 'success' && finding?.kind === 'review' && !finding.ruling && !finding.seen.busy && !isFailing
+  );
 }
 
 const isWaitedOutInAnyLane = ({ recorder, options }: Lane, id: string): boolean =>

@@ -100,6 +100,16 @@ export interface Blueprint {
   readonly hasRetry: boolean;
   /** When a worker takes a pending order for abandoned. Beyond the horizon, only ageing shows the recovery. */
   readonly abandonedAfterMs: number;
+  /** Between two runs of that worker. Default: 0.5 s. */
+  readonly sweepMs?: number;
+  /** It doesn't look at older orders. */
+  readonly looksBackMs?: number;
+  /** Of a sweeper: if an effect fails, the customer is told of success, and the order is left to the worker. */
+  readonly leavesErrors?: true;
+  /** The worker must then wait for a lock to expire, which no ageing reaches. */
+  readonly leaseMs?: number;
+  /** Once an effect has failed, all orders are refused for so long. */
+  readonly breakerMs?: number;
   /** Between two tries on a timer. Default: 1.5 s. */
   readonly retryMs?: number;
   /** Tables that it reads once an order is stored. */

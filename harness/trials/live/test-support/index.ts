@@ -33,6 +33,8 @@ export interface Simulation
   readonly source?: Partial<Wiring['source']>;
   readonly rulings?: Rulings;
   readonly failFast?: boolean;
+  /** Absent: the user has stated the horizon. */
+  readonly timersMs?: number;
   readonly lessons?: LessonStore;
   /** It is a run of `harness test`. */
   readonly load?: Wiring['load'];
@@ -76,6 +78,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     lessons,
     load,
     source,
+    timersMs,
     ...given
   } = simulation;
   const usual = { only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
@@ -89,6 +92,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
   const { recorder, explore } = wireExploration({
     options: { ...options, failFast, clock },
     horizonMs: shop.horizonMs ?? horizonMs,
+    timersMs,
     done,
     rulings,
     lessons,

@@ -15,6 +15,9 @@ const sequences = new WeakMap<Rows, number>();
 /** The orders that a counter has had. No snapshot has them either. */
 const counted = new WeakMap<Rows, Set<string>>();
 
+/** When the lock of a shop with `leaseMs` expires. */
+export const lockEnds = new WeakMap<Time, number>();
+
 /** One process of the role `api` or `worker`. */
 export class Service {
   readonly #shop: Blueprint;
@@ -25,6 +28,7 @@ export class Service {
   #orders = 0;
   #connections = 0;
   #isBroken = false;
+  #refusesUntilMs = 0;
   #unflushed = 0;
 
   /** `fresh` never returns the same number twice. */
@@ -74,8 +78,9 @@ export class Service {
     }
     if (handOver === 'outbox') this.#every(noise.includes('slow relay') ? 3400 : 500, () => this.#relay());
     else if (handOver !== 'timer' && !this.#has('no recovery'))
-      this.#every(500, async () => {
-        for (const order of await this.#pending(abandonedAfterMs))
+      this.#every(this.#shop.sweepMs ?? 500, async () => {
+        const isLocked = this.#time.nowMs() < (lockEnds.get(this.#time) ?? 0);
+        for (const order of await this.#pending(isLocked ? Number.POSITIVE_INFINITY : abandonedAfterMs))
           await (handOver === 'saga' ? this.#cancel(order) : this.#fulfil(order));
       });
   }
@@ -97,6 +102,7 @@ export class Service {
   async order(order: string, step?: string): Promise<number> {
     if (step === 'clean-up') return this.#clients.write(order, cleanUp).then(() => 200);
     if (this.#isBroken && !this.#shop.losesItsClient) return 503;
+    if (this.#time.nowMs() < this.#refusesUntilMs) return 503;
     this.#orders += 1;
     this.#unflushed += 1;
     if (this.#has('ends every few orders') && this.#orders === 8) void this.#process.sleep(20).then(this.#process.exit);
@@ -130,7 +136,9 @@ export class Service {
       return 402;
     }
     if (this.#shop.takesTurns && this.#orders % 2 === 0) return 201;
-    if (handOver === 'sweeper') await this.#retrying(() => this.#fulfil(order));
+    if (this.#shop.leavesErrors)
+      await this.#fulfil(order).catch(() => lockEnds.set(this.#time, this.#time.nowMs() + (this.#shop.leaseMs ?? 0)));
+    else if (handOver === 'sweeper') await this.#retrying(() => this.#fulfil(order));
     if (handOver === 'saga' && !(await this.#payOrCancel(order))) return 503;
     if (this.#has('no outbox')) await this.#clients.publish(order).catch(() => undefined);
     if (noise.includes('cache'))
@@ -246,6 +254,7 @@ export class Service {
 
   async #effectFailed(order: string, error: unknown): Promise<void> {
     if (this.#has('swallowed error')) return;
+    this.#refusesUntilMs = this.#time.nowMs() + (this.#shop.breakerMs ?? 0);
     if (this.#has('no restart policy')) await this.#process.exit();
     this.#isBroken ||= this.#has('broken for good') || this.#shop.losesItsClient === true;
     // It comes when the state has looked right for a while.
@@ -305,8 +314,11 @@ export class Service {
   }
 
   #pending(ageMs: number): Promise<string[]> {
+    const { looksBackMs = Number.POSITIVE_INFINITY } = this.#shop;
     const isOpen = ({ state, at = 0 }: { state?: unknown; at?: number }): boolean =>
-      (state === 'pending' || state === 'cancelling') && at <= this.#time.nowMs() - ageMs;
+      (state === 'pending' || state === 'cancelling') &&
+      at <= this.#time.nowMs() - ageMs &&
+      at > this.#time.nowMs() - looksBackMs;
     return this.#clients.select('orders', (rows) =>
       [...rows.values()].filter(isOpen).map((row) => String(row['order'])),
     );

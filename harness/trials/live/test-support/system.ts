@@ -21,7 +21,7 @@ import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
 import { type Program, racing, racingProgram } from './racing.ts';
 import type { Racing } from './racing-service.ts';
-import { Service } from './shop.ts';
+import { lockEnds, Service } from './shop.ts';
 
 const roleOf = (node: string): string => node.replace(/-\d$/, '');
 const customerMs = { deadline: 5000, retries: 15_000, pause: 400 };
@@ -130,6 +130,12 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
     standIns: { ...backends.standIns, pendingWork, ...(mayDecline && { declineNext: backends.declineNext }) },
     state: {
       ...together([backends, queues]),
+      ...(shop.leaseMs && {
+        async expiring() {
+          const leftMs = (lockEnds.get(time) ?? 0) - time.nowMs();
+          return leftMs > 0 ? [{ table: 'db/lock', key: 'lock', value: '', endsMs: Date.now() + leftMs }] : [];
+        },
+      }),
       stores: ['db', 'broker', ...replicas],
       primariesOf: (store) => (store === 'replica' ? ['db-1'] : []),
       survives: new Map([['db', 'a kill']]),

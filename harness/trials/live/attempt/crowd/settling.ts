@@ -1,12 +1,21 @@
 /** Looks at what a crowd has left, until all is right or what is wrong has stayed so for a horizon. */
 
-import { areSameState, type Change, isOpen, isWaiting } from '../../../../../checkers/effects/index.ts';
+import {
+  areSameState,
+  type Change,
+  isOpen,
+  isWaiting,
+  type JudgedEnding,
+} from '../../../../../checkers/effects/index.ts';
+import { isAbsence, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { ChangesSince, type Crash, rowOf } from '../../../../learn/index.ts';
-import { noteAfterMs, patienceMsOf } from '../../../../runs/index.ts';
+import { lookPauseMs, noteAfterMs, patienceMsOf } from '../../../../runs/index.ts';
 import type { Snapshot } from '../../../../system/index.ts';
+import { sortOf } from '../../../verdict/index.ts';
 import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
+import { seeTimers } from '../timers.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
 import { waitingJobsIn } from '../waiting-jobs.ts';
 import { Advance } from './advance.ts';
@@ -26,6 +35,11 @@ const isUnfinished = ({ finding }: Assessed): boolean =>
 
 const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
 
+const absencesIn = ({ customers, ofAll }: CrowdLook): readonly JudgedEnding[] =>
+  [...customers, ...ofAll].flatMap(({ finding }) =>
+    finding && isAbsence(finding) && wouldBeInvalid(finding) ? finding : [],
+  );
+
 export class CrowdSettling {
   /** When the work ended that the looks have seen, without housekeeping and what a queue held beyond the horizon. */
   workedAt = 0;
@@ -37,6 +51,8 @@ export class CrowdSettling {
   readonly #held: HeldWork;
   #hasMoved = false;
   #isHeld = false;
+  /** The first absence that has stayed long enough to be more than a state on the way. */
+  #passing: JudgedEnding | undefined;
   readonly #judge: CrowdJudge;
   readonly #changes: ChangesSince;
   readonly #earlierEnds: number;
@@ -67,8 +83,9 @@ export class CrowdSettling {
 
   /** Resolves with a function that judges the last look, with what controls have learned by then. */
   async after(): Promise<() => CrowdLook> {
-    const { instance, changeLog, journeys } = this.#context;
-    const { hasFaults } = this.#attempt;
+    const { instance, changeLog, journeys, recorder } = this.#context;
+    const { hasFaults, purpose, trial = '' } = this.#attempt;
+    const beganMs = recorder.nowMs;
     const pauseMs = maxOf(journeys.map((journey) => journey.pauseMs));
     let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
     this.workedAt = this.#changedAt;
@@ -77,8 +94,38 @@ export class CrowdSettling {
       instance.system.settler.activity.markChanged();
       look = await this.#settle(0, pauseMs);
     }
+    // The trials of a group are made alone next, and wait then.
+    if (hasFaults && purpose !== 'group' && (await this.#outlastTimers(look, beganMs)))
+      look = await this.#settle(0, pauseMs);
+    const isBroken = [...look.customers, ...look.ofAll].some(({ finding }) => finding && wouldBeInvalid(finding));
+    const passing = hasFaults && !isBroken ? this.#passing : undefined;
+    const ms = msOf(this.#changedAt) - beganMs;
+    if (passing) recorder.add({ is: 'repaired', trial, ending: '', summary: passing.summary, ms });
     const [{ latest }, { crashes }] = [changeLog, instance];
     return () => this.#judgeAt(latest, crashes);
+  }
+
+  /** All customers share this wait. Resolves with whether any absence has changed. See `verdict/absences.ts`. */
+  async #outlastTimers(look: CrowdLook, beganMs: number): Promise<boolean> {
+    const { instance, recorder, outwaited } = this.#context;
+    const { clock, signal, settler } = instance.system;
+    const keyOf = (finding: JudgedEnding): string => `lasting ${sortOf(finding)}`;
+    const newsIn = (now: CrowdLook): readonly JudgedEnding[] =>
+      absencesIn(now).filter((one) => !outwaited.has(keyOf(one)));
+    const first = newsIn(look);
+    if (first.length === 0) return false;
+    let [left, timersMs] = [first, await seeTimers(this.#context)];
+    if (timersMs <= settler.horizonMs) return false;
+    while (left.length > 0 && recorder.nowMs - beganMs < timersMs) {
+      const lookedAt = clock.now();
+      left = newsIn(await this.#look());
+      const pauseMs = Math.max(lookPauseMs.whenCalm, 2 * msOf(clock.now() - lookedAt));
+      await recorder.timesheet.during('horizon', () => clock.sleep(pauseMs, signal), 'waiting for a repair');
+      if (recorder.nowMs - beganMs >= timersMs) timersMs = await seeTimers(this.#context);
+    }
+    left = absencesIn(await this.#look());
+    if (left.length === absencesIn(look).length) for (const one of left) outwaited.add(keyOf(one));
+    return left.length !== absencesIn(look).length;
   }
 
   /** See `held/`. What comes again and again is left to the trial that shows it alone. */
@@ -145,6 +192,9 @@ export class CrowdSettling {
         wait.markProgress();
         continue;
       }
+      const [absence] = isCalm && calmMs >= noteAfterMs + pauseMs ? absencesIn(seen) : [];
+      this.#passing ??= absence;
+      if (absence) this.#context.recorder.suspect(absence);
       // What has outlasted one horizon needs no other after each of its deliveries.
       const mayHurry = isCalm && this.#hasMoved && open.length > 0 && calmMs >= noteAfterMs + pauseMs;
       if (mayHurry && (await this.#held.makeDue(this.#inStores(seen)))) {

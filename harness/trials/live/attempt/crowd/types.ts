@@ -11,6 +11,8 @@ import type { CrowdLook } from './judge.ts';
 export interface CrowdAttempt {
   readonly purpose: Entry<'crowded'>['purpose'];
   readonly hasFaults: boolean;
+  /** For the report. */
+  readonly trial?: string;
   /** Lets the customers come. They must have ended, and every fault be healed, when it resolves. */
   play(crowd: Crowd, context: AttemptContext): Promise<readonly PlayedFault[]>;
 }

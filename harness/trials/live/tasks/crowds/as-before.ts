@@ -1,6 +1,6 @@
 /** After faults, several customers at once must be served as they were before. A single one may miss what is broken. */
 import { isOpen } from '../../../../../checkers/effects/index.ts';
-import type { Check } from '../../../verdict/index.ts';
+import { type Check, timersMsIn } from '../../../verdict/index.ts';
 import type { CrowdAttempt, Task } from '../../attempt/index.ts';
 import type { Lane } from '../lane.ts';
 import { probeSuspects } from '../suspects.ts';
@@ -21,7 +21,7 @@ export async function* checkAsBefore(lane: Lane, { isLast, isInterim }: Extract<
   const unhealthy = await load.whyUnhealthy();
   if (unhealthy !== undefined) recorder.doubt(`after the faults, ${unhealthy}`, 'any trial');
   if (unhealthy !== undefined && !isLast && instances.options.canReset) return void (yield 'reset');
-  const untilMs = recorder.nowMs + load.recoverWithinMs;
+  const untilMs = recorder.nowMs + Math.max(load.recoverWithinMs, timersMsIn(recorder.log));
   for (let made = 1; ; made += 1) {
     const play: CrowdAttempt['play'] = async (crowd) => {
       if (isLast && made === 1) await load.after(crowd);

@@ -50,7 +50,10 @@ export async function* makeAndLook(lane: Lane, attempt: CrowdAttempt, trial: str
   // What the trials before have broken must not be taken for the work of this crowd.
   if (lane.suspects.length > 0) yield* probeSuspects(lane, instances.journeys);
   lane.suspects = [];
-  const outcome = yield* outcomeOfCrowd(attempt);
+  const outcome = yield* outcomeOfCrowd({
+    ...attempt,
+    trial: attempt.purpose === 'group' ? 'a group of faults' : trial,
+  });
   const context = await instances.open();
   await recordEnds(context, attempt.purpose === 'group' ? undefined : trial);
   if (outcome.faults.some(({ name }) => /^(?:pause|partition)/.test(name))) context.instance.wasPaused = true;

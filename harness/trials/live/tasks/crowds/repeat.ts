@@ -3,7 +3,7 @@
  * without its faults, since stock also runs out by itself. Then its faults are halved while the harm keeps coming.
  */
 import assert from 'node:assert';
-import { type Ending, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
+import { type Ending, isAbsence, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
 import { type Entry, entriesOf, type Harm, sortOf, unexplainedIn, unrepeatedIn } from '../../../verdict/index.ts';
 import { type CrowdAttempt, groupWith, type Task } from '../../attempt/index.ts';
 import { confirmedByKnownFile } from '../keep.ts';
@@ -19,11 +19,19 @@ const halvingsMax = 3;
 export async function* repeatCrowd(lane: Lane, number: number): Task {
   const { log } = lane.recorder;
   const first = entriesOf(log, 'crowded')[number] ?? assert.fail(`there was a crowd ${number}`);
-  const all = unexplainedIn(log, number, lane.options.isKnown).filter((harm) => !recordIfKnown(lane, first, harm));
+  const unknown = unexplainedIn(log, number, lane.options.isKnown).filter((harm) => !recordIfKnown(lane, first, harm));
   // Customers who have come after the faults can't be repeated without all of those.
-  const grave = all.filter(({ ending }) => wouldBeInvalid(ending) && first.purpose !== 'control');
+  const grave = unknown.filter(({ ending }) => wouldBeInvalid(ending) && first.purpose !== 'control');
   let again: readonly Harm[] = [];
-  for (let made = 0; made < repeatsMax && again.length < grave.length; made += 1)
+  // Only the repeat of a group waits for the system's timers.
+  const isRepaired = (harm: Harm): boolean =>
+    first.purpose === 'group' &&
+    isAbsence(harm.ending) &&
+    !again.includes(harm) &&
+    entriesOf(log, 'repaired').length > 0;
+  const isDue = (made: number): boolean =>
+    grave.some((harm) => !again.includes(harm) && !(made > 0 && isRepaired(harm)));
+  for (let made = 0; made < repeatsMax && isDue(made); made += 1)
     again = [...new Set([...again, ...(yield* recurringWith(lane, first, first.faults, grave))])];
   const withoutFaults = again.length === 0 ? [] : yield* recurringWith(lane, first, [], again);
   const confirmed = again.filter((harm) => !withoutFaults.includes(harm));
@@ -32,7 +40,7 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
   const where = lane.instances.options.canReset ? 'on a fresh copy' : 'on the same system';
   const proof = { isConfirmed: true, confirmedBy: `it came again ${where}, and not in a twin without faults` };
   const company = first.purpose === 'group' && { besides: 'it needs concurrent customers' };
-  for (const harm of all)
+  for (const harm of unknown.filter((one) => !isRepaired(one)))
     if (withoutFaults.includes(harm)) await recordWithoutFaults(lane, harm);
     else if (confirmed.includes(harm)) record(lane, first, needed, harm, { ...proof, ...company });
     else record(lane, first, first.faults, harm, seenOnce(first, harm));

@@ -1,0 +1,80 @@
+/** Finds the leases and periods that a repair may have to wait for, whatever horizon the user has stated. */
+import { isDeepStrictEqual } from 'node:util';
+import { tablesOf } from '../../../../checkers/effects/index.ts';
+import { maxOf } from '../../../../core/util/extremes.ts';
+import { defaults } from '../../../config/index.ts';
+import { stampsIn } from '../../../learn/index.ts';
+import { differingRows, recentRows } from '../../../system/index.ts';
+import { entriesOf, timersMsIn } from '../../verdict/index.ts';
+import type { AttemptContext } from './types.ts';
+
+/** A time that lies further ahead is more likely the end of a session or of a code, and repairs nothing. */
+const leaseMsMax = defaults.timersMs;
+
+/** Writes them into the log. Resolves with how long an absence must last. */
+export async function seeTimers(context: AttemptContext): Promise<number> {
+  const { instance, journeys, recorder } = context;
+  const { horizonMs, activity } = instance.system.settler;
+  const seams = journeys.flatMap(({ seams: steady, unsteady }) => [...steady, ...unsteady]);
+  const ofCustomers = seams.flatMap(({ record, isPoll }) =>
+    record === undefined || isPoll ? [] : activity.background.signatureOf(record),
+  );
+  // A reaper may have come just before the lease ends.
+  const ms = Math.ceil((await leaseMsIn(context)) + instance.periods.longestMs(new Set(ofCustomers)));
+  if (ms > maxOf([horizonMs, ...entriesOf(recorder.log, 'timer').map((one) => one.ms)]))
+    recorder.add({ is: 'timer', ms });
+  return timersMsIn(recorder.log);
+}
+
+/**
+ * The longest that is left of a time which the services have written, or of a key that expires. Ageing doesn't reach
+ * those that belong to no customer, such as the lease of a leader who was killed.
+ */
+async function leaseMsIn({ instance, changeLog: { first, latest }, journeys }: AttemptContext): Promise<number> {
+  const nowMs = Date.now();
+  const ofRows = latest.tables.flatMap((table) => {
+    const earlier = first.tables.find(({ name, kind }) => name === table.name && kind === table.kind);
+    const [was, is] = table.kind === 'rows' ? differingRows(earlier, table) : [];
+    const written = [...(is ?? [])].filter(([key, row]) => !isDeepStrictEqual(was?.get(key), row));
+    return written.flatMap(([key, row]) => stampsIn(table.name, key, row, nowMs).map(({ ms }) => ms));
+  });
+  // What every customer leaves is a cache, and no lock.
+  const usual = tablesOf(journeys.flatMap(({ states }) => states.at(-1) ?? []));
+  const keys = (await instance.system.state.expiring?.().catch(() => [])) ?? [];
+  const ofKeys = keys.flatMap(({ table, endsMs }) => (usual.includes(table) ? [] : endsMs));
+  return maxOf([0, ...[...ofRows, ...ofKeys].map((ms) => ms - nowMs).filter((ms) => ms <= leaseMsMax)]);
+}
+
+/** A control pauses a node for longer than this, and so shows by itself what a takeover of such a lease changes. */
+const shortLeaseMs = 5000;
+const leaseRowsMax = 50;
+
+/**
+ * A row that no customer writes, and whose end the nodes keep putting off, is a lease. It gets another holder once it
+ * has run out, which may be several trials after a kill. So that is left out of every comparison.
+ */
+export function learnLeaseRows({ changeLog: { first, latest, noise }, masks, rulings }: AttemptContext): void {
+  const nowMs = Date.now();
+  for (const whole of latest.tables) {
+    const { name: table, kind, rows } = whole;
+    if (kind !== 'rows' || rows.size > leaseRowsMax || masks.isWritten(table) || rulings.isNamed(table)) continue;
+    const earlier = first.tables.find((one) => one.name === table && one.kind === kind)?.rows;
+    for (const [key, row] of recentRows(whole)) {
+      const [was, stamps] = [earlier?.get(key), stampsIn(table, key, row, nowMs)];
+      const isRenewed = ({ ms, cell }: (typeof stamps)[number]): boolean =>
+        was !== undefined &&
+        ms - nowMs > shortLeaseMs &&
+        cell !== undefined &&
+        !isDeepStrictEqual(was[cell.column], row[cell.column]);
+      if (!stamps.some(isRenewed)) continue;
+      const isHolder = ([column, value]: readonly [string, unknown]): boolean =>
+        !key.includes(JSON.stringify(value)) && !stamps.some(({ cell }) => cell?.column === column);
+      const cells = new Map(
+        Object.entries(row)
+          .filter(isHolder)
+          .map(([column]) => [column, '*']),
+      );
+      noise.learn({ table, kind, key, is: 'changed', cells }, 'its row is a lease, which may change hands at any time');
+    }
+  }
+}

@@ -1,0 +1,180 @@
+/** Systems that repair by their own clock, which is slower than the horizon. All times are those of a default run. */
+import * as fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { verdictOfEnding } from '../../../core/evidence/exploration.ts';
+import { deep } from '../../../tests/test-support/cases.ts';
+import { defaults } from '../../config/index.ts';
+import { entriesOf, explorationOf } from '../verdict/index.ts';
+import { type Blueprint, plainShop } from './test-support/blueprints.ts';
+import { type Explored, exploreSimulated, lostCharge, type Simulation } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
+
+const { horizonMs, timersMs } = defaults;
+const unsentCharge = 'order: lost-request api>pay.example POST /charges';
+const sweeping: Blueprint = { ...plainShop, horizonMs, leavesErrors: true, sweepMs: 60_000, abandonedAfterMs: 30_000 };
+const retrying: Blueprint = { ...plainShop, horizonMs, handOver: 'timer', retryMs: 45_000 };
+const losing: Blueprint = { ...sweeping, mistake: 'no recovery' };
+
+const plans = {
+  explore: (): Simulation => ({ only: ['>pay.example', 'UPDATE orders'], skip: ['race'] }),
+  test: (): Simulation => ({ load: simulatedLoad({ groupSize: 6, seed: 1, stormAt: 'pay.example' }) }),
+};
+const alone = (): Simulation => ({ load: simulatedLoad({ groupSize: 1, seed: 1 }), only: [unsentCharge] });
+
+const run = (shop: Blueprint, more: Simulation): Promise<Explored> => exploreSimulated(shop, { timersMs, ...more });
+const invalidIn = ({ endings }: Explored) =>
+  endings.flatMap((ending) => (verdictOfEnding(ending) === 'invalid' ? ending.kind : []));
+const msOf = ({ log }: Explored): number => log.at(-1)?.atMs ?? 0;
+
+describe('over random delays, periods and leases of up to two minutes', () => {
+  const numRuns = deep ? 150 : 6;
+  const ms = fc.integer({ min: 20, max: 120 }).map((seconds) => 1000 * seconds);
+  const flags = fc.record({ plan: fc.constantFrom('explore', 'test'), failFast: fc.boolean() });
+  const sweepers = fc
+    .record({ sweepMs: ms, abandonedAfterMs: fc.constantFrom(3000, 600_000) })
+    .map((own): Blueprint => ({ ...sweeping, ...own }));
+  const sound = fc.oneof(
+    sweepers,
+    ms.map((retryMs): Blueprint => ({ ...retrying, retryMs })),
+    fc.tuple(ms, ms).map(([sweepMs, leaseMs]): Blueprint => ({ ...sweeping, sweepMs, leaseMs })),
+    ms.map((breakerMs): Blueprint => ({ ...plainShop, horizonMs, breakerMs })),
+  );
+
+  it('no sound system is invalid', async () => {
+    const isNotInvalid = fc.property(sound, flags, async (shop, { plan, failFast }) => {
+      const found = await run(shop, { ...plans[plan](), failFast });
+      expect(invalidIn(found), found.summary).toEqual([]);
+    });
+    await fc.assert(isNotInvalid, { numRuns });
+  });
+
+  it('no loss and no double is valid', async () => {
+    const broken = fc.oneof(
+      sweepers.map((shop): Blueprint => ({ ...shop, mistake: 'no recovery' })),
+      sweepers.map((shop): Blueprint => ({ ...shop, mistake: 'fresh key' })),
+      ms.map((retryMs): Blueprint => ({ ...retrying, retryMs, mistake: 'fresh key' })),
+      fc.constant<Blueprint>({ ...retrying, mistake: 'retry only at start' }),
+    );
+    const isFound = fc.property(broken, flags, async (shop, { plan, failFast }) => {
+      const { verdict, summary } = await run(shop, { ...plans[plan](), failFast });
+      expect(verdict, summary).toBe('invalid');
+    });
+    await fc.assert(isFound, { numRuns });
+  });
+});
+
+describe.each(['explore', 'test'] as const)('in the plan of %s', (plan) => {
+  it.each([
+    ['a sweeper that runs once a minute', sweeping],
+    ['a retry after 45 s', retrying],
+  ])('%s is valid, and the report says how late it was', async (_, shop) => {
+    const { verdict, summary, notices } = await run(shop, { ...plans[plan](), failFast: true });
+    expect(verdict, summary).toBe('valid');
+    expect(notices).toContainEqual(expect.stringMatching(/the system repaired .* after \d+ s/));
+  });
+
+  it('a circuit breaker of a minute is valid, and the report says how long it was open', async () => {
+    const { verdict, summary, notices } = await run({ ...plainShop, horizonMs, breakerMs: 60_000 }, plans[plan]());
+    expect(verdict, summary).toBe('valid');
+    expect(notices).toContainEqual(expect.stringMatching(/not served for [56]\d\.\d s, until the system recovered/));
+  });
+});
+
+describe('a loss', () => {
+  it('is shown at once, and confirmed only after two minutes', async () => {
+    const { log, verdict } = await run(losing, { ...alone(), failFast: true });
+    const [began, shown] = [entriesOf(log, 'observed')[0]?.beganMs ?? 0, entriesOf(log, 'sighted')[0]?.atMs ?? 0];
+    const confirmed = entriesOf(log, 'checked').find(({ check }) => check.is === 'confirmation')?.atMs ?? 0;
+    expect([verdict, shown - began < 10_000, confirmed - began > 120_000]).toEqual(['invalid', true, true]);
+  });
+
+  it('is not invalid if the run is stopped before then', async () => {
+    const { log } = await run(losing, alone());
+    const waited = log.findIndex((one) => one.is === 'checked' && one.check.is === 'repair');
+    expect(explorationOf(log.slice(0, waited)).endings.map(verdictOfEnding)).toEqual(['unknown']);
+  });
+
+  it('holds up no other trial, and shares one wait with all other suspects', async () => {
+    const { log, endings } = await run(losing, { load: simulatedLoad({ groupSize: 1, seed: 1 }) });
+    const waits = entriesOf(log, 'waited');
+    expect([waits.length, waits[0]?.trials.length, endings.filter((one) => one.isConfirmed).length > 1]).toEqual([
+      1,
+      endings.filter((one) => one.isConfirmed).length,
+      true,
+    ]);
+    expect(waits[0]?.atMs).toBeGreaterThan(timersMs + (entriesOf(log, 'tried').at(-1)?.atMs ?? 0));
+  });
+
+  it.each([
+    ['only rows that are ten minutes old', { abandonedAfterMs: 600_000 }],
+    ['only rows of the last ten minutes', { looksBackMs: 600_000 }],
+  ])('is repaired by a slow sweeper that takes %s', async (_, own) => {
+    const { verdict, summary } = await run({ ...sweeping, sweepMs: 110_000, ...own }, alone());
+    expect(verdict, summary).toBe('valid');
+  });
+
+  it('that a slow sweeper turns into a double is invalid as a double', async () => {
+    const shop = { ...sweeping, sweepMs: 110_000, mistake: 'fresh key' } as const;
+    expect(invalidIn(await run(shop, { ...alone(), only: [lostCharge] }))).toEqual(['doubled']);
+  });
+
+  it('of a shared number waits alone', async () => {
+    const shop = { ...plainShop, horizonMs, recountsAfterMs: 90_000 };
+    const { verdict, summary } = await run(shop, { ...alone(), only: ['lost-request api>db UPDATE bonus'] });
+    expect(verdict, summary).toBe('valid');
+  });
+});
+
+describe('a horizon that the user states', () => {
+  const stated = { horizonMs: 4000 };
+  const runStated = (shop: Blueprint, more: Simulation = {}): Promise<Explored> =>
+    exploreSimulated({ ...shop, ...stated }, { ...alone(), failFast: true, timersMs: stated.horizonMs, ...more });
+
+  it('replaces the two minutes', async () => {
+    const found = await runStated(losing);
+    expect([found.verdict, msOf(found) < 60_000]).toEqual(['invalid', true]);
+  });
+
+  it('shortens no lease that the run has seen', async () => {
+    const { verdict, summary } = await runStated({ ...sweeping, sweepMs: 500, leaseMs: 30_000 });
+    expect(verdict, summary).toBe('valid');
+  });
+
+  it('shortens no lease in a row of its leader, whose next holder is no effect of a customer', async () => {
+    const system: Simulation['system'] = (simulated) => {
+      async function read() {
+        const { tables, ...rest } = await simulated.state.read();
+        const isTakenOver = tables.some(({ name, rows }) => name === 'orders' && rows.size > 12);
+        const expires = Date.now() + 30_000 + Math.round(simulated.clock.now() / 1e9);
+        const rows = new Map([['["main"]', { name: 'main', holder: isTakenOver ? 'b' : 'a', expires }]]);
+        return { ...rest, tables: [...tables, { name: 'leader', kind: 'rows', rows } as const] };
+      }
+      return { ...simulated, state: { ...simulated.state, read } };
+    };
+    const found = await runStated({ ...sweeping, sweepMs: 25_000 }, { system, only: ['lost-request'] });
+    expect(found.verdict, found.summary).toBe('valid');
+    expect(found.notCompared?.map(({ name }) => name)).toContain('leader.holder');
+  });
+
+  it('shortens no period that the run has seen', async () => {
+    const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 130_000 };
+    const plan: typeof load.plan = (...given) => load.plan(...given).toSorted((a, b) => b.name.localeCompare(a.name));
+    const only = ['lost-request client>api', unsentCharge];
+    const { verdict, summary } = await runStated({ ...sweeping, sweepMs: 40_000 }, { load: { ...load, plan }, only });
+    expect(verdict, summary).toBe('valid');
+  });
+});
+
+it('makes a sound run without a suspect no slower', async () => {
+  const shop = { ...plainShop, horizonMs };
+  expect(msOf(await run(shop, plans.test()))).toBe(msOf(await exploreSimulated(shop, plans.test())));
+});
+
+it('waits for an outage to end for two minutes only once', async () => {
+  const found = await run({ ...plainShop, horizonMs, mistake: 'broken for good' }, { ...alone(), failFast: true });
+  const stated = await exploreSimulated(
+    { ...plainShop, horizonMs, mistake: 'broken for good' },
+    { ...alone(), failFast: true },
+  );
+  expect([invalidIn(found), Math.round((msOf(found) - msOf(stated)) / (timersMs - horizonMs))]).toEqual([['stuck'], 1]);
+});
