@@ -224,7 +224,7 @@ export class Share {
     const { others } = this;
     this.others = undefined;
     if (others === undefined) return [];
-    if (others.count > 1) this.phases.enter('other lanes');
+    if (others.all.length > 0) this.phases.enter('other lanes');
     // Each lane keeps the budget by itself. If this one has ended without a plan, they have none either.
     const isStopped = run.signal.aborted && messageOf(run.signal.reason) !== budgetIsUsedUp;
     const isOver = this.#state !== 'planned';
