@@ -1,0 +1,49 @@
+/** Which copy of the system a trial gets. The simulated shop has no pauses, so a loss stands for one. */
+import { describe, expect, it } from 'vitest';
+import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { entriesOf } from '../verdict/index.ts';
+import { plainShop } from './test-support/blueprints.ts';
+import { exploreSimulated, lostCharge, madeIn, type Simulation } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
+
+const kill = 'order: kill';
+
+/** The second copy is that of the control. */
+async function run(control: NonNullable<Simulation['system']> = (system) => system) {
+  const usual = simulatedLoad({ groupSize: 1, seed: 1 });
+  const plan: typeof usual.plan = (...given) =>
+    usual.plan(...given).map((trial) => (trial.name === lostCharge ? { ...trial, secondNode: 'worker' } : trial));
+  let copies = 0;
+  const found = await exploreSimulated(plainShop, {
+    load: { ...usual, plan },
+    only: [lostCharge, kill],
+    system: (system, progress) => (++copies === 2 ? control(system, progress) : system),
+  });
+  return { ...found, copies, trial: found.trials.find(({ name }) => name === lostCharge) };
+}
+
+describe('a trial that needs a second node', () => {
+  it('comes last, after a control, on a copy of its own', async () => {
+    const { verdict, copies, log } = await run();
+    const tried = entriesOf(log, 'tried').map(({ trial }) => trial);
+    expect([verdict, copies, tried.indexOf(lostCharge)]).toEqual(['valid', 3, tried.length - 1]);
+    expect(tried.length).toBeGreaterThan(1);
+  });
+
+  it("doesn't apply if two nodes leave other effects than one, and that harms no verdict", async () => {
+    const found = await run((system) => ({
+      ...system,
+      visit: (...given) => system.visit(...given).then(() => system.visit(...given)),
+    }));
+    expect([found.verdict, found.trial?.why]).toEqual(['valid', expect.stringContaining('worker is a singleton')]);
+    expect(madeIn(found)).not.toContain(lostCharge);
+  });
+
+  it('is a question if the copy does not start', async () => {
+    const { verdict, questions = [] } = await run((system) => {
+      void system.close();
+      throw new InfrastructureError('deploy', 'worker-2 is not ready');
+    });
+    expect([verdict, questions.map(({ name }) => name)]).toEqual(['unknown', ['a second worker']]);
+  });
+});
