@@ -14,6 +14,8 @@ export interface BrokerReader extends StoreReader {
   readonly brokers: ReadonlySet<string>;
   /** The topics to which background traffic publishes. Their store can't tell that from work. */
   readonly ofBackground: ReadonlySet<string>;
+  /** The topics that delay their messages. */
+  readonly delayedTopics: ReadonlySet<string>;
   /** What it still has after a restart, it delivers again. The rest is lost, and must not look as if it waited. */
   nodeEnded(node: string): void;
 }
@@ -30,11 +32,14 @@ export function brokerReader(
     onTraffic: (listener) => plane.onTraffic((record) => void (isBackground(record) || listener(record))),
   };
   const ofBackground = new Set<string>();
+  const delayedTopics = new Set<string>();
   const redeliveries = new Redeliveries(now);
   const queueOf = ({ from, to }: TrafficRecord): string => `${roleOf(to)}/unacknowledged-by-${roleOf(from)}`;
   plane.onTraffic((record) => {
     if (['nats', 'amqp', 'kafka'].includes(record.protocol ?? ''))
       redeliveries.add(record, roleOf(record.to), queueOf(record));
+    if (record.redelivery !== undefined)
+      for (const { topic } of record.published ?? []) delayedTopics.add(nameOf(record.to, topic));
     if (record.published !== undefined && isBackground(record))
       for (const { topic } of record.published) ofBackground.add(nameOf(record.to, topic));
   });
@@ -69,6 +74,7 @@ export function brokerReader(
   return {
     brokers,
     ofBackground,
+    delayedTopics,
     held: () => Promise.resolve(redeliveries.held),
     nodeEnded(node) {
       redeliveries.nodeEnded(node);

@@ -41,6 +41,23 @@ it('counts the deliveries of a message that circles through a delay, and forgets
   expect(heldAt(4)).toEqual([]);
 });
 
+it('tells delayed messages apart by their route and their delay', () => {
+  const { redeliveries, add } = following('amqp');
+  add({ name: 'publish later reminder', messages: ['a'], redelivery: { inMs: 60_000, isUncertain: true } });
+  add({ name: 'publish later invoice', messages: ['b'], redelivery: { inMs: 5000, isUncertain: true } });
+  expect(redeliveries.held).toMatchObject([
+    { key: 'publish later reminder', delayMs: 60_000 },
+    { key: 'publish later invoice', delayMs: 5000 },
+  ]);
+});
+
+it('takes no message for dropped that comes again after its supposed limit', () => {
+  const { redeliveries, add, heldAt } = following('amqp');
+  add({ purpose: 'work', redelivery: { inMs: 0, left: 0 } });
+  add({ purpose: 'delivery' });
+  expect([heldAt(4), redeliveries.isDropped('m')]).toEqual([[], false]);
+});
+
 it('waits for a session of Kafka after a consumer has ended, and not after another node', () => {
   const { redeliveries, add, heldAt } = following('kafka');
   add({ purpose: 'delivery' });

@@ -3,8 +3,10 @@ import { earlierCoveredBy, type Redelivery, type TrafficRecord } from '../../../
 import { nsOf } from '../../../core/util/nanoseconds.ts';
 import type { Held } from '../../system/index.ts';
 
-interface Awaited extends Omit<Redelivery, 'inMs'> {
+interface Awaited extends Redelivery {
   readonly table: string;
+  /** The name of the last request about it, such as `publish later invoice`. */
+  readonly route: string;
   readonly broker: string;
   readonly deliveries: number;
   /** Absent: it is not known. */
@@ -33,7 +35,7 @@ export class Redeliveries {
 
   /** `table`: that of its messages while they are not acknowledged. */
   add(record: TrafficRecord, broker: string, table: string): void {
-    const { id, from, to, purpose, protocol, redelivery, messages, endedAt, outcome, forwardedAt } = record;
+    const { id, name = '', from, to, purpose, protocol, redelivery, messages, endedAt, outcome, forwardedAt } = record;
     if (outcome !== 'completed') this.#brokenAt.set(broker, endedAt);
     const key = messages?.at(-1) ?? `${id}`;
     const earlier = this.#awaited.get(key);
@@ -47,10 +49,12 @@ export class Redeliveries {
     for (const message of earlierCoveredBy(record, this.#awaited.keys())) this.#awaited.delete(message);
     const deliveries = (earlier?.deliveries ?? 0) + Number(purpose === 'delivery');
     if (redelivery !== undefined) {
-      const { inMs, ...rest } = redelivery;
+      const { inMs } = redelivery;
       const dueAt = inMs === undefined ? undefined : endedAt + nsOf(inMs + slackMs);
-      this.#awaited.set(key, { ...rest, table, broker: to, deliveries, dueAt });
+      this.#awaited.set(key, { ...redelivery, table, route: name, broker: to, deliveries, dueAt });
     } else if (purpose === 'ack') this.#awaited.delete(key);
+    // It has come again, so the limit that its queue was taken to have is none.
+    else if (earlier?.left === 0 && purpose === 'delivery') this.#awaited.delete(key);
     else if (earlier !== undefined) this.#awaited.set(key, { ...earlier, deliveries });
   }
 
@@ -67,10 +71,11 @@ export class Redeliveries {
 
   get held(): readonly Held[] {
     const now = this.#now();
-    const known = [...this.#awaited].flatMap(([key, { table, deliveries, left, isUncertain, dueAt }]): Held | [] => {
+    const known = [...this.#awaited].flatMap(([key, awaited]): Held | [] => {
+      const { table, route, deliveries, left, isUncertain, dueAt, inMs } = awaited;
       const due = dueAt !== undefined && dueAt <= now ? 'now' : 'later';
       if (due === 'now' && (isUncertain || left === 0)) return [];
-      if (deliveries === 0) return { table, key: 'delayed', due, isDelay: true };
+      if (deliveries === 0) return { table, key: route, due, isDelay: true, delayMs: inMs };
       return { table, key, due, deliveries, deliveriesLeft: left };
     });
     // What a broker has sent into a broken connection never passes a proxy, and comes again only after its lease.

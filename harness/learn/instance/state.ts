@@ -134,6 +134,7 @@ export async function openState(
     foreign,
     sqlite,
     readsAsCalls,
+    delayedTopics: queues.delayedTopics,
     primariesOf(store) {
       const kindOf = (role: string): StoreKind | undefined => running.find((one) => one.store === role)?.kind;
       const callees = nodes.flatMap(({ name, role }) => (role === store ? links.calleesOf(name) : []));

@@ -47,6 +47,8 @@ export interface StateReader extends StoreReader {
   readsAsCalls?(standIn: string): boolean;
   /** The tables of this role's volumes and of its SQLite, unless it writes again to some other file. */
   volumesWithAllOf?(role: string): readonly string[];
+  /** The tables of the topics that delay their messages. */
+  readonly delayedTopics?: ReadonlySet<string>;
   readonly sqlite?: SqliteState;
 }
 
@@ -103,8 +105,9 @@ export interface Held extends Pick<RowToAge, 'table' | 'key'> {
   readonly deliveriesLeft?: number | undefined;
   /** The broker doesn't tell which message it is, so it may be any customer's. */
   readonly isOfAny?: true;
-  /** It stands for all messages of a queue that were published with a delay. */
+  /** It was published with a delay. Its key is that of all such messages of its queue or route. */
   readonly isDelay?: true;
+  readonly delayMs?: number | undefined;
 }
 
 export interface StoreReader {

@@ -1,19 +1,21 @@
 /** Follows one channel: its publishes and their confirms, its deliveries and their acks, and its transaction. */
 import type { Part, ResponseSummary } from '../../messages/index.ts';
 import { Confirms, takeTags } from './confirms.ts';
-import type { Delays } from './delays.ts';
+import type { Content } from './content.ts';
 import type { Fields } from './fields.ts';
 import { type Command, type Meaning, noBytes } from './frames.ts';
 import type { Identities } from './identities.ts';
 import { methods, type Synchronous, synchronous } from './methods.ts';
 import type { Head, Names } from './names.ts';
+import { readTable } from './table.ts';
+import type { Topology } from './topology.ts';
 import { Transaction } from './transaction.ts';
 
 /** What the channels of a connection have in common. */
 export interface Surroundings {
   readonly names: Names;
   readonly identities: Identities;
-  readonly delays: Delays;
+  readonly topology: Topology;
   nextId(): number;
   nextTransaction(): string;
 }
@@ -31,6 +33,8 @@ interface Delivery {
   readonly queue: string;
   readonly ids: readonly string[];
   readonly messages: readonly string[];
+  readonly routingKey: string;
+  readonly content: Content | undefined;
 }
 
 interface Consumer {
@@ -109,7 +113,7 @@ export class Channel {
     const id = this.#around.nextId();
     const request = this.#around.names.head('publish', routingKey, exchange);
     request.mayWrite = true;
-    const redelivery = this.#around.delays.afterPublish(routingKey);
+    const redelivery = this.#around.topology.afterPublish(exchange, routingKey, content);
     if (redelivery !== undefined) request.redelivery = redelivery;
     if (content !== undefined) {
       request.ids = request.ids?.concat(content.ids) ?? content.ids;
@@ -135,7 +139,9 @@ export class Channel {
     request.purpose = requeues ? 'work' : 'ack';
     request.mayWrite = true;
     request.isOneWay = true;
-    const redelivery = method === methods.ack || requeues ? undefined : this.#around.delays.afterReject();
+    const { queue = '', routingKey = '', content } = last ?? {};
+    const redelivery =
+      method === methods.ack ? undefined : this.#around.topology.afterReject(queue, routingKey, content, requeues);
     if (redelivery !== undefined) request.redelivery = redelivery;
     const isSingle = last !== undefined && settled.length === 1;
     request.ids = isSingle ? last.ids : settled.flatMap(({ ids }) => ids);
@@ -148,22 +154,34 @@ export class Channel {
     const { command, strings = 0, noWait = 0, response = method + 1 } = known;
     if (method === methods.cancel) fields.shortString();
     if (strings > 0) fields.skip(2);
-    const [named, consumerTag = ''] = Array.from({ length: strings }, () => fields.shortString());
+    const texts = Array.from({ length: strings }, () => fields.shortString());
+    const [named, consumerTag = ''] = texts;
     const flags = noWait !== 0 || method === methods.get ? fields.octet() : 0;
     const isOneWay = (flags & noWait) !== 0 || this.isClosed;
     const isNoAck = (flags & (method === methods.get ? 1 : 2)) !== 0;
     if (method === methods.queueDeclare) this.#lastDeclared = named ?? '';
-    if (method === methods.queueDeclare) this.#around.delays.declared(this.#lastDeclared, fields.table());
     const queue = named === '' && !command.startsWith('exchange.') ? this.#lastDeclared : (named ?? '');
     const request = this.#around.names.head(command, queue);
     const answer = this.#describe(method, known, request, isNoAck);
     const id = this.#around.nextId();
     const isPassive = command.endsWith('.declare') && (flags & 1) !== 0;
     if (strings > 0 && command.includes('.') && !isPassive) request.mayWrite = true;
+    if (!isPassive) this.#noteTopology(method, [queue, ...texts.slice(1)], fields);
     if (method === methods.consume && isOneWay) this.#consumers.set(consumerTag, { queue, isNoAck });
     if (isOneWay) request.isOneWay = true;
     else this.#awaited.push({ id, response, answer, queue, isNoAck });
     return { id, request };
+  }
+
+  /** `fields`: only its table of arguments is left. */
+  #noteTopology(method: number, [name = '', second = '', key = '']: readonly string[], fields: Fields): void {
+    const { topology } = this.#around;
+    const isToExchange = method === methods.exchangeBind;
+    if (method === methods.consume || method === methods.get) topology.consume(name);
+    else if (method === methods.queueDeclare) topology.declareQueue(name, readTable(fields.table()));
+    else if (method === methods.exchangeDeclare) topology.declareExchange(name, second, readTable(fields.table()));
+    else if (method === methods.queueBind || isToExchange)
+      topology.bind(second, { destination: name, isToExchange, key, table: readTable(fields.table()) });
   }
 
   /** Completes the head, and returns what success will mean. */
@@ -213,7 +231,7 @@ export class Channel {
     const isRedelivered = (fields.octet() & 1) !== 0 || content?.wasDeadLetter === true;
     const routingKey = fields.skip(fields.octet()).shortString();
     const messages = this.#around.identities.of(queue, routingKey, content, isRedelivered);
-    const delivery = { queue, ids: content?.ids ?? [], messages };
+    const delivery = { queue, ids: content?.ids ?? [], messages, routingKey, content };
     if (!isNoAck) this.#unacknowledged.set(tag, delivery);
     return delivery;
   }

@@ -29,6 +29,9 @@ export interface Content {
   /** It has been in another queue. If it comes back from there, the broker doesn't mark it as redelivered. */
   readonly wasDeadLetter: boolean;
   readonly ids: readonly string[];
+  readonly headers: Buffer | undefined;
+  /** Its `expiration`. */
+  readonly lifeMs: number | undefined;
   /** Of the body so far. Headers are left out, because a quorum queue counts deliveries there. */
   checksum: number;
   /** How much of the body the checksum still needs. */
@@ -49,12 +52,12 @@ export function readContent(header: Fields, needsChecksum: boolean): Content {
   if ((present & flags.priority) !== 0) header.skip(1);
   const correlationId = text(flags.correlationId);
   skipText(flags.replyTo);
-  skipText(flags.expiration);
+  const lifeMs = Number(text(flags.expiration)) || undefined;
   const ids = [text(flags.messageId), correlationId].filter((id) => id !== '');
   const hasCopies = headers !== undefined && headers.length > 0 && routingHeaders.some((one) => headers.includes(one));
   const sampleBytesLeft = needsChecksum ? Math.min(bodyBytes, sampleBytesMax) : 0;
   const wasDeadLetter = headers?.includes(deathHeader) === true;
-  return { bodyBytes, isPersistent, hasCopies, wasDeadLetter, ids, checksum: 0, sampleBytesLeft };
+  return { bodyBytes, isPersistent, hasCopies, wasDeadLetter, ids, headers, lifeMs, checksum: 0, sampleBytesLeft };
 }
 
 export function sample(content: Content, bytes: Buffer, from: number, count: number): void {

@@ -2,13 +2,13 @@
 import type { Rewrite } from '../../../core/contracts/links.ts';
 import type { MessageReader, Part, ReaderContext, ResponseSummary, Rewriting } from '../../messages/index.ts';
 import { Channel, type Surroundings } from './channel.ts';
-import { createDelays } from './delays.ts';
 import type { Fields } from './fields.ts';
 import { type Command, Frames, type Meaning } from './frames.ts';
 import { createIdentities } from './identities.ts';
 import { methods } from './methods.ts';
 import { nackOf } from './nack.ts';
 import { Names } from './names.ts';
+import { createTopology } from './topology.ts';
 
 export const protocolHeader = Buffer.from('AMQP\x00\x00\x09\x01', 'latin1');
 
@@ -33,7 +33,7 @@ export class AmqpReader implements MessageReader {
     this.#around = {
       names: new Names(),
       identities: shared(createIdentities),
-      delays: shared(createDelays),
+      topology: shared(createTopology),
       nextId: () => ++ids,
       nextTransaction: () => `${connection}.${++transactions}`,
     };

@@ -4,6 +4,19 @@ import type { Conversation, Side } from '../../../messages/test-support/conversa
 const number = (value: number, size: number): Buffer => Buffer.from(value.toString(16).padStart(size * 2, '0'), 'hex');
 const text = (value: string): Buffer => Buffer.concat([number(Buffer.byteLength(value), 1), Buffer.from(value)]);
 
+const encoded = (table: string): Buffer => Buffer.concat([number(table.length, 4), Buffer.from(table, 'latin1')]);
+
+/** Encodes texts, and numbers of 32 bits. */
+export const tableOf = (values: Readonly<Record<string, string | number>>): string =>
+  Object.entries(values)
+    .flatMap(([name, value]) =>
+      typeof value === 'string'
+        ? [text(name), Buffer.from('S'), encoded(value)]
+        : [text(name), Buffer.from('I'), number(value >>> 0, 4)],
+    )
+    .map((bytes) => bytes.toString('latin1'))
+    .join('');
+
 export function frame(type: number, channel: number, ...fields: readonly Buffer[]): Buffer {
   const payload = Buffer.concat(fields);
   return Buffer.concat([number(type, 1), number(channel, 2), number(payload.length, 4), payload, Buffer.of(0xce)]);
@@ -13,8 +26,12 @@ const method = (channel: number, classId: number, methodId: number, ...fields: r
   frame(1, channel, number(classId, 2), number(methodId, 2), ...fields);
 
 /** A header frame, and body frames of at most 1000 bytes. `table`: the encoded headers. */
-function content(channel: number, body: string, table = ''): Buffer[] {
-  const properties = [number(0x2000, 2), number(table.length, 4), Buffer.from(table)];
+function content(channel: number, body: string, table = '', expiration = ''): Buffer[] {
+  const properties = [
+    number(expiration ? 0x2100 : 0x2000, 2),
+    encoded(table),
+    ...(expiration ? [text(expiration)] : []),
+  ];
   const bodies = body.match(/.{1,1000}/g) ?? [];
   return [
     frame(2, channel, number(60, 2), number(0, 2), number(body.length, 8), ...properties),
@@ -32,9 +49,12 @@ export const openChannel = method(1, 20, 10, text(''));
 export const closeChannel = (code: number, reason: string): Buffer =>
   method(1, 20, 40, number(code, 2), text(reason), number(0, 4));
 
-export const publish = (key: string, { channel = 1, body = 'x', isMandatory = false, table = '' } = {}): Buffer[] => [
-  method(channel, 60, 40, number(0, 2), text(''), text(key), number(Number(isMandatory), 1)),
-  ...content(channel, body, table),
+export const publish = (
+  key: string,
+  { channel = 1, body = 'x', isMandatory = false, table = '', exchange = '', expiration = '' } = {},
+): Buffer[] => [
+  method(channel, 60, 40, number(0, 2), text(exchange), text(key), number(Number(isMandatory), 1)),
+  ...content(channel, body, table, expiration),
 ];
 
 export const returned = (key: string): Buffer[] => [
@@ -47,8 +67,17 @@ export const consume = (queue: string, channel = 1): Buffer =>
   method(channel, 60, 20, number(0, 2), text(queue), text(queue), number(8, 1), number(0, 4));
 
 /** Without waiting for `declare-ok`. `table`: the encoded arguments. */
-export const declare = (queue: string, table: string): Buffer =>
-  method(1, 50, 10, number(0, 2), text(queue), number(16, 1), number(table.length, 4), Buffer.from(table, 'latin1'));
+export const declare = (queue: string, table: string, isPassive = false): Buffer =>
+  method(1, 50, 10, number(0, 2), text(queue), number(16 + Number(isPassive), 1), encoded(table));
+
+export const declareExchange = (name: string, type: string, table = ''): Buffer =>
+  method(1, 40, 10, number(0, 2), text(name), text(type), number(16, 1), encoded(table));
+
+export const bind = (queue: string, exchange: string, key: string, table = ''): Buffer =>
+  method(1, 50, 20, number(0, 2), text(queue), text(exchange), text(key), number(1, 1), encoded(table));
+
+export const bindExchange = (destination: string, source: string, key: string): Buffer =>
+  method(1, 40, 30, number(0, 2), text(destination), text(source), text(key), number(1, 1), encoded(''));
 
 export const deliver = (
   queue: string,
