@@ -14,7 +14,7 @@ describe.runIf(hasOwnNetworksAnd('psql', 'curl', 'redis-server'))(
     ])('is judged only once the entry has come again: %s', async (version, code, effects) => {
       const run = await runHarness(
         path.join(copyOfExample('queues'), 'redis-streams'),
-        `test --nemesis all --only lost-request*INSERT --target-option VERSION=${version} --horizon 2s --lanes 1 --seed 1 --json -- sh order.sh`,
+        `test --nemesis all --only lost-request*INSERT --skip lost-requests --target-option VERSION=${version} --horizon 2s --lanes 1 --seed 1 --json -- sh order.sh`,
       );
       expect([run.code, run.report().checkers['effects']]).toMatchObject([code, effects]);
     });

@@ -9,6 +9,7 @@ import { mysql } from '../harness/system/stores/mysql/index.ts';
 import { allRows } from '../harness/system/stores/pages.ts';
 import { redis } from '../harness/system/stores/redis/index.ts';
 import type { StoreReader } from '../harness/system/stores/state.ts';
+import { timeIn } from '../harness/system/stores/times.ts';
 import { hasMongodb, startMongodb } from './protocols/mongodb/server.ts';
 import { hasMariadb, startMysql } from './protocols/mysql/server.ts';
 import { deep } from './test-support/cases.ts';
@@ -73,6 +74,39 @@ it.runIf(hasRedis())('a lock in Redis loses the time that a job skips', async ()
   // The second time, the job is due already.
   expect([await reader.age(rows), await reader.age(rows)]).toEqual([1, 0]);
   expect(Math.round((await client.ttl('lock')) / 600)).toBe(3);
+});
+
+it.runIf(hasRedis())('a job in Redis becomes due after a back-off of days, and a worker of BullMQ wakes', async () => {
+  const port = await freePort();
+  await serveRedis(port);
+  const { reader, pool } = await open(redis, port, []);
+  const client = (await pool()).client as Redis;
+  const dueMs = Date.now() + 40 * 86_400_000;
+  await client.zadd('retry', dueMs / 1000, 'job');
+  await client.zadd('bull:orders:delayed', dueMs * 4096, 'job');
+  const rows = (await reader.read()).tables.flatMap((table) =>
+    [...allRows(table)].map(([key]) => ({ table: table.name, key, isJob: true as const })),
+  );
+  expect(await reader.age(rows)).toBe(2);
+  expect([
+    await client.zcount('retry', 1, Date.now() / 1000),
+    await client.zcount('bull:orders:delayed', 1, Date.now() * 4096),
+    await client.zcard('bull:orders:marker'),
+  ]).toEqual([1, 1, 1]);
+});
+
+it.runIf(findPostgresql() !== undefined)('a job in PostgreSQL becomes due after a back-off of days', async () => {
+  const { reader } = await openPostgres(
+    'create table jobs (id int primary key, run_at timestamptz, keep_until timestamptz)',
+    "insert into jobs values (1, now() + '3 days', now() + '14 days')",
+  );
+  const rowsOf = async () => (await reader.read()).tables.flatMap((table) => [...allRows(table)]);
+  const [[key, before] = ['', {}]] = await rowsOf();
+  const row = { table: 'jobs', key };
+  expect([await reader.age([row]), await reader.age([{ ...row, isJob: true }])]).toEqual([0, 1]);
+  const [[, after] = ['', {}]] = await rowsOf();
+  expect(timeIn(after['run_at'])?.ms).toBeLessThan(Date.now());
+  expect(after['keep_until']).toBe(before['keep_until']);
 });
 
 it.runIf(hasRedis())('a pending entry of a Redis stream', async () => {

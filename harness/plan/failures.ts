@@ -40,7 +40,7 @@ export interface FailureKind {
   readonly lasts?: 'request' | 'link';
   /** It lasts a whole horizon, so that what expires meanwhile does. */
   readonly isLong?: true;
-  /** It ends earlier if its caller gives up. */
+  /** It lasts until its caller gives up, or is seen never to do so. */
   readonly endsWithRetries?: true;
   inWords(ends: Ends): string;
 }
@@ -317,6 +317,8 @@ export const everyTryKinds: readonly FailureKind[] = [
     name: 'lost-requests',
     failure: { name: 'lost-request' },
     ...everyTry,
+    // Only at the writes of jobs. See `everyTryTrialsAt`.
+    also: ['commit'],
     inWords: ({ request }) => `every try of ${request} is lost`,
   },
 ];

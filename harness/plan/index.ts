@@ -31,6 +31,7 @@ export { Ranking } from './ranking.ts';
 export { gapMax, type SampleGroup, sample } from './sampling.ts';
 export { traitsOf } from './seam-kinds.ts';
 export {
+  bringsWork,
   fanOutNs,
   isDurable,
   isTableOf,

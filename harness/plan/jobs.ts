@@ -17,6 +17,8 @@ export interface RankedPoint extends PausePoint {
   /** Lower ones tell more. */
   readonly rank: number;
   readonly isUnqueued: boolean;
+  /** It writes more than the books of its queue. */
+  readonly isEffect: boolean;
   /** What its job has written before it. Empty unless that is only the claim, and perhaps a log of attempts. */
   readonly opening: readonly SeenSeam[];
 }
@@ -141,7 +143,8 @@ const writesIn = (steps: readonly Step[]): readonly Step[] => steps.filter(({ do
 
 /** It probably keeps the books of the queue or of a lock, and is no effect for the customer. */
 function isOfQueue(step: Step, steps: readonly Step[]): boolean {
-  const polled = steps.filter(({ does }) => does === 'start').flatMap(objectsOf);
+  // A broker's queue may have the name of the table that its jobs fill.
+  const polled = steps.filter(({ does, to }) => does === 'start' && to === step.to).flatMap(objectsOf);
   // The functions of one library, as in `SELECT queue_fetch_job` and `SELECT queue_finish_job`.
   const [, library] = /^SELECT ([a-z]+_)/.exec(step.name) ?? [];
   if (library !== undefined && polled.some((object) => object.startsWith(library))) return true;
@@ -234,14 +237,15 @@ function pointsOf(steps: readonly Step[], all: readonly Step[]): readonly Ranked
     const { seam } = step;
     const writes = writesIn(unitOf(step, steps));
     const request = job.requests[at] as JobRequest;
+    const isEffect = !writes.every((one) => isOfQueue(one, steps));
     return kindsOf(step, steps).map((kind) => {
       const rank =
         ranks[kind] +
         (kind === 'write' && !writes.some(({ name }) => /insert/i.test(name)) ? penalties.noInsert : 0) +
-        (writes.every((one) => isOfQueue(one, steps)) ? penalties.ofQueue : 0) +
+        (isEffect ? 0 : penalties.ofQueue) +
         (isUnqueued ? penalties.unqueued : 0);
       const place = `${kind === 'begin' ? 'the BEGIN of ' : ''}${seam.request} (${role} → ${seam.to})`;
-      return { job, request, kind, place, seam, rank, isUnqueued, opening: openingOf(step, claim, steps) };
+      return { job, request, kind, place, seam, rank, isUnqueued, isEffect, opening: openingOf(step, claim, steps) };
     });
   });
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { trialsAt } from './plan.ts';
 import type { SeenSeam } from './seams.ts';
-import { isPlannedUnderLoad, whyNotPlanned } from './under-load.ts';
+import { everyTryTrialsAt, isPlannedUnderLoad, whyNotPlanned } from './under-load.ts';
 
 const seams = (
   [
@@ -14,7 +14,7 @@ const seams = (
   ] as const
 ).map(([from, to, request, record], atMs) => ({
   ...{ from, to, request, name: request, atMs, callees: new Set([to]) },
-  record: { purpose: 'work', path: '', ...record },
+  record: { purpose: 'work', path: '', from, to, receivedAt: atMs, endedAt: atMs, protocol: 'postgres', ...record },
   view: { isOneWay: to === 'broker' },
 })) as unknown as SeenSeam[];
 
@@ -45,4 +45,14 @@ it('says why an acknowledgement has no lost response and no kill, and gives no r
   expect(whyNotPlanned('lost-response', ack, seams)).toBe('it has no response');
   expect(whyNotPlanned('kill', ack, seams)).toContain('before its next write');
   expect(whyNotPlanned('kill', read, seams)).toBeUndefined();
+});
+
+it("loses every try of a job's write, but not of one for which a customer waits", () => {
+  const named = seams.map((seam) => ({ ...seam, name: `${seam.name} invoices`, view: { key: undefined } }) as never);
+  const request = { from: 'client', to: 'api', request: 'POST', name: 'POST', atMs: 0, callees: new Set(['api']) };
+  const all = [{ ...request, record: { ...request, path: '', receivedAt: 0, endedAt: 2 } } as never, ...named];
+  const trials = ['lost-request', 'lost-response'].flatMap((nemesis) =>
+    everyTryTrialsAt(nemesis, 'order', all, (role) => Number(role !== 'client')),
+  );
+  expect(trials.map(({ name }) => name)).toEqual(['order: lost-requests worker>db INSERT']);
 });

@@ -1,5 +1,6 @@
 /** Which of the explorer's trials each nemesis of `harness test` makes. */
 import { everyTryKinds, type NodeCount } from './failures.ts';
+import { pausePointsIn } from './jobs.ts';
 import { type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 import { type SeamTrait, traitsOf } from './seam-kinds.ts';
 import { isDurableWork, type SeenSeam } from './seams.ts';
@@ -22,14 +23,21 @@ export function isPlannedUnderLoad(nemesis: string, trial: PlannedTrial, seams: 
   return wanted === 'reduced' ? trial.tier === 'reduced' : traitsOf(seam, seams).some((one) => wanted.includes(one));
 }
 
-/** The trials of this nemesis in which every try of a call or a publish fails. */
-export const everyTryTrialsAt = (
+/** The trials of this nemesis in which every try of a call, a publish or a job's write fails. */
+export function everyTryTrialsAt(
   nemesis: string,
   journey: string,
   seams: readonly SeenSeam[],
   nodesOf: NodeCount,
-): readonly PlannedTrial[] =>
-  trialsAt(journey, seams, nodesOf, { kinds: everyTryKinds.filter(({ failure }) => failure.name === nemesis) });
+): readonly PlannedTrial[] {
+  const ofJobs = pausePointsIn(seams, (role) => nodesOf(role) > 0).flatMap((point) =>
+    point.isEffect ? point.seam : [],
+  );
+  const kinds = everyTryKinds.filter(({ failure }) => failure.name === nemesis);
+  return trialsAt(journey, seams, nodesOf, { kinds }).filter(({ planned }) =>
+    planned.every(({ seam }) => traitsOf(seam, seams)[0] !== 'commit' || ofJobs.includes(seam)),
+  );
+}
 
 /** Why a durable write has no trial of this nemesis. `undefined`: it is no such write. */
 export function whyNotPlanned(nemesis: string, seam: SeenSeam, seams: readonly SeenSeam[]): string | undefined {

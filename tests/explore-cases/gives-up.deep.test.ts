@@ -1,7 +1,7 @@
 /** The trials in which every try of a call fails, on a saga with two tries for each. */
 import { describe, expect, it } from 'vitest';
 import { hasOwnNetworksAnd } from '../test-support/own-networks.ts';
-import { atCharge, atRefund, givingUp } from './support/gives-up.ts';
+import { atCharge, atRefund, givingUp, givingUpLate } from './support/gives-up.ts';
 import { patient } from './support/project.ts';
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a caller that gives up', patient, () => {
@@ -15,5 +15,18 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a caller that gives up', patient, () 
     const { stdout } = await givingUp('takes-silence-for-decline', atCharge);
     expect(stdout).toMatch(/PAID FOR NOTHING/);
     expect(stdout).not.toContain('If this ending is right');
+  });
+});
+
+describe.runIf(hasOwnNetworksAnd('psql', 'curl'))('a job whose tries are minutes apart', patient, () => {
+  it('may end as a dead letter', async () => {
+    const { code, stdout } = await givingUpLate('usual');
+    expect(stdout).toMatch(/after 4 tries/i);
+    expect(code, stdout).toBe(0);
+  });
+
+  it('may go on for ever, although its customer stops waiting meanwhile', async () => {
+    const { code, stdout } = await givingUpLate('endless', 'polling.sh');
+    expect(code, stdout).toBe(0);
   });
 });

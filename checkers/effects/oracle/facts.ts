@@ -39,6 +39,11 @@ export interface Circumstances {
   readonly isJobStuck?: true;
   /** A broker still holds work that it will hand over after the wait has ended. */
   readonly isHeld?: true;
+  /**
+   * Every try of a job has failed for longer than a horizon, and its queue has then given it up. These tables, if any,
+   * have its dead letter.
+   */
+  readonly deadLetters?: readonly string[];
   /** The harness's declined copy has failed, and the purchase itself lacks nothing. */
   readonly hasOnlyCopyFailed?: true;
   /** The customer has left, and nothing has failed. */

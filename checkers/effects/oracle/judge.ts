@@ -8,6 +8,7 @@ import type { Rulings } from '../policy/index.ts';
 import { crowdExcuses } from './crowd-excuses.ts';
 import { excuses } from './excuses.ts';
 import type { Facts, Found, Violation } from './facts.ts';
+import { isOnlyDeadLetter } from './orphans.ts';
 import { type Rule, rules } from './rules.ts';
 import { harmOf } from './summary.ts';
 
@@ -80,6 +81,7 @@ const harmIn = ({ effects = [] }: Violation): number => minOf([harms.length, ...
 
 function ask({ always, afterFailure, afterRace, afterSecondTry }: Rule, facts: Facts): Found {
   if (facts.race !== undefined) return always?.(facts) || (!facts.race.isAllowed && afterRace?.(facts));
+  if (isOnlyDeadLetter(facts)) return always?.(facts);
   if (facts.again !== undefined) return afterSecondTry?.(facts, facts.again);
   return always?.(facts) || afterFailure?.(facts);
 }

@@ -33,10 +33,45 @@ describe('a charge whose response was lost', () => {
   it.each([
     ['it is refunded', { ...failed, refund }, { unheard }],
     ['it has never arrived', { order: failed.order }, { unheard }],
-    ['the caller has heard of it', failed, {}],
     ['its order stays open', charged, { unheard }],
     ['a further attempt has succeeded', { ...saga[3], attempt: 'payments status=failed' }, { unheard }],
   ])('is not if %s', (_, state, rest) => expect(judged(saga, state, rest)?.kind).not.toBe('orphaned'));
+});
+
+describe('a purchase that a later step has given up', () => {
+  const order = 'orders status=failed';
+
+  it('leaves its charge orphaned, unless that is refunded', () => {
+    expect(judged(saga, { ...charged, order })).toMatchObject({ kind: 'orphaned', harmed: { table: 'charges' } });
+    expect(judged(saga, { ...charged, order, refund })?.kind).toBe('review');
+  });
+
+  it('has taken no money if its payment was only noted', () => {
+    const noted = { ...placed, note: 'payments amount_cents=500' };
+    const paid = { ...noted, ...charged };
+    const path = [noted, paid, { ...paid, order: 'orders status=confirmed' }];
+    expect(judged(path, { ...noted, order })?.kind).not.toBe('orphaned');
+  });
+});
+
+describe('a job that its queue has given up', () => {
+  const queued = { ...placed, job: 'jobs state=available' };
+  const done = { ...placed, job: 'jobs state=completed', invoice: 'invoices cents=500' };
+  const dead = { ...placed, job: 'jobs state=discarded' };
+  const deadLetters = ['jobs'];
+
+  it('may leave its work undone only as a dead letter', () => {
+    expect(judged([queued, done], dead, { deadLetters })).toBeUndefined();
+    expect(judged([queued, done], dead)).toBeDefined();
+  });
+
+  it.each([
+    ['money was taken', { charge: charged.charge }, { charge: charged.charge }],
+    ['something else has changed', {}, { order: 'orders status=failed' }],
+    ['something is doubled', { hold: 'holds seat=1' }, { hold: 'holds seat=1', again: 'holds seat=1' }],
+  ])('is judged as any other if %s', (_, usual, left) =>
+    expect(judged([queued, { ...done, ...usual }], { ...dead, ...left }, { deadLetters })).toBeDefined(),
+  );
 });
 
 it('names a reservation that stays although the order was refunded, and leaves it to review', () => {

@@ -2,16 +2,34 @@
  * Finds an effect that stays, although the rest of its work was undone or declared failed. A new state such as `failed`
  * is no compensation: it takes nothing back.
  */
-import { areAlike, countOf, type Effect, isDifference, stepInWords } from '../model/index.ts';
+import { areAlike, countOf, type Effect, isDifference, isWaiting, stepInWords } from '../model/index.ts';
 import { briefLineOf } from './brief.ts';
 import { mayRepay } from './compensation.ts';
 import type { FailureFacts, Found, Violation } from './facts.ts';
 import { isRefusal } from './failure-rules.ts';
-import { amountsOf, isFailedPurchase, isLastingRecord, isOnlyPurchase, isPayment, saysRepaid } from './money-rows.ts';
-import { isMainWork, isStoredAsFailed } from './payments.ts';
+import {
+  amountsOf,
+  isFailedPurchase,
+  isLastingRecord,
+  isMovement,
+  isOnlyPurchase,
+  isPayment,
+  saysRepaid,
+} from './money-rows.ts';
+import { isMainWork, isStoredAsFailed, takesMoney } from './payments.ts';
 
 export function orphanedMoney(facts: FailureFacts): Found {
-  return [...unheardPayments(facts), ...unreversedEntries(facts)];
+  return [...keptPayments(facts), ...unreversedEntries(facts)];
+}
+
+/**
+ * Every queue gives up at some point, and then leaves its job to a person. That is as designed if the work has only
+ * stopped on its usual path, and no money was taken for it.
+ */
+export function isOnlyDeadLetter({ deadLetters, unfamiliar, doubled, effects }: FailureFacts): boolean {
+  if (deadLetters === undefined || doubled.length > 0) return false;
+  const isOfQueue = (one: Effect): boolean => isWaiting(one) || deadLetters.includes(one.table);
+  return unfamiliar.every(isOfQueue) && !effects.some((one) => takesMoney(one) || isPayment(one));
 }
 
 export function orphanedEffects(facts: FailureFacts): Found {
@@ -53,12 +71,17 @@ const haveSameSize = (some: readonly number[], others: readonly number[]): boole
 
 /**
  * A caller can't tell a lost response from a lost request. If it settles the first as a failure, it has settled both
- * alike, and in this one the callee has taken the money.
+ * alike, and in this one the callee has taken the money. A later step that gives up must return it too.
  */
-function unheardPayments(facts: FailureFacts): readonly Violation[] {
-  const { effects, unfamiliar } = facts;
+function keptPayments(facts: FailureFacts): readonly Violation[] {
+  const { effects, unfamiliar, missing, usualCount } = facts;
   const why = declaredFailureIn(facts);
-  const [payment] = unheardRowsIn(facts).filter(isPayment);
+  // While a part of the payment is missing, a row may only note that it is due.
+  const isPaid = unfamiliar.some(isFailedPurchase) && !missing.some((one) => takesMoney(one) || isMovement(one));
+  const made = isPaid
+    ? effects.filter((one) => one.kind === 'rows' && isLastingRecord(one) && usualCount(one) > 0)
+    : [];
+  const payment = [...unheardRowsIn(facts), ...made].find(isPayment);
   if (why === undefined || payment === undefined) return [];
   // A refund may look like one that the journey has without faults.
   const repayments = effects.filter(saysRepaid);

@@ -168,7 +168,7 @@ async function ageRow(query: Query, dialect: Dialect, columns: readonly Column[]
   const { quoted, keyConstant } = dialect;
   const [table] = keysOf(columns);
   const values = columns.filter(({ is_key }) => !is_key);
-  const change = row.cell ? ofCell(dialect, values, row.cell) : ofRecentTimes(dialect, values);
+  const change = row.cell ? ofCell(dialect, values, row.cell) : ofRecentTimes(dialect, values, row.isJob);
   if (change === undefined || table === undefined || !row.key.startsWith('[')) return 0;
   const texts = JSON.parse(row.key) as string[];
   const isTheRow = keysOf(columns).map(
@@ -180,14 +180,20 @@ async function ageRow(query: Query, dialect: Dialect, columns: readonly Column[]
 
 type Clauses = { readonly set: string; readonly where: string } | undefined;
 
-function ofRecentTimes({ quoted }: Dialect, columns: readonly Column[]): Clauses {
+/** When a job of Graphile Worker, pg-boss, River, Oban, Procrastinate or Solid Queue is due. */
+const dueColumns = ['run_at', 'start_after', 'scheduled_at'];
+
+function ofRecentTimes({ quoted }: Dialect, columns: readonly Column[], isJob = false): Clauses {
   const times = columns.flatMap(({ meaning, name }) => (meaning === 'timestamp' ? quoted(name) : []));
   // Not the date of a booking. A column without a zone can be 14 hours off.
   const isRecent = (time: string): string =>
     `${time} between now() - interval '15' hour and now() + interval '15' hour`;
+  // A back-off may be days long.
+  const isDue = (time: string): boolean => isJob && dueColumns.map(quoted).includes(time);
+  const isAged = (time: string): string => (isDue(time) ? `${time} > now() - interval '15' hour` : isRecent(time));
   const earlier = (time: string): string =>
-    `${time} = case when ${isRecent(time)} then ${time} - interval '1' hour else ${time} end`;
-  return times.length === 0 ? undefined : { set: times.map(earlier).join(), where: times.map(isRecent).join(' or ') };
+    `${time} = case when ${isAged(time)} then ${isDue(time) ? `least(${time}, now())` : time} - interval '1' hour else ${time} end`;
+  return times.length === 0 ? undefined : { set: times.map(earlier).join(), where: times.map(isAged).join(' or ') };
 }
 
 function ofCell({ quoted, keyConstant }: Dialect, columns: readonly Column[], cell: Cell): Clauses {

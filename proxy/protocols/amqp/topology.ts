@@ -117,10 +117,7 @@ export class Topology {
 
   #deadLetterMsOf(ofQueue: Table, { key, headers }: Pick<Routed, 'key' | 'headers'>, passed: Set<string>): number {
     const exchange = String(ofQueue.get('x-dead-letter-exchange'));
-    return this.#delayMsOf(
-      { exchange, key: String(ofQueue.get('x-dead-letter-routing-key') ?? key), headers },
-      passed,
-    );
+    return this.#delayMsOf({ exchange, key: String(ofQueue.get('x-dead-letter-routing-key') ?? key), headers }, passed);
   }
 }
 

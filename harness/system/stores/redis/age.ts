@@ -6,17 +6,24 @@ import type { Keyspace } from './save.ts';
 /** Teams with long jobs raise the time-out after which one is delivered again to hours or days. */
 export const overdueMs = 30 * dayMs;
 
+/** An exponential back-off comes to years within 27 tries. */
+const aheadMsMax = 3650 * dayMs;
+
 /**
- * One script, so that a score which a worker renews meanwhile stays. Scores are seconds or milliseconds. It returns how
- * many milliseconds of its wait the job has skipped, but at least 1.
+ * One script, so that a score which a worker renews meanwhile stays. Scores are seconds or milliseconds. BullMQ shifts
+ * its milliseconds by 12 bits, and its workers sleep until its marker has a member. The script returns how many
+ * milliseconds of its wait the job has skipped, but at least 1.
  */
 const setBack = `
   if redis.call('type', KEYS[1]).ok ~= 'zset' then return 0 end
   local score = tonumber(redis.call('zscore', KEYS[1], ARGV[1]) or 0)
-  for _, unitMs in ipairs({ 1, 1000 }) do
-    if math.abs(score * unitMs - ARGV[2]) < ${hourMs} then
-      redis.call('zincrby', KEYS[1], -${overdueMs} / unitMs, ARGV[1])
-      return math.max(1, score * unitMs - ARGV[2])
+  local ofBullMq = string.match(KEYS[1], '^(bull:.+:)delayed$')
+  for _, unitMs in ipairs(ofBullMq and { 1 / 4096 } or { 1, 1000 }) do
+    local aheadMs = score * unitMs - ARGV[2]
+    if aheadMs > -${hourMs} and aheadMs < ${aheadMsMax} then
+      redis.call('zincrby', KEYS[1], -math.floor((${overdueMs} + math.max(0, aheadMs)) / unitMs), ARGV[1])
+      if ofBullMq then redis.call('zadd', ofBullMq .. 'marker', 0, '0') end
+      return math.max(1, aheadMs)
     end
   end
   return 0`;

@@ -47,7 +47,7 @@ export async function makeAttempt(instances: Instances, wanted: Attempt): Promis
     const settling = new Settling(context, attempt, ageing, held);
 
     // 2. Visit: the customer makes the journey, while the failure is armed or the race is scheduled.
-    const visit = (): Promise<Injected> => kind.visit(context, attempt, ageing);
+    const visit = (): Promise<Injected> => kind.visit(context, attempt, ageing, held);
     const visited = await timesheet
       .during('visit', kind.armsFaults ? visit : () => asFault(context, attempt, visit))
       .finally(requests?.stop);
@@ -82,7 +82,8 @@ async function afterCleanUp(context: AttemptContext, { learned }: Attempt, outco
   const { instance, oracle } = context;
   const ended = (await instance.cleanUp(!isOpen(outcome.finding))) ?? outcome.seen;
   const { steps } = ended;
-  const seen = { ...outcome.seen, steps, failedTest: failedTestOf(learned, ended) };
+  const failedTest = outcome.hasOutlastedPolls ? undefined : failedTestOf(learned, ended);
+  const seen = { ...outcome.seen, steps, failedTest };
   if (seen.race !== undefined || isDeepStrictEqual(seen, outcome.seen)) return outcome;
   const { finding, compared } = oracle.assess(seen);
   return { ...outcome, seen, finding, compared, findingInStores: finding, visit: { ...outcome.visit, steps } };

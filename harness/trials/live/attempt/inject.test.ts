@@ -35,7 +35,8 @@ async function missedAfter(silentMs: number): Promise<string | undefined> {
     { seam, kind: { failure, endsWithRetries: true } },
     { seam, kind: { failure } },
   ];
-  return (await visitUnderFailures(instance as never, { pauseMs: 0 } as never, planned as never, false)).missed;
+  const waits = { outlast: () => waitWhile(() => true, 40_000) };
+  return (await visitUnderFailures(instance as never, { pauseMs: 0 } as never, planned as never, false, waits)).missed;
 }
 
 it('keeps a second fault in place for as long as the first fails every try, and not for good', async () => {

@@ -29,8 +29,10 @@ export interface Injected {
   readonly silentMs?: number;
   /** A caller has given up on a request that a race held. That is a time-out, for which there are other trials. */
   readonly wasHeldTooLong?: true;
-  /** Its caller was still trying when a fault that fails every try was ended. */
-  readonly hasNotGivenUp?: true;
+  /** See `Observation`. */
+  readonly deadLetters?: readonly string[];
+  /** The customer has stopped polling while every try still failed, so its command's failure says nothing. */
+  readonly hasOutlastedPolls?: true;
   /** The ids of its faults. */
   readonly faults?: readonly string[];
   /** See `Ending`. */
@@ -55,15 +57,17 @@ export interface Injected {
 }
 
 /** How far the customer is. */
-interface Progress {
+export interface Progress {
   hasEnded: boolean;
   hadNoAnswer: boolean;
-  hasNotGivenUp?: true;
+  /** Of a single customer, once it has ended. */
+  visit?: Visit;
 }
 
-/** For the second fault of a trial. */
-interface AfterFirst {
-  /** Lets timers fire early, in case the request is that of a recovery job. */
+interface Waits {
+  /** Keeps the first fault in place for as long as it must last. Absent: its kind says how long. */
+  readonly outlast?: ((armed: ArmedFault, progress: Progress) => Promise<void>) | undefined;
+  /** This and the rest are for a second fault. It lets timers fire early, in case the request is a recovery job's. */
   readonly age?: (() => Promise<unknown>) | undefined;
   /** It waits at least so long, although the request has come sooner before. */
   readonly waitMs?: number;
@@ -72,15 +76,13 @@ interface AfterFirst {
 }
 
 const endless = Number.POSITIVE_INFINITY;
-/** A back-off doubles its pause, and adds jitter. */
-const backOffGrowthMax = 3;
 
 export async function visitUnderFailures(
   instance: Instance,
   learned: Learned,
   failures: readonly PlannedFailure[],
   retries: boolean,
-  second: Pick<AfterFirst, 'age' | 'waitMs'> = {},
+  { outlast, ...second }: Omit<Waits, 'isFirstOn'> = {},
 ): Promise<Injected> {
   const { system, seams, roleOf } = instance;
   const progress: Progress = { hasEnded: false, hadNoAnswer: false };
@@ -96,7 +98,7 @@ export async function visitUnderFailures(
     const armed = system.arm(kind.failure as Failure, { ...aim, covers }, nemesis?.name);
     faults.push(armed.id);
     if (at > 0) return awaitFault(system, armed, planned, pauseMs, progress, { ...second, isFirstOn: () => isFirstOn });
-    return awaitFault(system, armed, planned, pauseMs, progress).finally(() => {
+    return awaitFault(system, armed, planned, pauseMs, progress, { outlast }).finally(() => {
       isFirstOn = false;
     });
   });
@@ -106,15 +108,14 @@ export async function visitUnderFailures(
   const visiting = instance.visit(name, { retries, onNoAnswer }).finally(() => {
     progress.hasEnded = true;
   });
-  void visiting.then(({ steps }) => steps.some(({ outcome }) => outcome !== 'ok') && onNoAnswer(), onNoAnswer);
+  void visiting.then((visit) => {
+    progress.visit = visit;
+    if (visit.steps.some(({ outcome }) => outcome !== 'ok')) onNoAnswer();
+  }, onNoAnswer);
   const [visit, misses] = await Promise.all([visiting, Promise.all(healed)]).finally(owners?.stop);
   system.settler.activity.markChanged();
   const missed = misses.find((why) => why !== undefined);
-  return {
-    visit,
-    faults,
-    ...defined({ missed, hasNotGivenUp: progress.hasNotGivenUp, besides: failures.map(resetOf).find(Boolean) }),
-  };
+  return { visit, faults, ...defined({ missed, besides: failures.map(resetOf).find(Boolean) }) };
 }
 
 /** A client may survive a lost response, and not the end of its connection. That needs another fix. */
@@ -128,14 +129,15 @@ function resetOf({ kind: { failure }, seam: { from, to, view } }: PlannedFailure
 /** Heals it once it has hit and lasted, or can't hit any more. Resolves with why it had no effect. */
 export async function awaitFault(
   system: RunningSystem,
-  { fault, heal }: ArmedFault,
+  armed: ArmedFault,
   planned: PlannedFailure,
   pauseMs: number,
   progress: Progress,
-  afterFirst: AfterFirst = {},
+  waits: Waits = {},
 ): Promise<string | undefined> {
-  await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, afterFirst);
-  if (fault.hits > 0) await letLast(system, fault, planned, progress);
+  const { fault, heal } = armed;
+  await awaitHit(system, fault, planned.seam.atMs, pauseMs, progress, waits);
+  if (fault.hits > 0) await (waits.outlast?.(armed, progress) ?? letLast(system, fault, planned, progress));
   return whyUnproven(await heal());
 }
 
@@ -145,7 +147,7 @@ async function awaitHit(
   usualMs: number,
   pauseMs: number,
   progress: Progress,
-  { age, waitMs = 0, isFirstOn }: AfterFirst,
+  { age, waitMs = 0, isFirstOn }: Waits,
 ): Promise<void> {
   const isWaiting = (): boolean => fault.hits === 0 && !fault.isHealed && !signal.aborted;
   await settler.waitWhile(() => isWaiting() && !progress.hasEnded, endless, signal);
@@ -165,26 +167,11 @@ async function awaitHit(
 function letLast(
   { settler, clock, signal }: RunningSystem,
   fault: AimedFault,
-  { kind: { failure, lasts, isLong, endsWithRetries }, seam, nemesis }: PlannedFailure,
+  { kind: { failure, lasts, isLong }, seam, nemesis }: PlannedFailure,
   progress: Progress,
 ): Promise<void> {
   const hitAt = clock.now();
-  const last = { hits: fault.hits, atMs: 0, pauseMs: 0 };
-  const isStillTrying = (ms: number): boolean =>
-    ms - last.atMs < Math.max(everyAttemptMs.usual, backOffGrowthMax * last.pauseMs);
-  const mayRetry = (ms: number): boolean => {
-    if (fault.hits > last.hits) Object.assign(last, { hits: fault.hits, atMs: ms, pauseMs: ms - last.atMs });
-    // Until the customer has got an error, nothing shows that the caller has given up.
-    return !progress.hadNoAnswer || isStillTrying(ms);
-  };
   const goesOn = (ms: number): boolean => {
-    // A caller that still tries after a horizon probably does so for good.
-    if (endsWithRetries) {
-      const mayGoOn = mayRetry(ms);
-      if (ms < Math.max(settler.horizonMs, everyAttemptMs.atMost)) return mayGoOn;
-      if (last.pauseMs > 0 && isStillTrying(ms)) progress.hasNotGivenUp = true;
-      return false;
-    }
     if (isLong) return ms < settler.horizonMs;
     if (lasts !== undefined) {
       const behindResponse = seam.callees.size > 1 ? everyAttemptMs.atQuorum : everyAttemptMs.usual;

@@ -1,6 +1,6 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 
-import { type Change, isAmong, minus, type Observation } from '../../../../checkers/effects/index.ts';
+import { type Change, isAmong, minus, type Observation, tablesOf } from '../../../../checkers/effects/index.ts';
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import type { Busy } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
@@ -64,7 +64,10 @@ export function circumstancesOf(
   changes: readonly Change[],
 ): Omit<Observation, 'steps' | 'effects'> {
   const { state, settler } = instance.system;
-  const { durations, cursors, bookkeeping } = changeLog.noise;
+  const { durations, cursors } = changeLog.noise;
+  // A delayed message that only a fault causes is a retry. It is waited for, and what it then does is compared.
+  const retries = state.delayedTopics?.difference(new Set(tablesOf(learned.states.flat())));
+  const bookkeeping = new Set([...changeLog.noise.bookkeeping, ...(retries ?? [])]);
   const { followers } = masks.references;
   const webhooks = learned.seams.filter(({ from }) => from !== clients && instance.nodesOf(from) === 0).length;
   return {
@@ -92,7 +95,7 @@ export const failedTestOf = (
 export function seenIn(
   context: AttemptContext,
   attempt: Attempt,
-  { visit, played, overwritten, takeover }: Injected,
+  { visit, played, overwritten, takeover, deadLetters, hasOutlastedPolls }: Injected,
   { changes, check }: Reading,
   busy: Busy | undefined,
 ): Observation {
@@ -110,7 +113,7 @@ export function seenIn(
   return {
     ...circumstancesOf(context, learned, changes),
     steps: visit.steps,
-    failedTest: failedTestOf(learned, visit),
+    failedTest: hasOutlastedPolls ? undefined : failedTestOf(learned, visit),
     effects: [...effects, ...staying],
     ...(race &&
       orders && {
@@ -123,6 +126,7 @@ export function seenIn(
       }),
     ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
     ...(overwritten && { overwritten }),
+    ...(deadLetters && { deadLetters }),
     ...(takeover && context.load && { isOfTakeover: true }),
     ...(takeover?.hasOutwaitedPause && context.load && { hasOutwaitedPause: true }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,

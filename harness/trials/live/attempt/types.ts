@@ -137,7 +137,10 @@ export interface AttemptContext extends LearningContext {
   readonly lasting: Set<string>;
   /** Slow: a state has moved on by itself after a long calm. What lasts after one fault may then pass after another. */
   readonly recovery: { isSlow: boolean };
-  /** The queues whose held work has not come in the longest wait. All lanes share them. */
+  /**
+   * The queues whose held work has not come in the longest wait, and the callers that have not given up in it. All
+   * lanes share them.
+   */
   readonly outwaited: { has(queue: string): boolean; add(queue: string): void };
   readonly usualDelays: UsualDelays;
   /** By `watchKey`, the recorded endings that did so without ageing. To confirm one, it only has to come again. */

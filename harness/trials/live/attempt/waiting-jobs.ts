@@ -5,6 +5,7 @@
 
 import {
   type Change,
+  isDeadJob,
   isNewRecord,
   isWaiting,
   minus,
@@ -39,9 +40,10 @@ export async function makeDue(
   // A worker keeps such a job in memory until its time, and would then have it twice.
   if (jobs.some(({ cells }) => [...cells.keys()].some((column) => /\beta$/.test(column)))) return false;
   const ids = jobs.flatMap(({ key }) => key.match(/[\w-]{16,}/g) ?? []);
-  const rows = changes.filter(
-    (one) => jobs.includes(one) || (one.is === 'added' && ids.some((id) => one.key.includes(id))),
-  );
+  const rows = changes
+    .filter((one) => jobs.includes(one) || (one.is === 'added' && ids.some((id) => one.key.includes(id))))
+    // The time of a dead job only says when its queue deletes it.
+    .filter((one) => !isDeadJob(one));
   if ((await instance.system.state.age(rows.map((row) => ({ ...row, isJob: true })))) === 0) return false;
   const stores = jobs.filter((job) => sweepOf(job) === 'at a reconnect').map(storeOf);
   for (const store of new Set(stores)) await instance.disconnectWorkers(store);

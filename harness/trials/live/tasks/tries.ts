@@ -22,9 +22,6 @@ const ofAnotherLane: Fact<'untried'>['as'] = {
 
 const screening = { waitMs: 60_000, pollMs: 100 };
 
-const stillTrying = (caller: string): string =>
-  `it is untested what ${caller} does if it gives up, since it was still retrying after a horizon; if it ever does, raise --horizon`;
-
 /**
  * If the fault at a compensation has missed: for whom that request has come in this try. Retries for an earlier
  * customer may go on beside it, and don't count.
@@ -122,8 +119,6 @@ export class Tries {
     try {
       const outcome = yield* makeAmongSuspects(this.#lane, attempt, due.mayRepeat);
       await this.#planCompensations(attempt, outcome);
-      const caller = outcome.hasNotGivenUp && attempt.trial.planned[0]?.seam.from;
-      if (caller) recorder.notice(stillTrying(caller));
       this.#record(due, attempt, outcome, beganMs);
       if ((outcome.missed ?? outcome.mistake ?? outcome.finding) === undefined) this.#tellPassed(due.trial);
       if (compensationIn(attempt, outcome) === 'own') this.#rare.delete(due.trial);

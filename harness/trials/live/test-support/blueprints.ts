@@ -128,6 +128,8 @@ export interface Blueprint {
   readonly debitsWrongly?: true;
   /** Of a timer: it tries three times, which is enough for any single failure. */
   readonly givesUp?: true;
+  /** Of a timer: it gives up after so many tries. */
+  readonly triesMax?: number;
   /** Of a timer: it gives up when the provider responds with this status, and tries again after any other failure. */
   readonly givesUpAt?: number;
   /** Once an effect has failed, all later ones do, until a restart. Orders are still stored. */

@@ -76,6 +76,7 @@ export function createNetwork(time: Time, latencyMs: number): Network {
       forwardedAt,
       effect,
       isEmpty: sent?.isEmpty,
+      redelivery: request.redelivery,
       status,
       endedAt,
     };

@@ -329,12 +329,12 @@ export class Service {
     return work().catch(again).catch(again);
   }
 
-  async #untilDone(work: () => Promise<void>): Promise<void> {
-    const { retryMs = 1500, givesUpAt } = this.#shop;
+  async #untilDone(work: () => Promise<void>, tries = 1): Promise<void> {
+    const { retryMs = 1500, givesUpAt, triesMax } = this.#shop;
     await work().catch(async ({ cause }: Error) => {
-      if (givesUpAt !== undefined && cause === givesUpAt) return;
+      if (tries === triesMax || (givesUpAt !== undefined && cause === givesUpAt)) return;
       await this.#process.sleep(retryMs);
-      await this.#untilDone(work);
+      await this.#untilDone(work, tries + 1);
     });
   }
 

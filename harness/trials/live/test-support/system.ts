@@ -140,6 +140,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       primariesOf: (store) => (store === 'replica' ? ['db-1'] : []),
       survives: new Map([['db', 'a kill']]),
       foreign: new Map(),
+      delayedTopics: queues.delayedTopics,
     },
     isAttached: false,
     restartsSlowly: false,

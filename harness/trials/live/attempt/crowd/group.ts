@@ -36,6 +36,8 @@ export function groupKeyOf(
   if (point?.kind === 'begin' || isStaleFirst) return undefined;
   if (point !== undefined) return `pause ${point.job.role} ${point.job.requests.map((one) => one.name)}`;
   if (!['lost-response', 'lost-request', 'error'].includes(failure.name) || nemesis?.silenceMs) return undefined;
+  // Only alone can a customer's job be made due after each try.
+  if (kind.endsWithRetries) return undefined;
   // Those that last share their wait.
   return kind.lasts === undefined ? 'loss' : 'every try';
 }

@@ -75,6 +75,12 @@ it('calls a message stuck that keeps coming back, unless its broker will soon gi
   expect(await (await attempt(between(0, 5, { ...circling, deliveriesLeft: 9 }))).outwait()).toEqual(['moved', 5]);
 });
 
+it('counts no delivery that a lasting fault has caused', async () => {
+  const { work, outwait } = await attempt(between(0, 5, { ...message, deliveries: 27 }));
+  await work.forgetDeliveries();
+  expect(await outwait()).toEqual(['moved', 5]);
+});
+
 it('needs fewer deliveries in a queue where a message has circled, but not for a confirmation', async () => {
   const outwaited = new Set<string>();
   const after = async (deliveries: number, faults: string) =>
@@ -155,6 +161,16 @@ describe('a delayed message behind an ending that looks right', () => {
     ['is usual if it was there before the first fault', between(-1, 999, delayed), [false, 0, []]],
   ])('%s', async (_, heldAt, expected) => {
     expect(await (await attempt(heldAt)).outwaitRetries()).toEqual(expected);
+  });
+
+  it.each([
+    ['on another route', { key: 'publish later invoice' }, true],
+    ['with quite another delay', { delayMs: 30_000 }, true],
+    ['with about the same delay', { delayMs: 3_000_000 }, false],
+  ])('beside a usual one, %s, is waited for: %s', async (_, other, isAwaited) => {
+    const usual = { ...delayed, key: 'publish later reminder', delayMs: 3_600_000 };
+    const heldAt = (seconds: number) => [usual, ...between(0, 30, { ...usual, ...other })(seconds)];
+    expect(await (await attempt(heldAt)).outwaitRetries()).toEqual([isAwaited, isAwaited ? 30 : 0, []]);
   });
 
   it('is not hidden by that of an earlier trial', async () => {

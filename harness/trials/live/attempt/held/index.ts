@@ -55,6 +55,8 @@ export class HeldWork {
   readonly #earlier: ReadonlySet<string>;
   readonly #locks: Locks;
   readonly #madeDue = new Set<string>();
+  /** By message: the deliveries that a lasting fault has caused. */
+  readonly #underFault = new Map<string, number>();
   #rounds = 0;
   #waitedForReapersMs = 0;
   #firstWaitAt: number | undefined;
@@ -85,7 +87,7 @@ export class HeldWork {
   async makeDue({ changes, waiting }: InStores): Promise<boolean> {
     const { ages, instance } = this.#context;
     if (!ages || this.#faults === 'none' || this.#rounds >= roundsMax) return false;
-    const ofBrokers = await this.#ofBrokers();
+    const ofBrokers = await this.inBrokers();
     if (ofBrokers.some(this.#isCircling) || (this.#rounds > 0 && ofBrokers.length > 0 && (await this.#mayBeLocked())))
       return false;
     const isNew = (state: string): boolean => !this.#madeDue.has(state) && this.#madeDue.add(state).size > 0;
@@ -102,7 +104,7 @@ export class HeldWork {
 
   /** `moved`: some of it was delivered or freed, or is due now. So the stores need another horizon. */
   async outwait(first: InStores, look: () => Promise<InStores>): Promise<'moved' | AfterHolds> {
-    const ofBrokers = await this.#ofBrokers();
+    const ofBrokers = await this.inBrokers();
     const circling = ofBrokers.find(this.#isCircling);
     if (circling !== undefined && !(await this.#mayBeLocked())) {
       this.#context.outwaited.add(`circling ${circling.table}`);
@@ -110,7 +112,7 @@ export class HeldWork {
     }
     const awaited = [...ofBrokers, ...first.held].filter((one) => this.#isAwaited(one));
     const heldNow = async (): Promise<readonly Held[]> => [
-      ...(await this.#ofBrokers()),
+      ...(await this.inBrokers()),
       ...(first.held.length > 0 ? (await look()).held : []),
     ];
     if (awaited.length > 0 && (await this.#moves(awaited, heldNow))) return 'moved';
@@ -124,9 +126,9 @@ export class HeldWork {
 
   /** For an ending that looks right. Resolves with whether a message has come, so that the stores need another look. */
   async outwaitRetries(): Promise<boolean> {
-    const retries = (await this.#ofBrokers()).filter(({ due, isOfAny }) => due === 'later' && !isOfAny);
+    const retries = (await this.inBrokers()).filter(({ due, isOfAny }) => due === 'later' && !isOfAny);
     const awaited = retries.filter((one) => this.#isAwaited(one));
-    if (awaited.length > 0 && (await this.#moves(awaited, () => this.#ofBrokers()))) return true;
+    if (awaited.length > 0 && (await this.#moves(awaited, () => this.inBrokers()))) return true;
     const names = new Set(retries.map(({ table }) => `${table}/delayed`));
     const cause = this.#faults === 'none' ? 'a customer' : 'a fault';
     const questions = [...names].map((name) => ({
@@ -138,19 +140,23 @@ export class HeldWork {
   }
 
   async isAnyInBrokers(): Promise<boolean> {
-    return (await this.#ofBrokers()).length > 0;
+    return (await this.inBrokers()).length > 0;
   }
 
-  readonly #isCircling = ({
-    table,
-    deliveries: count = 0,
-    deliveriesLeft = Number.POSITIVE_INFINITY,
-  }: Held): boolean => {
+  /** While every try fails, a message rightly keeps coming back. Call it when such a fault ends. */
+  async forgetDeliveries(): Promise<void> {
+    for (const one of await this.inBrokers()) this.#underFault.set(rowOf(one), one.deliveries ?? 0);
+  }
+
+  readonly #isCircling = (one: Held): boolean => {
+    const { table, deliveriesLeft = Number.POSITIVE_INFINITY } = one;
+    const count = (one.deliveries ?? 0) - (this.#underFault.get(rowOf(one)) ?? 0);
     const isKnown = this.#faults === 'screened' && this.#context.outwaited.has(`circling ${table}`);
     return count > (isKnown ? deliveries.mostAgain : deliveries.most) && deliveriesLeft > deliveries.leftMost;
   };
 
-  async #ofBrokers(): Promise<readonly Held[]> {
+  /** Without what earlier customers have left, and what every customer leaves. */
+  async inBrokers(): Promise<readonly Held[]> {
     const all = (await this.#context.instance.system.state.held?.()) ?? [];
     return all.filter((one) => !this.#earlier.has(rowOf(one)) && !this.#context.usualDelays.has(one));
   }

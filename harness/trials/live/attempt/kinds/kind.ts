@@ -1,4 +1,5 @@
 import type { Ageing } from '../ageing.ts';
+import type { HeldWork } from '../held/index.ts';
 import type { Injected } from '../inject.ts';
 import type { Task } from '../task.ts';
 import type { Attempt, AttemptContext } from '../types.ts';
@@ -9,7 +10,7 @@ export interface AttemptKind {
   /** Asks for the attempts that must come before each trial of this kind. Returns why they had no effect. */
   leadIn?(context: AttemptContext, attempt: Attempt): Task<string | undefined>;
   /** Lets the customer make the journey. Every fault must be healed when it resolves. */
-  visit(context: AttemptContext, attempt: Attempt, ageing: Ageing): Promise<Injected>;
+  visit(context: AttemptContext, attempt: Attempt, ageing: Ageing, held: HeldWork): Promise<Injected>;
   /** Absent: the customer's reads are sent again after a trial. */
   readonly isReadBack?: false;
   /** Absent: the journey's check is asked again at the end of the exploration. */

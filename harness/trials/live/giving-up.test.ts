@@ -1,0 +1,79 @@
+/** The trials in which every try fails, through the real scheduler on a simulated shop. */
+import { describe, expect, it } from 'vitest';
+import { questionsOf } from '../../../core/evidence/exploration.ts';
+import { cases } from '../../../tests/test-support/cases.ts';
+import { everyTryTrialsAt } from '../../plan/index.ts';
+import { type Blueprint, plainShop } from './test-support/blueprints.ts';
+import { exploreSimulated, type Simulation, teamRulings } from './test-support/index.ts';
+import { simulatedLoad } from './test-support/load.ts';
+
+async function givingUp(given: Partial<Blueprint>, simulation: Simulation = {}) {
+  const load = simulatedLoad({ groupSize: 6, seed: 1 });
+  const plan: typeof load.plan = ({ journeys, instance }) =>
+    ['lost-request', 'lost-response']
+      .flatMap((nemesis) =>
+        journeys.flatMap(({ name, seams }) => everyTryTrialsAt(nemesis, name, seams, instance.nodesOf)),
+      )
+      .map((trial) => ({ ...trial, tier: 'reduced' }));
+  /** By trial: how many of its tries have failed. */
+  const hits: number[] = [];
+  const system: Simulation['system'] = (simulated) => ({
+    ...simulated,
+    arm(...aimed) {
+      const armed = simulated.arm(...aimed);
+      const at = hits.push(0) - 1;
+      return { ...armed, heal: () => armed.heal().finally(() => hits.splice(at, 1, armed.fault.hits)) };
+    },
+  });
+  const shop = { ...plainShop, handOver: 'timer', ...given } as const;
+  const run = await exploreSimulated(shop, { load: { ...load, plan, reaperMs: 300_000 }, system, ...simulation });
+  return { ...run, hits, questions: questionsOf(run).map(({ name }) => name) };
+}
+
+const atCharge = { only: ['/charges'] };
+const question = 'api retries POST /charges';
+
+it.each(cases(20))('finds the loss behind the last try, however many horizons that takes (seed %i)', async (seed) => {
+  const [triesMax, retryMs] = [2 + (seed % 25), 200 + ((seed * 997) % 3500)];
+  const { verdict, hits, questions, endings } = await givingUp(
+    { triesMax, retryMs },
+    { only: ['lost-requests api>pay'] },
+  );
+  expect([verdict, endings[0]?.kind, hits[0], questions]).toEqual(['invalid', 'lost', triesMax, []]);
+});
+
+it('takes a caller for endless after 27 tries, and needs only six in its next trial', async () => {
+  const { verdict, hits } = await givingUp({ retryMs: 500 }, atCharge);
+  expect([verdict, hits]).toEqual(['valid', [27, 6]]);
+});
+
+it('does not take a tight loop for endless before a horizon has passed', async () => {
+  const { verdict } = await givingUp({ retryMs: 20, triesMax: 100 }, { only: ['lost-requests api>pay'] });
+  expect(verdict).toBe('invalid');
+});
+
+it('loses every try of the write of a message that keeps coming back, and does not call it stuck', async () => {
+  const { verdict, hits } = await givingUp({ handOver: 'outbox', effect: 'invoice' }, { only: ['INSERT invoices'] });
+  expect([verdict, hits]).toEqual(['valid', [27]]);
+});
+
+describe.each([
+  ['tries again only after the fault has ended', { retryMs: 10_000 }],
+  ['tries too slowly to come to an end', { retryMs: 20_000, horizonMs: 25_000 }],
+])('a caller that %s', (_, shop) => {
+  it('is a question', async () => {
+    const { verdict, questions } = await givingUp(shop, atCharge);
+    expect([verdict, questions]).toEqual(['unknown', [question]]);
+  });
+
+  it('is settled by the accept file, and then not waited for', async () => {
+    const rulings = { ...teamRulings, isIgnored: (name: string) => name === question };
+    const { questions, hits } = await givingUp(shop, { ...atCharge, rulings });
+    expect([questions, hits[0]]).toEqual([[], 1 + Number('horizonMs' in shop)]);
+  });
+});
+
+it('asks nothing if a caller gives up, and only the customer sends that request again', async () => {
+  const { verdict, questions } = await givingUp({ handOver: 'sweeper', hasRetry: true }, atCharge);
+  expect([verdict, questions]).toEqual(['valid', []]);
+});

@@ -1,0 +1,2 @@
+ignore:
+  jobs.attempts: it only counts tries
