@@ -108,6 +108,7 @@ describe('a loss', () => {
   it.each([
     ['only rows that are ten minutes old', { abandonedAfterMs: 600_000 }],
     ['only rows of the last ten minutes', { looksBackMs: 600_000 }],
+    ['none until a lease is over, and has just missed its end', { sweepMs: 90_000, leaseMs: 120_000 }],
   ])('is repaired by a slow sweeper that takes %s', async (_, own) => {
     const { verdict, summary } = await run({ ...sweeping, sweepMs: 110_000, ...own }, alone());
     expect(verdict, summary).toBe('valid');

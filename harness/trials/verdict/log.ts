@@ -198,8 +198,8 @@ interface Kinds {
     /** If that attempt had ended wrong: whether its customer has all its effects now. */
     readonly isRight?: boolean;
   };
-  /** The system has a lease or a period that is longer than the horizon. */
-  timer: { readonly ms: number };
+  /** The system's longest lease and period together take longer than the horizon. */
+  timer: { readonly ms: number; readonly leaseMs: number };
   /** Left alone, the system has put this ending right after so long. */
   repaired: { readonly trial: string; readonly ending: string; readonly summary: string; readonly ms: number };
   /** The suspects of these trials have shared a wait. Of those in `alone`, no shared wait can tell anything. */

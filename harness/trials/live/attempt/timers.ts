@@ -11,6 +11,8 @@ import type { AttemptContext } from './types.ts';
 /** A time that lies further ahead is more likely the end of a session or of a code, and repairs nothing. */
 const leaseMsMax = defaults.timersMs;
 
+const unseenPeriodMs = 120_000;
+
 /** Writes them into the log. Resolves with how long an absence must last. */
 export async function seeTimers(context: AttemptContext): Promise<number> {
   const { instance, journeys, recorder } = context;
@@ -19,10 +21,14 @@ export async function seeTimers(context: AttemptContext): Promise<number> {
   const ofCustomers = seams.flatMap(({ record, isPoll }) =>
     record === undefined || isPoll ? [] : activity.background.signatureOf(record),
   );
-  // A reaper may have come just before the lease ends.
-  const ms = Math.ceil((await leaseMsIn(context)) + instance.periods.longestMs(new Set(ofCustomers)));
-  if (ms > maxOf([horizonMs, ...entriesOf(recorder.log, 'timer').map((one) => one.ms)]))
-    recorder.add({ is: 'timer', ms });
+  const earlier = entriesOf(recorder.log, 'timer');
+  const leaseMs = Math.ceil(maxOf([await leaseMsIn(context), ...earlier.map((one) => one.leaseMs)]));
+  // A reaper may have come just before the lease ends. Unless the user has stated a time, it may be too slow to be
+  // known.
+  const isUnstated = entriesOf(recorder.log, 'began')[0]?.settings.timersMs === defaults.timersMs;
+  const unseenMs = isUnstated && leaseMs > defaults.timersMs - unseenPeriodMs ? unseenPeriodMs : 0;
+  const ms = leaseMs + Math.ceil(Math.max(unseenMs, instance.periods.longestMs(new Set(ofCustomers))));
+  if (ms > maxOf([horizonMs, ...earlier.map((one) => one.ms)])) recorder.add({ is: 'timer', ms, leaseMs });
   return timersMsIn(recorder.log);
 }
 
