@@ -59,7 +59,13 @@ export interface TargetProbe {
   /** What the baseline has shown. Present only if a nemesis of the run needs it. */
   readonly backgroundWork?: BackgroundWork;
   /** What the links have carried so far, and when that was as usual. Present under load. */
-  readonly traffic?: { load(): LinkLoad; usual(): Seconds | undefined; roleOf(node: string): string };
+  readonly traffic?: {
+    load(): LinkLoad;
+    usual(): Seconds | undefined;
+    roleOf(node: string): string;
+    /** Lets as many customers come as a storm needs, until then. */
+    surge?(until: Promise<void>): void;
+  };
 }
 
 /** The functions reject if the system doesn't allow the change in time. */

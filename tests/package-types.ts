@@ -197,6 +197,7 @@ export const traffic: Fields<TrafficRecord> = {
     attempt: 1,
     round: 1,
     requestDigest: '',
+    failedBodyDigest: '',
     responseDigest: '',
     status: 200,
     problem: 'fenced',

@@ -5,7 +5,7 @@
  */
 
 import { type FaultOf, isFault, type RunEvidence } from '../../core/evidence/index.ts';
-import { amplificationOf, isInner, type LinkLoad, type Seconds, sumIn } from '../../core/evidence/link-load.ts';
+import { answeredOn, expectedOn, isInner, type LinkLoad, type Seconds, sumIn } from '../../core/evidence/link-load.ts';
 import { isDrawn } from '../../core/evidence/pairs.ts';
 import {
   areServedIn,
@@ -22,15 +22,8 @@ import { defined } from '../../core/util/defined.ts';
 import type { Checker } from '../checker.ts';
 import { collectFindings, invalidResult, resultMaker } from '../evidence/index.ts';
 import { starvationIn } from '../starvation.ts';
-import {
-  type Amplified,
-  amplifiedInWords,
-  factorInWords,
-  failuresPerSecond,
-  isSparse,
-  worstLinkOf,
-  worstWindowOf,
-} from './measure.ts';
+import { judgeBound } from './bound.ts';
+import { type Amplified, amplifiedInWords, factorInWords, worstLinkOf, worstWindowsOf } from './measure.ts';
 import { passedInWords } from './passed.ts';
 
 export { allPassed } from './passed.ts';
@@ -43,10 +36,8 @@ const usualFix = 'The usual fix is to retry in one layer only, with exponential 
 const stillAmplified = { seconds: 5, factor: 2 };
 /** The end of the load may cut off the customers of this many last seconds. */
 const cutOffSeconds = 8;
-/** A storm that is repeated with more customers leaves a backlog that a sound system may need longer for. */
-const raisedLeast = 2.5;
-/** A driver may repeat a request at once on each of a few connections. */
-const inRowLeast = 5;
+/** A link that carries so many times its usual requests is working off a backlog. */
+const backlogLeast = 1.25;
 
 export const storms: Checker = {
   name: 'storms',
@@ -59,10 +50,12 @@ export const storms: Checker = {
 
 interface JudgedStorm {
   readonly fault: FaultOf<typeof storm>;
+  /** Those who came while the callee failed. */
+  readonly customers: number;
   readonly worst: Amplified | undefined;
   /** Seconds after the failure. */
   readonly recovery?: number;
-  /** Its factor is too high, but comes from so few requests that it may not grow with the load. */
+  /** See `Bound`. */
   readonly needsMoreLoad?: true;
   readonly violations: readonly { readonly clause: (typeof clauses)[number]; readonly summary: string }[];
   readonly doubts: readonly string[];
@@ -116,26 +109,28 @@ function checkStorms(evidence: RunEvidence): CheckResult {
 
 function judge(fault: JudgedStorm['fault'], load: LinkLoad, evidence: RunEvidence): JudgedStorm {
   const { facts, proofs } = fault;
-  const worst = worstWindowOf(facts, load, evidence);
-  if (worst === undefined || !proofs.every(({ holds }) => holds))
+  const customers = sumIn(load.customers.arrived, facts.failing);
+  const bound = judgeBound(facts, worstWindowsOf(facts, load, evidence), load, evidence);
+  if (bound === undefined || !proofs.every(({ holds }) => holds))
     return {
       fault,
+      customers,
       worst: undefined,
       violations: [],
       doubts: [`No request that can be read met ${stormInWords(facts)}`],
     };
   // Customers count by their arrival, so only the fault itself knows whether they were served in time.
   const at = facts.hasRecovered ? recoveredAt(facts, facts.watchedUntil, load) : undefined;
-  const bound = judgeBound(facts, worst, load, evidence);
-  const loop = typeof bound === 'object' ? undefined : loopWithoutBackOff(facts, load);
-  const found = [
-    loop?.violation ?? bound,
+  const { worst, violation, doubt, needsMoreLoad } = bound;
+  const found: readonly Found[] = [
+    violation === undefined ? doubt : { clause: 'amplified', summary: violation },
     at === undefined ? judgeOutage(fault, load, evidence) : judgeRelapse(facts, load, evidence),
   ];
   return {
     fault,
-    worst: loop?.worst ?? worst,
-    ...(typeof bound === 'string' && !loop && { needsMoreLoad: true }),
+    customers,
+    worst,
+    ...defined({ needsMoreLoad }),
     ...(at !== undefined && { recovery: at - facts.failing.to }),
     violations: found.filter((one) => typeof one === 'object'),
     doubts: found.filter((one) => typeof one === 'string'),
@@ -144,37 +139,6 @@ function judge(fault: JudgedStorm['fault'], load: LinkLoad, evidence: RunEvidenc
 
 /** A text is a doubt. */
 type Found = JudgedStorm['violations'][number] | string | undefined;
-
-function judgeBound(facts: StormFacts, worst: Amplified, load: LinkLoad, evidence: RunEvidence): Found {
-  const { link, factor, span } = worst;
-  if (factor <= facts.max) return undefined;
-  const words = amplifiedInWords(worst, facts.usual, load);
-  if (isSparse(worst, facts.max, evidence))
-    return `${words}, but that is only ${factorInWords(failuresPerSecond(worst))} a second, and may not grow with the load; raise --rate`;
-  return {
-    clause: 'amplified',
-    summary: `${words}. That was on ${link.from} → ${link.to}, ${worst.isBurst ? `for ${span.to - span.from} s ` : ''}under ${stormInWords(facts)}; at most ${facts.max} times are allowed (retry-storm:max).`,
-  };
-}
-
-/**
- * A client that tries `max` times at once is within the limit, until a layer above it tries again. A budget or a small
- * pool may keep that product out of the link's total, and a slow machine does too.
- */
-function loopWithoutBackOff(
-  facts: StormFacts,
-  load: LinkLoad,
-): { readonly worst: Amplified; readonly violation: Found } | undefined {
-  const { loops, max, failing, usual } = facts;
-  for (const link of load.links.filter(isInner)) {
-    const { request, inRow = 0, tries = 0 } = loops?.[`${link.from}->${link.to}`]?.withoutPause ?? {};
-    if (inRow < Math.max(max, inRowLeast) || tries <= max) continue;
-    const summary = `${link.from} sent one ${request} ${tries} times, ${inRow} of them in a row without a pause. That was on ${link.from} → ${link.to}, under ${stormInWords(facts)}; at most ${max} tries are allowed without a back-off (retry-storm:max).`;
-    const factor = amplificationOf(link, load, usual, failing);
-    return { worst: { link, span: failing, factor }, violation: { clause: 'amplified', summary } };
-  }
-  return undefined;
-}
 
 /** Retries with a long delay can bring a system down again after the last storm. */
 function judgeRelapse(facts: StormFacts, load: LinkLoad, { faults }: RunEvidence): Found {
@@ -208,8 +172,11 @@ function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faul
   );
   if (other !== undefined) return `${outage}, but ${other.id} came in between`;
   const rateIn = (span: Seconds): number => sumIn(load.customers.arrived, span) / (span.to - span.from);
-  if (rateIn(failing) > raisedLeast * rateIn(usual))
-    return `${outage}, but far more than usual had come during the storm`;
+  const drains = load.links.some(
+    (link) => isInner(link) && answeredOn(link, last) > backlogLeast * expectedOn(link, load, usual, last),
+  );
+  if (drains && rateIn(failing) > backlogLeast * rateIn(usual))
+    return `${outage}, but more than usual had come during the storm, and their backlog was still draining`;
   const worst = worstLinkOf({ ...facts, failing: last, watchedUntil: last.to }, load);
   if (worst !== undefined && worst.factor >= stillAmplified.factor)
     return {
@@ -222,14 +189,14 @@ function judgeOutage({ id, facts }: JudgedStorm['fault'], load: LinkLoad, { faul
   return { clause: 'no-recovery', summary: `The system did not recover: ${outage}.` };
 }
 
-function inWords({ fault, worst, recovery }: JudgedStorm): string {
+function inWords({ fault, customers, worst, recovery }: JudgedStorm): string {
   const most =
     worst && `${worst.link.from} → ${worst.link.to} had ${factorInWords(worst.factor)} times its usual requests`;
-  return `under ${stormInWords(fault.facts)}, ${most ?? 'nothing was measured'}; ${recovery === undefined ? 'no recovery was seen' : `recovered after ${recovery} s`}`;
+  return counted`under ${stormInWords(fault.facts)} with ${customers} customer[s], ${most ?? 'nothing was measured'}; ${recovery === undefined ? 'no recovery was seen' : `recovered after ${recovery} s`}`;
 }
 
 function dataOf(
-  { fault, worst, recovery, needsMoreLoad }: JudgedStorm,
+  { fault, customers, worst, recovery, needsMoreLoad }: JudgedStorm,
   perSecond: number,
 ): NonNullable<Evidence['data']> {
   const link = worst && { from: worst.link.from, to: worst.link.to, factor: Number(worst.factor.toFixed(2)) };
@@ -237,6 +204,7 @@ function dataOf(
     fault: fault.id,
     atMs: fault.startedAt / 1e6 + 1,
     callee: fault.facts.callee,
+    customers,
     customersPerSecond: perSecond,
     ...link,
     max: fault.facts.max,

@@ -3,11 +3,13 @@
  */
 import { z } from 'zod';
 import type { CheckResult, Evidence } from '../../core/history/index.ts';
+import { counted } from '../../core/util/counted.ts';
 import { factorInWords } from './measure.ts';
 
 /** The `data` of its evidence. */
 const passedStorm = z.object({
   callee: z.string(),
+  customers: z.number().optional(),
   customersPerSecond: z.number(),
   from: z.string(),
   to: z.string(),
@@ -24,7 +26,10 @@ export function passedInWords(storms: readonly Evidence['data'][]): string | und
   const callees = [...new Set(all.map(({ callee }) => callee))].join(', ');
   const rate = Math.min(...all.map(({ customersPerSecond }) => customersPerSecond));
   const slowest = Math.max(1, ...all.map(({ recoverySeconds }) => recoverySeconds));
-  return `With ${callees} failing at ${rate} ${rate === 1 ? 'customer' : 'customers'} a second, no link got more than ${factorInWords(worst.factor)} times its usual requests (${worst.from} → ${worst.to}; ${worst.max} are allowed), and customers were served again within ${slowest} s`;
+  const fewest = Math.min(...all.map(({ customers = 0 }) => customers));
+  const load = fewest > 0 ? counted`for ${fewest} customer[s] or more` : counted`at ${rate} customer[s] a second`;
+  const allowed = worst.factor > worst.max ? 'from one layer of retries' : `${worst.max} are allowed`;
+  return `With ${callees} failing ${load}, no link got more than ${factorInWords(worst.factor)} times its usual requests (${worst.from} → ${worst.to}; ${allowed}), and customers were served again within ${slowest} s`;
 }
 
 /** `shown` keeps its evidence, and gets the sentence for all. */

@@ -78,7 +78,9 @@ it.each([
   ],
 ])('passes %s, but not the same load without that reason', async (_, link, reason) => {
   const loops = { 'api->rates': { cutConnections: 0, cutReads: 0, headOfLine: [], ...reason } };
-  expect([(await check([link], { loops })).verdict, (await check([link])).verdict]).toEqual(['valid', 'invalid']);
+  const strict = { oneLayerMax: 5 };
+  const results = [await check([link], { ...strict, loops }), await check([link], strict)];
+  expect(results.map(({ verdict }) => verdict)).toEqual(['valid', 'invalid']);
 });
 
 it.each([
@@ -91,9 +93,66 @@ it.each([
   expect((await check([linkOf('api', 'rates', 2)], { loops })).verdict).toBe(expected);
 });
 
-it('sees no outage in the backlog of a storm with many more customers', async () => {
+it('sees no outage in the backlog of a storm with more customers, as long as that drains', async () => {
   const down = { served: phases(4, 0, 0), hasRecovered: false };
-  const links = [linkOf('api', 'rates', 1)];
-  const verdicts = [await check(links, down), await check(links, { ...down, arrived: phases(4, 12, 4) })];
-  expect(verdicts.map(({ verdict }) => verdict)).toEqual(['invalid', 'unknown']);
+  const surge = { ...down, arrived: phases(4, 12, 4) };
+  const draining = [{ ...linkOf('api', 'rates', 1), requests: phases(4, 4, 8) }];
+  const results = [
+    await check(draining, down),
+    await check(draining, surge),
+    await check([linkOf('api', 'rates', 1, 1)], surge),
+  ];
+  expect(results.map(({ verdict }) => verdict)).toEqual(['invalid', 'unknown', 'invalid']);
+});
+
+const plain = { cutConnections: 0, cutReads: 0, headOfLine: [] };
+
+it.each([
+  ['one layer with a back-off', 10, { tries: 10, isNested: false, hasSlowedDown: false }, 'valid'],
+  ['a back-off that starts over', 9, { tries: 9, isNested: true, hasSlowedDown: false }, 'invalid'],
+  ['short pauses without an end', 16, { tries: 16, isNested: false, hasSlowedDown: false }, 'invalid'],
+  ['a loop that the machine slows down', 9, { tries: 28, isNested: false, hasSlowedDown: false }, 'invalid'],
+  ['a back-off without an end', 16, { tries: 16, isNested: false, hasSlowedDown: true }, 'valid'],
+  ['tries that no request explains', 11, { tries: 6, isNested: false, hasSlowedDown: false }, 'unknown'],
+  ['requests that are all alike', 9, undefined, 'unknown'],
+])('judges %s in one service', async (_, tries, backOff, expected) => {
+  const loops = { 'api->rates': { ...plain, ...(backOff && { backOff }) } };
+  expect((await check([linkOf('api', 'rates', tries)], { loops })).verdict).toBe(expected);
+});
+
+const connecting = (from: string, ...counts: number[]) => ({ ...failing(), from, failedConnects: during(...counts) });
+const driver = connecting('api', ...Array(8).fill(44));
+
+it('passes a driver that connects eleven times, shows that, and still heeds a limit that the user has set', async () => {
+  expect(await check([driver])).toMatchObject({
+    verdict: 'valid',
+    summary: expect.stringMatching(/for 32 customers .* 11 times .* from one layer/),
+  });
+  expect((await check([driver], { max: 8, oneLayerMax: 8 })).verdict).toBe('invalid');
+});
+
+it('does not take a loop on a starved machine for that driver', async () => {
+  const cpu = [{ from: 0, to: 60e9, others: 0.9, steal: 0, waited: 0.9, stalled: 0 }];
+  const result = await storms.check({ ...stormOver([driver]), cpu }, { timeMs: Infinity, memoryBytes: Infinity });
+  expect(result.verdict).toBe('unknown');
+});
+
+it('lets no busier link hide two layers of three tries', async () => {
+  const links = [{ ...driver, from: 'shop' }, linkOf('shop', 'pricing', 3), linkOf('pricing', 'rates', 9)];
+  expect((await check(links)).summary).toContain('shop tries 3 times, and pricing 3 times for each');
+});
+
+it.each([
+  ['a loop that begins late', [0, 0, 0, 0, 0, 50, 50, 50], 'invalid'],
+  ['a back-off that begins quickly', [60, 30, 10, 6, 3, 3, 3, 3], 'valid'],
+])('judges %s in a busy worker that no work reaches', async (_, counts, expected) => {
+  const worker = {
+    ...connecting('worker', ...counts),
+    requests: phases(12, 0, 12),
+    perCustomer: 3,
+    bringsWork: true as const,
+  };
+  expect((await check([worker], { loops: { 'worker->rates': { ...plain, cutConnections: 3 } } })).verdict).toBe(
+    expected,
+  );
 });

@@ -32,6 +32,7 @@ export function stormOver(
     callee: 'rates',
     how: 'fail',
     max: 5,
+    oneLayerMax: 12,
     usual: { from: 0, to: 10 },
     failing: { from: 10, to: 18 },
     deadline: 48,
@@ -40,6 +41,14 @@ export function stormOver(
     planned: ['errors of rates'],
     ...given,
   };
+  // Customers reach each caller that nothing else calls, except for a worker.
+  const fronts = links.filter(
+    ({ from }) => !['client', 'worker'].includes(from) && !links.some(({ to }) => to === from),
+  );
+  const steps = [...new Set(fronts.map(({ from }) => from))].map((from) => ({
+    ...linkOf('client', from, 1),
+    requests: arrived,
+  }));
   const proofs = [{ claim: 'requests to rates failed', holds: true }];
   return evidenceOf({
     revision,
@@ -55,6 +64,6 @@ export function stormOver(
         facts,
       },
     ],
-    linkLoad: { customers: { arrived, served }, links },
+    linkLoad: { customers: { arrived, served }, links: [...steps, ...links] },
   });
 }

@@ -16,6 +16,8 @@ export interface RoleLink {
   readonly broken: PerSecond;
   /** How many requests a single customer causes, if the run has learned that. */
   readonly perCustomer?: number;
+  /** The caller gets its work over it, by a delivery or a poll. */
+  readonly bringsWork?: true;
   /** It begins at a stand-in, so the harness sends its requests. */
   readonly isWebhook?: true;
 }
@@ -35,6 +37,9 @@ export interface Seconds {
 
 export const sumIn = (counts: PerSecond, { from, to }: Seconds): number =>
   counts.slice(from, to).reduce((sum, one) => sum + one, 0);
+
+export const answeredOn = ({ requests, failed }: RoleLink, span: Seconds): number =>
+  sumIn(requests, span) - sumIn(failed, span);
 
 /** The system sends its requests, and not the harness. */
 export const isInner = ({ from, isWebhook }: RoleLink): boolean => from !== 'client' && isWebhook !== true;

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { type FactsOf, faultKind } from './faults.ts';
-import { expectedOn, isInner, type LinkLoad, type RoleLink, type Seconds, sumIn } from './link-load.ts';
+import { answeredOn, expectedOn, isInner, type LinkLoad, type RoleLink, type Seconds, sumIn } from './link-load.ts';
 import type { TrafficRecord } from './traffic.ts';
 
 /** In the `faults` of each request that it hits. */
@@ -21,7 +21,19 @@ const loops = z.object({
   headOfLine: z.array(z.int()),
   /** One job has sent this request so often `inRow` without a pause, and had so many `tries` in all. */
   withoutPause: z.object({ request: z.string(), inRow: z.int(), tries: z.int() }).optional(),
+  /**
+   * Several requests have had so many `tries`. `isNested`: their pauses start over. `hasSlowedDown`: those have grown
+   * to a second or more.
+   */
+  backOff: z.object({ tries: z.int(), isNested: z.boolean(), hasSlowedDown: z.boolean() }).optional(),
 });
+
+export type Loops = z.infer<typeof loops>;
+
+/** The most generous clients retry ten times by default, as those of Temporal, DynamoDB and redis-py do. */
+export const oneLayerTriesMax = 12;
+/** Fewer would not show how a caller backs off, nor fill a pool. */
+export const stormCustomers = 30;
 
 export const storm = faultKind(
   'retry-storm',
@@ -31,6 +43,8 @@ export const storm = faultKind(
     how: z.enum(['fail', 'stall']),
     /** The highest amplification that is allowed. */
     max: z.number(),
+    /** The same for a single layer of retries. Absent: the run has judged all links by `max` alone. */
+    oneLayerMax: z.number().optional(),
     usual: seconds,
     failing: seconds,
     /** The second by which customers must be served again, and that until which the fault has watched. */
@@ -63,9 +77,6 @@ export function sampleFrom(from: number, until: number, { customers }: LinkLoad)
 
 export const areServedIn = (span: Seconds, { customers: { arrived, served } }: LinkLoad): boolean =>
   sumIn(served, span) >= recoveredShare * sumIn(arrived, span);
-
-const answeredOn = ({ requests, failed }: RoleLink, span: Seconds): number =>
-  sumIn(requests, span) - sumIn(failed, span);
 
 /**
  * The first second after the failure from which customers are served as before, links fail no more than before, and the

@@ -147,6 +147,10 @@ export interface TrafficRecord extends RequestFacts {
    * body.
    */
   readonly requestDigest?: string;
+  /**
+   * The same of a call by HTTP/2 that a fault has failed. A compressed one shows no id, so only this tells its tries.
+   */
+  readonly failedBodyDigest?: string;
   /** A digest of the response body, so that two responses can be compared. */
   readonly responseDigest?: string;
   /** Absent if the proxy received no complete response headers. */

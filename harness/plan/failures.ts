@@ -322,3 +322,17 @@ export const everyTryKinds: readonly FailureKind[] = [
     inWords: ({ request }) => `every try of ${request} is lost`,
   },
 ];
+
+/** What a storm does to the tries of one customer. A caller may undo its work after a 503, and not after a reset. */
+export function stormKindAt({ view }: SeenSeam, isStall: boolean): FailureKind {
+  if (isStall)
+    return {
+      name: 'silence',
+      failure: { name: 'lost-response', how: 'silence' },
+      ...everyTry,
+      inWords: ({ request }) => `no try of ${request} gets a response`,
+    };
+  const failure =
+    view?.protocol === 'http1' ? ({ name: 'error', status: 503 } as const) : ({ name: 'lost-request' } as const);
+  return { name: 'error', failure, ...everyTry, inWords: ({ request }) => `every try of ${request} fails` };
+}

@@ -3,7 +3,7 @@
 export { occurrencesAt } from './aim.ts';
 export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
-export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode } from './failures.ts';
+export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode, stormKindAt } from './failures.ts';
 export { pausePointsIn, questionOnSecondNode, type RankedPoint } from './jobs.ts';
 export { callAround, seamsWhileServing, unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';

@@ -9,6 +9,7 @@ import { type FaultRecord, factsOf } from '../../core/evidence/index.ts';
 import { isInner, lengthOf, sumIn } from '../../core/evidence/link-load.ts';
 import {
   hasFailed,
+  oneLayerTriesMax,
   recoveredAt,
   type StormFacts,
   sampleLeast,
@@ -21,7 +22,8 @@ import { readOptions } from '../options.ts';
 import { NoLeader } from '../targets.ts';
 import { cutConnections, failCallee, failureOf } from './fail-callee.ts';
 import { isStillGrowing, watchFirstCustomers } from './length.ts';
-import { type Failed, loopsOf } from './loops.ts';
+import { loopsOf } from './loops.ts';
+import type { Failed } from './tries.ts';
 
 export { failCallee, unavailable } from './fail-callee.ts';
 
@@ -34,7 +36,7 @@ export const stormOptions = {
       'stall (requests hang) or fail (503, or a reset); usual is both in turn, or a stall for a target with `retries`',
   },
   to: { default: '', description: 'the role or stand-in that fails; each callee in turn if empty' },
-  max: { default: 5, description: 'how many times its usual requests a link may get' },
+  max: { default: 5, description: 'how many times its usual requests a link may get; by default, one layer gets 12' },
 } as const;
 
 /** For a system that recovers at once to show it, and for one that needs a little longer. */
@@ -116,13 +118,14 @@ async function inject(
   if (traffic === undefined || usual === undefined || callee === '')
     throw new NoLeader('no service has called another, a store or a stand-in before the faults');
   const [how = 'fail'] = waysOf(way);
+  const oneLayerMax = max === stormOptions.max.default ? oneLayerTriesMax : max;
   const second = (): number => Math.floor(context.now() / 1e9);
   const untilSecond = (at: number): Promise<void> =>
     context.sleep(1000 * at - context.now() / 1e6, signal).catch(() => undefined);
 
   const apartSeconds = lengthOf(usual) / Math.max(1, sumIn(traffic.load().customers.arrived, usual));
   const isUsualLength = durationMs === stormOptions.durationMs.default;
-  const leastSeconds = isUsualLength ? arrivalsLeast * apartSeconds : 0;
+  const leastSeconds = isUsualLength && traffic.surge === undefined ? arrivalsLeast * apartSeconds : 0;
   // Links are counted by whole seconds.
   const failing = { from: second() + 1, to: second() + 1 + Math.ceil(Math.max(durationMs / 1000, leastSeconds)) };
   await untilSecond(failing.from);
@@ -135,9 +138,10 @@ async function inject(
   const mayGoOn = (): boolean => how === 'fail' && isUsualLength && !signal.aborted && first.areUnanswered;
   const until = (async () => {
     await untilSecond(failing.to);
-    while (mayGoOn() && isStillGrowing({ callee, usual, failing, max }, traffic.load()))
+    while (mayGoOn() && isStillGrowing({ callee, usual, failing, oneLayerMax }, traffic.load()))
       await untilSecond(++failing.to);
   })().finally(first.stop);
+  traffic.surge?.(until);
   const failed: Failed[] = [];
   const stopListening = context.plane.onTraffic((record) => {
     if (record.purpose !== 'setup' && hasFailed(record)) failed.push(record);
@@ -171,12 +175,14 @@ async function inject(
   const lastSecond = watched.deadline + Math.max(lastCustomersSeconds, (sampleLeast.customers + 1) * apartSeconds);
   while (!signal.aborted && !hasRecovered() && second() < lastSecond) await untilSecond(second() + 1);
   const planned = String(fault.options['planned'] ?? stormInWords({ callee, how })).split(', ');
-  const loops = loopsOf(failed, cut, cutAt, traffic.roleOf);
+  const customers = sumIn(traffic.load().customers.arrived, failing);
+  const loops = loopsOf(failed, cut, { cutAt, healedAt, customers }, traffic.roleOf);
   return {
     ...recorder.close(storm, {
       ...watched,
       how,
       max,
+      oneLayerMax,
       planned,
       loops,
       watchedUntil: second(),

@@ -1,26 +1,18 @@
 /** What the counts of a link can't tell: which of its failures come from loops whose pace the load doesn't change. */
 
 import type { EdgeName } from '../../core/contracts/links.ts';
-import type { TrafficRecord } from '../../core/evidence/index.ts';
 import type { StormFacts } from '../../core/evidence/storm.ts';
-import { defined } from '../../core/util/defined.ts';
 import { clients } from '../select-links.ts';
-
-export type Failed = Pick<TrafficRecord, 'from' | 'to' | 'receivedAt' | 'idempotencyKey' | 'journeys'> &
-  Partial<Pick<TrafficRecord, 'name' | 'path' | 'requestDigest' | 'endedAt'>>;
+import { type Failed, jobOf, type Outage, triesIn } from './tries.ts';
 
 /** A loop that is faster has no back-off worth the name. */
 const pacedPerSecondMax = 10;
-/** A caller on a slow machine needs so long to notice an error, and to send again. */
-const noPauseNs = 50e6;
-
-const jobOf = ({ idempotencyKey, journeys }: Failed): string | undefined => journeys?.[0] ?? idempotencyKey;
 
 /** `cut`: one entry for each connection that the storm has cut at `cutAt`. */
 export function loopsOf(
   failed: readonly Failed[],
   cut: readonly EdgeName[],
-  cutAt: number,
+  { cutAt, ...outage }: Omit<Outage, 'ofCustomers'> & { readonly cutAt: number },
   roleOf: (node: string) => string,
 ): NonNullable<StormFacts['loops']> {
   const nameOf = ({ from, to }: EdgeName): string => `${roleOf(from)}->${roleOf(to)}`;
@@ -32,7 +24,7 @@ export function loopsOf(
         cutConnections: cut.filter((one) => nameOf(one) === name).length,
         cutReads: own.filter((one) => one.receivedAt < cutAt && jobOf(one) === undefined).length,
         headOfLine: headOfLineIn(own),
-        ...defined({ withoutPause: withoutPauseIn(own, ofCustomers) }),
+        ...(own[0]?.from !== clients && triesIn(own, { ...outage, ofCustomers })),
       };
       return [name, loops];
     }),
@@ -56,29 +48,4 @@ function headOfLineIn(failed: readonly Failed[]): number[] {
     const isPaced = perSecond.length > 2 && perSecond.every(({ length }) => length <= pacedPerSecondMax);
     return isPaced ? seconds : [];
   });
-}
-
-/** The request of one job that was tried most often in a row without a pause. That doesn't depend on the load. */
-function withoutPauseIn(
-  failed: readonly Failed[],
-  ofCustomers: readonly Failed[],
-): NonNullable<StormFacts['loops']>[string]['withoutPause'] {
-  // Without a digest, several different messages of one job would look alike.
-  const ofJobs = failed.filter((one) => jobOf(one) !== undefined && one.requestDigest !== undefined);
-  const requests = Map.groupBy(ofJobs, (one) => JSON.stringify([one.from, jobOf(one), one.path, one.requestDigest]));
-  const all = [...requests.values()].map((tries) => {
-    const job = tries[0] && jobOf(tries[0]);
-    let [inRow, mostInRow] = [0, 0];
-    for (const [at, { receivedAt }] of tries.entries()) {
-      // Equal requests that overlap are no retries of each other.
-      const pauseNs = receivedAt - (tries[at - 1]?.endedAt ?? Number.NEGATIVE_INFINITY);
-      // A service that only passes on its customer's retries has no loop.
-      const isOfCustomer = (one: Failed): boolean =>
-        one.receivedAt <= receivedAt && one.receivedAt >= receivedAt - pauseNs && (jobOf(one) ?? job) === job;
-      inRow = pauseNs >= 0 && pauseNs < noPauseNs && !ofCustomers.some(isOfCustomer) ? inRow + 1 : 1;
-      mostInRow = Math.max(mostInRow, inRow);
-    }
-    return { request: tries[0]?.name ?? 'a request', inRow: mostInRow, tries: tries.length };
-  });
-  return all.filter(({ inRow }) => inRow > 1).sort((a, b) => b.inRow - a.inRow || b.tries - a.tries)[0];
 }

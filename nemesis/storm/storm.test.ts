@@ -3,9 +3,11 @@ import type { NemesisContext } from '../nemesis.ts';
 import { createWorld } from '../test-support/index.ts';
 import { stormOfCallees } from './index.ts';
 import { isStillGrowing } from './length.ts';
-import { type Failed, loopsOf } from './loops.ts';
+import { loopsOf } from './loops.ts';
+import type { Failed } from './tries.ts';
 
 const edge = { from: 'order-1', to: 'payment-1' };
+const outage = { cutAt: 0, healedAt: 8e9, customers: 30 };
 const roleOf = (node: string): string => node.replace(/-\d$/, '');
 
 it.each([
@@ -41,7 +43,7 @@ it.each([
   const failed = attempts.flatMap((length, job) =>
     Array.from({ length }, (_, at): Failed => ({ ...edge, idempotencyKey: `${job}`, receivedAt: at * pauseMs * 1e6 })),
   );
-  expect(loopsOf(failed, [], 0, roleOf)['order->payment']?.headOfLine).toHaveLength(expected);
+  expect(loopsOf(failed, [], outage, roleOf)['order->payment']?.headOfLine).toHaveLength(expected);
 });
 
 it.each([
@@ -61,15 +63,16 @@ it.each([
   );
   const ofCustomer = failed.map((one) => ({ ...one, from: 'client', receivedAt: one.receivedAt - 1e6 }));
   expect(
-    loopsOf([...failed, ...(how.endsWith('customer') ? ofCustomer : [])], [], 0, roleOf)['order->payment']?.withoutPause
-      ?.inRow,
+    loopsOf([...failed, ...(how.endsWith('customer') ? ofCustomer : [])], [], outage, roleOf)['order->payment']
+      ?.withoutPause?.inRow,
   ).toBe(expected);
 });
 
 it.each([
   ['goes on while the tries add up', [1, 1, 2, 2, 3, 3, 4, 4], true],
   ['ends when they have stopped growing', [1, 3, 3, 3, 3, 3, 3, 3], false],
-  ['ends when they are clearly too many', [2, 4, 6, 8, 10, 12, 14, 16], false],
+  ['goes on while one layer could make as many', [2, 3, 4, 5, 6, 7, 8, 9], true],
+  ['ends when they are clearly too many', [3, 6, 9, 12, 15, 18, 21, 24], false],
 ])('%s', (_, tries, expected) => {
   const counts = (before: number, factors: readonly number[]) => [
     ...Array(10).fill(before),
@@ -81,6 +84,25 @@ it.each([
     customers: { arrived, served: counts(4, []) },
     links: [{ ...link, requests: counts(4, tries), failed: counts(0, tries) }],
   };
-  const facts = { callee: 'payment', usual: { from: 0, to: 10 }, failing: { from: 10, to: 18 }, max: 5 };
+  const facts = { callee: 'payment', usual: { from: 0, to: 10 }, failing: { from: 10, to: 18 }, oneLayerMax: 12 };
   expect(isStillGrowing(facts, load)).toBe(expected);
+});
+
+it.each([
+  ['customers come unevenly', [5, 8, 8, 13, 10, 13, 11, 16, 15, 17]],
+  ['the machine stalls', [4, 5, 9, 10, 14, 11, 11, 9, 19, 18, 14, 0]],
+])('goes on during the long pause of a back-off, although %s', (_, tries) => {
+  const before = Array(10).fill(2);
+  const counts = { requests: [...before, ...tries], failed: [...before.map(() => 0), ...tries] };
+  const load = {
+    customers: { arrived: [...before, 4, 4, 4, 4, 3, 5, 3, 4, 4, 4, 4, 4], served: before },
+    links: [{ from: 'order', to: 'payment', failedConnects: [], broken: [], ...counts }],
+  };
+  const facts = {
+    callee: 'payment',
+    usual: { from: 0, to: 10 },
+    failing: { from: 10, to: 10 + tries.length },
+    oneLayerMax: 12,
+  };
+  expect(isStillGrowing(facts, load)).toBe(true);
 });

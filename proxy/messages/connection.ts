@@ -235,7 +235,8 @@ export class MessageConnection implements CallerConnection {
     const isImpossible = wanted?.does === 'lose-response' && request.isOneWay === true && direction === 'request';
     const action = isImpossible ? undefined : wanted;
     const { idPrefix } = this.#link;
-    const journeys = idPrefix === undefined ? undefined : new ExchangeJourneys(idPrefix, head, this.#reader);
+    const journeys =
+      idPrefix === undefined ? undefined : new ExchangeJourneys(idPrefix, head, this.#reader, action?.does === 'fail');
     this.#exchanges.set(id, startExchange(request, action, journeys));
     if (this.#isRefused) this.#breakOff('callee-refused');
     else if (action?.does === 'refuse')

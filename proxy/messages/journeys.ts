@@ -1,4 +1,5 @@
 /** The journeys of one request while it passes, and the messages that it publishes. Only in runs with journeys. */
+import { createHash, type Hash } from 'node:crypto';
 import type { PublishedMessage, TrafficRecord } from '../../core/evidence/index.ts';
 import { defined } from '../../core/util/defined.ts';
 import { JourneySearch } from '../journey-search.ts';
@@ -13,12 +14,17 @@ export class ExchangeJourneys {
   readonly addResponse: (chunk: Buffer) => void;
   readonly #request: JourneySearch;
   readonly #response: JourneySearch;
+  readonly #failedBody: Hash | undefined;
   readonly #head: RequestHead;
   readonly #isPublish: boolean;
 
-  constructor(idPrefix: string, head: RequestHead, { publishes = [], frames }: MessageReader) {
+  constructor(idPrefix: string, head: RequestHead, { publishes = [], frames }: MessageReader, isFailed: boolean) {
+    this.#failedBody = isFailed && frames?.isBody ? createHash('sha256') : undefined;
     const into = (search: JourneySearch): ((chunk: Buffer) => void) => {
-      const add = (bytes: Buffer): void => void search.addChunk(bytes);
+      const add = (bytes: Buffer, header?: Buffer): void => {
+        search.addChunk(bytes);
+        if (header && frames?.isBody?.(header)) this.#failedBody?.update(bytes);
+      };
       return frames === undefined ? add : readPayloads(frames, add);
     };
     this.#request = new JourneySearch(idPrefix).addHead(head);
@@ -29,7 +35,9 @@ export class ExchangeJourneys {
     this.#isPublish = publishes.includes(head.method);
   }
 
-  found(answer: ResponseSummary | undefined): Pick<TrafficRecord, 'journeys' | 'returned' | 'published'> {
+  found(
+    answer: ResponseSummary | undefined,
+  ): Pick<TrafficRecord, 'journeys' | 'returned' | 'published' | 'failedBodyDigest'> {
     const { path, isPoll, published: batch } = this.#head;
     // A response counts only if it hands over work. Otherwise a list of all orders would belong to every journey.
     const delivered =
@@ -40,6 +48,7 @@ export class ExchangeJourneys {
     const single: PublishedMessage = { topic: path, ...defined({ journeys }) };
     const listed = journeys === undefined ? this.#response.keys : undefined;
     const returned = listed !== undefined && listed.length <= returnedMax ? listed : undefined;
-    return defined({ journeys, returned, published: this.#isPublish ? [single] : batch });
+    const failedBodyDigest = this.#failedBody?.copy().digest('hex').slice(0, 16);
+    return defined({ journeys, returned, published: this.#isPublish ? [single] : batch, failedBodyDigest });
   }
 }

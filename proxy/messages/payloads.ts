@@ -4,10 +4,15 @@ export interface FrameFormat {
   readonly headerBytes: number;
   readonly trailerBytes: number;
   payloadBytes(header: Buffer): number;
+  /** Is the payload a part of the message's body? */
+  isBody?(header: Buffer): boolean;
 }
 
 /** Returns a function that takes whole frames in chunks of any size. */
-export function readPayloads(format: FrameFormat, onPayload: (bytes: Buffer) => void): (chunk: Buffer) => void {
+export function readPayloads(
+  format: FrameFormat,
+  onPayload: (bytes: Buffer, header: Buffer) => void,
+): (chunk: Buffer) => void {
   const header = Buffer.alloc(format.headerBytes);
   let filled = 0;
   /** Of the payload and the trailer. */
@@ -16,7 +21,7 @@ export function readPayloads(format: FrameFormat, onPayload: (bytes: Buffer) => 
     for (let at = 0; at < chunk.length;) {
       if (left > 0) {
         const piece = chunk.subarray(at, at + left);
-        onPayload(piece.subarray(0, Math.max(0, left - format.trailerBytes)));
+        onPayload(piece.subarray(0, Math.max(0, left - format.trailerBytes)), header);
         at += piece.length;
         left -= piece.length;
       } else {

@@ -51,7 +51,7 @@ it('shows the storm that the checker has named, and a tile for each queue', asyn
   const signals = [0.2, 1.5].map((value, at) => ({ ...lag, time: (11 + at) * 1e9, value }));
   const text = await textOf([], { faults, linkLoad, signals }, { storms });
   expect(text).toContain(
-    'api → rates got 3.0 times its usual requests; 5 are allowed. Customers were served again after 2 s',
+    'api → rates got 3.0 times its usual requests; 5 are allowed, or 12 from one layer of retries. Customers were served again after 2 s',
   );
   expect(text).toMatch(/Queue lag peak 1.50 s broker\/ ?orders/);
 });

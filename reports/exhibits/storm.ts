@@ -35,11 +35,13 @@ export async function worstStorm({ input }: ReportModel): Promise<Markup | undef
     typeof recoverySeconds !== 'number'
       ? 'No recovery was seen'
       : `Customers were served again ${recoverySeconds === 0 ? 'at once' : `after ${recoverySeconds} s`}`;
+  const { max, oneLayerMax = max } = facts;
+  const allowed = `${max} are allowed${oneLayerMax > max ? `, or ${oneLayerMax} from one layer of retries` : ''}`;
   const areThereOthers = coverage?.faultsOfParts?.some(({ nemesis }) => nemesis === storm.nemesis);
   return exhibit(
     'worst-storm',
     areThereOthers ? 'A storm' : 'The worst storm',
-    `Under ${stormInWords(facts)}, ${worst.link.from} → ${worst.link.to} got ${Number(factor).toFixed(1)} times its usual requests; ${facts.max} are allowed. ${recovery}.`,
+    `Under ${stormInWords(facts)}, ${worst.link.from} → ${worst.link.to} got ${Number(factor).toFixed(1)} times its usual requests; ${allowed}. ${recovery}.`,
     html`<div class="lanes links">${await Promise.all(lanes.map((lane) => drawLane(lane, frame)))}${timeRow(frame)}</div>
 ${key([
   ['served', 'served'],

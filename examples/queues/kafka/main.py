@@ -7,8 +7,7 @@ from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, NewTopic
 from shop import for_ever, handle, serve
 
-# By default the client bootstraps again after each failure, and so reconnects many times a second without a back-off.
-broker = {"bootstrap.servers": "broker:9092", "metadata.recovery.strategy": "none"}
+broker = {"bootstrap.servers": "broker:9092"}
 
 
 def topic():

@@ -4,12 +4,9 @@ import uuid
 from contextlib import suppress
 
 from redis import Redis, ResponseError
-from redis.backoff import ExponentialWithJitterBackoff
-from redis.retry import Retry
 from shop import for_ever, handle, serve
 
-# By default the client tries each command so often that a storm would multiply the load by nine.
-redis = Redis(host="broker", protocol=2, retry=Retry(ExponentialWithJitterBackoff(), 3))
+redis = Redis(host="broker", protocol=2)
 me = str(uuid.uuid4())
 # Redis has no default for this.
 lease_ms = 60_000

@@ -5,7 +5,6 @@ from datetime import timedelta
 
 from temporalio import activity, workflow
 from temporalio.client import Client
-from temporalio.service import RetryConfig
 from temporalio.worker import Worker
 
 with workflow.unsafe.imports_passed_through():
@@ -26,8 +25,7 @@ class Order:
 
 
 async def main(role):
-    # By default the client tries each call ten times, which is more than a storm may multiply the load.
-    client = await Client.connect("broker:7233", retry_config=RetryConfig(max_retries=3))
+    client = await Client.connect("broker:7233")
     loop = asyncio.get_running_loop()
 
     def enqueue(job):

@@ -38,6 +38,7 @@ const columns: Readonly<Record<keyof TrafficRecord, 'number' | 'value'>> = {
   attempt: 'number',
   round: 'number',
   requestDigest: 'value',
+  failedBodyDigest: 'value',
   responseDigest: 'value',
   status: 'number',
   problem: 'value',

@@ -17,6 +17,7 @@ export {
   type SecondNode,
   type Share,
   type Sum,
+  signatureOf,
 } from './attempt/index.ts';
 export {
   addToJournal,
@@ -48,5 +49,5 @@ export {
   tellerOf,
   type Work,
 } from './record/index.ts';
-export { type FailurePath, type Load, type Rehearsal, trialsOf, unplaced } from './tasks/index.ts';
+export { type FailurePath, type Load, type Rehearsal, type StormPath, trialsOf, unplaced } from './tasks/index.ts';
 export { type WiredExploration, type Wiring, wireExploration } from './wiring.ts';

@@ -95,6 +95,15 @@ test('a failed call gets UNAVAILABLE and has no effect, while others go on over 
   expect(records.filter(({ faults }) => faults.includes('error'))).toMatchObject([failed, failed, failed]);
 });
 
+test('failed calls with the same message have the same digest, whatever their headers are', async () => {
+  const plane = openPlane({ protocol: http2, idPrefix: 'journey' });
+  plane.plane.addRule({ id: 'all', decide: () => ({ label: 'error', does: 'fail' }) });
+  const client = connectPayments(await plane.edgeTo((await servePayments()).port));
+  for (const [at, order] of [1, 1, 2].entries()) await client.pay({ order }, { 'x-attempt': `${at}` }).catch(String);
+  const [first, second, other] = (await plane.recorded(3)).map(({ failedBodyDigest }) => failedBodyDigest);
+  expect([first === second, first === other]).toEqual([true, false]);
+});
+
 test('a stream fails without waiting for its end', async () => {
   const { client } = await hitThroughProxy({ label: 'error', does: 'fail' });
   const call = client.follow();

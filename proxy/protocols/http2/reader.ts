@@ -7,12 +7,19 @@ import { FrameReader } from './frame-reader.ts';
 import { connectionWith, preface } from './own-frames.ts';
 import { Streams } from './streams.ts';
 
+const dataFrame = 0;
+
 export function readHttp2(): MessageReader {
   const streams = new Streams();
   const caller = new FrameReader(streams.caller, preface);
   const callee = new FrameReader(streams.callee, Buffer.alloc(0));
   return {
-    frames: { headerBytes: 9, trailerBytes: 0, payloadBytes: (header) => header.readUIntBE(0, 3) },
+    frames: {
+      headerBytes: 9,
+      trailerBytes: 0,
+      payloadBytes: (header) => header.readUIntBE(0, 3),
+      isBody: (header) => header[3] === dataFrame,
+    },
     fromCaller: (bytes) => caller.read(bytes),
     fromCallee: (bytes) => callee.read(bytes),
     rest: () => ({ fromCaller: caller.kept, fromCallee: callee.kept }),

@@ -1,5 +1,6 @@
 /** One place in the coverage table. */
 import type { CoverageEntry } from '../../../../core/evidence/coverage.ts';
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
 import type { PlannedTrial } from '../../../plan/index.ts';
 
@@ -15,6 +16,8 @@ interface Omitted extends Place {
   readonly state: 'not hit' | 'left out' | 'does not apply';
   readonly why: string;
   readonly elsewhere?: 'shard';
+  /** The fault can happen, and can't be made here. Flags that leave the entry out drop this too. */
+  readonly question?: Question;
   /** It is left out, and a question says why. */
   readonly isAsked?: true;
 }
@@ -27,6 +30,9 @@ export const omitted = ({ name, alias, nemesis, seam }: Place, state: Omitted['s
   ...{ name, nemesis, seam, state, why },
   ...(alias !== undefined && { alias }),
 });
+
+export const questionsIn = (entries: readonly Entry[]): readonly Question[] =>
+  entries.flatMap((entry) => (!isStep(entry) && entry.question) || []);
 
 /** For a nemesis as a whole. */
 export const anywhere = (nemesis: string): Place => ({ name: nemesis, nemesis, seam: 'any request or node' });

@@ -1,5 +1,5 @@
 /** Which faults the nemeses and flags of a run ask for, and what became of each. */
-export { anywhere, type Entry, isStep, omitted, type Step } from './entry.ts';
+export { anywhere, type Entry, isStep, omitted, questionsIn, type Step } from './entry.ts';
 export { narrowed } from './narrow.ts';
 export { type Plan, planOf } from './plan.ts';
 export { type Made, storeCoverage } from './store.ts';

@@ -15,7 +15,8 @@ function matcherOf(entries: readonly Entry[], given: string): (entry: Entry) => 
 }
 
 /** A fault at a compensation is planned only once its first fault has run. */
-const leadsTo = ({ name }: Entry, pattern: string): boolean => pattern.startsWith(`${name} + `);
+const leadsTo = (entry: Entry, pattern: string): boolean =>
+  pattern.startsWith(`${(isStep(entry) && entry.trial?.name) || entry.name} + `);
 
 const chooserOf = (entries: readonly Entry[], pattern: string): ((entry: Entry) => boolean) => {
   const matches = matcherOf(entries, pattern);

@@ -6,7 +6,7 @@ import { defaultsOf, type PlannedFault } from '../../../../nemesis/index.ts';
 import { membersOfAll } from '../../../config/index.ts';
 import { entryNamed, type Run } from '../../../runs/index.ts';
 import { withOneNameForScripts } from '../../../workloads/index.ts';
-import { anywhere, type Entry, isStep, omitted, type Step } from './entry.ts';
+import { anywhere, type Entry, isStep, omitted, questionsIn, type Step } from './entry.ts';
 import { narrowed, remarksOnPatterns } from './narrow.ts';
 
 export interface Plan {
@@ -50,19 +50,19 @@ export function planOf(
       all.push(...(own.length > 0 ? own : [omitted(anywhere(nemesis), 'does not apply', 'the run has no trials')]));
       continue;
     }
-    const hasSteps = own.some(isStep);
+    const isInPlan = own.some(isStep) || questionsIn(own).length > 0;
     // Options may name what no customer writes, such as a read or a database's node. Those faults keep their times.
-    const namesNoSeam = !hasSteps && own.some((one) => !isStep(one) && one.state === 'left out' && !one.isAsked);
+    const namesNoSeam = !isInPlan && own.some((one) => !isStep(one) && one.state === 'left out' && !one.isAsked);
     if (namesNoSeam)
       remarks.add({
         text: `the options of ${nemesis} name no seam of the plan, so it aims by chance`,
         preventsValid: false,
       });
-    if (!hasSteps && !(config.isAll && membersOfAll.includes(nemesis))) continue;
+    if (!isInPlan && !(config.isAll && membersOfAll.includes(nemesis))) continue;
     timed = timed.filter((one) => isDrawn(one) || one.nemesis !== nemesis || !isDeepStrictEqual(one.options, options));
     const defaults = defaultsOf(entryNamed(registry.nemeses, 'nemesis', nemesis));
     const isSet = (option: string): boolean => options[option] !== defaults[option];
-    const isByChance = hasSteps ? ofRandomAim.some(isSet) : own.length === 0 || namesNoSeam;
+    const isByChance = isInPlan ? ofRandomAim.some(isSet) : own.length === 0 || namesNoSeam;
     all.push(...own, ...(isByChance ? [{ ...anywhere(nemesis), options }] : []));
   }
   // A nemesis may be given twice, each time for other seams, and two nemeses may share a trial.

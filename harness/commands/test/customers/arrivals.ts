@@ -1,5 +1,6 @@
 /** Customers who come at a rate, whatever has become of those before them. */
-import { sampleLeast } from '../../../../core/evidence/storm.ts';
+import { sampleLeast, stormCustomers } from '../../../../core/evidence/storm.ts';
+import { stormOptions } from '../../../../nemesis/storm/index.ts';
 import { longestDurationMs } from '../../../config/index.ts';
 import type { Learned } from '../../../learn/index.ts';
 import { type Run, withTwinsAsReplicas } from '../../../runs/index.ts';
@@ -9,10 +10,10 @@ import { LinkMeter, measure, needsSteadyLoad, watchCpu } from '../drive/index.ts
 import type { Copy } from './copies.ts';
 import { History } from './history.ts';
 
-/**
- * A loop without back-off is only as quick as the machine, so on a slow one it would not stand out from a high load.
- */
+/** Between the storms. Several lanes can carry such a load at once. */
 const stormRateMax = 2.5;
+/** A system gets no more customers in a storm than it can work off in this time. */
+const backlogSeconds = 15;
 
 export class Arrivals {
   readonly #run: Run;
@@ -21,6 +22,7 @@ export class Arrivals {
   readonly #history = new History();
   readonly #servedAt = new Map<string, number>();
   #copy: Run;
+  #capacity = 0;
   #pace = { rate: 1, concurrency: undefined as number | undefined };
 
   constructor({ run, deployment }: Copy, journeys: readonly Learned[]) {
@@ -49,18 +51,48 @@ export class Arrivals {
    * Returns how long customers must come so that a storm can be compared with their usual load. `ofFirstLane`: the rate
    * that all lanes must have.
    */
-  chooseRate({ ratePerSecond: comfortable, obstacle }: Rehearsal, ofFirstLane?: number): number {
+  chooseRate({ ratePerSecond: comfortable, capacity = 0, obstacle }: Rehearsal, ofFirstLane?: number): number {
     const { config, seen, observer } = this.#run;
     const hasStorms = needsSteadyLoad(this.#run) && obstacle === undefined;
     const rate = config.rate ?? ofFirstLane ?? (hasStorms ? Math.min(comfortable, stormRateMax) : comfortable);
     // A lane without a steady load never comes here, and needs no such samples.
     if (needsSteadyLoad(this.#run)) watchCpu(this.#copy);
+    this.#capacity = capacity;
     this.#pace = { rate, concurrency: obstacle ? 1 : config.concurrency };
     if (config.rate === undefined) {
       seen.fitted = { ratePerSecond: rate, addedMs: 0, isServed: true };
       observer.note(`${rate} customers a second; --rate sets another load`);
     }
     return hasStorms ? 1000 * (2 + (sampleLeast.customers + 1) / rate) : 0;
+  }
+
+  /**
+   * While a callee fails in `storm`, further customers come. They stop with the failure, since a recovery must not be
+   * judged under a load that the system has never served. `atAnyCost`: even if their backlog will be long.
+   */
+  async withSurge<Result>(
+    crowd: Crowd,
+    failingMs: number,
+    storm: () => Promise<Result>,
+    atAnyCost = false,
+  ): Promise<Result> {
+    const { config, seen } = this.#run;
+    const { traffic } = seen;
+    // The first customer of each stream may come a moment too early to count.
+    const customers = Math.min(
+      stormCustomers + 1,
+      atAnyCost ? Number.POSITIVE_INFINITY : backlogSeconds * this.#capacity,
+    );
+    const share = (1000 * customers) / Math.max(failingMs, stormOptions.durationMs.default) / this.#pace.rate - 1;
+    if (traffic === undefined || config.concurrency !== undefined || share <= 0) return storm();
+    const surges: Promise<void>[] = [];
+    seen.traffic = { ...traffic, surge: (until) => void surges.push(this.during(crowd, () => until, share)) };
+    try {
+      return await storm();
+    } finally {
+      seen.traffic = traffic;
+      await Promise.all(surges);
+    }
   }
 
   /** They come until `work` is done, and have ended when this resolves. `share`: of the usual rate. */

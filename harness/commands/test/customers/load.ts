@@ -17,9 +17,10 @@ import {
   type Load,
   type PlayedFault,
   type Rehearsal,
+  type StormPath,
   unplaced,
 } from '../../../trials/index.ts';
-import { type Entry, isStep, narrowed, omitted, type Plan, planOf, type Step } from '../coverage/index.ts';
+import { type Entry, isStep, narrowed, omitted, type Plan, planOf, questionsIn, type Step } from '../coverage/index.ts';
 import { isRechecked } from '../findings/index.ts';
 import { budgetOf, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
@@ -120,6 +121,10 @@ export class CustomerLoad implements Load {
     return this.storms.screeningOf(trial);
   }
 
+  recordOfStorm(trial: string): ReturnType<Storms['recordOf']> {
+    return this.storms.recordOf(trial);
+  }
+
   async before(crowd: Crowd, rehearsal: Rehearsal): Promise<void> {
     const { clock, signal, enter, windows } = this.#run;
     const { run, deployment, instance } = this.#copies.current;
@@ -169,6 +174,7 @@ export class CustomerLoad implements Load {
       (fault) => entriesOf(fault, setting, this.#pauses),
       this.#forRecheck,
     );
+    context.recorder.ask(questionsIn(this.planned.entries).filter(({ name }) => !context.rulings.isIgnored(name)));
     this.#steps = new Map(
       this.planned.steps.flatMap((step) =>
         step.trial
@@ -209,16 +215,26 @@ export class CustomerLoad implements Load {
   }
 
   planAfter(path: FailurePath, context: AttemptContext): readonly PlannedTrial[] {
-    const { instance, journeys, recorder } = context;
+    return this.#addToPlan(context, (setting) => this.#compensations.entriesAfter(path, setting));
+  }
+
+  planAfterStorm(storm: string, customers: readonly StormPath[], context: AttemptContext): readonly PlannedTrial[] {
+    const step = this.stepOf(storm) as Step;
+    return this.#addToPlan(context, (setting) => this.#compensations.entriesAfterStorm(step, customers, setting));
+  }
+
+  isNewWrite(name: string): boolean {
+    return this.#compensations.isNew(name);
+  }
+
+  #addToPlan(context: AttemptContext, entriesIn: (setting: Setting) => readonly Entry[]): readonly PlannedTrial[] {
+    const { instance, journeys } = context;
     if (this.#rehearsal === undefined) return [];
     const { run, deployment } = this.#copies.current;
     const setting = { context, run, deployment, instance, journeys, rehearsal: this.#rehearsal };
     // They stay in the shard of their first fault.
     const { shard: _, ...flags } = this.#run.config;
-    const entries = narrowed(
-      this.#compensations.entriesAfter(path, setting, (text) => recorder.notice(text)),
-      flags,
-    );
+    const entries = narrowed(entriesIn(setting), flags);
     const steps = entries.filter(isStep);
     for (const step of steps) this.#steps.set(step.name, step);
     const { planned } = this;
@@ -272,7 +288,7 @@ export class CustomerLoad implements Load {
   }
 
   async play(trial: string, crowd: Crowd, again?: readonly string[]): Promise<readonly PlayedFault[]> {
-    const { seen } = this.#run;
+    const { seen, clock, signal } = this.#run;
     const [step, first] = [this.stepOf(trial), this.played.get(trial)];
     if (seen.backgroundWork) seen.backgroundWork = { ...seen.backgroundWork, ownersOf: crowd.owners.of };
     const soak = {
@@ -281,17 +297,21 @@ export class CustomerLoad implements Load {
       spare: this.#spare,
       faultsMs: Math.max(0, this.#soakMs),
     };
+    const failingMs = Number(step?.options['durationMs']);
+    const withSurge = (work: () => Promise<Played>, atAnyCost?: boolean): Promise<Played> =>
+      step ? this.#arrivals.withSurge(crowd, failingMs, work, atAnyCost) : work();
     const made = await (first !== undefined && again !== undefined
-      ? this.#inject(crowd, {
-          timed: this.#made.filter(({ id }) => again.includes(id)),
-          faultsMs: first.ms,
-          isRepeat: true,
+      ? withSurge(() => {
+          // A twin has the customers of its storm, or it would not show what they cause by themselves.
+          if (again.length === 0) seen.traffic?.surge?.(clock.sleep(failingMs, signal).catch(() => undefined));
+          const timed = this.#made.filter(({ id }) => again.includes(id));
+          return this.#inject(crowd, { timed, faultsMs: first.ms, isRepeat: true });
         })
       : step
         ? this.storms.make(trial, step, {
             timed: this.planned.timed,
-            inject: (fault) => this.#inject(crowd, { timed: [fault], faultsMs: 0, isRepeat: true }),
-            addCustomers: (work, times) => this.#arrivals.during(crowd, work, times),
+            inject: (fault, atAnyCost) =>
+              withSurge(() => this.#inject(crowd, { timed: [fault], faultsMs: 0, isRepeat: true }), atAnyCost),
           })
         : this.#inject(crowd, soak));
     if (again === undefined) {

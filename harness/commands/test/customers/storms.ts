@@ -4,12 +4,14 @@
  * are all known is not repeated, since no repeat could make it fail the run.
  */
 import { availableParallelism } from 'node:os';
+import { starvationIn } from '../../../../checkers/starvation.ts';
 import { whyUnproven } from '../../../../core/evidence/faults.ts';
+import { type CpuSample, factsOf } from '../../../../core/evidence/index.ts';
 import { storm } from '../../../../core/evidence/storm.ts';
 import { clients, type PlannedFault } from '../../../../nemesis/index.ts';
 import type { Learned } from '../../../learn/index.ts';
 import type { Run } from '../../../runs/index.ts';
-import type { Rehearsal } from '../../../trials/index.ts';
+import type { Load, Rehearsal } from '../../../trials/index.ts';
 import type { Step } from '../coverage/index.ts';
 import { isAmplified, type JudgedStorm, judgeStorm, needsMoreLoad, type Violation } from '../findings/index.ts';
 import type { Injected } from '../inject/index.ts';
@@ -22,17 +24,13 @@ export type Played = Injected & { readonly ms: number };
 interface Stage {
   /** The faults that come at their times, and so have ids already. */
   readonly timed: readonly PlannedFault[];
-  inject(fault: PlannedFault): Promise<Played>;
-  /** So many times the usual customers come besides, until `work` is done. */
-  addCustomers(work: () => Promise<void>, times: number): Promise<void>;
+  /** See `withSurge`. */
+  inject(fault: PlannedFault, atAnyCost: boolean): Promise<Played>;
 }
 
 type Judged = JudgedStorm | undefined;
 export type IsKnown = (violation: Violation) => boolean;
 type Screening = 'passed' | 'known' | 'failed' | 'undecided';
-
-/** For a storm with too few requests. */
-const raise = { factor: 3, timesMax: 9 };
 
 export class Storms {
   readonly #run: Run;
@@ -44,6 +42,7 @@ export class Storms {
   readonly #latest = new Map<string, { readonly judged: Judged; readonly screening: Screening }>();
   /** That is a try of its own, since the first may have left a copy that must be replaced. */
   readonly #dueAlone = new Set<string>();
+  readonly #failedOnce = new Set<string>();
 
   constructor(run: Run, copies: Copies, share: Share, isKnown: IsKnown) {
     this.#run = run;
@@ -82,6 +81,10 @@ export class Storms {
     return this.#share.options.lane || this.#dueAlone.has(trial) ? screening : undefined;
   }
 
+  recordOf(trial: string): ReturnType<NonNullable<Load['recordOfStorm']>> {
+    return { hasFailed: this.#failedOnce.has(trial), hasPassed: this.#latest.get(trial)?.screening === 'passed' };
+  }
+
   async make(trial: string, step: Step, stage: Stage): Promise<Played> {
     const { others } = this.#share;
     const once = (): Promise<Played> => this.#once(trial, step, stage);
@@ -97,23 +100,18 @@ export class Storms {
     return made;
   }
 
-  async #once(trial: string, step: Step, stage: Stage, times = 1): Promise<Played> {
-    const { config, clock, signal, observer } = this.#run;
-    // Only while the callee fails, since a recovery must not be judged under a load that the machine can't serve.
-    const failing = (): Promise<void> => clock.sleep(Number(step.options['durationMs']), signal).catch(() => undefined);
-    const [made] = await Promise.all([
-      stage.inject(this.#faultOf(step, stage)),
-      times > 1 && stage.addCustomers(failing, times - 1),
-    ]);
+  async #once(trial: string, step: Step, stage: Stage, atAnyCost = false): Promise<Played> {
+    const { config, signal, observer } = this.#run;
+    const made = await stage.inject(this.#faultOf(step, stage), atAnyCost);
     const judged = await judgeStorm(this.#copies.current.run, made.records);
-    this.#latest.set(trial, { judged, screening: screeningOf(made, judged, this.#isKnown) });
+    const screening = screeningOf(made, judged, this.#isKnown);
+    this.#latest.set(trial, { judged, screening });
+    if (screening === 'undecided' && hasFailedUnstarved(made, judged, this.#run.seen.cpu)) this.#failedOnce.add(trial);
     // A further lane would do so while the first wants the cores for itself.
-    const mayRaise =
-      !this.#share.options.lane && config.rate === undefined && times < raise.timesMax && !signal.aborted;
+    const mayRaise = !this.#share.options.lane && config.concurrency === undefined && !atAnyCost && !signal.aborted;
     if (!mayRaise || judged === undefined || !needsMoreLoad(judged.result)) return made;
-    const more = times * raise.factor;
-    observer.note(`${step.name} had too few requests to be judged, so it runs again with ${more} times the customers`);
-    return this.#once(trial, step, stage, more);
+    observer.note(`${step.name} had too few requests to be judged, so it runs again with more customers`);
+    return this.#once(trial, step, stage, true);
   }
 
   #faultOf({ nemesis, options }: Step, { timed }: Stage): PlannedFault {
@@ -132,4 +130,16 @@ export function screeningOf({ records }: Played, judged: Judged, isKnown: IsKnow
   if (result && isAmplified(result)) return 'failed';
   const hasHit = records.length > 0 && records.every((record) => whyUnproven(record) === undefined);
   return hasHit && (result?.verdict ?? 'valid') === 'valid' ? 'passed' : 'undecided';
+}
+
+/** No busy machine explains its failure, so a second storm that passes doesn't undo it. */
+export function hasFailedUnstarved(
+  { records }: Played,
+  judged: Judged,
+  cpu: readonly CpuSample[] | undefined,
+): boolean {
+  const [facts] = records.flatMap((record) => factsOf(record, storm) ?? []);
+  if (facts === undefined || judged?.result.verdict !== 'invalid') return false;
+  const [fromMs, toMs] = [1000 * facts.failing.from, 1000 * facts.watchedUntil];
+  return (starvationIn(cpu, fromMs, toMs)?.forMs ?? 0) <= (toMs - fromMs) / 4;
 }

@@ -7,6 +7,7 @@ import { hasFailed } from '../../../../core/evidence/storm.ts';
 import { isServed, type Recorder } from '../../../../core/history/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import { linkNameOf } from '../../../../nemesis/select-links.ts';
+import { bringsWork, type SeenSeam } from '../../../plan/index.ts';
 
 interface Counted extends RoleLink {
   readonly requests: number[];
@@ -30,11 +31,15 @@ export class LinkMeter {
   readonly #failedConnections = new Set<number | undefined>();
 
   /** `seams`: those of each journey, if they were learned. */
-  constructor(nodes: readonly EvidenceNode[], seams: readonly (readonly EdgeName[])[] = []) {
+  constructor(nodes: readonly EvidenceNode[], seams: readonly (readonly SeenSeam[])[] = []) {
     this.know(nodes);
     for (const [name, [first, ...others]] of Map.groupBy(seams.flat(), (edge) => linkNameOf({ edge })))
       if (first !== undefined)
-        this.#links.set(name, { ...this.#newLink(first), perCustomer: (others.length + 1) / seams.length });
+        this.#links.set(name, {
+          ...this.#newLink(first),
+          perCustomer: (others.length + 1) / seams.length,
+          ...([first, ...others].some(bringsWork) && { bringsWork: true }),
+        });
   }
 
   /** A later copy of the system may have other nodes. */

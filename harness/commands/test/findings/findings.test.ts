@@ -152,7 +152,10 @@ function team() {
 
 const twice = { payments: 2 };
 const storm = (api: number, pricing: number, course = {}): Load => ({
-  evidence: stormOver([linkOf('api', 'rates', api), linkOf('pricing', 'rates', pricing)], course),
+  evidence: stormOver([linkOf('api', 'rates', api), linkOf('pricing', 'rates', pricing)], {
+    oneLayerMax: 5,
+    ...course,
+  }),
 });
 const printed = (node: string, meaning = 'a panic'): Load => ({
   evidence: {

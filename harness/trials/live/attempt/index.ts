@@ -13,7 +13,7 @@ export type { PlannedPause, UnderLoad } from './load.ts';
 export { CheckBrokenForGood, learnOrders, NoRace } from './races/learn.ts';
 export { apartForNoReason } from './races/visit.ts';
 export { readBack, readOddly, withReadings } from './read-back.ts';
-export { Sightings } from './sightings.ts';
+export { Sightings, signatureOf } from './sightings.ts';
 export * from './task.ts';
 export { seeTimers } from './timers.ts';
 export * from './types.ts';

@@ -6,11 +6,11 @@
 import type { EdgeName, RequestView } from '../../../../core/contracts/links.ts';
 import type { TrafficRecord } from '../../../../core/evidence/index.ts';
 import { keyPatternOf } from '../../../../core/evidence/journeys.ts';
-import { hasFailed } from '../../../../core/evidence/storm.ts';
+import { hasFailed, stormLabel } from '../../../../core/evidence/storm.ts';
 import type { Occurrences } from '../../../../nemesis/aimed/index.ts';
 import { clients } from '../../../../nemesis/index.ts';
 import type { Instance, Learned } from '../../../learn/index.ts';
-import type { PlannedFailure } from '../../../plan/index.ts';
+import { isDurable, type PlannedFailure } from '../../../plan/index.ts';
 import { requestName } from '../../../workloads/index.ts';
 import { nameOf, Sightings, signatureOf, twinsOf } from './sightings.ts';
 
@@ -35,6 +35,8 @@ const anyId = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?<![\da-z])(?=[a-z]*\d)
 export class Owners {
   readonly stop: () => void;
   readonly sightings = new Sightings();
+  /** By customer: the name of its first request that a storm has hit. */
+  readonly firstInStorm = new Map<string, string>();
   readonly #instance: Instance;
   readonly #anyKey: RegExp;
   readonly #texts = new WeakMap<RequestView, string>();
@@ -136,10 +138,12 @@ export class Owners {
   #end(record: TrafficRecord): void {
     const owners = this.of(record);
     const isCall = record.published !== undefined || (record.protocol?.startsWith('http') && record.effect !== 'none');
-    for (const key of isCall ? owners : []) {
+    for (const key of isCall || (record.purpose === 'work' && isDurable(record)) ? owners : []) {
       const name = this.#nameOf(record, record);
-      this.sightings.data.callers.set(name, (this.sightings.data.callers.get(name) ?? new Set()).add(key));
+      this.sightings.data.writers.set(name, (this.sightings.data.writers.get(name) ?? new Set()).add(key));
     }
+    for (const key of record.faults.includes(stormLabel) ? owners : [])
+      if (!this.firstInStorm.has(key)) this.firstInStorm.set(key, this.#nameOf(record, record));
     if (hasFailed(record)) for (const key of owners) this.#touched.add(key);
     else if (record.effect === 'none' && owners.length > 0)
       this.sightings.data.inVain.add(this.#nameOf(record, record));

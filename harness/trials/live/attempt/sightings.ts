@@ -11,8 +11,8 @@ interface Sighted {
   readonly sent: Map<string, { readonly owners: Set<number>; mostOften: number }>;
   /** By name: requests that have had no effect. */
   readonly inVain: Set<string>;
-  /** By the name of a call or a publish: the customers who have caused one. */
-  readonly callers: Map<string, Set<string>>;
+  /** By the name of a durable write: the customers who have caused one. */
+  readonly writers: Map<string, Set<string>>;
 }
 
 export const nameOf = ({ from, to }: EdgeName, name: string): string => `${from}>${to} ${name}`;
@@ -24,7 +24,7 @@ export const twinsOf = (seam: SeenSeam, { seams, unsteady }: Learned): readonly 
 export class Sightings {
   readonly data: Sighted;
 
-  constructor(data: Sighted = { counts: new Map(), sent: new Map(), inVain: new Set(), callers: new Map() }) {
+  constructor(data: Sighted = { counts: new Map(), sent: new Map(), inVain: new Set(), writers: new Map() }) {
     this.data = data;
   }
 
@@ -50,8 +50,10 @@ export class Sightings {
     return [...owners].join() === '1' && !wasInVain && mostOften >= twinsOf(seam, journey).length;
   }
 
-  /** Has this customer caused a call or a publish, such as a refund, that no customer of `usual` has? */
-  hasLeftPath(customer: string, usual: Sightings): boolean {
-    return [...this.data.callers].some(([name, customers]) => customers.has(customer) && !usual.data.callers.has(name));
+  /** The names of the writes, such as a refund, that this customer has caused and no customer of `usual` has. */
+  writesAddedBy(customer: string, usual: Sightings): readonly string[] {
+    return [...this.data.writers].flatMap(([name, all]) =>
+      all.has(customer) && !usual.data.writers.has(name) ? name : [],
+    );
   }
 }

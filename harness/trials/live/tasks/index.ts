@@ -4,5 +4,5 @@ export { unplaced } from './crowds/index.ts';
 export { exploreLane } from './explorer.ts';
 export type { ExplorerOptions, Repeat } from './lane.ts';
 export { limitsOf } from './limits.ts';
-export type { FailurePath, Load, Rehearsal } from './load.ts';
+export type { FailurePath, Load, Rehearsal, StormPath } from './load.ts';
 export { trialsOf } from './planner.ts';

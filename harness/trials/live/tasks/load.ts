@@ -27,6 +27,8 @@ export interface Load extends UnderLoad {
    * makes that again. A `known` one has only findings that the known file has too.
    */
   screeningOf?(storm: string): 'passed' | 'known' | 'failed' | 'undecided' | undefined;
+  /** `hasFailed`: in some try of this lane, although the machine wasn't starved. `hasPassed`: in the last. */
+  recordOfStorm?(storm: string): { readonly hasFailed: boolean; readonly hasPassed: boolean };
   /** Customers without faults, before the trials and after them. */
   before(crowd: Crowd, rehearsal: Rehearsal): Promise<void>;
   after(crowd: Crowd): Promise<void>;
@@ -36,6 +38,10 @@ export interface Load extends UnderLoad {
   plan(context: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[];
   /** The further trials that this one has shown to be possible. */
   planAfter(path: FailurePath, context: AttemptContext): readonly PlannedTrial[];
+  /** The same for a storm. */
+  planAfterStorm?(storm: string, customers: readonly StormPath[], context: AttemptContext): readonly PlannedTrial[];
+  /** Might `planAfter` have further trials for a customer who causes the write of this name? */
+  isNewWrite?(name: string): boolean;
   /** Is asked before each trial. What has happened so far may have made it pointless. */
   whyNot(trial: string): Fact<'untried'>['as'] | undefined;
   /** A storm or the soak. `again`: it is repeated for as long, with only these of its faults. */
@@ -50,9 +56,19 @@ export interface FailurePath {
   readonly effects: readonly Effect[];
 }
 
+/** What one customer of a storm has caused. */
+export interface StormPath extends Pick<FailurePath, 'learned' | 'effects'> {
+  /** The names of its writes that no customer without faults has. */
+  readonly writes: readonly string[];
+  /** That of its first request that the storm has hit. Absent: none has shown whose it is. */
+  readonly failedAt: string | undefined;
+}
+
 /** What a few customers at once have shown. */
 export interface Rehearsal {
   readonly ratePerSecond: number;
+  /** About so many customers a second could be served, however long each of them waits for its own sake. */
+  readonly capacity?: number;
   /** Why only one can come at a time. With fixtures, only a trial can have one. */
   readonly obstacle?: { readonly text: string; readonly hasFixtures: boolean };
   readonly owners?: Sightings;

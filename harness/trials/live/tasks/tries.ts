@@ -4,7 +4,14 @@ import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { type NodeCount, Pairs, type PlannedTrial } from '../../../plan/index.ts';
 import { type DueGroup, type DueTry, entriesOf, examplesIn, type Fact, waitingIn } from '../../verdict/index.ts';
-import { apartForNoReason, DataLost, type Outcome, type Task, type TrialAttempt } from '../attempt/index.ts';
+import {
+  apartForNoReason,
+  DataLost,
+  type Outcome,
+  signatureOf,
+  type Task,
+  type TrialAttempt,
+} from '../attempt/index.ts';
 import { claimAfter, claimOf } from '../record/index.ts';
 import { screen, tryLoad } from './crowds/index.ts';
 import { isDisturbed } from './keep.ts';
@@ -31,7 +38,7 @@ function compensationIn({ trial }: TrialAttempt, outcome: Outcome): 'own' | 'unk
   if (outcome.missed === undefined || seam === undefined) return undefined;
   const key = outcome.subject.journey;
   const named = outcome.seams
-    .filter(({ from, to, name }) => from === seam.from && to === seam.to && name === seam.name)
+    .filter((one) => signatureOf(one) === signatureOf(seam) && one.occurrence >= seam.occurrence)
     .map(({ record }) => (key === undefined ? undefined : record?.journeys?.includes(key)));
   if (named.includes(true)) return 'own';
   return named.includes(undefined) ? 'unknown' : 'none';

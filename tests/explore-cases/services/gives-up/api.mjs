@@ -23,8 +23,12 @@ async function placeOrder(id) {
   }
   try {
     await call('http://stock.example/holds', id, () => `hold:${id}`);
-  } catch {
-    await call('http://pay.example/refunds', id, () => (MODE === 'new-key' ? randomUUID() : `refund:${id}`));
+  } catch (error) {
+    if (MODE === 'new-key-after-503' && !error.message.includes('503')) throw error;
+    const book = () => db.query('insert into refunds (order_id, amount_cents) values ($1, 1250)', [id]);
+    if (MODE === 'in-database') await book().catch(book);
+    else
+      await call('http://pay.example/refunds', id, () => (MODE.startsWith('new-key') ? randomUUID() : `refund:${id}`));
     return finish(id, 'refunded');
   }
   await finish(id, 'confirmed');

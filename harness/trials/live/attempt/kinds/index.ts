@@ -1,6 +1,7 @@
 /** The kinds of attempts. A new one is a file here, and a line in this list. */
 
 import type { Attempt } from '../types.ts';
+import { afterPause } from './after-pause.ts';
 import { aimed } from './aimed.ts';
 import { betweenCustomers } from './between.ts';
 import type { AttemptKind } from './kind.ts';
@@ -17,6 +18,7 @@ const kinds: readonly AttemptKind[] = [
   lag,
   leak,
   leave,
+  afterPause,
   pause,
   slow,
   overlappingRetry,

@@ -79,13 +79,14 @@ export async function* screen(lane: Lane, { trials }: DueGroup): Task {
 }
 
 /** Its fault has hit it, and its ending is the expected one beyond any doubt. */
-function hasPassed({ rehearsed }: Lane, { crowd }: Crowded, judged: JudgedCustomer | undefined): boolean {
+function hasPassed({ rehearsed, load }: Lane, { crowd }: Crowded, judged: JudgedCustomer | undefined): boolean {
   if (judged === undefined || judged.finding !== undefined || judged.suspects.length > 0) return false;
   const { key, journey, outcome, isAnswerUnknown, mistake } = judged.customer;
   // Only alone does it get a second try, and only there can its command's own check be judged.
   if (outcome !== 'served') return false;
   // Only alone does it show the seams of a compensation.
-  if (rehearsed?.owners && crowd.owners.sightings.hasLeftPath(key, rehearsed.owners)) return false;
+  const added = rehearsed?.owners ? crowd.owners.sightings.writesAddedBy(key, rehearsed.owners) : [];
+  if (added.some((name) => load?.isNewWrite?.(name))) return false;
   // In a total, its loss could cancel the double of another.
   const hasUsualWrites = [...(rehearsed?.writes?.get(journey) ?? [])].every(
     ([table, usual]) =>

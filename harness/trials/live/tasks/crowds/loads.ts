@@ -1,5 +1,6 @@
 /** A storm or the soak: customers keep coming at their rate, while faults hit any of them. */
 import assert from 'node:assert';
+import { wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { nsOf } from '../../../../../core/util/nanoseconds.ts';
 import { entriesOf } from '../../../verdict/index.ts';
@@ -21,6 +22,7 @@ export async function* tryLoad(lane: Lane, trial: string): Task {
   const accepted = harms.filter(({ ending }) => ending.ruling?.is === 'accepted');
   recordCrowd(lane, purpose, crowded, { trials: [trial], harms: harms.filter((harm) => !accepted.includes(harm)) });
   remarkOn(lane, crowded);
+  doubtIfSeenOnce(lane, trial);
   for (const { name, failure, missed } of purpose === 'soak' ? faults : [])
     if (missed === undefined) recordAsMade(lane, { name: `${journey}: ${name}`, journey, failures: [failure] });
   for (const harm of accepted) recordHarm(lane, harm);
@@ -38,6 +40,35 @@ export async function* tryLoad(lane: Lane, trial: string): Task {
     missed ?? (isDueAgain ? 'it has run only beside other lanes' : undefined),
   );
   if (!crowded.isWell) yield 'reset';
+  else if (purpose === 'storm') await planCompensations(lane, trial, crowded);
+}
+
+/**
+ * A storm that fails beside other lanes is made again by the first. If it passes there, neither try has the last word.
+ */
+function doubtIfSeenOnce({ load, options, recorder }: Lane, storm: string): void {
+  const { hasFailed, hasPassed } = load?.recordOfStorm?.(storm) ?? {};
+  const claim = `a failure of ${storm}`;
+  if (options.lane && hasFailed) options.claim?.(claim);
+  else if (hasPassed && (hasFailed || options.isTaken?.(claim)))
+    recorder.doubt(
+      `an outage after ${storm} was seen once: the system didn't recover although the machine wasn't starved, but did when the storm was repeated`,
+      [storm],
+    );
+}
+
+/** A broken promise must be fixed first, so only the other customers count. */
+async function planCompensations(lane: Lane, storm: string, { look, crowd: { owners } }: Crowded): Promise<void> {
+  const { load, planner, rehearsed, instances } = lane;
+  const customers = look.customers
+    .filter(({ finding }) => finding === undefined || !wouldBeInvalid(finding))
+    .map(({ customer: { key, learned }, seen: { effects } }) => ({
+      learned,
+      effects,
+      writes: rehearsed?.owners ? owners.sightings.writesAddedBy(key, rehearsed.owners) : [],
+      failedAt: owners.firstInStorm.get(key),
+    }));
+  planner.add(load?.planAfterStorm?.(storm, customers, await instances.open()) ?? []);
 }
 
 /**

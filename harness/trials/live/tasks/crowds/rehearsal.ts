@@ -4,6 +4,7 @@
  */
 
 import { deviationsIn, isOpen, parseLine, tablesOf } from '../../../../../checkers/effects/index.ts';
+import { maxOf } from '../../../../../core/util/extremes.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import type { Learned } from '../../../../learn/index.ts';
 import type { Harm } from '../../../verdict/index.ts';
@@ -72,7 +73,10 @@ async function* rehearse(lane: Lane, load: Load): Task<Rehearsal> {
     const isUsual = ({ look, harms }: Crowded): boolean =>
       harms.length === 0 && look.customers.every(({ finding }) => finding === undefined);
     const isClean = writes !== undefined && lane.instances.crowding?.varying.size === 0 && [first, last].every(isUsual);
-    return { size, ratePerSecond: rateOf(1), owners: first.crowd.owners.sightings, writes, isClean };
+    // A script that polls or sleeps is slow alone too. Only what the others add to that is the system's limit.
+    const aloneMs = maxOf([0, ...journeys.flatMap(({ seams }) => seams.map(({ atMs }) => atMs))]);
+    const capacity = 1000 * Math.max(size / workMs, (size - 1) / Math.max(1, workMs - aloneMs));
+    return { size, ratePerSecond: rateOf(1), capacity, owners: first.crowd.owners.sightings, writes, isClean };
   }
   const text =
     `without faults, but with several at once, ${problem}. Give each customer files and names of its own, as with ` +
