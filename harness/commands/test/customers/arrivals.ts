@@ -1,5 +1,6 @@
 /** Customers who come at a rate, whatever has become of those before them. */
 import { sampleLeast, stormCustomers } from '../../../../core/evidence/storm.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { stormOptions } from '../../../../nemesis/storm/index.ts';
 import { longestDurationMs } from '../../../config/index.ts';
 import type { Learned } from '../../../learn/index.ts';
@@ -14,6 +15,8 @@ import { History } from './history.ts';
 const stormRateMax = 2.5;
 /** A system gets no more customers in a storm than it can work off in this time. */
 const backlogSeconds = 15;
+/** If the further customers of one storm outlast its failure by so much, each later storm would take as much longer. */
+const drainMsMax = 10_000;
 
 export class Arrivals {
   readonly #run: Run;
@@ -23,6 +26,9 @@ export class Arrivals {
   readonly #servedAt = new Map<string, number>();
   #copy: Run;
   #capacity = 0;
+  #drainsSlowly = false;
+  /** The storms that have had further customers, and so get them in each repeat. */
+  readonly #surged = new Set<string>();
   #pace = { rate: 1, concurrency: undefined as number | undefined };
 
   constructor({ run, deployment }: Copy, journeys: readonly Learned[]) {
@@ -72,11 +78,11 @@ export class Arrivals {
    */
   async withSurge<Result>(
     crowd: Crowd,
-    failingMs: number,
+    { name, failingMs }: { readonly name: string; readonly failingMs: number },
     storm: () => Promise<Result>,
     atAnyCost = false,
   ): Promise<Result> {
-    const { config, seen } = this.#run;
+    const { config, seen, clock } = this.#run;
     const { traffic } = seen;
     // The first customer of each stream may come a moment too early to count.
     const customers = Math.min(
@@ -85,8 +91,14 @@ export class Arrivals {
     );
     const share = (1000 * customers) / Math.max(failingMs, stormOptions.durationMs.default) / this.#pace.rate - 1;
     if (traffic === undefined || config.concurrency !== undefined || share <= 0) return storm();
+    if (this.#drainsSlowly && !atAnyCost && !this.#surged.has(name)) return storm();
+    this.#surged.add(name);
     const surges: Promise<void>[] = [];
-    seen.traffic = { ...traffic, surge: (until) => void surges.push(this.during(crowd, () => until, share)) };
+    const surge = async (until: Promise<void>): Promise<void> => {
+      const healedAt = await this.during(crowd, () => until.then(() => clock.now()), share);
+      this.#drainsSlowly ||= msOf(clock.now() - healedAt) > drainMsMax;
+    };
+    seen.traffic = { ...traffic, surge: (until) => void surges.push(surge(until)) };
     try {
       return await storm();
     } finally {

@@ -299,7 +299,7 @@ export class CustomerLoad implements Load {
     };
     const failingMs = Number(step?.options['durationMs']);
     const withSurge = (work: () => Promise<Played>, atAnyCost?: boolean): Promise<Played> =>
-      step ? this.#arrivals.withSurge(crowd, failingMs, work, atAnyCost) : work();
+      step ? this.#arrivals.withSurge(crowd, { name: trial, failingMs }, work, atAnyCost) : work();
     const made = await (first !== undefined && again !== undefined
       ? withSurge(() => {
           // A twin has the customers of its storm, or it would not show what they cause by themselves.
