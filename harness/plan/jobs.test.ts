@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { TrafficRecord } from '../../core/evidence/index.ts';
 import { isClaimed, isLocked } from '../../nemesis/takeover/index.ts';
 import { pausePointsIn } from './jobs.ts';
-import { trialsAt } from './plan.ts';
+import { type PlannedTrial, trialsAt } from './plan.ts';
 import type { SeenSeam } from './seams.ts';
 
 type Line = readonly [name: string, more?: Partial<TrafficRecord> & { readonly isPoll?: true }];
@@ -121,6 +121,14 @@ describe('the points of a pause', () => {
     const trials = trialsAt('order', seamsOf([...served, ...job]), (role) => (role === 'app' ? nodes : 0));
     const pauses = trials.filter(({ name, tier }) => tier === 'reduced' && name.includes('pause-leader'));
     expect(pauses.map(({ isOptional }) => isOptional)).toEqual(Array(count).fill(true));
+  });
+
+  it('keep their second node when a further fault follows', () => {
+    const seams = seamsOf([...served, ...job]);
+    const first = { ...(trialsAt('order', seams, () => 2)[0] as PlannedTrial), secondNode: 'app' };
+    expect(new Set(trialsAt('order', seams, () => 2, { first }).map(({ secondNode }) => secondNode))).toEqual(
+      new Set(['app']),
+    );
   });
 });
 

@@ -95,6 +95,7 @@ export function trialsAt(
         journey,
         failures: [...(first?.failures ?? []), { failure: kind.name, seam: { from, to, request }, inWords }],
         planned: [...(first?.planned ?? []), { kind, seam }],
+        ...(first?.secondNode && { secondNode: first.secondNode }),
         tier,
         rank: ranking.rankOf(kind, seam, isAmong(kind.reducedLast)),
         ...(group && { group }),
