@@ -66,7 +66,8 @@ function judgeFactor(worst: Amplified, facts: StormFacts, load: LinkLoad, eviden
   const isFew = Math.max(factor, backOff?.tries ?? 0) <= oneLayerMax;
   const mayBeOneLayer =
     oneLayerMax > max && second === undefined && !backOff?.isNested && (isFew || backOff?.hasSlowedDown);
-  if (mayBeOneLayer && backOff !== undefined && backOff.tries >= 0.7 * factor) return { worst };
+  // Without pauses, nothing shows where an inner layer begins.
+  if (mayBeOneLayer && backOff !== undefined && !backOff.neverPauses && backOff.tries >= 0.7 * factor) return { worst };
   // A driver connects again by itself, and no connection names a customer. But a starved loop is just as slow.
   const areConnects = sumIn(link.failedConnects, span) > sumIn(link.failed, span);
   const starved = starvationIn(evidence.cpu, 1000 * span.from, 1000 * span.to);
@@ -106,8 +107,8 @@ function isReached(link: RoleLink, facts: StormFacts, { links }: LinkLoad): bool
 
 /**
  * A worker whose queue is down has no customers, so its usual load says nothing about its tries. Each of its
- * connections and blocking reads may be tried `max` times a second, and a node has at least two. Its polls may
- * keep their pace besides.
+ * connections and blocking reads may be tried `max` times a second, and a node has at least two. So may each
+ * of its polls, which keep their pace.
  */
 function loopAlone(worst: Amplified, facts: StormFacts, load: LinkLoad, evidence: RunEvidence): Bound {
   const { link } = worst;
@@ -119,7 +120,7 @@ function loopAlone(worst: Amplified, facts: StormFacts, load: LinkLoad, evidence
     0,
     sumIn(link.requests, usual) - (link.perCustomer ?? 0) * sumIn(load.customers.arrived, usual),
   );
-  const allowed = Math.ceil((polls / lengthOf(usual) + max * loops) * lengthOf(span));
+  const allowed = Math.ceil(max * (polls / lengthOf(usual) + loops) * lengthOf(span));
   if (triesOn(link, span) <= allowed) return { worst };
   return {
     worst,

@@ -109,6 +109,12 @@ const plain = { cutConnections: 0, cutReads: 0, headOfLine: [] };
 
 it.each([
   ['one layer with a back-off', 10, { tries: 10, isNested: false, hasSlowedDown: false }, 'valid'],
+  [
+    'tries without any pause',
+    9,
+    { tries: 9, isNested: false, hasSlowedDown: false, neverPauses: true as const },
+    'unknown',
+  ],
   ['a back-off that starts over', 9, { tries: 9, isNested: true, hasSlowedDown: false }, 'invalid'],
   ['short pauses without an end', 16, { tries: 16, isNested: false, hasSlowedDown: false }, 'invalid'],
   ['a loop that the machine slows down', 9, { tries: 28, isNested: false, hasSlowedDown: false }, 'invalid'],

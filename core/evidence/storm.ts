@@ -23,9 +23,16 @@ const loops = z.object({
   withoutPause: z.object({ request: z.string(), inRow: z.int(), tries: z.int() }).optional(),
   /**
    * Several requests have had so many `tries`. `isNested`: their pauses start over. `hasSlowedDown`: those have grown
-   * to a second or more.
+   * to a second or more. `neverPauses`: not even the last is one.
    */
-  backOff: z.object({ tries: z.int(), isNested: z.boolean(), hasSlowedDown: z.boolean() }).optional(),
+  backOff: z
+    .object({
+      tries: z.int(),
+      isNested: z.boolean(),
+      hasSlowedDown: z.boolean(),
+      neverPauses: z.literal(true).optional(),
+    })
+    .optional(),
 });
 
 export type Loops = z.infer<typeof loops>;

@@ -36,9 +36,11 @@ export const stormOptions = {
       'stall (requests hang) or fail (503, or a reset); usual is both in turn, or a stall for a target with `retries`',
   },
   to: { default: '', description: 'the role or stand-in that fails; each callee in turn if empty' },
-  max: { default: 5, description: 'how many times its usual requests a link may get; by default, one layer gets 12' },
+  max: { default: 0, description: 'how many times its usual requests a link may get; 0: 5, or 12 from one layer' },
 } as const;
 
+/** It is below two layers of three tries. */
+const usualMax = 5;
 /** For a system that recovers at once to show it, and for one that needs a little longer. */
 const recoveryMs = { quick: 4000, planned: 8000 };
 /** The warm-up and the two clean windows of a long run. */
@@ -112,13 +114,13 @@ async function inject(
   context: NemesisContext,
   signal: AbortSignal,
 ): Promise<FaultRecord> {
-  const { durationMs, how: way, to: callee, max } = optionsOf(fault.options);
+  const { durationMs, how: way, to: callee, max: stated } = optionsOf(fault.options);
   const { traffic } = context.target;
   const usual = traffic?.usual();
   if (traffic === undefined || usual === undefined || callee === '')
     throw new NoLeader('no service has called another, a store or a stand-in before the faults');
   const [how = 'fail'] = waysOf(way);
-  const oneLayerMax = max === stormOptions.max.default ? oneLayerTriesMax : max;
+  const [max, oneLayerMax] = [stated || usualMax, stated || oneLayerTriesMax];
   const second = (): number => Math.floor(context.now() / 1e9);
   const untilSecond = (at: number): Promise<void> =>
     context.sleep(1000 * at - context.now() / 1e6, signal).catch(() => undefined);

@@ -102,6 +102,7 @@ function backOffIn(all: readonly Series[]): Loops['backOff'] {
   return {
     tries: length + 1,
     isNested: innerTries !== undefined,
+    ...(lastMs < noPauseMs && { neverPauses: true as const }),
     hasSlowedDown: lastMs >= Math.max(longPauseMs, 2 * meanOf(pausesAt(0))),
   };
 }

@@ -65,6 +65,16 @@ describe('a job that its queue has given up', () => {
     expect(judged([queued, done], dead)).toBeDefined();
   });
 
+  it("doesn't excuse a read that fails", () => {
+    const readBack = {
+      reads: [
+        { name: 'GET /orders/:id', status: 500, unlike: [[], [{ field: 'http-status', seen: '500', usual: '200' }]] },
+      ],
+      hasAged: false,
+    };
+    expect(judged([queued, done], dead, { deadLetters, readBack })).toBeDefined();
+  });
+
   it.each([
     ['money was taken', { charge: charged.charge }, { charge: charged.charge }],
     ['something else has changed', {}, { order: 'orders status=failed' }],

@@ -26,8 +26,11 @@ export function orphanedMoney(facts: FailureFacts): Found {
  * Every queue gives up at some point, and then leaves its job to a person. That is as designed if the work has only
  * stopped on its usual path, and no money was taken for it.
  */
-export function isOnlyDeadLetter({ deadLetters, unfamiliar, doubled, effects }: FailureFacts): boolean {
+export function isOnlyDeadLetter(facts: FailureFacts): boolean {
+  const { deadLetters, unfamiliar, doubled, effects, oddReads = [], again } = facts;
   if (deadLetters === undefined || doubled.length > 0) return false;
+  // It doesn't explain a read that fails, or what the customer's second try has met.
+  if (again !== undefined || oddReads.some(({ is }) => is === 'failing')) return false;
   const isOfQueue = (one: Effect): boolean => isWaiting(one) || deadLetters.includes(one.table);
   return unfamiliar.every(isOfQueue) && !effects.some((one) => takesMoney(one) || isPayment(one));
 }

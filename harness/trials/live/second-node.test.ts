@@ -1,6 +1,7 @@
 /** Which copy of the system a trial gets. The simulated shop has no pauses, so a loss stands for one. */
 import { describe, expect, it } from 'vitest';
 import { InfrastructureError } from '../../../core/util/infrastructure-error.ts';
+import { Halt } from '../../learn/index.ts';
 import { entriesOf } from '../verdict/index.ts';
 import { plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, lostCharge, madeIn, type Simulation } from './test-support/index.ts';
@@ -39,11 +40,14 @@ describe('a trial that needs a second node', () => {
     expect(madeIn(found)).not.toContain(lostCharge);
   });
 
-  it('is a question if the copy does not start', async () => {
-    const { verdict, questions = [] } = await run((system) => {
-      void system.close();
-      throw new InfrastructureError('deploy', 'worker-2 is not ready');
-    });
-    expect([verdict, questions.map(({ name }) => name)]).toEqual(['unknown', ['a second worker']]);
-  });
+  it.each([new InfrastructureError('deploy', 'worker-2 is not ready'), new Halt('db can no longer be read')])(
+    'is a question if the control ends with %s',
+    async (error) => {
+      const { verdict, questions = [] } = await run((system) => {
+        void system.close();
+        throw error;
+      });
+      expect([verdict, questions.map(({ name }) => name)]).toEqual(['unknown', ['a second worker']]);
+    },
+  );
 });

@@ -119,6 +119,17 @@ describe('a loss', () => {
     expect(invalidIn(await run(shop, { ...alone(), only: [lostCharge] }))).toEqual(['doubled']);
   });
 
+  it.each([1, 6])(
+    'that comes once among %i customers is not taken for repaired by a quick retry of others',
+    async (groupSize) => {
+      let retries = 0;
+      const shop = { ...retrying, retryMs: 10_000, forgetsRetry: () => retries++ === 0 };
+      const only = groupSize === 1 ? [unsentCharge] : ['lost-request'];
+      const { verdict, summary } = await run(shop, { load: simulatedLoad({ groupSize, seed: 1 }), only });
+      expect(verdict, summary).toBe('unknown');
+    },
+  );
+
   it('of a shared number waits alone', async () => {
     const shop = { ...plainShop, horizonMs, recountsAfterMs: 90_000 };
     const { verdict, summary } = await run(shop, { ...alone(), only: ['lost-request api>db UPDATE bonus'] });

@@ -84,9 +84,12 @@ const followsStart = (lane: Log, { seenMs }: Entry<'late'>): boolean =>
 export const patienceMsFor = (lane: Log, suspects: readonly Suspect[]): number =>
   maxOf([timersMsIn(lane), ...suspects.map(({ changedAfterMs: ms = 0 }) => margin * ms + horizonMsIn(lane))]);
 
-/** Has time alone repaired this ending in some trial? Our own kills and customers repair things too. */
+/**
+ * Has time alone repaired this ending in some trial? Our own kills and customers repair things too. A quick retry in
+ * another trial says nothing about an ending that has lasted a horizon.
+ */
 export const isRepairable = (lane: Log, { ending }: Standing): boolean =>
-  entriesOf(lane, 'repaired').some((one) => one.ending === ending.id);
+  entriesOf(lane, 'repaired').some((one) => one.ending === ending.id && one.ms > horizonMsIn(lane));
 
 /** One trial for each ending, and all that are left of an ending which has not lasted in another. */
 export function toWaitFor(lane: Log): readonly Suspect[] {

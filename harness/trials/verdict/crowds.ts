@@ -2,7 +2,7 @@
  * Screen in groups, confirm alone. A group only clears trials: any that it leaves in doubt is made again by itself. A
  * harm in a group, a storm or the soak is no finding either. If no trial has it alone, that crowd is repeated.
  */
-import { type Ending, isAbsence, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { standingIn } from './endings.ts';
 import { type IsKnown, knowingChance } from './known-harms.ts';
 import { type Check, checksOf, type Entry, entriesOf, type Harm, type Log } from './log.ts';
@@ -66,17 +66,13 @@ export function unexplainedIn(lane: Log, crowd: number, isKnown?: IsKnown): read
       return ending.id === harm.id || (!isSettled && standsFor(ending, harm));
     });
   // Alone, the harness has waited longer for such a trial, or has judged it by more.
+  const repaired = entriesOf(lane, 'repaired').map(({ trial }) => trial);
   const notable = trialsIn(lane).flatMap(({ trial: { name, endings, suspects, isAged } }) =>
-    inDoubt.includes(name) && (endings.length > 0 || suspects || isAged) ? name : [],
+    inDoubt.includes(name) && (endings.length > 0 || suspects || isAged || repaired.includes(name)) ? name : [],
   );
-  // A group has no time to wait for a repair, which its trial has had alone.
-  const repaired = entriesOf(lane, 'repaired').flatMap(({ trial }) => (inDoubt.includes(trial) ? trial : []));
-  const isRepaired = ({ ending }: Harm): boolean => isAbsence(ending) && repaired.includes(ending.trial);
   const isOfNotable = ({ customer, trial }: Ending): boolean =>
     customer ? notable.includes(trial) : notable.length > 0;
-  return harms.filter(
-    (harm) => !isExplained(harm) && !isRepaired(harm) && (wouldBeInvalid(harm.ending) || !isOfNotable(harm.ending)),
-  );
+  return harms.filter((harm) => !isExplained(harm) && (wouldBeInvalid(harm.ending) || !isOfNotable(harm.ending)));
 }
 
 /** An ending that is only to review stands for none that fails the run, unless it comes without faults too. */

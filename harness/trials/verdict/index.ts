@@ -1,6 +1,7 @@
 /** The log of an exploration, and the pure functions that read it: what is due, and what was found. */
 
 export {
+  hasSlowRepair,
   isRepairable,
   mayBeRepaired,
   mustWaitAlone,
@@ -25,6 +26,7 @@ export {
   entriesOf,
   type Fact,
   type Harm,
+  horizonMsIn,
   isRepetitionOf,
   isUnderLoad,
   type Log,

@@ -45,8 +45,16 @@ export function whyNoSecondNode(
   if (isLocked(point)) return { why: `a transaction holds the job of ${role}, which needs no takeover` };
   if (point.isUnqueued || !claimsWork(seen, point))
     return { why: `${role} has one node, and doesn't claim its work; if it may run twice, add --scale ${role}=2` };
-  if (config.attach === undefined && target.project !== undefined) return undefined;
-  const obstacle = config.attach === undefined ? 'only its target can give it another' : "--attach can't add one";
+  const { nodes, state } = seen.instance.system;
+  const [foreign] = state.foreign.keys();
+  const namesake = nodes.find((node) => [`${role}-1`, `${role}-2`].includes(node.role));
+  const obstacle = [
+    config.attach !== undefined && "--attach can't add one",
+    target.project === undefined && 'only its target can give it another',
+    foreign !== undefined && `a second one could do work twice in ${foreign}, which may not be the run's own`,
+    namesake !== undefined && `a second one would have the name of ${namesake.role}`,
+  ].find(Boolean);
+  if (!obstacle) return undefined;
   return { why: `${role} has one node, and ${obstacle}`, question: questionOnSecondNode(role, obstacle) };
 }
 

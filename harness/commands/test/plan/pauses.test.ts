@@ -16,15 +16,21 @@ const locked = [
 const unclaimed = [{ name: 'SELECT jobs', effect: 'none', isPoll: true }, pay];
 
 /** What becomes of the pauses of a worker with one node, and the names of the questions. */
-function planned(job: readonly Request[], { config = {}, ignored = '', leads = false } = {}) {
+function planned(
+  job: readonly Request[],
+  { config = {}, ignored = '', leads = false, foreign = false, other = 'api' } = {},
+) {
   const seams = job.map((request, at) => {
     const usual = { from: 'worker', to: 'db', protocol: 'postgres', purpose: 'work', effect: 'applied', path: '' };
     const record = { ...usual, receivedAt: at, endedAt: at, ...request };
     return { ...record, request: record.name, occurrence: 1, record };
   });
   const system = {
-    nodes: [{ name: 'worker', role: 'worker' }],
-    state: { stores: ['db'] },
+    nodes: [
+      { name: 'worker', role: 'worker' },
+      { name: other, role: other },
+    ],
+    state: { stores: ['db'], foreign: new Map(foreign ? [['db', 'it is older']] : []) },
     plane: { sessionLocksOf: () => [] },
     settler: { activity: { background: { writesWhenIdle: () => leads } } },
   };
@@ -52,6 +58,10 @@ describe('the pauses of a worker with one node', () => {
     expect(planned(locked, { config: { attach: 'shop' } })).toEqual(['does not apply']);
     expect(planned(leased, { config: { scale: { worker: 1 } } })).toEqual(['does not apply']);
   });
+
+  it.each([{ foreign: true }, { other: 'worker-2' }])('are a question with %j', (setting) =>
+    expect(planned(leased, setting)).toEqual(['left out', 'a second worker']),
+  );
 
   it('are a question under --attach, until the accept file settles it or a flag leaves them out', () => {
     const config = { attach: 'shop' };

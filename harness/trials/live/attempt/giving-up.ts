@@ -96,7 +96,10 @@ export class GivingUp {
     const limitMs = Math.max(load?.reaperMs ?? defaults.budgetMs / 2, settler.horizonMs);
     const stop = plane.onTraffic((record) => {
       if (this.#isTry(record)) this.#key ??= record.journeys?.[0];
-      this.#hadLastDelivery ||= record.purpose === 'delivery' && record.redelivery?.left === 0;
+      this.#hadLastDelivery ||=
+        record.purpose === 'delivery' &&
+        record.redelivery?.left === 0 &&
+        instance.roleOf(record.from) === this.#seam.from;
     });
     try {
       for (; !signal.aborted; await clock.sleep(lookMs)) {

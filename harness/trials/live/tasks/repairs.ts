@@ -15,6 +15,9 @@ import { killedBy } from '../../../learn/index.ts';
 import { lastLookAfterMs, lookPauseMs } from '../../../runs/index.ts';
 import {
   attemptIn,
+  entriesOf,
+  hasSlowRepair,
+  horizonMsIn,
   isRepairable,
   isRepetitionOf,
   mayBeRepaired,
@@ -166,9 +169,17 @@ async function waitTogether(
     const { finding, number, beganMs: fromMs } = best.outcome;
     const isWrong = isOpen(finding) && (isAbsence(finding) || !wouldBeInvalid(finding));
     if (isWrong && openEndings.isUnclear(number)) alone.push(suspect);
-    else if (!isWrong || foreignEndsMs(best).every((ms) => ms < fromMs)) await conclude(lane, suspect, best, waitedMs);
+    else if (isWrong ? foreignEndsMs(best).every((ms) => ms < fromMs) : tellsOf(lane, suspect, best.outcome))
+      await conclude(lane, suspect, best, waitedMs);
   }
   return alone;
+}
+
+/** A repetition that comes right at once may have taken another path than the suspect, which has lasted a horizon. */
+function tellsOf({ recorder: { log } }: Lane, { attempt }: Standing, { finding, repairedAfterMs }: Outcome): boolean {
+  if (isOpen(finding)) return true;
+  const hasMoved = entriesOf(log, 'late').some(({ owner }) => owner?.attempt === attempt);
+  return repairedAfterMs !== undefined && (repairedAfterMs > horizonMsIn(log) || hasMoved || hasSlowRepair(log));
 }
 
 async function judgedAgain(context: AttemptContext, outcome: Outcome): Promise<Outcome> {
@@ -242,7 +253,7 @@ export async function* waitAlone(lane: Lane, suspect: Standing, watchMs: number)
     if (instances.options.canReset) yield 'reset';
     const best = mostTelling(yield* repeat(lane, suspect, { watchMs }));
     const { outcome } = best;
-    const hasRecurred = counts(outcome) && (isOpen(outcome.finding) || outcome.repairedAfterMs !== undefined);
+    const hasRecurred = counts(outcome) && tellsOf(lane, suspect, outcome);
     if (hasRecurred) await conclude(lane, suspect, best, watchMs);
     if (instances.needsResetAfter(outcome) && instances.options.canReset) yield 'reset';
     if (hasRecurred) return;

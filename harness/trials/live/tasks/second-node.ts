@@ -65,19 +65,21 @@ async function* whyNoSecondNode(lane: Lane, role: string): Task<string | undefin
     difference = yield* differenceOfTwo(lane, role);
   } catch (error) {
     if (!(error instanceof InfrastructureError || error instanceof Halt)) throw error;
-    if (error instanceof Halt || control.hasRefused) difference = error.message;
+    // Anything else may be an accident, and must not pass for the sign of a singleton.
+    if (control.hasRefused) difference = error.message;
     else failure = error.message;
   }
   yield 'reset';
   instances.secondNode = undefined;
+  const [crash] = entriesOf(control.recorder.log, 'crashed');
+  const ended = crash && `${crash.node} ends by itself (${crash.crash.exit})`;
+  if (crash?.crash.role === role) [difference, failure] = [difference ?? ended, undefined];
+  else failure ??= ended ?? (difference ? undefined : entriesOf(control.recorder.log, 'doubt')[0]?.text);
   if (failure !== undefined) {
-    const why = `the system did not start with a second one: ${failure}`;
+    const why = `the system did not work with a second one: ${failure}`;
     recorder.ask([questionOnSecondNode(role, why)]);
     return `${role} has one node, and ${why}`;
   }
-  const [crash] = entriesOf(control.recorder.log, 'crashed');
-  difference ??= crash && `${crash.node} ends by itself (${crash.crash.exit})`;
-  difference ??= entriesOf(control.recorder.log, 'doubt')[0]?.text;
   return difference && `${role} is a singleton: with two nodes and no fault, ${difference}`;
 }
 

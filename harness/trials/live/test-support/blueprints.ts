@@ -112,6 +112,8 @@ export interface Blueprint {
   readonly breakerMs?: number;
   /** Between two tries on a timer. Default: 1.5 s. */
   readonly retryMs?: number;
+  /** Is asked before each of those tries. */
+  readonly forgetsRetry?: () => boolean;
   /** Tables that it reads once an order is stored. */
   readonly lookups?: readonly string[];
   /** From this order on, a column has another value, as the length of a stored response has once ids get longer. */

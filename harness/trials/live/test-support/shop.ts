@@ -332,7 +332,7 @@ export class Service {
   async #untilDone(work: () => Promise<void>, tries = 1): Promise<void> {
     const { retryMs = 1500, givesUpAt, triesMax } = this.#shop;
     await work().catch(async ({ cause }: Error) => {
-      if (tries === triesMax || (givesUpAt !== undefined && cause === givesUpAt)) return;
+      if (tries === triesMax || (givesUpAt !== undefined && cause === givesUpAt) || this.#shop.forgetsRetry?.()) return;
       await this.#process.sleep(retryMs);
       await this.#untilDone(work, tries + 1);
     });

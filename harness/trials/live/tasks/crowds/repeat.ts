@@ -4,7 +4,15 @@
  */
 import assert from 'node:assert';
 import { type Ending, isAbsence, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
-import { type Entry, entriesOf, type Harm, sortOf, unexplainedIn, unrepeatedIn } from '../../../verdict/index.ts';
+import {
+  type Entry,
+  entriesOf,
+  type Harm,
+  hasSlowRepair,
+  sortOf,
+  unexplainedIn,
+  unrepeatedIn,
+} from '../../../verdict/index.ts';
 import { type CrowdAttempt, groupWith, type Task } from '../../attempt/index.ts';
 import { confirmedByKnownFile } from '../keep.ts';
 import { attemptOf, type Lane } from '../lane.ts';
@@ -23,12 +31,9 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
   // Customers who have come after the faults can't be repeated without all of those.
   const grave = unknown.filter(({ ending }) => wouldBeInvalid(ending) && first.purpose !== 'control');
   let again: readonly Harm[] = [];
-  // Only the repeat of a group waits for the system's timers.
+  // Only the repeat of a group waits for the system's timers. A quick repair would have come in the group too.
   const isRepaired = (harm: Harm): boolean =>
-    first.purpose === 'group' &&
-    isAbsence(harm.ending) &&
-    !again.includes(harm) &&
-    entriesOf(log, 'repaired').length > 0;
+    first.purpose === 'group' && isAbsence(harm.ending) && !again.includes(harm) && hasSlowRepair(log);
   const isDue = (made: number): boolean =>
     grave.some((harm) => !again.includes(harm) && !(made > 0 && isRepaired(harm)));
   for (let made = 0; made < repeatsMax && isDue(made); made += 1)
