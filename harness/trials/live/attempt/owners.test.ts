@@ -37,7 +37,7 @@ function tracking({ isBackground = false } = {}) {
     return request;
   }
   const end = (request: RequestView, more: object) =>
-    listeners[0]?.({ ...request, ...edge, outcome: 'completed', ...more } as never);
+    listeners[0]?.({ ...request, ...edge, outcome: 'completed', faults: [], ...more } as never);
   return { owners, send, end };
 }
 
