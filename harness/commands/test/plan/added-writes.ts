@@ -34,7 +34,8 @@ export function addedWritesIn({ seams, effects, usual, hasRestarted }: Course): 
   return [...Map.groupBy(seams, signatureOf)].flatMap(([id, same]) => {
     const usualCount = usual.seams.filter((one) => signatureOf(one) === id).length;
     const seam = same.filter((one, at) => !same.slice(0, at).some((earlier) => areSame(earlier, one)))[usualCount];
-    if (seam?.record === undefined || seam.record.faults.length > 0) return [];
+    // The system polls anyway, as for abandoned jobs. The fault has only given that poll something to find.
+    if (seam?.record === undefined || seam.isPoll || seam.record.faults.length > 0) return [];
     const [kind] = traitsOf(seam, seams);
     const isSent = kind === 'call' || kind === 'publish';
     // A retry that can't be told by its body still leads to the usual ending, or to a further try that fails.
