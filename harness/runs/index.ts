@@ -21,7 +21,7 @@ export { isCutOff, judgeCutOff, writeBeginning } from './judge/cut-off.ts';
 export { checkersOf, checkLimits, exitCodeOf, type Judgement, judge } from './judge/index.ts';
 export { type RunResult, report, reportError, writeReports } from './judge/report.ts';
 export { summarize } from './judge/summary.ts';
-export { logIn, readEffects, readExploration, versioned } from './migrations/index.ts';
+export { logIn, migrationOf, readEffects, readExploration, versioned } from './migrations/index.ts';
 export { withDefinitions } from './own-definitions.ts';
 export { controlBugOf, controlsOf } from './prepare/control-bug.ts';
 export { defaultWorkloadOf, type PreparedRun, prepare } from './prepare/index.ts';

@@ -17,6 +17,15 @@ it('returns why a run was not valid, because the history alone may be valid', as
   expect((await findHistory(directory, ['registers'])).run?.doubt).toBe('Unknown: no read succeeded.');
 });
 
+it('refuses a run of a later format, and says to upgrade', async () => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-check-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(path.join(directory, 'history.jsonl'), '');
+  writeFileSync(path.join(directory, 'run.json'), '{"schemaVersion":3,"config":{"workload":"registers"}}');
+  const problem = { happened: expect.stringContaining('has format 3'), advice: expect.stringContaining('upgrade') };
+  await expect(findHistory(directory, ['registers'])).rejects.toMatchObject({ problem });
+});
+
 it('finds the best file of a test that Jepsen stored, and its binary file if there is no other', async () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-check-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
