@@ -6,8 +6,13 @@ import { everyTryTrialsAt } from '../../plan/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, type Simulation, teamRulings } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
+import type { SimulatedSystem } from './test-support/system.ts';
 
-async function givingUp(given: Partial<Blueprint>, simulation: Simulation = {}) {
+async function givingUp(
+  given: Partial<Blueprint>,
+  simulation: Simulation = {},
+  onSystem?: (system: SimulatedSystem) => void,
+) {
   const load = simulatedLoad({ groupSize: 6, seed: 1 });
   const plan: typeof load.plan = ({ journeys, instance }) =>
     ['lost-request', 'lost-response']
@@ -17,14 +22,17 @@ async function givingUp(given: Partial<Blueprint>, simulation: Simulation = {}) 
       .map((trial) => ({ ...trial, tier: 'reduced' }));
   /** By trial: how many of its tries have failed. */
   const hits: number[] = [];
-  const system: Simulation['system'] = (simulated) => ({
-    ...simulated,
-    arm(...aimed) {
-      const armed = simulated.arm(...aimed);
-      const at = hits.push(0) - 1;
-      return { ...armed, heal: () => armed.heal().finally(() => hits.splice(at, 1, armed.fault.hits)) };
-    },
-  });
+  const system: Simulation['system'] = (simulated) => {
+    onSystem?.(simulated);
+    return {
+      ...simulated,
+      arm(...aimed) {
+        const armed = simulated.arm(...aimed);
+        const at = hits.push(0) - 1;
+        return { ...armed, heal: () => armed.heal().finally(() => hits.splice(at, 1, armed.fault.hits)) };
+      },
+    };
+  };
   const shop = { ...plainShop, handOver: 'timer', ...given } as const;
   const run = await exploreSimulated(shop, { load: { ...load, plan, reaperMs: 300_000 }, system, ...simulation });
   return { ...run, hits, questions: questionsOf(run).map(({ name }) => name) };
@@ -55,6 +63,23 @@ it('does not take a tight loop for endless before a horizon has passed', async (
 it('loses every try of the write of a message that keeps coming back, and does not call it stuck', async () => {
   const { verdict, hits } = await givingUp({ handOver: 'outbox', effect: 'invoice' }, { only: ['INSERT invoices'] });
   expect([verdict, hits]).toEqual(['valid', [27]]);
+});
+
+it.each([
+  ['leaves it to its broker has a dead letter', false, 'valid'],
+  ['acknowledges it has lost its work', true, 'invalid'],
+])('a worker that fails at the last delivery and %s', async (_, acknowledges, expected) => {
+  const serve = async () => ({ status: 200, effect: 'applied' }) as const;
+  const message = { from: 'api-1', to: 'broker-1', protocol: 'nats', messages: ['order'], serve };
+  const onSystem = (simulated: SimulatedSystem): void =>
+    void simulated.plane.onTraffic(async ({ faults }) => {
+      if (faults.length === 0) return;
+      await simulated.send({ ...message, name: 'deliver', purpose: 'delivery', redelivery: { inMs: 0, left: 0 } });
+      if (acknowledges) await simulated.send({ ...message, name: 'ack', purpose: 'ack' });
+    });
+  const shop = { effect: 'invoice', triesMax: 5, retryMs: 2000 } as const;
+  const { verdict, summary } = await givingUp(shop, { only: ['lost-requests api>db INSERT invoices'] }, onSystem);
+  expect(verdict, summary).toBe(expected);
 });
 
 describe.each([

@@ -67,7 +67,8 @@ export class GivingUp {
   #awaitedMs = 0;
   #isMadeDue = false;
   #hasSkippedTime = false;
-  #hadLastDelivery = false;
+  /** The messages whose last delivery is over or under way. A worker that acknowledges one has dropped its work. */
+  readonly #exhausted = new Set<string>();
   /** The customer's key, if the request has it. */
   #key: string | undefined;
 
@@ -96,10 +97,7 @@ export class GivingUp {
     const limitMs = Math.max(load?.reaperMs ?? defaults.budgetMs / 2, settler.horizonMs);
     const stop = plane.onTraffic((record) => {
       if (this.#isTry(record)) this.#key ??= record.journeys?.[0];
-      this.#hadLastDelivery ||=
-        record.purpose === 'delivery' &&
-        record.redelivery?.left === 0 &&
-        instance.roleOf(record.from) === this.#seam.from;
+      if (instance.roleOf(record.from) === this.#seam.from) this.#noteMessages(record);
     });
     try {
       for (; !signal.aborted; await clock.sleep(lookMs)) {
@@ -147,6 +145,12 @@ export class GivingUp {
     this.#hasSkippedTime ||= this.#isMadeDue;
     this.#isMadeDue = false;
     this.#awaitedMs = atMs;
+  }
+
+  #noteMessages({ purpose, redelivery, messages = [] }: TrafficRecord): void {
+    for (const message of messages)
+      if (purpose === 'delivery' && redelivery?.left === 0) this.#exhausted.add(message);
+      else if (purpose === 'ack' && redelivery === undefined) this.#exhausted.delete(message);
   }
 
   /** A tight loop makes many tries before its deadline, so the tries must also have lasted a horizon. */
@@ -232,7 +236,7 @@ export class GivingUp {
     const isOfBroker = (job: Change): boolean => sweepOf(job) === undefined && job.cells.size === 0;
     const waiting = waitingJobsIn(this.#context, this.#attempt, changes);
     const dead = [...waiting.filter(isOfBroker), ...[...waiting, ...changes.filter(isOfOwnQueue)].filter(isDeadJob)];
-    if (dead.length === 0 && !this.#hadLastDelivery) return {};
+    if (dead.length === 0 && this.#exhausted.size === 0) return {};
     const { from, name } = this.#seam;
     recorder.notice(counted`after ${this.#tries} tr[y|ies] of ${name}, ${from} gives up and leaves a dead letter`);
     return { deadLetters: tablesOf(dead) };
