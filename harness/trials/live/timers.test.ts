@@ -137,6 +137,15 @@ describe('a loss', () => {
   });
 });
 
+it.each([
+  ['finishes it', {}, 'valid'],
+  ['overlooks it', { overlooksRush: true }, 'unknown'],
+] as const)('work is half done only in a group, and a slow sweeper %s', async (_, own, expected) => {
+  const load = simulatedLoad({ groupSize: 6, seed: 1 });
+  const { verdict, summary } = await run({ ...sweeping, ...own }, { load, only: ['kill', unsentCharge] });
+  expect(verdict, summary).toBe(expected);
+});
+
 describe('a horizon that the user states', () => {
   const stated = { horizonMs: 4000 };
   const runStated = (shop: Blueprint, more: Simulation = {}): Promise<Explored> =>

@@ -114,6 +114,8 @@ export interface Blueprint {
   readonly retryMs?: number;
   /** Is asked before each of those tries. */
   readonly forgetsRetry?: () => boolean;
+  /** Of a sweeper: it never sees an order that was stored right after another. */
+  readonly overlooksRush?: true;
   /** Tables that it reads once an order is stored. */
   readonly lookups?: readonly string[];
   /** From this order on, a column has another value, as the length of a stored response has once ids get longer. */

@@ -30,6 +30,7 @@ export class Service {
   #isBroken = false;
   #refusesUntilMs = 0;
   #unflushed = 0;
+  #storedMs = Number.NEGATIVE_INFINITY;
 
   /** `fresh` never returns the same number twice. */
   constructor(shop: Blueprint, process: Process, clients: Clients, time: Time, fresh: () => number) {
@@ -196,10 +197,12 @@ export class Service {
     const { handOver, noise } = this.#shop;
     const number = await this.#numberFor(order);
     const key = this.#has('no unique order') ? String(this.#fresh()) : order;
+    const isOverlooked = this.#shop.overlooksRush && this.#time.nowMs() - this.#storedMs < 20;
+    this.#storedMs = this.#time.nowMs();
     const row = {
       id: this.#fresh(),
       order,
-      at: this.#time.nowMs(),
+      at: isOverlooked ? Number.MAX_SAFE_INTEGER : this.#storedMs,
       ...(number && { number }),
       ...(handOver !== 'outbox' && { state: 'pending' }),
       ...(this.#shop.driftsAt && { encoding: this.#orders < this.#shop.driftsAt ? 'short' : 'long' }),

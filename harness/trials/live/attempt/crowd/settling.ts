@@ -13,7 +13,7 @@ import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { ChangesSince, type Crash, rowOf } from '../../../../learn/index.ts';
 import { lookPauseMs, noteAfterMs, patienceMsOf } from '../../../../runs/index.ts';
 import type { Snapshot } from '../../../../system/index.ts';
-import { sortOf } from '../../../verdict/index.ts';
+import { hasSlowRepair, sortOf } from '../../../verdict/index.ts';
 import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
 import { seeTimers } from '../timers.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
@@ -35,9 +35,9 @@ const isUnfinished = ({ finding }: Assessed): boolean =>
 
 const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
 
-const absencesIn = ({ customers, ofAll }: CrowdLook): readonly JudgedEnding[] =>
+const absencesIn = ({ customers, ofAll }: CrowdLook, withReviews = false): readonly JudgedEnding[] =>
   [...customers, ...ofAll].flatMap(({ finding }) =>
-    finding && isAbsence(finding) && wouldBeInvalid(finding) ? finding : [],
+    finding && isAbsence(finding) && (withReviews || wouldBeInvalid(finding)) ? finding : [],
   );
 
 export class CrowdSettling {
@@ -110,8 +110,9 @@ export class CrowdSettling {
     const { instance, recorder, outwaited } = this.#context;
     const { clock, signal, settler } = instance.system;
     const keyOf = (finding: JudgedEnding): string => `lasting ${sortOf(finding)}`;
-    const newsIn = (now: CrowdLook): readonly JudgedEnding[] =>
-      absencesIn(now).filter((one) => !outwaited.has(keyOf(one)));
+    // What is only to review is waited for only if there is a sign that this helps.
+    const openIn = (now: CrowdLook): readonly JudgedEnding[] => absencesIn(now, hasSlowRepair(recorder.log));
+    const newsIn = (now: CrowdLook): readonly JudgedEnding[] => openIn(now).filter((one) => !outwaited.has(keyOf(one)));
     const first = newsIn(look);
     if (first.length === 0) return false;
     let [left, timersMs] = [first, await seeTimers(this.#context)];
@@ -123,9 +124,9 @@ export class CrowdSettling {
       await recorder.timesheet.during('horizon', () => clock.sleep(pauseMs, signal), 'waiting for a repair');
       if (recorder.nowMs - beganMs >= timersMs) timersMs = await seeTimers(this.#context);
     }
-    left = absencesIn(await this.#look());
-    if (left.length === absencesIn(look).length) for (const one of left) outwaited.add(keyOf(one));
-    return left.length !== absencesIn(look).length;
+    left = openIn(await this.#look());
+    if (left.length === openIn(look).length) for (const one of left) outwaited.add(keyOf(one));
+    return left.length !== openIn(look).length;
   }
 
   /** See `held/`. What comes again and again is left to the trial that shows it alone. */

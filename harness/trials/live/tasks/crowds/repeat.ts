@@ -28,12 +28,15 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
   const { log } = lane.recorder;
   const first = entriesOf(log, 'crowded')[number] ?? assert.fail(`there was a crowd ${number}`);
   const unknown = unexplainedIn(log, number, lane.options.isKnown).filter((harm) => !recordIfKnown(lane, first, harm));
-  // Customers who have come after the faults can't be repeated without all of those.
-  const grave = unknown.filter(({ ending }) => wouldBeInvalid(ending) && first.purpose !== 'control');
-  let again: readonly Harm[] = [];
   // Only the repeat of a group waits for the system's timers. A quick repair would have come in the group too.
-  const isRepaired = (harm: Harm): boolean =>
-    first.purpose === 'group' && isAbsence(harm.ending) && !again.includes(harm) && hasSlowRepair(log);
+  const mayBeRepaired = ({ ending }: Harm): boolean =>
+    first.purpose === 'group' && isAbsence(ending) && hasSlowRepair(log);
+  // Customers who have come after the faults can't be repeated without all of those.
+  const grave = unknown.filter(
+    (harm) => (wouldBeInvalid(harm.ending) && first.purpose !== 'control') || mayBeRepaired(harm),
+  );
+  let again: readonly Harm[] = [];
+  const isRepaired = (harm: Harm): boolean => grave.includes(harm) && !again.includes(harm) && mayBeRepaired(harm);
   const isDue = (made: number): boolean =>
     grave.some((harm) => !again.includes(harm) && !(made > 0 && isRepaired(harm)));
   for (let made = 0; made < repeatsMax && isDue(made); made += 1)
@@ -116,10 +119,9 @@ async function* recurringWith(
     if (purpose === 'twin') await recordWithoutFaults(lane, harm);
     else record(lane, first, faults, harm, seenOnce(first, harm));
   if (!crowded.isWell) yield 'reset';
-  const sorts = crowded.harms.flatMap(({ ending }) =>
-    purpose === 'twin' || wouldBeInvalid(ending) ? sortOf(ending) : [],
-  );
-  return harms.filter(({ ending }) => sorts.includes(sortOf(ending)));
+  const repeats = (again: Ending, before: Ending): boolean =>
+    sortOf(again) === sortOf(before) && (purpose === 'twin' || wouldBeInvalid(again) || !wouldBeInvalid(before));
+  return harms.filter(({ ending }) => crowded.harms.some((one) => repeats(one.ending, ending)));
 }
 
 const isNewDeath = ({ ending }: Harm, { harms }: Entry<'crowded'>): boolean =>
