@@ -10,7 +10,7 @@ import { standardInput } from '../../../core/history/text-file.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { findFile, modelNames } from '../../commands/check/index.ts';
 import { UsageError } from '../../config/index.ts';
-import { migrationOf, runFiles } from '../../runs/index.ts';
+import { formatOf, runFiles } from '../../runs/index.ts';
 
 export interface CheckInput {
   readonly file: string;
@@ -63,7 +63,7 @@ async function workloadOf(file: string): Promise<string | undefined> {
   try {
     const stored = JSON.parse(await readFile(file, 'utf8')) as { readonly config: { readonly workload: unknown } };
     // A later format may mean something else by the same history.
-    migrationOf(stored, path.dirname(file));
+    formatOf(stored, path.dirname(file));
     const { config } = stored;
     if (typeof config.workload !== 'string') throw new Error('the name of the workload is missing');
     return config.workload;

@@ -22,7 +22,8 @@ import {
   targetName,
 } from '../../config/index.ts';
 import { readNodeLogs } from '../gather/node-logs.ts';
-import { settingsIn, versioned } from '../migrations/index.ts';
+import { versioned } from '../migrations/format.ts';
+import { settingsIn } from '../migrations/index.ts';
 import type { PreparedRun } from '../prepare/index.ts';
 import type { Registry } from '../registry.ts';
 import { courseChecker } from '../remarks.ts';

@@ -6,17 +6,12 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { EffectsEvidence } from '../../../core/evidence/effects.ts';
 import type { Exploration } from '../../../core/evidence/exploration.ts';
-import { UsageError } from '../../config/index.ts';
 import { runFiles } from '../stored/files.ts';
 import { migratedExploration } from './explorations.ts';
+import { formatOf } from './format.ts';
 import { migratedLog } from './logs.ts';
 import { headIn, withOptions } from './options.ts';
 import { migratedEvidence, migratedRequest, migratedSettings } from './runs.ts';
-
-const schemaVersion = 2;
-
-/** For each file that is read without the others. */
-export const versioned = (content: object): object => ({ schemaVersion, ...content });
 
 const ofFormat1 = {
   settings: (stored: unknown, directory: string) => withOptions(migratedSettings(stored), headIn(directory)),
@@ -30,18 +25,8 @@ type Migration = typeof ofFormat1;
 const same = <One>(one: One): One => one;
 const none: Migration = { settings: same, evidence: same, request: same, exploration: same, log: same };
 
-/** `stored`: what `versioned` has returned. Throws a `UsageError` for a format that this version doesn't know. */
-export function migrationOf(stored: unknown, directory: string): Migration {
-  const { schemaVersion: version = 1 } = Object(stored) as { readonly schemaVersion?: unknown };
-  if (version === schemaVersion) return none;
-  if (version === 1) return ofFormat1;
-  throw new UsageError({
-    code: 'run-unreadable',
-    happened: `the run in ${directory} has format ${JSON.stringify(version)}`,
-    expected: `a format up to ${schemaVersion}`,
-    advice: 'upgrade seamproof to the version that has made the run',
-  });
-}
+export const migrationOf = (stored: unknown, directory: string): Migration =>
+  formatOf(stored, directory) === 1 ? ofFormat1 : none;
 
 /** `run.json` or `begun.json`, still to be validated. */
 export const settingsIn = (stored: unknown, directory: string): unknown =>

@@ -5,6 +5,7 @@ import { afterAll, expect, it } from 'vitest';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
 import { noEvidence } from '../../../core/evidence/run.ts';
 import { registry } from '../../registry.ts';
+import { versioned } from './format.ts';
 import {
   firstSettingsIn,
   keptSettingsIn,
@@ -13,7 +14,6 @@ import {
   readEffects,
   readExploration,
   settingsIn,
-  versioned,
 } from './index.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'seamproof-format-'));

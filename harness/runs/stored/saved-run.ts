@@ -25,14 +25,8 @@ import { isTargetFile, type ResolvedConfig, resolvedConfigSchema, UsageError } f
 import { compose, type Target } from '../../system/index.ts';
 import { readSignals } from '../gather/signals.ts';
 import { readTraffic } from '../gather/traffic.ts';
-import {
-  firstSettingsIn,
-  migrationOf,
-  readEffects,
-  readExploration,
-  settingsIn,
-  versioned,
-} from '../migrations/index.ts';
+import { versioned } from '../migrations/format.ts';
+import { firstSettingsIn, migrationOf, readEffects, readExploration, settingsIn } from '../migrations/index.ts';
 import { withDefinitions } from '../own-definitions.ts';
 import type { Registry } from '../registry.ts';
 import { maskedResults, secretsOf } from '../secrets.ts';
