@@ -17,6 +17,7 @@ import { Compilation } from './compilation.ts';
 import { Declines } from './declines.ts';
 import { Periods } from './periods.ts';
 import { PollTurns } from './poll-turns.ts';
+import { RarePolls } from './rare-polls.ts';
 import type { NodeEnd, RunningSystem } from './running-system.ts';
 import { SentValues } from './sent-values.ts';
 import { takeWebhookTurns } from './webhook-turns.ts';
@@ -34,6 +35,7 @@ export class Instance {
   readonly seams: SeamWatch;
   readonly polls: PollTurns;
   readonly periods: Periods;
+  readonly rarePolls: RarePolls;
   readonly declines: Declines;
   readonly sent: SentValues;
   readonly compilation: Compilation;
@@ -74,6 +76,7 @@ export class Instance {
     takeWebhookTurns(system, this.seams);
     this.polls = new PollTurns(system);
     this.periods = new Periods(system);
+    this.rarePolls = new RarePolls(system);
     this.compilation = new Compilation(system, () => this.names.run === 'warm-up');
   }
 

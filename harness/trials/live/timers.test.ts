@@ -7,7 +7,7 @@ import { defaults } from '../../config/index.ts';
 import { entriesOf, explorationOf } from '../verdict/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { type Explored, exploreSimulated, lostCharge, type Simulation } from './test-support/index.ts';
-import { simulatedLoad } from './test-support/load.ts';
+import { type SimulatedLoad, simulatedLoad } from './test-support/load.ts';
 
 const { horizonMs, timersMs } = defaults;
 const unsentCharge = 'order: lost-request api>pay.example POST /charges';
@@ -26,41 +26,82 @@ const invalidIn = ({ endings }: Explored) =>
   endings.flatMap((ending) => (verdictOfEnding(ending) === 'invalid' ? ending.kind : []));
 const msOf = ({ log }: Explored): number => log.at(-1)?.atMs ?? 0;
 
+const doubling: Blueprint = { ...plainShop, horizonMs, sweepMs: 60_000, sweepsTwice: true };
+
+function once(): () => boolean {
+  let asked = 0;
+  return () => asked++ === 0;
+}
+
 describe('over random delays, periods and leases of up to two minutes', () => {
-  const numRuns = deep ? 150 : 6;
+  const numRuns = deep ? 150 : 5;
   const ms = fc.integer({ min: 20, max: 120 }).map((seconds) => 1000 * seconds);
-  const flags = fc.record({ plan: fc.constantFrom('explore', 'test'), failFast: fc.boolean() });
+  const whole = fc.record({
+    failFast: fc.boolean(),
+    load: fc.record({ seed: fc.integer({ min: 1, max: 1000 }), groupSize: fc.constantFrom(6, 3, 1) }),
+  });
+  /** Without a load, it is an exploration. */
+  type Flags = Pick<Simulation, 'failFast' | 'only'> & { readonly load?: SimulatedLoad };
+  const anyPlan = fc.oneof({ arbitrary: whole, weight: 3 }, fc.record({ failFast: fc.boolean() }));
   const sweepers = fc
     .record({ sweepMs: ms, abandonedAfterMs: fc.constantFrom(3000, 600_000) })
     .map((own): Blueprint => ({ ...sweeping, ...own }));
+  const retriers = ms.map((retryMs): Blueprint => ({ ...retrying, retryMs }));
   const sound = fc.oneof(
     sweepers,
-    ms.map((retryMs): Blueprint => ({ ...retrying, retryMs })),
+    retriers,
+    // Only a kill leaves work for this one.
+    sweepers.map(({ leavesErrors: _, ...shop }): Blueprint => shop),
     fc.tuple(ms, ms).map(([sweepMs, leaseMs]): Blueprint => ({ ...sweeping, sweepMs, leaseMs })),
+    ms.map((sweepMs): Blueprint => ({ ...sweeping, sweepMs, abandonedAfterMs: 3000, looksBackMs: 1_800_000 })),
     ms.map((breakerMs): Blueprint => ({ ...plainShop, horizonMs, breakerMs })),
   );
+  const holds = (
+    shops: fc.Arbitrary<Blueprint>,
+    among: fc.Arbitrary<Flags>,
+    verdicts: readonly string[],
+  ): Promise<void> =>
+    fc.assert(
+      fc.asyncProperty(shops, among, async (shop, { load, ...flags }) => {
+        const plan = load ? { load: simulatedLoad({ ...load, stormAt: 'pay.example' }) } : plans.explore();
+        const { verdict, summary } = await run(shop, { ...plan, ...flags });
+        expect(verdicts, summary).toContain(verdict);
+      }),
+      { numRuns, endOnFailure: true },
+    );
 
-  it('no sound system is invalid', async () => {
-    const isNotInvalid = fc.property(sound, flags, async (shop, { plan, failFast }) => {
-      const found = await run(shop, { ...plans[plan](), failFast });
-      expect(invalidIn(found), found.summary).toEqual([]);
-    });
-    await fc.assert(isNotInvalid, { numRuns });
-  });
+  it('a sound system is valid', () => holds(sound, anyPlan, ['valid']));
 
-  it('no loss and no double is valid', async () => {
+  it('a loss or a double is invalid', () => {
     const broken = fc.oneof(
       sweepers.map((shop): Blueprint => ({ ...shop, mistake: 'no recovery' })),
       sweepers.map((shop): Blueprint => ({ ...shop, mistake: 'fresh key' })),
-      ms.map((retryMs): Blueprint => ({ ...retrying, retryMs, mistake: 'fresh key' })),
+      retriers.map((shop): Blueprint => ({ ...shop, mistake: 'fresh key' })),
       fc.constant<Blueprint>({ ...retrying, mistake: 'retry only at start' }),
     );
-    const isFound = fc.property(broken, flags, async (shop, { plan, failFast }) => {
-      const { verdict, summary } = await run(shop, { ...plans[plan](), failFast });
-      expect(verdict, summary).toBe('invalid');
-    });
-    await fc.assert(isFound, { numRuns });
+    return holds(broken, anyPlan, ['invalid']);
   });
+
+  it("a sweeper's late double is invalid", () =>
+    holds(
+      ms.map((sweepMs) => ({ ...doubling, sweepMs })),
+      whole,
+      ['invalid'],
+    ));
+
+  it('an order that a sweeper forgets once is not valid', () =>
+    holds(
+      sweepers.map((shop) => ({ ...shop, forgetsOrder: once() })),
+      anyPlan,
+      ['unknown', 'invalid'],
+    ));
+
+  it('a retry that is forgotten once is not valid, unless a restart serves its customer', () =>
+    holds(
+      retriers.map((shop) => ({ ...shop, forgetsRetry: once() })),
+      whole.map((flags) => ({ ...flags, only: ['lost-request', 'storm'] })),
+      ['unknown', 'invalid'],
+    ));
 });
 
 describe.each(['explore', 'test'] as const)('in the plan of %s', (plan) => {
@@ -99,7 +140,7 @@ describe('a loss', () => {
     const waits = entriesOf(log, 'waited');
     expect([waits.length, waits[0]?.trials.length, endings.filter((one) => one.isConfirmed).length > 1]).toEqual([
       1,
-      endings.filter((one) => one.isConfirmed).length,
+      endings.length,
       true,
     ]);
     expect(waits[0]?.atMs).toBeGreaterThan(timersMs + (entriesOf(log, 'tried').at(-1)?.atMs ?? 0));
@@ -130,9 +171,47 @@ describe('a loss', () => {
     },
   );
 
-  it('of a shared number waits alone', async () => {
+  it.each([
+    [1, ['lost-request']],
+    [6, ['lost-request']],
+    [6, []],
+  ])(
+    'that comes once among %i customers is not taken for repaired by a slow retry of others, in %j',
+    async (groupSize, only) => {
+      const load = simulatedLoad({ groupSize, seed: 1 });
+      const { verdict, summary } = await run({ ...retrying, forgetsRetry: once() }, { load, only });
+      expect(verdict, summary).toBe('unknown');
+    },
+  );
+
+  it('that comes once is not hidden by a restart, if others were served late', async () => {
+    const shop = { ...retrying, retryMs: 30_000, forgetsRetry: once() };
+    const only = ['lost-request', 'kill'];
+    const { verdict, summary } = await run(shop, { load: simulatedLoad({ groupSize: 1, seed: 1 }), only });
+    expect(verdict, summary).toBe('unknown');
+  });
+
+  it('that comes once in a storm is not taken for repaired', async () => {
+    const { verdict, summary } = await run({ ...retrying, forgetsRetry: once() }, { ...plans.test(), only: ['storm'] });
+    expect(verdict, summary).toBe('unknown');
+  });
+
+  it('in a group is shown at once, and holds up no other trial', async () => {
+    const notes: [string, number][] = [];
+    const onNote = (text: string, atMs: number): unknown => notes.push([text, atMs]);
+    const { log } = await run(losing, { load: simulatedLoad({ groupSize: 6, seed: 1 }), onNote });
+    const [, shownMs = Number.NaN] = notes.find(([text]) => text.startsWith('suspect: among several')) ?? [];
+    const [group] = entriesOf(log, 'crowded').filter(({ harms }) => harms.length > 0);
+    expect(shownMs / 1000 - (group?.customers[0]?.from ?? 0) / 1e9).toBeLessThan(10);
+    const times = entriesOf(log, 'tried').map(({ atMs }) => atMs);
+    const pauses = times.map((atMs, at) => atMs - (times[at - 1] ?? entriesOf(log, 'planned')[0]?.atMs ?? 0));
+    expect(Math.max(...pauses)).toBeLessThan(3 * horizonMs);
+  });
+
+  it.each([1, 6])('of a shared number is repaired late, among %i customers', async (groupSize) => {
     const shop = { ...plainShop, horizonMs, recountsAfterMs: 90_000 };
-    const { verdict, summary } = await run(shop, { ...alone(), only: ['lost-request api>db UPDATE bonus'] });
+    const only = [groupSize === 1 ? 'lost-request api>db UPDATE bonus' : 'lost-request'];
+    const { verdict, summary } = await run(shop, { load: simulatedLoad({ groupSize, seed: 1 }), only });
     expect(verdict, summary).toBe('valid');
   });
 });
@@ -144,6 +223,38 @@ it.each([
   const load = simulatedLoad({ groupSize: 6, seed: 1 });
   const { verdict, summary } = await run({ ...sweeping, ...own }, { load, only: ['kill', unsentCharge] });
   expect(verdict, summary).toBe(expected);
+});
+
+it.each([1, 6])('only kills leave work for a sweeper of a minute, among %i customers', async (groupSize) => {
+  const { leavesErrors: _, ...shop } = sweeping;
+  const { verdict, summary } = await run(shop, { load: simulatedLoad({ groupSize, seed: 1 }) });
+  expect(verdict, summary).toBe('valid');
+});
+
+describe('the last watch', () => {
+  /** The fault comes just after the sweeper, which has run so often by then. */
+  const afterRounds = (rounds: number, more: Simulation = {}): Simulation => {
+    const load = { ...simulatedLoad({ groupSize: 1, seed: 1 }), intervalMs: 60_000 * rounds - 28_000 };
+    const plan: typeof load.plan = (...given) => load.plan(...given).toSorted((a, b) => b.name.localeCompare(a.name));
+    return { load: { ...load, plan }, only: ['lost-request client>api', unsentCharge], ...more };
+  };
+
+  it.each([1, 2, 3])('outlasts a sweeper that has run %i times, and finds its double', async (rounds) => {
+    expect(invalidIn(await run(doubling, afterRounds(rounds)))).toEqual(['doubled']);
+  });
+
+  it('confirms a double by its trial, although a storm has shown it only once', async () => {
+    const load = simulatedLoad({ groupSize: 6, seed: 6, stormAt: 'pay.example' });
+    expect(invalidIn(await run({ ...doubling, sweepMs: 42_000 }, { load }))).toEqual(['doubled']);
+  });
+
+  it('takes what is left of the period, and nothing more if that is short', async () => {
+    const lastMs = async (sweepMs: number): Promise<number> => {
+      const found = await run({ ...plainShop, horizonMs, sweepMs }, afterRounds(3));
+      return Math.floor((msOf(found) - (entriesOf(found.log, 'tried').at(-1)?.atMs ?? 0)) / 10_000) * 10;
+    };
+    expect([await lastMs(20_000), await lastMs(60_000)]).toEqual([20, 70]);
+  });
 });
 
 describe('a horizon that the user states', () => {

@@ -5,12 +5,19 @@
 import { endingKinds, isAbsence, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../core/util/extremes.ts';
 import { type Standing, standingIn } from './endings.ts';
-import { type AttemptOfTrial, attemptIn, type Check, type Entry, entriesOf, horizonMsIn, type Log } from './log.ts';
+import {
+  type AttemptOfTrial,
+  attemptIn,
+  type Check,
+  type Entry,
+  entriesOf,
+  horizonMsIn,
+  type Log,
+  workMsIn,
+} from './log.ts';
 
 /** A sweeper may come a little later the next time. */
 const margin = 1.5;
-/** What a timer has started must also end. */
-const workMsMax = 10_000;
 /** What a node does so soon after its start may be due to that start, and not to a timer. */
 const startUpMsMax = 10_000;
 /** A suspect about which so many shared waits could say nothing waits alone. */
@@ -30,11 +37,14 @@ const seenMsIn = (lane: Log): number =>
 /** How long an absence must last. It is a horizon if the user has stated one, and nothing slower was seen. */
 export function timersMsIn(lane: Log): number {
   const [horizonMs, seenMs] = [horizonMsIn(lane), seenMsIn(lane)];
-  return Math.max(horizonMs, leastMsIn(lane), seenMs > horizonMs ? seenMs + Math.min(horizonMs, workMsMax) : 0);
+  return Math.max(horizonMs, leastMsIn(lane), seenMs > horizonMs ? seenMs + workMsIn(lane) : 0);
 }
 
 export const hasSlowRepair = (lane: Log): boolean =>
   entriesOf(lane, 'repaired').some(({ ms }) => ms > horizonMsIn(lane));
+
+/** Its sweeper takes only recent rows, so ageing keeps a customer from being served. */
+export const missesAgedRows = (lane: Log): boolean => entriesOf(lane, 'repaired').some((one) => one.isOnlyUnaged);
 
 export const mayBeRepaired = ({ ending, isFinal }: Standing): boolean =>
   wouldBeInvalid(ending) &&
@@ -46,6 +56,10 @@ export interface Suspect extends Standing {
   readonly changedAfterMs: number | undefined;
   /** Its customer has all its effects by now, and no node had started just before. */
   readonly isServed: boolean;
+  /**
+   * It is only to review, and nothing shows that waiting helps. It shares a wait if there is time, but gets none alone.
+   */
+  readonly isSpeculative: boolean;
 }
 
 /** The attempts whose ending counts only after a wait that it has not had. */
@@ -62,19 +76,20 @@ export function suspectsIn(lane: Log): readonly Suspect[] {
       ),
     ]);
   const neededMs = Math.max(leastMsIn(lane), seenMsIn(lane));
+  const cannotShare = ({ ending }: Standing): boolean =>
+    standing.some((other) => other.ending.id === ending.id && mustWaitAlone(lane, other));
   return standing.flatMap((one) => {
     const { ending, trial, beganMs } = one;
     const last = late.get(one.attempt)?.findLast(({ seenMs }) => seenMs - beganMs <= repairMsMaxIn(lane));
     const isServed = last?.isRight === true && !followsStart(lane, last);
-    // What is only to review makes no run invalid, so it is waited for only if there is a sign that this helps.
-    const mayPass =
-      ending.ruling === undefined && (isServed || (isAbsence(ending) && seenMsIn(lane) > horizonMsIn(lane)));
-    if (!mayBeRepaired(one) && !(mayPass && one.isFinal !== true)) return [];
+    const mayPass = ending.ruling === undefined && one.isFinal !== true && (isServed || isAbsence(ending));
+    const isSpeculative = !mayBeRepaired(one) && !isServed && seenMsIn(lane) <= horizonMsIn(lane);
+    if (!mayBeRepaired(one) && (!mayPass || (isSpeculative && cannotShare(one)))) return [];
     const changedAfterMs = last && last.seenMs - beganMs;
     // An ending that lasts after one fault may pass after another.
     const ownMs = waitedMs((other) => other.ending.id === ending.id && (!isServed || other.trial === trial));
     const isShort = isAbsence(ending) && neededMs > Math.max(ownMs, horizonMsIn(lane));
-    return isShort || (changedAfterMs ?? 0) > ownMs ? { ...one, changedAfterMs, isServed } : [];
+    return isShort || (changedAfterMs ?? 0) > ownMs ? { ...one, changedAfterMs, isServed, isSpeculative } : [];
   });
 }
 

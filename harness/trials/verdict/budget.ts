@@ -6,7 +6,7 @@ import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { mayBeRepaired, suspectsIn, timersMsIn } from './absences.ts';
 import { standingIn } from './endings.ts';
 import { cutTimersIn } from './late-changes.ts';
-import { horizonMsIn, isUnderLoad, type Log } from './log.ts';
+import { horizonMsIn, isUnderLoad, type Log, watchMsIn } from './log.ts';
 import type { TrialState } from './trials.ts';
 
 export interface Times {
@@ -55,7 +55,8 @@ function closingMsOf(lane: Log, trials: readonly TrialState[], lastLookMs: numbe
   return sum([
     ...trials.flatMap(({ trial }) => (cut.has(trial.name) ? (trial.ms ?? 0) : [])),
     ...journeys.map((same) => minOf(same.map(({ expectedMs = 0 }) => expectedMs))),
-    suspectsIn(lane).length > 0 ? timersMsIn(lane) : 0,
+    watchMsIn(lane) - horizonMsIn(lane),
+    suspectsIn(lane).some(({ isSpeculative }) => !isSpeculative) ? timersMsIn(lane) : 0,
     standingIn(lane).some(mayBeRepaired) ? Math.max(0, lastLookMs - horizonMsIn(lane)) : 0,
   ]);
 }

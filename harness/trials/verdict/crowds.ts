@@ -2,7 +2,7 @@
  * Screen in groups, confirm alone. A group only clears trials: any that it leaves in doubt is made again by itself. A
  * harm in a group, a storm or the soak is no finding either. If no trial has it alone, that crowd is repeated.
  */
-import { type Ending, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
+import { type Ending, isAbsence, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { standingIn } from './endings.ts';
 import { type IsKnown, knowingChance } from './known-harms.ts';
 import { type Check, checksOf, type Entry, entriesOf, type Harm, type Log } from './log.ts';
@@ -65,15 +65,23 @@ export function unexplainedIn(lane: Log, crowd: number, isKnown?: IsKnown): read
       const isSettled = ending.ruling?.is === 'accepted' || (isOld?.(ending, trial) && !inDoubt.includes(trial));
       return ending.id === harm.id || (!isSettled && standsFor(ending, harm));
     });
-  // Alone, the harness has waited longer for such a trial, or has judged it by more.
-  const repaired = entriesOf(lane, 'repaired').map(({ trial }) => trial);
-  const notable = trialsIn(lane).flatMap(({ trial: { name, endings, suspects, isAged } }) =>
-    inDoubt.includes(name) && (endings.length > 0 || suspects || isAged || repaired.includes(name)) ? name : [],
-  );
-  const isOfNotable = ({ customer, trial }: Ending): boolean =>
-    customer ? notable.includes(trial) : notable.length > 0;
+  // Alone, the harness has judged such a trial by more. But that it was repaired there says nothing of this customer.
+  const alone = trialsIn(lane).flatMap(({ trial }) => (inDoubt.includes(trial.name) ? trial : []));
+  const repaired = repairedIn(lane);
+  const isOfNotable = (harm: Ending): boolean =>
+    alone.some(
+      ({ name, endings, suspects }) =>
+        (!harm.customer || name === harm.trial) &&
+        (endings.length > 0 || suspects || (repaired.includes(name) && !(harm.customer && isAbsence(harm)))),
+    );
   return harms.filter((harm) => !isExplained(harm) && (wouldBeInvalid(harm.ending) || !isOfNotable(harm.ending)));
 }
+
+/** The trials whose own attempts were put right by time, or by ageing. */
+export const repairedIn = (lane: Log): readonly string[] => [
+  ...entriesOf(lane, 'repaired').map(({ trial }) => trial),
+  ...trialsIn(lane).flatMap(({ trial }) => (trial.isAged ? trial.name : [])),
+];
 
 /** An ending that is only to review stands for none that fails the run, unless it comes without faults too. */
 function standsFor(found: Ending, harm: Ending): boolean {

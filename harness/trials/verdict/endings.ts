@@ -32,6 +32,8 @@ export function endingsIn(lane: Log, distrusted: readonly string[], suspects: re
     const { ending } =
       same.find(({ attempt }) => confirmations.get(attempt)) ??
       same.find((one) => one.ending.isConfirmed) ??
+      // What a crowd has shown only once, a later trial may still confirm.
+      same.find((one) => one.ending.isConfirmed === undefined) ??
       (same[0] as Standing);
     const { story, schedule } = same.find((one) => one.trial === ending.trial && one.ending.story)?.ending ?? {};
     const results = same.flatMap(({ attempt }) => confirmations.get(attempt) ?? []);

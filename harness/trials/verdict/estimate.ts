@@ -3,7 +3,7 @@ import { maxOf } from '../../../core/util/extremes.ts';
 import { gapMax } from '../../plan/index.ts';
 import { failureOf, sum } from './budget.ts';
 import { inDoubtIn } from './crowds.ts';
-import { entriesOf, horizonMsIn, isUnderLoad, type Log } from './log.ts';
+import { entriesOf, isUnderLoad, type Log, watchMsIn } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
 
 export interface Estimate {
@@ -60,7 +60,7 @@ export function estimateIn(lane: Log): Estimate {
     stormsMs: sum(left.filter(({ sort }) => sort === 'storm').map(msOf)),
     soakMs: sum(left.filter(({ sort }) => sort === 'soak').map(msOf)),
     stormLanes: entriesOf(lane, 'storm lanes')[0]?.lanes ?? [1],
-    closingMs: isUnderLoad(lane) ? 1.2 * horizonMsIn(lane) : 0,
+    closingMs: isUnderLoad(lane) ? 1.2 * watchMsIn(lane) : 0,
     isMeasured: left.every(({ sort }) => sort === 'soak' || sorts.has(sort)),
   };
 }

@@ -4,6 +4,7 @@ export {
   hasSlowRepair,
   isRepairable,
   mayBeRepaired,
+  missesAgedRows,
   mustWaitAlone,
   patienceMsFor,
   type Suspect,
@@ -13,11 +14,11 @@ export {
   toWaitFor,
 } from './absences.ts';
 export { crashedByFaultsIn } from './crashes.ts';
-export { type DueGroup, likelyOutagesIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
+export { type DueGroup, likelyOutagesIn, repairedIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
 export { type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
-export { servedAfterFaultsMs } from './late-changes.ts';
+export { lateMsOf, servedAfterFaultsMs } from './late-changes.ts';
 export {
   type AttemptOfTrial,
   attemptIn,
@@ -27,6 +28,7 @@ export {
   type Fact,
   type Harm,
   horizonMsIn,
+  isFault,
   isRepetitionOf,
   isUnderLoad,
   type Log,
@@ -34,6 +36,7 @@ export {
   type Planned,
   type Proof,
   type Sort,
+  watchMsIn,
 } from './log.ts';
 export { type Due, type DueTry, next } from './next.ts';
 export { examplesIn } from './order.ts';

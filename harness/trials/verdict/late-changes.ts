@@ -6,6 +6,7 @@ import { parseLine } from '../../../checkers/effects/index.ts';
 import type { CustomerRecord } from '../../../core/evidence/effects.ts';
 import { maxOf, minOf } from '../../../core/util/extremes.ts';
 import { msOf } from '../../../core/util/nanoseconds.ts';
+import { timersMsIn } from './absences.ts';
 import { standingIn } from './endings.ts';
 import {
   type AttemptOfTrial,
@@ -15,8 +16,10 @@ import {
   entriesOf,
   type Fact,
   horizonMsIn,
+  isFault,
   isRepetitionOf,
   type Log,
+  watchMsIn,
 } from './log.ts';
 
 export interface LateChanges {
@@ -61,12 +64,25 @@ export function spoiltLaterIn(lane: Log): AttemptOfTrial | undefined {
     .find((owner) => !withEndings.includes(owner.attempt) && !repeated.some((one) => isRepetitionOf(one, owner)));
 }
 
-/** By what has changed. A change that also comes without faults counts as that. */
+/**
+ * How long a repetition of this trial must be watched, if its data have changed late and a horizon is too short. A new
+ * row or call may be a double by a sweeper whose period is not known yet, so that gets all of the system's timers.
+ */
+export function lateMsOf(lane: Log, trial: AttemptOfTrial): number | undefined {
+  const own = entriesOf(lane, 'late').filter(
+    ({ owner, isRight }) => owner && isRight === undefined && isRepetitionOf(owner, trial),
+  );
+  const mayBeDouble = own.some(({ change }) => parseLine(change).is === 'added');
+  const ms = Math.max(watchMsIn(lane), mayBeDouble ? timersMsIn(lane) : 0);
+  return own.length > 0 && ms > horizonMsIn(lane) ? ms : undefined;
+}
+
+/** By what has changed. A change that also comes without faults counts as that, and a trial stands for a crowd. */
 function distinctIn(lane: Log): readonly Entry<'late'>[] {
   const repaired = standingIn(lane).flatMap(({ trial, ending }) => (ending.kind === 'repaired' ? trial : []));
   const found = new Map<string, Entry<'late'>>();
-  for (const late of withoutExpected(lane))
-    if (late.owner === undefined || !(found.has(late.change) || repaired.includes(late.owner.trial)))
+  for (const late of withoutExpected(lane).toSorted((a, b) => Number(a.isOfCrowd ?? 0) - Number(b.isOfCrowd ?? 0)))
+    if (!(late.owner ?? late.isOfCrowd) || !(found.has(late.change) || repaired.includes(late.owner?.trial ?? '')))
       found.set(late.change, late);
   return [...found.values()];
 }
@@ -113,8 +129,10 @@ function completes(change: string, missing: string): boolean {
   return is === 'changed' && row.is === 'added' && table === row.table && fits;
 }
 
-function remarkOn({ change, name, table, isOutside, journey, owner }: Entry<'late'>): LateChanges['remarks'][number] {
-  const whose = journey === undefined ? '' : `; it belongs to ${owner?.trial ?? `${journey} without faults`}`;
+function remarkOn(late: Entry<'late'>): LateChanges['remarks'][number] {
+  const { change, name, table, isOutside, journey, owner, isOfCrowd } = late;
+  const other = `${journey} ${isOfCrowd ? 'among several customers and faults' : 'without faults'}`;
+  const whose = journey === undefined ? '' : `; it belongs to ${owner?.trial ?? other}`;
   const text = `a late change that no trial explains: ${change}${whose}; if it is due anyway, raise \`horizon\``;
   if (isOutside) return { is: 'doubt', text };
   // A double click ends in the middle of its journey, and the watched repeat has shown no harm.
@@ -125,15 +143,19 @@ function remarkOn({ change, name, table, isOutside, journey, owner }: Entry<'lat
 
 /**
  * A retry on a timer may still spoil a state that looks right. Later trials watch for such changes, but one that ends a
- * service also ends the timers in its memory. These are the attempts just before, unless a repetition was watched.
+ * service also ends the timers in its memory, and a reset takes the rows away from a sweeper. These are the attempts
+ * just before, unless a repetition was watched.
  */
 export function cutTimersIn(lane: Log): readonly AttemptOfTrial[] {
   const horizonMs = horizonMsIn(lane);
-  const ends = entriesOf(lane, 'timers ended');
+  const ends = entriesOf(lane, 'timers ended').map((end) => ({
+    ...end,
+    neededMs: end.isReset ? watchMsIn(lane.slice(0, lane.indexOf(end))) : horizonMs,
+  }));
   const latest = new Map(entriesOf(lane, 'observed').map((one) => [`${one.retries} ${one.trial}`, one]));
   return [...latest.values()].filter(
     ({ hasTimersFromMs: fromMs }) =>
-      fromMs !== undefined && ends.some(({ endedMs }) => endedMs >= fromMs && endedMs < fromMs + horizonMs),
+      fromMs !== undefined && ends.some(({ endedMs, neededMs }) => endedMs >= fromMs && endedMs < fromMs + neededMs),
   );
 }
 
@@ -147,15 +169,9 @@ export function servedAfterFaultsMs(
   journeys: readonly string[],
   isWatchedElsewhere: (trial: string) => boolean,
 ): number | undefined {
-  const hasFault = (entry: Entry): boolean =>
-    entry.is === 'crowded'
-      ? entry.purpose !== 'control'
-      : entry.is === 'attempted' &&
-        entry.trial !== undefined &&
-        // Such an entry only names a trial of the crowd before it.
-        entry.purpose !== 'crowd' &&
-        !(entry.purpose === 'trial' && isWatchedElsewhere(entry.trial));
-  const lastAt = lane.findLastIndex((entry) => hasFault(entry) || entry.is === 'timers ended');
+  const isElsewhere = (entry: Entry): boolean =>
+    entry.is === 'attempted' && entry.purpose === 'trial' && isWatchedElsewhere(entry.trial ?? '');
+  const lastAt = lane.findLastIndex((entry) => isFault(entry) && !isElsewhere(entry));
   const since = lane.slice(lastAt + 1);
   const served = [
     ...probesOfCrowd(lane, lastAt),

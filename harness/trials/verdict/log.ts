@@ -195,13 +195,24 @@ interface Kinds {
     readonly isOutside: boolean;
     readonly journey?: string;
     readonly owner?: AttemptOfTrial & { readonly isDoubleClick: boolean };
+    /** Its customer has no trial of its own, but was in a crowd that had faults. */
+    readonly isOfCrowd?: true;
     /** If that attempt had ended wrong: whether its customer has all its effects now. */
     readonly isRight?: boolean;
   };
   /** The system's longest lease and period together take longer than the horizon. */
   timer: { readonly ms: number; readonly leaseMs: number };
+  /** Of the slowest background job. The last entry counts, since it may be a guess that is given up later. */
+  period: { readonly ms: number };
   /** Left alone, the system has put this ending right after so long. */
-  repaired: { readonly trial: string; readonly ending: string; readonly summary: string; readonly ms: number };
+  repaired: {
+    readonly trial: string;
+    readonly ending: string;
+    readonly summary: string;
+    readonly ms: number;
+    /** It has not done so for a customer whose rows were aged. */
+    readonly isOnlyUnaged?: true;
+  };
   /** The suspects of these trials have shared a wait. Of those in `alone`, no shared wait can tell anything. */
   waited: { readonly trials: readonly string[]; readonly alone: readonly string[] };
   /** A service has ended by itself, perhaps because of a fault. */
@@ -213,8 +224,8 @@ interface Kinds {
     readonly lifeMs: number;
     readonly visits: Readonly<Record<string, number>>;
   };
-  /** A service has ended, for whatever reason, and its timers with it. */
-  'timers ended': { readonly endedMs: number };
+  /** A service has ended, for whatever reason, and its timers with it. `isReset`: the data are gone too. */
+  'timers ended': { readonly endedMs: number; readonly isReset?: true };
   /** A violation stays in a system that can't be reset. It is still confirmed there, but no other trial is run. */
   spoilt: { readonly why: string };
   /** `why` some are left. `isLast`: no checks follow either. */
@@ -274,5 +285,22 @@ export function lanesIn(log: Log): readonly Log[] {
 }
 
 export const horizonMsIn = (lane: Log): number => entriesOf(lane, 'began')[0]?.settings.horizonMs ?? 0;
+
+/** What a timer has started must also end. */
+export const workMsIn = (lane: Log): number => Math.min(horizonMsIn(lane), 10_000);
+
+/** How long after a fault a timer may still spoil a state that looks right. A sweeper can double an effect too. */
+export function watchMsIn(lane: Log): number {
+  const [horizonMs, periodMs] = [horizonMsIn(lane), entriesOf(lane, 'period').at(-1)?.ms ?? 0];
+  return periodMs > horizonMs ? periodMs + workMsIn(lane) : horizonMs;
+}
+
+/** It tells of an attempt with a fault, or of the end of a service. */
+export const isFault = (entry: Entry): boolean =>
+  entry.is === 'crowded'
+    ? entry.purpose !== 'control'
+    : // An attempt of a crowd only names a trial of the crowd before it.
+      entry.is === 'timers ended' ||
+      (entry.is === 'attempted' && entry.trial !== undefined && entry.purpose !== 'crowd');
 
 export const isUnderLoad = (lane: Log): boolean => entriesOf(lane, 'began')[0]?.settings.isUnderLoad === true;

@@ -4,7 +4,7 @@
  */
 import { breaksPromise, type Ending, verdictOfEnding, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { defined } from '../../../core/util/defined.ts';
-import { hasSlowRepair, mayBeRepaired, type SharedWait, suspectsIn, waitIn } from './absences.ts';
+import { hasSlowRepair, mayBeRepaired, type SharedWait, suspectsIn, timersMsIn, waitIn } from './absences.ts';
 import { type Times, timeIn } from './budget.ts';
 import { crowdRepeat, type DueGroup, groupAround } from './crowds.ts';
 import { endingsIn, type Standing, standingIn } from './endings.ts';
@@ -77,6 +77,8 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   if (end.isLast || !hasTried(lane) || (failFast && isInvalid)) return undefined;
   // Such an ending is confirmed below, and the verdict is not valid either way.
   const isBroken = news.some((ending) => ending.ruling === undefined && breaksPromise(ending));
+  const hasTime = (lane.at(-1)?.atMs ?? 0) + timersMsIn(lane) < (policy.budgetMs ?? Number.POSITIVE_INFINITY);
+  const isWorthWaiting = suspects.some(({ isSpeculative }) => !isSpeculative) || (hasTime && !isInvalid);
   return (
     reopenedTrial(lane, trials) ??
     asBefore(lane) ??
@@ -84,7 +86,7 @@ export function next(lane: Log, policy: Policy): Due | undefined {
     (isBroken ? undefined : cutTimers(lane)) ??
     horizon(lane) ??
     (isBroken ? undefined : crashControl(lane)) ??
-    (failFast && policy.isInvalidElsewhere ? undefined : waitIn(lane)) ??
+    ((failFast && policy.isInvalidElsewhere) || !isWorthWaiting ? undefined : waitIn(lane)) ??
     toConfirm(lane, trials, endings, suspects) ??
     (failFast ? undefined : lastLook(lane)) ??
     (isInvalid ? undefined : lateChange(lane)) ??
@@ -266,7 +268,7 @@ function toConfirm(
   if (raced !== undefined) return { is: 'race control', of: attemptIn(raced) };
   const [first] = endings
     .filter((ending) => ending.isConfirmed === undefined && wouldBeInvalid(ending))
-    .flatMap(({ id }) => standing.find(({ ending }) => ending.id === id) ?? [])
+    .flatMap(({ id }) => standing.find(({ ending }) => ending.id === id && ending.isConfirmed === undefined) ?? [])
     .filter(({ attempt }) => !isChecked('confirmation', attempt) && !suspects.some((one) => one.attempt === attempt));
   return first && { is: 'confirmation', of: attemptIn(first) };
 }

@@ -5,7 +5,7 @@ import type { Trial } from '../../../core/evidence/exploration.ts';
 import { whyOutdated } from '../earlier/index.ts';
 import { explorationOf } from './exploration.ts';
 import { cutTimersIn } from './late-changes.ts';
-import { checksOf, entriesOf, horizonMsIn, isUnderLoad, type Log, lanesIn } from './log.ts';
+import { checksOf, entriesOf, isUnderLoad, type Log, lanesIn, watchMsIn } from './log.ts';
 import { canRejudge, rejudge } from './rejudge.ts';
 import { trialsIn } from './trials.ts';
 
@@ -62,8 +62,8 @@ function watchedUntilMs(lane: Log): number {
   const hasControl = isClean && checksOf(lane, 'crash control').length > 0;
   const trouble = lane.findIndex(({ is }) => is === 'late' || (is === 'crashed' && !hasControl));
   // Under load, the first lane may have left the wait for an example to another.
-  const lastMs = isUnderLoad(lane) ? horizonMsIn(lane) - 1 : 0;
+  const lastMs = isUnderLoad(lane) ? watchMsIn(lane) - 1 : 0;
   if (isClean && trouble === -1) return (checksOf(lane, 'horizon').at(-1)?.atMs ?? 0) - lastMs;
   const last = entriesOf(trouble === -1 ? lane : lane.slice(0, trouble), 'tried').at(-1);
-  return (last?.atMs ?? 0) - horizonMsIn(lane);
+  return (last?.atMs ?? 0) - watchMsIn(lane);
 }

@@ -15,5 +15,5 @@ export { apartForNoReason } from './races/visit.ts';
 export { readBack, readOddly, withReadings } from './read-back.ts';
 export { Sightings, signatureOf } from './sightings.ts';
 export * from './task.ts';
-export { seeTimers } from './timers.ts';
+export { seePeriod, seeTimers } from './timers.ts';
 export * from './types.ts';

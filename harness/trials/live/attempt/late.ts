@@ -31,6 +31,7 @@ export function recordLate(context: AttemptContext, all: readonly LateChange<Att
       table,
       name: change.is === 'changed' && cells.size === 1 ? `${table}.${[...cells.keys()].join()}` : table,
       isOutside: isOutside(change),
+      ...(owner?.purpose === 'crowd' && { isOfCrowd: true }),
       ...defined({ journey: owner?.learned.name, owner: attempt, isRight: areRight.get(owner?.number ?? 0) }),
     });
   }

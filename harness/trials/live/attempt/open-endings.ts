@@ -12,6 +12,7 @@ import {
   type Observation,
   type Oracle,
 } from '../../../../checkers/effects/index.ts';
+import { isAbsence } from '../../../../core/evidence/exploration.ts';
 import type { Visit } from '../../../customers/index.ts';
 import { type ChangeLog, ChangesSince, type Learned, type Masks, rowOf, withNames } from '../../../learn/index.ts';
 
@@ -76,6 +77,15 @@ export class OpenEndings {
 
   isUnclear(attempt: number): boolean {
     return this.#all.get(attempt)?.isUnclear === true;
+  }
+
+  /** A message or a cached key may have come during another attempt, or have gone again, so those don't count. */
+  lacksOwnEffect(context: Context, attempt: number): boolean {
+    const open = this.#all.get(attempt);
+    if (open === undefined || open.isUnclear) return false;
+    const { finding, seen } = this.judge(context, attempt);
+    const lacking = minus(open.learned.states.at(-1) ?? [], seen.effects);
+    return isOpen(finding) && isAbsence(finding) && lacking.some(({ kind }) => kind !== 'topic' && kind !== 'cache');
   }
 
   touch(attempt: number | undefined, change: Change): void {

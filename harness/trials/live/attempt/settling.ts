@@ -188,7 +188,7 @@ export class Settling {
 
   #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {
     const { instance, lasting, recovery, watched } = this.#context;
-    const { learned, trial, mode, watchMs } = this.#attempt;
+    const { learned, trial, mode, lateMs, watchMs = isOpen(finding) ? undefined : lateMs } = this.#attempt;
     const differs = finding !== undefined || compared.with.length + compared.without.length + suspects.length > 0;
     // Fault-free work pauses too. Until such a pause is over, the state may be a passing one.
     const isPauseOver = calmMs >= learned.pauseMs;

@@ -5,7 +5,7 @@ import { maxOf } from '../../../../core/util/extremes.ts';
 import { defaults } from '../../../config/index.ts';
 import { stampsIn } from '../../../learn/index.ts';
 import { differingRows, recentRows } from '../../../system/index.ts';
-import { entriesOf, timersMsIn } from '../../verdict/index.ts';
+import { entriesOf, type Log, timersMsIn } from '../../verdict/index.ts';
 import type { AttemptContext } from './types.ts';
 
 /** A time that lies further ahead is more likely the end of a session or of a code, and repairs nothing. */
@@ -13,21 +13,39 @@ const leaseMsMax = defaults.timersMs;
 
 const unseenPeriodMs = 120_000;
 
+const isUnstated = (log: Log): boolean => entriesOf(log, 'began')[0]?.settings.timersMs === defaults.timersMs;
+
+function ofCustomers({ instance, journeys }: AttemptContext): ReadonlySet<string> {
+  const { background } = instance.system.settler.activity;
+  const seams = journeys.flatMap(({ seams: steady, unsteady }) => [...steady, ...unsteady]);
+  return new Set(
+    seams.flatMap(({ record, isPoll }) => (record === undefined || isPoll ? [] : background.signatureOf(record))),
+  );
+}
+
+/** Writes the period of the slowest background job into the log. If the user has stated a time, nothing is guessed. */
+export function seePeriod(context: AttemptContext): void {
+  const { instance, recorder } = context;
+  const { log } = recorder;
+  const own = ofCustomers(context);
+  const lastIn = (some: Log): number => entriesOf(some, 'period').at(-1)?.ms ?? 0;
+  const ofEarlierCopies = log.slice(0, log.findLastIndex((one) => one.is === 'timers ended' && one.isReset) + 1);
+  const guessedMs = isUnstated(log) ? instance.rarePolls.longestMs(own, defaults.timersMs) : 0;
+  const longestMs = Math.ceil(Math.max(lastIn(ofEarlierCopies), guessedMs, instance.periods.longestMs(own)));
+  const ms = longestMs > instance.system.settler.horizonMs ? longestMs : 0;
+  if (ms !== lastIn(log)) recorder.add({ is: 'period', ms });
+}
+
 /** Writes them into the log. Resolves with how long an absence must last. */
 export async function seeTimers(context: AttemptContext): Promise<number> {
-  const { instance, journeys, recorder } = context;
-  const { horizonMs, activity } = instance.system.settler;
-  const seams = journeys.flatMap(({ seams: steady, unsteady }) => [...steady, ...unsteady]);
-  const ofCustomers = seams.flatMap(({ record, isPoll }) =>
-    record === undefined || isPoll ? [] : activity.background.signatureOf(record),
-  );
+  const { instance, recorder } = context;
+  const { horizonMs } = instance.system.settler;
   const earlier = entriesOf(recorder.log, 'timer');
   const leaseMs = Math.ceil(maxOf([await leaseMsIn(context), ...earlier.map((one) => one.leaseMs)]));
   // A reaper may have come just before the lease ends. Unless the user has stated a time, it may be too slow to be
   // known.
-  const isUnstated = entriesOf(recorder.log, 'began')[0]?.settings.timersMs === defaults.timersMs;
-  const unseenMs = isUnstated && leaseMs > defaults.timersMs - unseenPeriodMs ? unseenPeriodMs : 0;
-  const ms = leaseMs + Math.ceil(Math.max(unseenMs, instance.periods.longestMs(new Set(ofCustomers))));
+  const unseenMs = isUnstated(recorder.log) && leaseMs > defaults.timersMs - unseenPeriodMs ? unseenPeriodMs : 0;
+  const ms = leaseMs + Math.ceil(Math.max(unseenMs, instance.periods.longestMs(ofCustomers(context))));
   if (ms > maxOf([horizonMs, ...earlier.map((one) => one.ms)])) recorder.add({ is: 'timer', ms, leaseMs });
   return timersMsIn(recorder.log);
 }

@@ -40,6 +40,8 @@ export interface Attempt {
   readonly mode?: 'watched' | 'left alone';
   /** A state that is wrong gets this time from the beginning of the attempt, in place of a horizon. */
   readonly watchMs?: number;
+  /** While it looks right, it is watched for this time from its beginning, which is more than a horizon. */
+  readonly lateMs?: number | undefined;
   /** It is judged again after a wait that it shares with others. */
   readonly isParked?: true;
   /** That of an earlier attempt at this race. See `Injected`. */

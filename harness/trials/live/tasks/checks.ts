@@ -5,7 +5,7 @@ import { confirm } from './confirm.ts';
 import { controlCrashes } from './crashes.ts';
 import { checkAsBefore, outlastTrials, repeatCrowd } from './crowds/index.ts';
 import { awaitHorizon } from './horizon.ts';
-import { attemptOf, type Lane } from './lane.ts';
+import { attemptOf, type Lane, watchedAttemptOf } from './lane.ts';
 import type { Races } from './races.ts';
 import { lookAgain, waitAlone } from './repairs.ts';
 import { makeAmongSuspects, makeAndProbe, probeUnprobed } from './suspects.ts';
@@ -48,7 +48,7 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
     case 'late change': {
       // With --fail-fast it comes among the trials, whose late work would count as its own.
       if (lane.load !== undefined) await outlastTrials(lane);
-      const outcome = yield* makeAndProbe(lane, { ...attemptOf(lane, check.of), mode: 'watched' });
+      const outcome = yield* makeAndProbe(lane, watchedAttemptOf(lane, check.of));
       return record({ again: outcome.number });
     }
     case 'cut timers':

@@ -7,7 +7,7 @@ import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { entriesOf, type Fact, type Standing } from '../../verdict/index.ts';
 import { readLateChanges, recordLateEnds, type Task, watchKey } from '../attempt/index.ts';
 import { isDisturbed } from './keep.ts';
-import { attemptOf, type Lane } from './lane.ts';
+import { type Lane, watchedAttemptOf } from './lane.ts';
 import { makeAndProbe } from './suspects.ts';
 
 const repetitionsMax = 3;
@@ -15,14 +15,14 @@ const repetitionsMax = 3;
 export async function* confirm(lane: Lane, first: Standing): Task<Pick<Fact<'checked'>, 'again'>> {
   const quick = lane.load && first.isFinal ? yield* confirmInFirstHorizon(lane, first) : undefined;
   if (quick !== undefined) return { again: quick };
-  const attempt = attemptOf(lane, first);
+  const attempt = watchedAttemptOf(lane, first);
   // The harness orders only some requests of a race, so it can't tell whether the others came as before.
   const isRace = (attempt.trial.schedule ?? attempt.trial.overlap) !== undefined;
   // Each such fault may take out one replica, or one connection of a pool.
   const mayAddUp = lane.load !== undefined && first.ending.kind === 'stuck';
   let { silentMs } = attempt;
   for (let made = 1; ; made += 1) {
-    const outcome = yield* makeAndProbe(lane, { ...attempt, silentMs, mode: 'watched' });
+    const outcome = yield* makeAndProbe(lane, { ...attempt, silentMs });
     const { finding, compared, seen, apart } = outcome;
     const counts = (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
     const hasRecurred = finding !== undefined && (finding.id === first.ending.id || breaksPromise(finding));
@@ -47,11 +47,11 @@ async function* confirmInFirstHorizon(lane: Lane, first: Standing): Task<number 
   const isUndisturbed = (): boolean =>
     !entriesOf(recorder.log, 'timers ended').some(({ endedMs }) => endedMs >= first.beganMs) &&
     !entriesOf(recorder.log, 'late').some(({ seenMs }) => seenMs >= first.beganMs);
-  const attempt = attemptOf(lane, first);
+  const attempt = watchedAttemptOf(lane, first);
   const key = watchKey(attempt, first.ending);
   if (!isUndisturbed() || instances.watched.has(key)) return undefined;
   instances.watched.add(key);
-  const outcome = yield* makeAndProbe(lane, { ...attempt, mode: 'watched' });
+  const outcome = yield* makeAndProbe(lane, attempt);
   const hasRecurred = (outcome.missed ?? outcome.mistake) === undefined && outcome.finding?.id === first.ending.id;
   if (hasRecurred && isUndisturbed()) {
     const context = await instances.open();

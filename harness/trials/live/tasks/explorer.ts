@@ -14,6 +14,7 @@ import {
   makeAttempt,
   makeCrowd,
   type Outcome,
+  seePeriod,
   type Task,
 } from '../attempt/index.ts';
 import { learnAndPlan } from './begin.ts';
@@ -27,6 +28,7 @@ import { Races } from './races.ts';
 import { shareWait } from './repairs.ts';
 import { onFittingCopy } from './second-node.ts';
 import { Tries } from './tries.ts';
+import { Unserved } from './unserved.ts';
 
 /** Closes the system in the end, whatever has happened. */
 export async function exploreLane(
@@ -37,7 +39,17 @@ export async function exploreLane(
 ): Promise<void> {
   const { recorder, source } = instances.options;
   const planner = new Planner(recorder, source.isOfShard ? { ...options, shard: undefined } : options);
-  const lane: Lane = { options, instances, recorder, planner, load, experiments: new Set(), repeat, suspects: [] };
+  const lane: Lane = {
+    options,
+    instances,
+    recorder,
+    planner,
+    load,
+    experiments: new Set(),
+    unserved: new Unserved(),
+    repeat,
+    suspects: [],
+  };
   try {
     await learnAndPlan(lane);
     if (load !== undefined) await runTask(lane, rehearseAndPlan(lane, load));
@@ -84,6 +96,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
     else await runTask(lane, due.is === 'try' ? tries.make(due) : makeCheck(lane, races, due));
     const isRecorded = recorder.log.slice(entries).some(({ is }) => is !== 'attempted');
     assert(isRecorded, `${JSON.stringify(due)} has left no entry, and would be due for ever`);
+    if (instances.isOpen) seePeriod(await instances.open());
     await options.onPause?.();
   }
 }
@@ -110,7 +123,8 @@ async function perform(lane: Lane, action: Action): Promise<Outcome | CrowdOutco
       action.purpose,
     );
   lane.suspects = [];
-  recorder.add({ is: 'timers ended', endedMs: recorder.nowMs });
+  await lane.unserved.beforeReset(lane);
+  recorder.add({ is: 'timers ended', endedMs: recorder.nowMs, isReset: true });
   await instances.close();
   return undefined;
 }

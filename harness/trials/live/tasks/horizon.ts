@@ -1,7 +1,9 @@
 /** A trial ends once its state looks right. After the last one, this waits for what changes later. */
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
-import { servedAfterFaultsMs } from '../../verdict/index.ts';
-import { type AttemptContext, readLateChanges, recordLateEnds, type Task } from '../attempt/index.ts';
+import { formatDuration } from '../../../config/index.ts';
+import { lookPauseMs } from '../../../runs/index.ts';
+import { horizonMsIn, servedAfterFaultsMs, watchMsIn } from '../../verdict/index.ts';
+import { type AttemptContext, readLateChanges, recordLateEnds, seePeriod, type Task } from '../attempt/index.ts';
 import { claimAfter } from '../record/index.ts';
 import { controlled } from './controls.ts';
 import type { Lane } from './lane.ts';
@@ -14,14 +16,14 @@ export async function* awaitHorizon(lane: Lane): Task {
   yield* probeSuspects(lane, journeys);
   const context = await instances.open();
   const { settler, signal } = context.instance.system;
-  const since = nsOf(
+  const sinceMs =
     servedAfterFaultsMs(
       recorder.log,
       journeys.map(({ name }) => name),
       (trial) => lane.options.isTaken?.(claimAfter(trial, true)) === true,
-    ) ?? recorder.nowMs,
-  );
-  await recorder.timesheet.during('horizon', () => settler.outlastTimers(since, signal));
+    ) ?? recorder.nowMs;
+  await recorder.timesheet.during('horizon', () => settler.outlastTimers(nsOf(sinceMs), signal));
+  await outlastPeriod(context, sinceMs);
   const busy = await context.instance.settle();
   if (busy?.kind === 'node-down') recorder.doubt(`in the end, a service was down: ${busy.text}`, 'any trial');
   await readLateChanges(context);
@@ -34,6 +36,21 @@ export async function* awaitHorizon(lane: Lane): Task {
   if (finding?.hasFailedCheck !== true) return;
   recorder.doubt(`a late change that no trial explains: ${finding.summary}`, 'any trial');
   yield 'reset';
+}
+
+/** The wait itself may show a slower job, or that a period was guessed wrong. */
+async function outlastPeriod(context: AttemptContext, sinceMs: number): Promise<void> {
+  const { instance, recorder } = context;
+  const { clock, signal } = instance.system;
+  for (;;) {
+    seePeriod(context);
+    const watchMs = watchMsIn(recorder.log);
+    const leftMs = sinceMs + watchMs - recorder.nowMs;
+    if (leftMs <= 0 || watchMs === horizonMsIn(recorder.log)) return;
+    const text = `waiting ${formatDuration(1000 * Math.ceil(leftMs / 1000))} more for the next run of a slow background job, which may still repeat an effect`;
+    recorder.announce({ name: 'slow background job', text });
+    await recorder.timesheet.during('horizon', () => clock.sleep(Math.min(leftMs, lookPauseMs.whenCalm), signal));
+  }
 }
 
 /** Repeats the first attempt whose check held, and does no longer. Only a check sees state that is not read. */

@@ -4,11 +4,12 @@ import type { Ending } from '../../../../core/evidence/exploration.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import type { CodeChange, Earlier, ExploreOptions, PlannedTrial } from '../../../plan/index.ts';
 import type { Clock } from '../../../runs/index.ts';
-import { type AttemptOfTrial, entriesOf, type Recheck } from '../../verdict/index.ts';
+import { type AttemptOfTrial, entriesOf, lateMsOf, type Recheck } from '../../verdict/index.ts';
 import type { Instances, Outcome, TrialAttempt } from '../attempt/index.ts';
 import type { OtherLanes, Recorder } from '../record/index.ts';
 import type { Load, Rehearsal } from './load.ts';
 import type { Planner } from './planner.ts';
+import type { Unserved } from './unserved.ts';
 
 export interface ExplorerOptions extends ExploreOptions {
   readonly failFast: boolean;
@@ -55,6 +56,7 @@ export interface Lane {
   rehearsed?: Rehearsal;
   /** The experiments of `noise-controls.ts` that have been made. */
   readonly experiments: Set<string>;
+  readonly unserved: Unserved;
   /** Says how a user repeats a trial. */
   readonly repeat: Repeat;
   /**
@@ -78,4 +80,9 @@ export function attemptOf(lane: Lane, { trial: name, retries }: Omit<AttemptOfTr
     silentMs: tries.find(({ silentMs }) => silentMs !== undefined)?.silentMs,
     hasMissedCompensation: trial.compensations !== undefined && tries.some(({ missed }) => missed !== undefined),
   };
+}
+
+/** The same without ageing, and for as long as its late changes may take. */
+export function watchedAttemptOf(lane: Lane, of: AttemptOfTrial): TrialAttempt {
+  return { ...attemptOf(lane, of), mode: 'watched', lateMs: lateMsOf(lane.recorder.log, of) };
 }

@@ -45,6 +45,7 @@ import { controlled } from './controls.ts';
 import { isDisturbed, recordEnding } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import { probeUnprobed } from './suspects.ts';
+import { needsCustomer } from './unserved.ts';
 
 /** One repetition of a suspect, as it was last judged. */
 interface Repetition {
@@ -84,9 +85,6 @@ export async function* shareWait(lane: Lane): Task {
   recorder.add({ is: 'waited', trials: namesOf(suspects), alone: namesOf(alone) });
 }
 
-/** Only the customer's second try, or its reads, show whether it is over. */
-const needsCustomer = ({ ending }: Standing): boolean => ['locked out', 'stale', 'unreadable'].includes(ending.kind);
-
 const counts = (outcome: Outcome): boolean =>
   (outcome.missed ?? outcome.mistake) === undefined && !isDisturbed(outcome);
 
@@ -95,8 +93,10 @@ function settleByOthers(lane: Lane): boolean {
   const { recorder } = lane;
   const { length } = recorder.log;
   for (const one of suspectsIn(recorder.log))
-    if (one.isServed && isRepairable(recorder.log, one)) recordRepair(lane, one, one.changedAfterMs ?? 0);
-    else if (
+    if (one.isServed && isRepairable(recorder.log, one)) {
+      withdraw(lane, one);
+      recordRepair(lane, one, one.changedAfterMs ?? 0);
+    } else if (
       one.changedAfterMs === undefined &&
       lane.options.isTaken?.(claimOfLasting(one)) &&
       !hasWaitedFor(lane, one)
@@ -170,7 +170,7 @@ async function waitTogether(
     const isWrong = isOpen(finding) && (isAbsence(finding) || !wouldBeInvalid(finding));
     if (isWrong && openEndings.isUnclear(number)) alone.push(suspect);
     else if (isWrong ? foreignEndsMs(best).every((ms) => ms < fromMs) : tellsOf(lane, suspect, best.outcome))
-      await conclude(lane, suspect, best, waitedMs);
+      await conclude(lane, suspect, all, waitedMs);
   }
   return alone;
 }
@@ -198,13 +198,9 @@ function mostTelling(all: readonly Repetition[]): Repetition {
 }
 
 /** Records what has become of a suspect whose repetition has had `waitedMs`. */
-async function conclude(
-  lane: Lane,
-  suspect: Standing,
-  { attempt, outcome }: Repetition,
-  waitedMs: number,
-): Promise<void> {
-  const { recorder } = lane;
+async function conclude(lane: Lane, suspect: Standing, all: readonly Repetition[], waitedMs: number): Promise<void> {
+  const { recorder, instances, unserved } = lane;
+  const { attempt, outcome } = mostTelling(all);
   const { finding, number, repairedAfterMs, hasAged } = outcome;
   const watched = { ...attempt, mode: 'left alone' } as const;
   if (finding?.id === suspect.ending.id || (isOpen(finding) && repairedAfterMs === undefined)) {
@@ -215,8 +211,13 @@ async function conclude(
     await recordEnding(lane, watched, outcome);
     return recorder.add({ is: 'checked', check: { is: 'confirmation', of: attemptIn(suspect) }, again: number });
   }
-  if (isOpen(finding)) withdraw(lane, suspect);
-  else recordRepair(lane, suspect, repairedAfterMs ?? 0);
+  // The first repetition was aged if the suspect was.
+  const isOnlyUnaged = isOpen(all[0]?.outcome.finding);
+  if (!isOpen(finding)) recordRepair(lane, suspect, repairedAfterMs ?? 0, isOnlyUnaged);
+  // Only a shared wait shows that its rows can be told from those of others.
+  if (!isOpen(finding) && !isOnlyUnaged && attempt.isParked && unserved.isStillWaiting(await instances.open(), suspect))
+    return recordSeenOnce(lane, suspect, waitedMs);
+  withdraw(lane, suspect);
   // The trial has broken a promise twice, and this is how that ends.
   await recordEnding(lane, watched, outcome, finding && wouldBeInvalid(finding) ? { isConfirmed: true } : {});
   const now = standingIn(recorder.log).find((one) => one.attempt === number);
@@ -231,10 +232,15 @@ function recordLasting(lane: Lane, suspect: Standing, afterMs: number): void {
   instances.options.outwaited.add(`lasting ${sortOf(suspect.ending)}`);
 }
 
-function recordRepair(lane: Lane, suspect: Standing, ms: number): void {
-  const { trial, ending } = suspect;
-  withdraw(lane, suspect);
-  lane.recorder.add({ is: 'repaired', trial, ending: ending.id, summary: ending.summary, ms });
+function recordRepair({ recorder }: Lane, { trial, ending }: Standing, ms: number, isOnlyUnaged = false): void {
+  recorder.add({
+    is: 'repaired',
+    trial,
+    ending: ending.id,
+    summary: ending.summary,
+    ms,
+    ...(isOnlyUnaged && { isOnlyUnaged }),
+  });
 }
 
 function withdraw(lane: Lane, suspect: Standing): void {
@@ -248,18 +254,22 @@ function withdraw(lane: Lane, suspect: Standing): void {
 
 /** On a fresh copy, whatever changes is its own. */
 export async function* waitAlone(lane: Lane, suspect: Standing, watchMs: number): Task {
-  const { instances, recorder } = lane;
+  const { instances } = lane;
   for (let left = triesAloneMax; left > 0; left -= 1) {
     if (instances.options.canReset) yield 'reset';
-    const best = mostTelling(yield* repeat(lane, suspect, { watchMs }));
-    const { outcome } = best;
+    const all = yield* repeat(lane, suspect, { watchMs });
+    const { outcome } = mostTelling(all);
     const hasRecurred = counts(outcome) && tellsOf(lane, suspect, outcome);
-    if (hasRecurred) await conclude(lane, suspect, best, watchMs);
+    if (hasRecurred) await conclude(lane, suspect, all, watchMs);
     if (instances.needsResetAfter(outcome) && instances.options.canReset) yield 'reset';
     if (hasRecurred) return;
   }
-  // A shorter confirmation must not stand in for the wait.
-  recorder.add({ is: 'checked', check: { is: 'repair', of: attemptIn(suspect), afterMs: watchMs } });
+  recordSeenOnce(lane, suspect, watchMs);
+}
+
+/** It stays unconfirmed. A shorter confirmation must not stand in for the wait. */
+function recordSeenOnce({ recorder }: Lane, suspect: Standing, afterMs: number): void {
+  recorder.add({ is: 'checked', check: { is: 'repair', of: attemptIn(suspect), afterMs } });
   recorder.add({ is: 'checked', check: { is: 'confirmation', of: attemptIn(suspect) } });
 }
 

@@ -116,6 +116,10 @@ export interface Blueprint {
   readonly forgetsRetry?: () => boolean;
   /** Of a sweeper: it never sees an order that was stored right after another. */
   readonly overlooksRush?: true;
+  /** Of a sweeper: it causes an effect again whose first try has failed, although the order is done by then. */
+  readonly sweepsTwice?: true;
+  /** Of a sweeper: is asked once for each order that it finds. If so, it never takes that order. */
+  readonly forgetsOrder?: () => boolean;
   /** Tables that it reads once an order is stored. */
   readonly lookups?: readonly string[];
   /** From this order on, a column has another value, as the length of a stored response has once ids get longer. */

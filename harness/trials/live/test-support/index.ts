@@ -39,6 +39,8 @@ export interface Simulation
   /** It is a run of `harness test`. */
   readonly load?: Wiring['load'];
   readonly done?: readonly Trial[];
+  /** Gets what the user is told while the run goes on. */
+  readonly onNote?: (text: string, atMs: number) => unknown;
   /** Changes what the explorer sees of each instance. */
   readonly system?: (simulated: SimulatedSystem, progress: () => readonly string[]) => RunningSystem;
 }
@@ -79,6 +81,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     load,
     source,
     timersMs,
+    onNote,
     ...given
   } = simulation;
   const usual = { only: [], skip: [], acceptFile: '', ages: true, allowWrites: false };
@@ -98,6 +101,7 @@ export async function exploreSimulated(shop: Blueprint, simulation: Simulation =
     lessons,
     load,
     canReset: true,
+    note: (text) => onNote?.(text, time.nowMs()),
     source: { journeys: ['order'], checksEverything: false, ...source },
     start: async () => new Instance(system(await simulateSystem(shop, time, clock), progress)),
     repeat: ({ name }) => ({ command: name, test: name }),

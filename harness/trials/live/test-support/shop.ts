@@ -7,11 +7,9 @@ import type { Clients, Rows, Statement } from './backends.ts';
 import type { Blueprint, Mistake } from './blueprints.ts';
 import { cleanUp, habits } from './habits.ts';
 import type { Process } from './nodes.ts';
+import { OrderTable } from './order-table.ts';
+import { count, debit, nextNumber, put } from './statements.ts';
 
-/** Seconds since 1970, as it would seem: some days ago. */
-const credits = Math.floor(Date.now() / 1000) - 1_000_003;
-/** The last number of each sequence. No snapshot has it. */
-const sequences = new WeakMap<Rows, number>();
 /** The orders that a counter has had. No snapshot has them either. */
 const counted = new WeakMap<Rows, Set<string>>();
 
@@ -23,6 +21,7 @@ export class Service {
   readonly #shop: Blueprint;
   readonly #process: Process;
   readonly #clients: Clients;
+  readonly #table: OrderTable;
   readonly #time: Time;
   readonly #fresh: () => number;
   #orders = 0;
@@ -37,6 +36,7 @@ export class Service {
     this.#shop = shop;
     this.#process = process;
     this.#clients = clients;
+    this.#table = new OrderTable(shop, clients, time);
     this.#time = time;
     this.#fresh = fresh;
   }
@@ -56,7 +56,7 @@ export class Service {
     if (this.#has('ends every few seconds')) void this.#process.sleep(8000).then(this.#process.exit);
     if (this.#shop.handOver === 'timer' && !this.#has('no recovery at start'))
       void this.#untilDone(async () => {
-        for (const order of await this.#pending(0)) await this.#fulfil(order);
+        for (const order of await this.#table.pending(0)) await this.#fulfil(order);
       });
   }
 
@@ -81,8 +81,10 @@ export class Service {
     else if (handOver !== 'timer' && !this.#has('no recovery'))
       this.#every(this.#shop.sweepMs ?? 500, async () => {
         const isLocked = this.#time.nowMs() < (lockEnds.get(this.#time) ?? 0);
-        for (const order of await this.#pending(isLocked ? Number.POSITIVE_INFINITY : abandonedAfterMs))
+        for (const order of await this.#table.pending(isLocked ? Number.POSITIVE_INFINITY : abandonedAfterMs))
           await (handOver === 'saga' ? this.#cancel(order) : this.#fulfil(order));
+        for (const order of this.#shop.sweepsTwice ? await this.#table.takeFailed() : [])
+          await this.#effect(order, `${order} again`);
       });
   }
 
@@ -133,7 +135,7 @@ export class Service {
         () => false,
       ))
     ) {
-      await this.#retrying(() => this.#move(order, 'pending', 'declined'));
+      await this.#retrying(() => this.#table.move(order, 'pending', 'declined'));
       return 402;
     }
     if (this.#shop.takesTurns && this.#orders % 2 === 0) return 201;
@@ -257,6 +259,7 @@ export class Service {
 
   async #effectFailed(order: string, error: unknown): Promise<void> {
     if (this.#has('swallowed error')) return;
+    if (this.#shop.sweepsTwice) await this.#table.markFailed(order);
     this.#refusesUntilMs = this.#time.nowMs() + (this.#shop.breakerMs ?? 0);
     if (this.#has('no restart policy')) await this.#process.exit();
     this.#isBroken ||= this.#has('broken for good') || this.#shop.losesItsClient === true;
@@ -272,7 +275,7 @@ export class Service {
 
   async #fulfil(order: string): Promise<void> {
     await this.#causeEffect(order);
-    await this.#move(order, 'pending', 'done');
+    await this.#table.move(order, 'pending', 'done');
   }
 
   #finishLater(order: string): Promise<void> {
@@ -282,49 +285,21 @@ export class Service {
   }
 
   async #fulfilIfPending(order: string): Promise<void> {
-    if ((await this.#stateOf(order)) === 'pending') await this.#fulfil(order);
+    if ((await this.#table.stateOf(order)) === 'pending') await this.#fulfil(order);
   }
 
   /** Resolves with whether it is paid. */
   async #payOrCancel(order: string): Promise<boolean> {
     await this.#retrying(() => this.#fulfilIfPending(order)).catch(() => this.#cancel(order));
-    return (await this.#retrying(() => this.#stateOf(order))) === 'done';
+    return (await this.#retrying(() => this.#table.stateOf(order))) === 'done';
   }
 
   /** The order stays pending until the refund is made, so the worker repeats both after a failure. */
   async #cancel(order: string): Promise<void> {
-    await this.#move(order, 'pending', 'cancelling');
-    if ((await this.#stateOf(order)) !== 'cancelling') return;
+    await this.#table.move(order, 'pending', 'cancelling');
+    if ((await this.#table.stateOf(order)) !== 'cancelling') return;
     if (!this.#has('no refund')) await this.#clients.post(order, '/refunds', order);
-    await this.#move(order, 'cancelling', 'cancelled');
-  }
-
-  #move(order: string, from: string, to: string): Promise<unknown> {
-    const move = (rows: Rows): boolean => {
-      const moved = [...rows.values()].filter((row) => row['order'] === order && row['state'] === from);
-      for (const row of moved) row['state'] = to;
-      return moved.length > 0;
-    };
-    return this.#clients.write(order, ['UPDATE orders', move]);
-  }
-
-  #stateOf(order: string): Promise<unknown> {
-    return this.#clients.select(
-      'orders',
-      (rows) => [...rows.values()].findLast((row) => row['order'] === order)?.['state'],
-      order,
-    );
-  }
-
-  #pending(ageMs: number): Promise<string[]> {
-    const { looksBackMs = Number.POSITIVE_INFINITY } = this.#shop;
-    const isOpen = ({ state, at = 0 }: { state?: unknown; at?: number }): boolean =>
-      (state === 'pending' || state === 'cancelling') &&
-      at <= this.#time.nowMs() - ageMs &&
-      at > this.#time.nowMs() - looksBackMs;
-    return this.#clients.select('orders', (rows) =>
-      [...rows.values()].filter(isOpen).map((row) => String(row['order'])),
-    );
+    await this.#table.move(order, 'cancelling', 'cancelled');
   }
 
   async #retrying<Value>(work: () => Promise<Value>): Promise<Value> {
@@ -351,23 +326,4 @@ export class Service {
     };
     void loop();
   }
-}
-
-const debit = count('accounts', 'credits', -10, 'all', credits);
-
-function nextNumber(sequence: Rows): number {
-  const number = (sequences.get(sequence) ?? 0) + 1;
-  sequences.set(sequence, number);
-  return number;
-}
-
-function count(table: string, column: string, step: number, key = 'all', first = 0): Statement {
-  const add = (rows: Rows): true =>
-    put(rows, key, { ...rows.get(key), [column]: Number(rows.get(key)?.[column] ?? first) + step });
-  return [`UPDATE ${table}`, add];
-}
-
-function put(rows: Rows, key: string, row: NonNullable<ReturnType<Rows['get']>>): true {
-  rows.set(key, row);
-  return true;
 }

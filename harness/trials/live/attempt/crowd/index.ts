@@ -12,7 +12,9 @@ import { recordLateEnds } from '../ends.ts';
 import { HeldWork } from '../held/index.ts';
 import type { Instances } from '../instances.ts';
 import { readLateChanges, recordLate } from '../late.ts';
+import type { Attempt } from '../types.ts';
 import { Crowd } from './crowd.ts';
+import type { CrowdLook } from './judge.ts';
 import { CrowdSettling } from './settling.ts';
 import type { CrowdAttempt, CrowdOutcome } from './types.ts';
 
@@ -46,12 +48,22 @@ export async function makeCrowd(instances: Instances, attempt: CrowdAttempt): Pr
 
   recordLate(context, changeLog.asLate(settling.lateAt(changeLog.latest)));
   changeLog.close();
+  const purpose: Attempt['purpose'] = attempt.hasFaults ? 'crowd' : 'control';
   const owners = new Map(
     played.judge().customers.map(({ customer: { key, learned, ids }, changes, finding }) => {
-      const owner = { purpose: 'control' as const, learned, retries: true, isUnfinished: finding !== undefined };
+      const owner = { purpose, learned, retries: true, isUnfinished: finding !== undefined };
       changeLog.close({ owner, changes, ids });
       return [key, owner];
     }),
   );
-  return { ...played, crowd, owners, beganMs, workedMs: msOf(settling.workedAt), ends: ends.slice(earlierEnds) };
+  const judgeNow = (): CrowdLook => settling.judgeNow();
+  return {
+    ...played,
+    judgeNow,
+    crowd,
+    owners,
+    beganMs,
+    workedMs: msOf(settling.workedAt),
+    ends: ends.slice(earlierEnds),
+  };
 }

@@ -13,7 +13,7 @@ import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { ChangesSince, type Crash, rowOf } from '../../../../learn/index.ts';
 import { lookPauseMs, noteAfterMs, patienceMsOf } from '../../../../runs/index.ts';
 import type { Snapshot } from '../../../../system/index.ts';
-import { hasSlowRepair, sortOf } from '../../../verdict/index.ts';
+import { hasSlowRepair, missesAgedRows, sortOf } from '../../../verdict/index.ts';
 import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
 import { seeTimers } from '../timers.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
@@ -35,9 +35,12 @@ const isUnfinished = ({ finding }: Assessed): boolean =>
 
 const isAnyUnfinished = ({ customers, ofAll }: CrowdLook): boolean => [...customers, ...ofAll].some(isUnfinished);
 
-const absencesIn = ({ customers, ofAll }: CrowdLook, withReviews = false): readonly JudgedEnding[] =>
+const absencesIn = (
+  { customers, ofAll }: Pick<CrowdLook, 'customers' | 'ofAll'>,
+  withReviews = false,
+): readonly JudgedEnding[] =>
   [...customers, ...ofAll].flatMap(({ finding }) =>
-    finding && isAbsence(finding) && (withReviews || wouldBeInvalid(finding)) ? finding : [],
+    isOpen(finding) && isAbsence(finding) && (withReviews || wouldBeInvalid(finding)) ? finding : [],
   );
 
 export class CrowdSettling {
@@ -84,7 +87,7 @@ export class CrowdSettling {
   /** Resolves with a function that judges the last look, with what controls have learned by then. */
   async after(): Promise<() => CrowdLook> {
     const { instance, changeLog, journeys, recorder } = this.#context;
-    const { hasFaults, purpose, trial = '' } = this.#attempt;
+    const { hasFaults, trial = '' } = this.#attempt;
     const beganMs = recorder.nowMs;
     const pauseMs = maxOf(journeys.map((journey) => journey.pauseMs));
     let look = await this.#settle(hasFaults ? ageingsMax : 0, pauseMs);
@@ -94,9 +97,7 @@ export class CrowdSettling {
       instance.system.settler.activity.markChanged();
       look = await this.#settle(0, pauseMs);
     }
-    // The trials of a group are made alone next, and wait then.
-    if (hasFaults && purpose !== 'group' && (await this.#outlastTimers(look, beganMs)))
-      look = await this.#settle(0, pauseMs);
+    if (hasFaults && (await this.#outlastTimers(look, beganMs))) look = await this.#settle(0, pauseMs);
     const isBroken = [...look.customers, ...look.ofAll].some(({ finding }) => finding && wouldBeInvalid(finding));
     const passing = hasFaults && !isBroken ? this.#passing : undefined;
     const ms = msOf(this.#changedAt) - beganMs;
@@ -105,13 +106,24 @@ export class CrowdSettling {
     return () => this.#judgeAt(latest, crashes);
   }
 
+  /** See `CrowdOutcome`. By now, the change log takes the crowd's own rows for those of an earlier attempt. */
+  judgeNow(): CrowdLook {
+    return this.#judgeAt(this.#context.changeLog.latest, [], () => false);
+  }
+
   /** All customers share this wait. Resolves with whether any absence has changed. See `verdict/absences.ts`. */
   async #outlastTimers(look: CrowdLook, beganMs: number): Promise<boolean> {
     const { instance, recorder, outwaited } = this.#context;
     const { clock, signal, settler } = instance.system;
-    const keyOf = (finding: JudgedEnding): string => `lasting ${sortOf(finding)}`;
+    // What has lasted in aged rows may pass in others.
+    const how = missesAgedRows(recorder.log) ? 'lasting unaged' : 'lasting';
+    const keyOf = (finding: JudgedEnding): string => `${how} ${sortOf(finding)}`;
+    const { purpose, isPatient = false } = this.#attempt;
+    // The rows of a group's customers are looked at later (`tasks/unserved.ts`), but a sum or a check can't be.
+    const isDue = ({ finding }: Assessed): boolean => purpose !== 'group' || finding?.hasFailedCheck === true;
     // What is only to review is waited for only if there is a sign that this helps.
-    const openIn = (now: CrowdLook): readonly JudgedEnding[] => absencesIn(now, hasSlowRepair(recorder.log));
+    const openIn = ({ customers, ofAll }: CrowdLook): readonly JudgedEnding[] =>
+      absencesIn({ customers: customers.filter(isDue), ofAll }, isPatient || hasSlowRepair(recorder.log));
     const newsIn = (now: CrowdLook): readonly JudgedEnding[] => openIn(now).filter((one) => !outwaited.has(keyOf(one)));
     const first = newsIn(look);
     if (first.length === 0) return false;
@@ -227,7 +239,8 @@ export class CrowdSettling {
     const { state, settler, signal } = this.#context.instance.system;
     const unfinished = customers.filter(isUnfinished);
     const rows = [...observed.strays, ...unfinished.flatMap(({ changes }) => changes)];
-    if (!this.#context.ages || (await state.age(rows.filter(({ is }) => is === 'added'))) === 0) return false;
+    const ages = this.#context.ages && !missesAgedRows(this.#context.recorder.log);
+    if (!ages || (await state.age(rows.filter(({ is }) => is === 'added'))) === 0) return false;
     settler.activity.markChanged();
     await settler.activity.untilQuiet(settler.horizonMs, signal);
     const now = (await this.#look()).observed;
@@ -247,7 +260,7 @@ export class CrowdSettling {
     return this.#judgeAt(changeLog.latest, instance.crashes);
   }
 
-  #judgeAt(snapshot: Snapshot, crashes: readonly Crash[]): CrowdLook {
+  #judgeAt(snapshot: Snapshot, crashes: readonly Crash[], isLate = this.#isLate): CrowdLook {
     const { instance, changeLog, rulings } = this.#context;
     const { state, ends } = instance.system;
     const { hasFaults, purpose } = this.#attempt;
@@ -259,7 +272,7 @@ export class CrowdSettling {
           const owner = ownerOf?.(row);
           return owner && { fromMs: this.#startedMs + msOf(owner.from), toMs: this.#startedMs + msOf(owner.to) };
         });
-        return changeLog.noise.without(changes).filter((change) => !this.#isLate(change));
+        return changeLog.noise.without(changes).filter((change) => !isLate(change));
       },
       customers,
       hasFaults,

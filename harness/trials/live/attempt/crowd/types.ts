@@ -11,6 +11,8 @@ import type { CrowdLook } from './judge.ts';
 export interface CrowdAttempt {
   readonly purpose: Entry<'crowded'>['purpose'];
   readonly hasFaults: boolean;
+  /** It also waits for the repair of what is only to review. */
+  readonly isPatient?: boolean;
   /** For the report. */
   readonly trial?: string;
   /** Lets the customers come. They must have ended, and every fault be healed, when it resolves. */
@@ -44,6 +46,8 @@ export interface CrowdOutcome {
   readonly owners: ReadonlyMap<string, { -readonly [Key in keyof Attempt]: Attempt[Key] }>;
   /** With what controls have learned by now. */
   judge(): CrowdLook;
+  /** By the last read of the stores. Others may have come since, so only what it says of `customers` holds. */
+  judgeNow(): CrowdLook;
 }
 
 /** What single customers have shown that a crowd is judged by. */

@@ -14,6 +14,7 @@ export async function* checkAsBefore(lane: Lane, { isLast, isInterim }: Extract<
     if (lane.options.isTaken !== undefined) yield* probeSuspects(lane, instances.journeys);
     // The kills that follow would end the timers of earlier faults.
     await outlastTrials(lane);
+    await lane.unserved.beforeKills(lane);
   }
   if (load === undefined || rehearsed === undefined || rehearsed.obstacle?.hasFixtures) return;
   // Customers may be well, but an orchestrator would send none to such a node.

@@ -145,9 +145,9 @@ async function harmsIn(
 }
 
 export function recordCrowd(
-  { recorder }: Lane,
+  { recorder, unserved }: Lane,
   purpose: Fact<'crowded'>['purpose'],
-  { crowd, look, faults }: Crowded,
+  { crowd, look, faults, isWell, judgeNow }: Crowded,
   { trials = [], inDoubt = [], harms = [] }: Partial<Fact<'crowded'>> = {},
 ): void {
   const customers = look.customers.map(({ customer: { key, journey, from, to, outcome } }) => ({
@@ -155,6 +155,8 @@ export function recordCrowd(
     ...defined({ lastWriteAt: crowd.lastSeenAt.get(key) }),
   }));
   const hits = faults.flatMap(({ id, name, failure, missed }) => (missed === undefined ? { id, name, failure } : []));
+  if (trials.length > 0 && isWell)
+    unserved.addCrowd(entriesOf(recorder.log, 'crowded').length, purpose, look, judgeNow);
   recorder.add({ is: 'crowded', purpose, customers, trials, inDoubt, harms, faults: hits });
 }
 

@@ -8,7 +8,8 @@ import {
   type Entry,
   entriesOf,
   type Harm,
-  hasSlowRepair,
+  missesAgedRows,
+  repairedIn,
   sortOf,
   unexplainedIn,
   unrepeatedIn,
@@ -27,10 +28,16 @@ const halvingsMax = 3;
 export async function* repeatCrowd(lane: Lane, number: number): Task {
   const { log } = lane.recorder;
   const first = entriesOf(log, 'crowded')[number] ?? assert.fail(`there was a crowd ${number}`);
-  const unknown = unexplainedIn(log, number, lane.options.isKnown).filter((harm) => !recordIfKnown(lane, first, harm));
-  // Only the repeat of a group waits for the system's timers. A quick repair would have come in the group too.
-  const mayBeRepaired = ({ ending }: Harm): boolean =>
-    first.purpose === 'group' && isAbsence(ending) && hasSlowRepair(log);
+  const news = unexplainedIn(log, number, lane.options.isKnown).filter((harm) => !recordIfKnown(lane, first, harm));
+  if (news.some(({ ending }) => isAbsence(ending))) await lane.unserved.beforeRepeat(lane, number);
+  // Our own kills and customers repair things too. So time alone must do so as well, in its trial or in a repeat.
+  const isServed = (harm: Harm): boolean => lane.unserved.areServed(number, harm);
+  const wasRepairedAlone = ({ ending }: Harm): boolean =>
+    !wouldBeInvalid(ending) && first.inDoubt.includes(ending.trial) && repairedIn(log).includes(ending.trial);
+  const unknown = news.filter((harm) => !(isServed(harm) && wasRepairedAlone(harm)));
+  const isSpoiltByAgeing = missesAgedRows(log) && !missesAgedRows(log.slice(0, log.indexOf(first)));
+  const mayBeRepaired = (harm: Harm): boolean =>
+    isServed(harm) || (isSpoiltByAgeing && isAbsence(harm.ending) && harm.ending.customer !== undefined);
   // Customers who have come after the faults can't be repeated without all of those.
   const grave = unknown.filter(
     (harm) => (wouldBeInvalid(harm.ending) && first.purpose !== 'control') || mayBeRepaired(harm),
@@ -112,7 +119,8 @@ async function* recurringWith(
       : { purpose, hasFaults: true, play: async (crowd) => (await load?.play(trial, crowd, ids)) ?? [] };
   if (instances.options.canReset) yield 'reset';
   // A twin is waited for and probed just as long, or it would show less.
-  const crowded = yield* makeAndLook(lane, { ...attempt, purpose, hasFaults: true }, trial);
+  const isPatient = harms.some(({ ending }) => !wouldBeInvalid(ending));
+  const crowded = yield* makeAndLook(lane, { ...attempt, purpose, hasFaults: true, isPatient }, trial);
   recordCrowd(lane, purpose, crowded);
   // Nothing else would tell of a node that has died only here.
   for (const harm of crowded.harms.filter((one) => isNewDeath(one, first)))

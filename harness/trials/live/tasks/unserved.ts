@@ -1,0 +1,157 @@
+/**
+ * Only a seen repair is a repair. A repetition shows that the system can repair an absence, but not that it has done so
+ * for the customer who had it first: a retry may be forgotten only once. So those customers are looked at again, while
+ * their copy of the system is still there.
+ */
+import { isOpen, type JudgedEnding } from '../../../../checkers/effects/index.ts';
+import { isAbsence, wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
+import { msOf } from '../../../../core/util/nanoseconds.ts';
+import { lookPauseMs } from '../../../runs/index.ts';
+import {
+  entriesOf,
+  type Fact,
+  type Harm,
+  hasSlowRepair,
+  horizonMsIn,
+  isFault,
+  type Standing,
+  sortOf,
+  suspectsIn,
+} from '../../verdict/index.ts';
+import { type AttemptContext, type CrowdLook, readLateChanges, seeTimers } from '../attempt/index.ts';
+import type { Lane } from './lane.ts';
+
+/** Only the customer's second try, or its reads, show whether it is over. */
+export const needsCustomer = ({ ending }: Standing): boolean =>
+  ['locked out', 'stale', 'unreadable'].includes(ending.kind);
+
+/** One customer with an absence. */
+interface Waiting {
+  readonly finding: Pick<JudgedEnding, 'id' | 'kind' | 'harmed'>;
+  isServed: boolean;
+}
+
+interface LeftCrowd {
+  readonly customers: ReadonlyMap<string, Waiting>;
+  /** Absent: its copy is gone. */
+  judgeNow: (() => CrowdLook) | undefined;
+}
+
+export class Unserved {
+  /** By the number of the crowd. */
+  readonly #crowds = new Map<number, LeftCrowd>();
+  /** The attempts whose customers were still waiting after the timers, before a kill could serve them. */
+  readonly #overdue = new Set<number>();
+
+  /** A storm or a soak has itself waited for what would make the run invalid. */
+  addCrowd(number: number, purpose: Fact<'crowded'>['purpose'], look: CrowdLook, judgeNow: () => CrowdLook): void {
+    const waiting = look.customers.flatMap(({ customer: { key }, finding }) =>
+      isOpen(finding) &&
+      isAbsence(finding) &&
+      !finding.hasFailedCheck &&
+      (purpose === 'group' || !wouldBeInvalid(finding))
+        ? [[key, { finding, isServed: false }] as const]
+        : [],
+    );
+    if (waiting.length > 0) this.#crowds.set(number, { customers: new Map(waiting), judgeNow });
+  }
+
+  /** Have all customers of this crowd who had this harm been seen with their effects since? */
+  areServed(crowd: number, { ending }: Harm): boolean {
+    const own = [...(this.#crowds.get(crowd)?.customers.values() ?? [])].filter((one) => one.finding.id === ending.id);
+    return own.length > 0 && own.every(({ isServed }) => isServed);
+  }
+
+  /** Call it after the timers. `false` also if that can't be told. */
+  isStillWaiting(context: AttemptContext, suspect: Standing): boolean {
+    return this.#overdue.has(suspect.attempt) || lacksItsEffects(context, suspect);
+  }
+
+  /** Waits for the customers of that crowd, whose harms are about to be judged. */
+  async beforeRepeat(lane: Lane, crowd: number): Promise<void> {
+    const own = this.#crowds.get(crowd);
+    if (own?.judgeNow && (await this.#look(lane))) await this.#outlast(lane, () => waitingIn([own]));
+  }
+
+  /**
+   * A restart may serve them, and so hide that no timer does. The kills are held up only if the system has served
+   * others late.
+   */
+  async beforeKills(lane: Lane): Promise<void> {
+    const { log } = lane.recorder;
+    if ((this.#present.length === 0 && suspectsIn(log).length === 0) || !(await this.#look(lane))) return;
+    const hasServed = this.#present.some(({ customers }) => customers.values().some(({ isServed }) => isServed));
+    if (!hasServed && !hasSlowRepair(log) && !entriesOf(log, 'late').some(({ isRight }) => isRight)) return;
+    const context = await lane.instances.open();
+    const suspects = (): readonly Standing[] => suspectsIn(log).filter((one) => lacksItsEffects(context, one));
+    const waiting = (): readonly Waiting['finding'][] =>
+      newAmong(lane, [...waitingIn(this.#present), ...suspects().map(({ ending }) => ending)]);
+    if (!(await this.#outlast(lane, waiting))) return;
+    for (const { attempt } of suspects()) this.#overdue.add(attempt);
+    for (const crowd of this.#present) crowd.judgeNow = undefined;
+  }
+
+  async beforeReset(lane: Lane): Promise<void> {
+    if (waitingIn(this.#present).length > 0 && (await this.#look(lane)))
+      await this.#outlast(lane, () => newAmong(lane, waitingIn(this.#present)));
+    for (const crowd of this.#present) crowd.judgeNow = undefined;
+  }
+
+  get #present(): readonly LeftCrowd[] {
+    return [...this.#crowds.values()].filter(({ judgeNow }) => judgeNow !== undefined);
+  }
+
+  /** Resolves with `false` if the system is in no state for it. */
+  async #look({ instances }: Lane): Promise<boolean> {
+    const context = instances.isOpen ? await instances.open() : undefined;
+    if (!context?.instance.isWhole) return false;
+    await readLateChanges(context);
+    for (const crowd of this.#present.filter((one) => waitingIn([one]).length > 0))
+      for (const { customer, finding } of crowd.judgeNow?.().customers ?? [])
+        if (!isOpen(finding)) Object.assign(crowd.customers.get(customer.key) ?? {}, { isServed: true });
+    return true;
+  }
+
+  /**
+   * Until none is waiting. Resolves with whether some have outlasted the timers instead, counted from the last fault.
+   */
+  async #outlast(lane: Lane, waiting: () => readonly Waiting['finding'][]): Promise<boolean> {
+    const { recorder, instances, options } = lane;
+    if (waiting().length === 0) return false;
+    const context = await instances.open();
+    const { clock, signal } = context.instance.system;
+    const timersMs = await seeTimers(context);
+    const untilMs = (recorder.log.findLast(isFault)?.atMs ?? 0) + timersMs;
+    if (timersMs <= horizonMsIn(recorder.log) || untilMs - recorder.nowMs > context.timeLeftMs()) return false;
+    while (waiting().length > 0 && recorder.nowMs < untilMs) {
+      if (options.failFast && options.others?.haveFound) return false;
+      await recorder.timesheet.during(
+        'horizon',
+        () => clock.sleep(lookPauseMs.whenCalm, signal),
+        'waiting for a repair',
+      );
+      await this.#look(lane);
+    }
+    const left = waiting();
+    for (const finding of left) context.outwaited.add(`unserved ${sortOf(finding)}`);
+    return left.length > 0;
+  }
+}
+
+const waitingIn = (crowds: readonly LeftCrowd[]): readonly Waiting['finding'][] =>
+  crowds.flatMap(({ customers }) => [...customers.values()].flatMap((one) => (one.isServed ? [] : one.finding)));
+
+/** A sort of absence that has outlasted the timers once holds up nothing again. */
+const newAmong = ({ instances }: Lane, all: readonly Waiting['finding'][]): readonly Waiting['finding'][] =>
+  all.filter((one) => !['unserved', 'lasting'].some((how) => instances.options.outwaited.has(`${how} ${sortOf(one)}`)));
+
+/** By the last read of the stores. A store that was killed since may have lost what would have served it. */
+function lacksItsEffects(context: AttemptContext, suspect: Standing): boolean {
+  const { openEndings, instance } = context;
+  const { attempt, beganMs } = suspect;
+  const { ends, state } = instance.system;
+  const mayBeForgotten = ends.some(
+    ({ node, at }) => msOf(at) > beganMs && (state.survives.get(instance.roleOf(node)) ?? 'a kill') !== 'a kill',
+  );
+  return !mayBeForgotten && !needsCustomer(suspect) && openEndings.lacksOwnEffect(context, attempt);
+}
