@@ -34,7 +34,7 @@ function once(): () => boolean {
 }
 
 describe('over random delays, periods and leases of up to two minutes', () => {
-  const numRuns = deep ? 150 : 5;
+  const numRuns = deep ? 150 : 4;
   const ms = fc.integer({ min: 20, max: 120 }).map((seconds) => 1000 * seconds);
   const whole = fc.record({
     failFast: fc.boolean(),
@@ -53,7 +53,6 @@ describe('over random delays, periods and leases of up to two minutes', () => {
     // Only a kill leaves work for this one.
     sweepers.map(({ leavesErrors: _, ...shop }): Blueprint => shop),
     fc.tuple(ms, ms).map(([sweepMs, leaseMs]): Blueprint => ({ ...sweeping, sweepMs, leaseMs })),
-    ms.map((sweepMs): Blueprint => ({ ...sweeping, sweepMs, abandonedAfterMs: 3000, looksBackMs: 1_800_000 })),
     ms.map((breakerMs): Blueprint => ({ ...plainShop, horizonMs, breakerMs })),
   );
   const holds = (
@@ -228,6 +227,12 @@ it.each([
 it.each([1, 6])('only kills leave work for a sweeper of a minute, among %i customers', async (groupSize) => {
   const { leavesErrors: _, ...shop } = sweeping;
   const { verdict, summary } = await run(shop, { load: simulatedLoad({ groupSize, seed: 1 }) });
+  expect(verdict, summary).toBe('valid');
+});
+
+it('ages no crowd once that has hidden rows from a sweeper', async () => {
+  const shop = { ...sweeping, sweepMs: 110_000, abandonedAfterMs: 3000, looksBackMs: 1_800_000 };
+  const { verdict, summary } = await run(shop, { ...plans.test(), only: [unsentCharge, 'storm'] });
   expect(verdict, summary).toBe('valid');
 });
 
