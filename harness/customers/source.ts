@@ -29,6 +29,8 @@ export interface Customer {
   beforeStep?(name: string, readsSoFar?: () => Promise<Reads>): Promise<void>;
   /** Is called after each attempt without an answer. */
   onNoAnswer?(): void;
+  /** Once this holds, nothing that it still sends matters, so a command without a clean-up is ended. */
+  isDismissed?(): boolean;
   /** Directs `t.race`. Absent: the journey ends before it. */
   race?(actors: readonly [Actor, Actor]): Promise<unknown>;
   /** Is awaited when the steps that only prepare are over, while `isSparing` still holds. */

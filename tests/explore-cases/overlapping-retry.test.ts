@@ -1,5 +1,5 @@
 /** A receiver that looks a key up and inserts it later. No single failure shows that, only a retry that overlaps. */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { deep } from '../test-support/cases.ts';
@@ -27,6 +27,16 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a retry that overlaps its first try',
     );
     expect((await execa('node', ['again.mjs'], { cwd: project.file('.') })).stdout).toBe('invalid');
   });
+
+  if (deep)
+    it('is found by a double click, which does not wait for a script to use up its retries', async () => {
+      const project = await projectOf('overlapping-retry');
+      const script = 'for _ in $(seq 10); do sh journey.sh && exit; sleep 1; done; touch gave-up; exit 1';
+      writeFileSync(project.file('retrying.sh'), script);
+      const more = ['--nemesis', 'double-click'];
+      const { code, stdout } = await project.test({ command: 'sh retrying.sh', horizon: '2s', failFast: true, more });
+      expect([code, existsSync(project.file('gave-up'))], stdout).toEqual([1, false]);
+    });
 
   if (deep)
     it.each([

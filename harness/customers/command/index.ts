@@ -118,7 +118,7 @@ async function awaitRemoval({ run, stage }: Place, command: Known, { surveyed }:
 async function visit(place: Place, command: Known, customer: Customer): Promise<Visit> {
   const { run, stage, readBack, key, part, gates } = place;
   const { name } = command;
-  const { beforeStep, isFaultFree, mayAbandon, setAside } = customer;
+  const { beforeStep, isFaultFree, mayAbandon, setAside, isDismissed } = customer;
   const known = command.parts.get(part) ?? newPart(run);
   command.parts.set(part, known);
   const { pace, abandoned } = known;
@@ -156,11 +156,12 @@ async function visit(place: Place, command: Known, customer: Customer): Promise<
     signal: run.signal,
     deadlineMs: isFaultFree ? pace.faultFreeDeadlineMs : pace.deadlineMs,
     elapsedMs: () => watch.ownMs - pace.excusedMs(watch, customer.compileMs),
-    mayBeEnded: () => !isFaultFree && pace.onlyWaits(watch),
+    mayBeEnded: () => !isFaultFree && (pace.onlyWaits(watch) || (!known.hasCleanUp && isDismissed?.() === true)),
   }).finally(() => {
     hasEnded = true;
   });
   const waits = await Promise.race([executing.then(() => false), gate.reached.promise.then(() => true)]);
+  if (waits) known.hasCleanUp = true;
   stage.activity.markChanged();
   const { sent } = watch;
   const steps = stepsOf(sent, known.usualSteps);

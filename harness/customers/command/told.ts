@@ -31,6 +31,8 @@ export interface Known extends Command {
 }
 
 export interface KnownPart {
+  /** A run has gone on after this part. */
+  hasCleanUp?: true;
   readonly expectedErrors: Set<string>;
   readonly abandoned: Abandoned;
   readonly forms: Forms;

@@ -1,11 +1,15 @@
 /** Lets customers come as far as the requests that race, and takes those from their links. */
 import type { Deliver, InjectedResponse, RequestView } from '../../../../../core/contracts/links.ts';
+import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { stepOfCopy, type Visit } from '../../../../customers/index.ts';
 import type { Instance, Learned } from '../../../../learn/index.ts';
 import { type Schedule, type SeenSeam, type Side, seamName } from '../../../../plan/index.ts';
 import { requestWaitMs } from '../../../../runs/index.ts';
 import { type Act, untilCalm } from './scheduler.ts';
+
+/** A command that retries with a back-off would go on until its deadline, in each run of a race. */
+const retriesMs = 2000;
 
 interface Captured {
   readonly visit: Visit;
@@ -59,20 +63,24 @@ export async function visitAndCapture(
  * nor to any later one. An earlier one gets its usual status with an empty body, as does a webhook.
  */
 async function visitUntil(instance: Instance, learned: Learned, wanted: readonly SeenSeam[]): Promise<Captured> {
-  const { plane, settler, signal } = instance.system;
+  const { plane, settler, signal, clock } = instance.system;
   const acts: (readonly [Act, Act] | undefined)[] = wanted.map(() => undefined);
   const due = new Set(wanted);
   const steps = wanted.filter(({ from }) => from === clients);
   const isStopped = (): boolean => due.size === 0 || steps.some((step) => !due.has(step));
+  let [last, isRetrying] = [undefined as RequestView | undefined, false];
+  const isDismissed = (): boolean => isRetrying && msOf(clock.now() - (last?.receivedAt ?? 0)) > retriesMs;
   const remove = plane.addRule({
     id: 'capture',
     decide(request) {
       const isOfCustomer = request.edge.from === clients && request.purpose === 'work';
       const seen = instance.seams.seamOf(request);
       const seam = seen && [...due].find((one) => seamName(one) === seamName(seen));
+      isRetrying ||= isOfCustomer && due.size === 0 && request.name === last?.name;
       if (seam === undefined || (isOfCustomer && isStopped() && !isAsEver(request, seam)))
         return isOfCustomer && isStopped() ? { label: 'request-dropped', does: 'refuse' } : undefined;
       due.delete(seam);
+      if (isOfCustomer) last = request;
       const actOf =
         (deliver: Deliver): Act =>
         async () => [stepOfCopy(seam.name, await deliver())];
@@ -84,7 +92,7 @@ async function visitUntil(instance: Instance, learned: Learned, wanted: readonly
     },
   });
   try {
-    const visit = await instance.visit(learned.name, { retries: false });
+    const visit = await instance.visit(learned.name, { retries: false, isDismissed });
     const [{ from, atMs }] = wanted as [SeenSeam];
     const waitMs = from === clients ? 0 : Math.max(requestWaitMs.inTrial(atMs), learned.pauseMs);
     await settler.waitWhile(() => acts.includes(undefined), waitMs, signal);
