@@ -114,3 +114,15 @@ export function amplificationOf(
   const ofConnects = sumIn(link.failedConnects, span) / expectedConnects;
   return ofRequests + ofConnects;
 }
+
+/**
+ * The failed requests of each second beyond the first tries that its customers cause. Requests often look alike, so
+ * this is an estimate from the counts, as the amplification is.
+ */
+export function retriesOn(link: RoleLink, load: LinkLoad, usual: Seconds): PerSecond {
+  return Array.from({ length: Math.max(link.failed.length, link.failedConnects.length) }, (_, from) => {
+    const span = { from, to: from + 1 };
+    const failed = sumIn(link.failed, span) + sumIn(link.failedConnects, span);
+    return failed && Math.max(0, failed - Math.max(0, expectedOn(link, load, usual, span) - answeredOn(link, span)));
+  });
+}

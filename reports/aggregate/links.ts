@@ -1,5 +1,13 @@
 /** The figures of each link under load, the worst link first. */
-import { amplificationOf, isInner, type RoleLink, sumIn, usualSecondsOf } from '../../core/evidence/link-load.ts';
+import {
+  amplificationOf,
+  isInner,
+  type PerSecond,
+  type RoleLink,
+  retriesOn,
+  sumIn,
+  usualSecondsOf,
+} from '../../core/evidence/link-load.ts';
 import { maxOf } from '../../core/util/extremes.ts';
 import type { ReportInput } from '../types.ts';
 import { second, type TimeAxis } from './axis.ts';
@@ -9,6 +17,7 @@ export interface LinkFigures {
   /** Both include the connections that failed before their first request. */
   readonly requests: number;
   readonly failed: number;
+  readonly retries: PerSecond;
   /** Absent: the run has no time under load before its faults. */
   readonly usualPerSecond: number | undefined;
   /** The highest amplification, as a whole number from 1. It only decides the order. */
@@ -32,6 +41,7 @@ export function rankedLinks({ evidence, verdict }: ReportInput, axis: TimeAxis):
       link,
       requests: sumIn(link.requests, whole) + sumIn(link.failedConnects, whole),
       failed: sumIn(link.failed, whole) + sumIn(link.failedConnects, whole),
+      retries: usual && isInner(link) ? retriesOn(link, load, usual) : [],
       usualPerSecond: usual && sumIn(link.requests, usual) / (usual.to - usual.from),
       factor: Math.round(maxOf([1, ...factors])),
     };

@@ -5,7 +5,7 @@ import { axisBetween, second } from '../aggregate/axis.ts';
 import { rankedLinks } from '../aggregate/links.ts';
 import { timeRow } from '../html/lanes/frame.ts';
 import { drawLane } from '../html/lanes/lane.ts';
-import { customersLane, linkLane } from '../html/lanes/links.ts';
+import { customersLane, hasRetries, linkLane, retriesKey } from '../html/lanes/links.ts';
 import { key } from '../html/lanes/signs.ts';
 import { html, type Markup } from '../html/markup.ts';
 import { frameOf, type ReportModel } from '../html/model.ts';
@@ -46,6 +46,7 @@ export async function worstStorm({ input }: ReportModel): Promise<Markup | undef
 ${key([
   ['served', 'served'],
   ['failing', 'failed'],
+  ...(hasRetries(worst) ? [retriesKey] : []),
   ['usual', 'usual level'],
 ])}`,
   );

@@ -12,12 +12,16 @@ function linkTo(to: string, requests = 2, failed = 0): RoleLink {
   return { from: 'api', to, requests: counts(2, requests), failed: counts(0, failed), failedConnects: [], broken: [] };
 }
 
-function pageOf(links: readonly RoleLink[] | undefined, checkers: Record<string, CheckResult> = {}): Promise<string> {
+function pageOf(
+  links: readonly RoleLink[] | undefined,
+  checkers: Record<string, CheckResult> = {},
+  arrived = counts(2, 2),
+): Promise<string> {
   const windows = [
     { name: 'clean-before', from: 0, to: 10e9 },
     { name: 'faults', from: 10e9, to: 20e9 },
   ] as const;
-  const customers = { arrived: counts(2, 2), served: counts(2, 0) };
+  const customers = { arrived, served: counts(2, 0) };
   const evidence = { windows, ...(links && { linkLoad: { customers, links } }) };
   return reportPage(smallInput(checkers, { evidence }), { script: '', style: '' }, [], {});
 }
@@ -42,6 +46,16 @@ it.each([
   expect(calleesIn(top)).toEqual(['down']);
   expect(top).toContain('20 of 40 served');
   expect(top).toContain('About the storm');
+});
+
+it('draws retries above the first tries, and takes no further customers for retries', async () => {
+  const bandsIn = async (link: RoleLink, arrived?: readonly number[]) =>
+    [...topOf(await pageOf([link], {}, arrived)).matchAll(/<path class="retried"[^>]* d="([^"]*)"/g)].map(([, d]) => d);
+  const [band = ''] = await bandsIn(linkTo('retried', 16, 16));
+  // The lane is 76 px high, of which 66 stand for 16 requests. The first two of those are first tries.
+  expect(band).toMatch(/V10H.*V67\.8H/);
+  expect(await bandsIn(linkTo('down', 2, 2))).toEqual([]);
+  expect(await bandsIn(linkTo('surge', 16, 16), counts(2, 16))).toEqual([]);
 });
 
 it('draws each of twenty links, and repeats the customers between them', async () => {

@@ -3,7 +3,7 @@ import type { LinkFigures } from '../aggregate/links.ts';
 import { faultRow } from './lanes/events.ts';
 import { timeRow } from './lanes/frame.ts';
 import { drawLane, type Lane } from './lanes/lane.ts';
-import { customersLane, linkLane } from './lanes/links.ts';
+import { customersLane, linkLane, retriesKey } from './lanes/links.ts';
 import { key } from './lanes/signs.ts';
 import { html, type Markup } from './markup.ts';
 import type { ReportModel } from './model.ts';
@@ -19,6 +19,7 @@ export async function linkFigure({ input, time }: ReportModel, lanes: readonly L
 ${key([
   ['served', 'served'],
   ['failing', 'failed'],
+  ...(lanes.some(({ layers }) => layers.some(({ name }) => name === 'retried')) ? [retriesKey] : []),
   ...(lanes.some(({ levels }) => levels?.some(({ isUsual }) => isUsual)) ? [['usual', 'usual level'] as const] : []),
   ...(frame.faults.length === 0 ? [] : [['fault', 'fault'] as const]),
 ])}`;

@@ -7,7 +7,7 @@ import { formatDuration } from '../text/format.ts';
 import { faultRows, violationRow } from './lanes/events.ts';
 import { type Frame, timeRow } from './lanes/frame.ts';
 import { drawLane } from './lanes/lane.ts';
-import { linkLane } from './lanes/links.ts';
+import { hasRetries, linkLane, retriesKey } from './lanes/links.ts';
 import { latencyLane, loadLane, loadOverTime } from './lanes/load.ts';
 import { requestsLane } from './lanes/requests.ts';
 import { judgedSignals, signalLane } from './lanes/signals.ts';
@@ -48,6 +48,7 @@ ${key([
         ['served', 'served'],
         ['unserved', 'not served'],
       ] as const)),
+  ...(links.slice(0, 1).some(hasRetries) ? [retriesKey] : []),
   ...(links[0]?.usualPerSecond === undefined ? [] : [['usual', 'usual level'] as const]),
   ...(frame.faults.length === 0 ? [] : [['fault', 'fault'] as const]),
   ...(violations === undefined ? [] : [['violation', 'violation'] as const]),

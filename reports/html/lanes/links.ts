@@ -14,9 +14,10 @@ export const unbroken = (text: string): string => text.replaceAll(' ', '\u00a0')
 const rateText = (rate: number): string => `${rate < 10 ? Number(rate.toPrecision(2)) : formatCount(rate)}/s`;
 
 export function linkLane(figures: LinkFigures, axis: TimeAxis, heightPx: number): Lane {
-  const { link, requests, failed, usualPerSecond: usual } = figures;
+  const { link, requests, failed, retries, usualPerSecond: usual } = figures;
   const all = ratesOf(axis, (sum) => sum(link.requests) + sum(link.failedConnects));
   const answered = ratesOf(axis, (sum) => sum(link.requests) - sum(link.failed));
+  const first = ratesOf(axis, (sum) => sum(link.requests) + sum(link.failedConnects) - sum(retries));
   const peak = peakOf(all);
   // A calm link fills half of its lane, so that an amplified one stands out among many.
   const top = Math.max(peak, 2 * (usual ?? 0));
@@ -31,7 +32,7 @@ export function linkLane(figures: LinkFigures, axis: TimeAxis, heightPx: number)
     description: `${plural(requests, 'request')} from ${link.from} to ${link.to} over time: ${note}.`,
     heightPx,
     domain: [0, top],
-    layers: layersOf(all, answered),
+    layers: [...layersOf(all, answered), ...(hasRetries(figures) ? [bandOf('retried', first, all)] : [])],
     levels: [{ value: top, text: rateText(top) }, ...(usual === undefined ? [] : [{ value: usual, isUsual: true }])],
   };
 }
@@ -57,6 +58,16 @@ export function customersLane(
     ),
     levels: [{ value: top, text: rateText(top) }],
   };
+}
+
+export const retriesKey = ['retried', 'retries, above the first tries (estimated)'] as const;
+
+export const hasRetries = ({ retries }: LinkFigures): boolean => retries.some((count) => count > 0);
+
+/** An outline that goes along `high`, and back along `low`. */
+function bandOf(name: string, low: readonly Mark[], high: readonly Mark[]): Lane['layers'][number] {
+  const back = low.map(({ at }, position) => ({ at, value: low[position - 1]?.value ?? 0 })).reverse();
+  return { name, shape: 'steps', rows: [...high, ...back] };
 }
 
 const peakOf = (rows: readonly Mark[]): number => maxOf(rows.map(({ value }) => value ?? 0));
