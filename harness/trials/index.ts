@@ -12,6 +12,7 @@ export {
   estimateIn,
   explorationOf,
   type Fact,
+  firstLateLane,
   type Log,
   lanesIn,
   type Proof,

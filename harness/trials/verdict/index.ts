@@ -39,7 +39,7 @@ export {
   watchMsIn,
 } from './log.ts';
 export { type Due, type DueTry, next } from './next.ts';
-export { examplesIn } from './order.ts';
+export { examplesIn, firstLateLane } from './order.ts';
 export { type Recheck, recheckedIn, widening } from './recheck.ts';
 export { canRejudge, rejudge } from './rejudge.ts';
 export { stillHeldIn } from './resume.ts';

@@ -33,3 +33,26 @@ it.each<[Place, string]>([
   const next = inTurn(log, trialsIn(log), place).find(({ nextTry }) => nextTry !== undefined);
   expect(next?.trial.failures[0]?.failure).toBe(failure);
 });
+
+const orderIn = (lane: number, all: readonly Planned[]): readonly number[] => {
+  const fresh: Log = [...log.slice(0, 1), { is: 'planned', atMs: 0, trials: all }];
+  return inTurn(fresh, trialsIn(fresh), { lane, hasCompany: false }).map(({ trial }) =>
+    all.findIndex((one) => one.trial.name === trial.name),
+  );
+};
+
+it('makes the second faults that no other lane knows of before trials that any could take', () => {
+  const [pause, loss] = [planned('pause-leader', 'a', 'pause', 200_000), planned('lost-response', 'a', 'loss', 1000)];
+  const kill = planned('kill-caller', 'a', 'kill', 5000);
+  const pair = { ...kill, trial: { ...kill.trial, failures: [...pause.trial.failures, ...kill.trial.failures] } };
+  expect(orderIn(4, [loss, pair, pause])).toEqual([2, 1, 0]);
+});
+
+it('leaves the pauses with a second node to the end, except in a late lane', () => {
+  const twin = { ...planned('pause-leader', 'a', 'pause', 200_000), secondNode: 'worker' };
+  const all = [twin, planned('lost-response', 'a', 'loss', 1000), planned('retry-storm', 'fail', 'storm', 20_000)];
+  expect([orderIn(2, all), orderIn(5, all)]).toEqual([
+    [2, 1, 0],
+    [2, 0, 1],
+  ]);
+});

@@ -36,6 +36,11 @@ const firstRoundOf = (trials: readonly TrialState[], { hasCompany }: Place): rea
     ? ['kill', 'storm']
     : firstRound.filter((sort) => hasCompany || sort !== 'pause');
 
+/**
+ * The lanes before it begin the losses, kills and pauses. A lane keeps all that follows from those, so they go first.
+ */
+export const firstLateLane = 5;
+
 /** Without its storms, and in one lane. */
 const shortPlanMs = 120_000;
 
@@ -84,18 +89,34 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
     if (sort === 'loss' && expectedMs >= horizonMsIn(lane)) return round.length + Number(!beginsSlowKinds);
     return round.includes(sort) ? round.indexOf(sort) : round.length + 1;
   };
+  /**
+   * A second fault is planned only in the lane that has made the first. So once a further lane is through with its own
+   * kind, it makes those before any trial that another lane could take.
+   */
+  const placeInPreference = ({ sort = 'loss', trial }: TrialState): number => {
+    if (place.lane === 1 || preference.slice(0, 2).includes(sort)) return 0;
+    return trial.failures.length > 1 ? 1 : 2;
+  };
+  /**
+   * Each change of the copy costs a horizon and a start, so the trials with a second node come last. But all other
+   * lanes would then wait for the one that has them, so a late lane takes them right after its storms.
+   */
+  const placeOfCopy = ({ secondNode, sort }: TrialState): number => {
+    if (secondNode !== undefined) return trials.findIndex((one) => one.secondNode === secondNode);
+    return place.lane >= firstLateLane && sort !== 'storm' ? trials.length : -1;
+  };
   return sortedByRanks(trials, (state) => {
     const { sort = 'loss', isUrgent, trial } = state;
     return [
       Number(sort === 'soak'),
       Number(!isUrgent),
-      // Each change of the copy costs a horizon and a start.
-      state.secondNode === undefined ? -1 : trials.findIndex((one) => one.secondNode === state.secondNode),
+      placeOfCopy(state),
       Number(sort === 'storm' && placeInRound(state) > round.length && place.isScreened?.(trial.name) === true),
       // Each outage costs a long wait and a new copy.
       Number(outages.has(state)),
       Number(!inDoubt.has(trial.name)),
       placeInRound(state),
+      placeInPreference(state),
       preference.indexOf(sort),
       // The likeliest storms are left to the first lane, whose report has the load graph.
       sort === 'storm' && place.lane > 1 ? -trials.indexOf(state) : 0,

@@ -53,7 +53,7 @@ export class Storms {
 
   /** Tells the other lanes which of them make storms, and returns those. */
   shareOut(rehearsal: Rehearsal, rate: number, journeys: readonly Learned[]): readonly number[] {
-    const { obstacle, ratePerSecond: comfortableRate } = rehearsal;
+    const { obstacle, ratePerSecond: comfortableRate, capacity = 0 } = rehearsal;
     const calls = journeys.flatMap(({ seams }) => seams).filter(({ from }) => from !== clients);
     // Each callee fails, and stalls.
     const storms = 2 * new Set(calls.map(({ to }) => to)).size;
@@ -61,6 +61,7 @@ export class Storms {
     const setting = {
       rate,
       comfortableRate,
+      capacity,
       cores: availableParallelism(),
       storms,
       hasOtherTrials: areStorms.includes(false),
