@@ -63,8 +63,8 @@ export interface TargetProbe {
     load(): LinkLoad;
     usual(): Seconds | undefined;
     roleOf(node: string): string;
-    /** Lets as many customers come as a storm needs, until then. */
-    surge?(until: Promise<void>): void;
+    /** Lets further customers come until then. A storm of the usual length has enough of them after `leastMs`. */
+    readonly surge?: { readonly leastMs: number; begin(until: Promise<void>): void };
   };
 }
 

@@ -26,6 +26,10 @@ export const defaults = {
 export const timersMsOf = (horizonMs: number | undefined, recoverWithinMs: number | undefined): number =>
   horizonMs ?? recoverWithinMs ?? defaults.timersMs;
 
+/** How long after a storm customers must be served again. */
+export const recoveryMsOf = (horizonMs: number | undefined, recoverWithinMs: number | undefined): number =>
+  recoverWithinMs ?? Math.max(defaults.recoverWithinMs, horizonMs ?? defaults.timersMs);
+
 /**
  * The smallest quorum size for which any two quorums share a replica. Used for reads and for writes, it makes R + W >
  * N.

@@ -11,7 +11,7 @@ export type {
   NemesisOptionValue,
   TargetEntry,
 } from './catalogue.ts';
-export { defaults, timersMsOf } from './defaults.ts';
+export { defaults, recoveryMsOf, timersMsOf } from './defaults.ts';
 export { defineConfig } from './define-config.ts';
 export { durationSyntax, formatDuration, longestDurationMs, parseDurationMs } from './duration.ts';
 export {

@@ -127,9 +127,9 @@ async function inject(
 
   const apartSeconds = lengthOf(usual) / Math.max(1, sumIn(traffic.load().customers.arrived, usual));
   const isUsualLength = durationMs === stormOptions.durationMs.default;
-  const leastSeconds = isUsualLength && traffic.surge === undefined ? arrivalsLeast * apartSeconds : 0;
+  const leastMs = isUsualLength ? (traffic.surge?.leastMs ?? 1000 * arrivalsLeast * apartSeconds) : 0;
   // Links are counted by whole seconds.
-  const failing = { from: second() + 1, to: second() + 1 + Math.ceil(Math.max(durationMs / 1000, leastSeconds)) };
+  const failing = { from: second() + 1, to: second() + 1 + Math.ceil(Math.max(durationMs, leastMs) / 1000) };
   await untilSecond(failing.from);
   const recorder = startRecording(fault, context);
   context.note(stormInWords({ callee, how }));
@@ -143,7 +143,7 @@ async function inject(
     while (mayGoOn() && isStillGrowing({ callee, usual, failing, oneLayerMax }, traffic.load()))
       await untilSecond(++failing.to);
   })().finally(first.stop);
-  traffic.surge?.(until);
+  traffic.surge?.begin(until);
   const failed: Failed[] = [];
   const stopListening = context.plane.onTraffic((record) => {
     if (record.purpose !== 'setup' && hasFailed(record)) failed.push(record);

@@ -3,7 +3,14 @@
  */
 import { isDrawn } from '../../../core/evidence/pairs.ts';
 import type { Nemesis, SchedulePlan } from '../../../nemesis/index.ts';
-import { defaults, membersOfAll, parseDurationMs, type ResolvedConfig, UsageError } from '../../config/index.ts';
+import {
+  defaults,
+  membersOfAll,
+  parseDurationMs,
+  type ResolvedConfig,
+  recoveryMsOf,
+  UsageError,
+} from '../../config/index.ts';
 import { isStoreRole, type Target } from '../../system/index.ts';
 import type { Workload } from '../../workloads/index.ts';
 import { withTwinsAsReplicas } from '../deploy/twins.ts';
@@ -55,7 +62,7 @@ export const mayHavePlan = (
 export function withObservedVariants(registry: Registry, setting: Setting): Registry {
   const statedMs = setting.config.horizonMs ?? parseDurationMs(setting.target.horizon ?? '');
   const horizonMs = statedMs ?? defaults.horizonMs;
-  const { recoverWithinMs = Math.max(defaults.recoverWithinMs, statedMs ?? defaults.timersMs) } = setting.config;
+  const recoverWithinMs = recoveryMsOf(statedMs, setting.config.recoverWithinMs);
   const nemeses = registry.nemeses.map((nemesis) =>
     isObserving(nemesis, setting)
       ? { ...nemesis, requires: () => [], ...nemesis.observed?.create({ horizonMs, recoverWithinMs }) }

@@ -1,22 +1,17 @@
 /** Customers who come at a rate, whatever has become of those before them. */
-import { sampleLeast, stormCustomers } from '../../../../core/evidence/storm.ts';
-import { msOf } from '../../../../core/util/nanoseconds.ts';
-import { stormOptions } from '../../../../nemesis/storm/index.ts';
-import { longestDurationMs } from '../../../config/index.ts';
+import { sampleLeast } from '../../../../core/evidence/storm.ts';
+import { longestDurationMs, recoveryMsOf } from '../../../config/index.ts';
 import type { Learned } from '../../../learn/index.ts';
-import { type Run, withTwinsAsReplicas } from '../../../runs/index.ts';
+import { type Run, statedHorizonMs, withTwinsAsReplicas } from '../../../runs/index.ts';
 import type { Crowd, Rehearsal } from '../../../trials/index.ts';
 import { mixOf, runClients, sumOfStats, until } from '../../../workloads/index.ts';
 import { LinkMeter, measure, needsSteadyLoad, watchCpu } from '../drive/index.ts';
 import type { Copy } from './copies.ts';
 import { History } from './history.ts';
+import { stormSizeFor } from './storm-size.ts';
 
 /** Between the storms. Several lanes can carry such a load at once. */
 const stormRateMax = 2.5;
-/** A system gets no more customers in a storm than it can work off in this time. */
-const backlogSeconds = 15;
-/** If the further customers of one storm outlast its failure by so much, each later storm would take as much longer. */
-const drainMsMax = 10_000;
 
 export class Arrivals {
   readonly #run: Run;
@@ -26,9 +21,6 @@ export class Arrivals {
   readonly #servedAt = new Map<string, number>();
   #copy: Run;
   #capacity = 0;
-  #drainsSlowly = false;
-  /** The storms that have had further customers, and so get them in each repeat. */
-  readonly #surged = new Set<string>();
   #pace = { rate: 1, concurrency: undefined as number | undefined };
 
   constructor({ run, deployment }: Copy, journeys: readonly Learned[]) {
@@ -78,27 +70,19 @@ export class Arrivals {
    */
   async withSurge<Result>(
     crowd: Crowd,
-    { name, failingMs }: { readonly name: string; readonly failingMs: number },
+    durationMs: number,
     storm: () => Promise<Result>,
     atAnyCost = false,
   ): Promise<Result> {
-    const { config, seen, clock } = this.#run;
+    const { config, seen } = this.#run;
     const { traffic } = seen;
-    // The first customer of each stream may come a moment too early to count.
-    const customers = Math.min(
-      stormCustomers + 1,
-      atAnyCost ? Number.POSITIVE_INFINITY : backlogSeconds * this.#capacity,
-    );
-    const share = (1000 * customers) / Math.max(failingMs, stormOptions.durationMs.default) / this.#pace.rate - 1;
+    const recoverWithinMs = recoveryMsOf(statedHorizonMs(this.#run), config.recoverWithinMs);
+    const { rate, leastMs } = stormSizeFor({ durationMs, capacity: this.#capacity, recoverWithinMs, atAnyCost });
+    const share = rate / this.#pace.rate - 1;
     if (traffic === undefined || config.concurrency !== undefined || share <= 0) return storm();
-    if (this.#drainsSlowly && !atAnyCost && !this.#surged.has(name)) return storm();
-    this.#surged.add(name);
     const surges: Promise<void>[] = [];
-    const surge = async (until: Promise<void>): Promise<void> => {
-      const healedAt = await this.during(crowd, () => until.then(() => clock.now()), share);
-      this.#drainsSlowly ||= msOf(clock.now() - healedAt) > drainMsMax;
-    };
-    seen.traffic = { ...traffic, surge: (until) => void surges.push(surge(until)) };
+    const begin = (until: Promise<void>): void => void surges.push(this.during(crowd, () => until, share));
+    seen.traffic = { ...traffic, surge: { leastMs, begin } };
     try {
       return await storm();
     } finally {

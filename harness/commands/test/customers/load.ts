@@ -297,13 +297,13 @@ export class CustomerLoad implements Load {
       spare: this.#spare,
       faultsMs: Math.max(0, this.#soakMs),
     };
-    const failingMs = Number(step?.options['durationMs']);
     const withSurge = (work: () => Promise<Played>, atAnyCost?: boolean): Promise<Played> =>
-      step ? this.#arrivals.withSurge(crowd, { name: trial, failingMs }, work, atAnyCost) : work();
+      step ? this.#arrivals.withSurge(crowd, Number(step.options['durationMs']), work, atAnyCost) : work();
     const made = await (first !== undefined && again !== undefined
       ? withSurge(() => {
           // A twin has the customers of its storm, or it would not show what they cause by themselves.
-          if (again.length === 0) seen.traffic?.surge?.(clock.sleep(failingMs, signal).catch(() => undefined));
+          const surge = again.length === 0 ? seen.traffic?.surge : undefined;
+          surge?.begin(clock.sleep(surge.leastMs, signal).catch(() => undefined));
           const timed = this.#made.filter(({ id }) => again.includes(id));
           return this.#inject(crowd, { timed, faultsMs: first.ms, isRepeat: true });
         })
