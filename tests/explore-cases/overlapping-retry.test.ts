@@ -31,7 +31,9 @@ describe.runIf(hasOwnNetworksAnd('psql'))('a retry that overlaps its first try',
   if (deep)
     it('is found by a double click, which does not wait for a script to use up its retries', async () => {
       const project = await projectOf('overlapping-retry');
-      const script = 'for _ in $(seq 10); do sh journey.sh && exit; sleep 1; done; touch gave-up; exit 1';
+      // What it sends between its tries differs from run to run, and must not keep the race from being judged.
+      const between = 'echo >>tries; for n in $(seq $(wc -l <tries)); do curl -s -X POST "$SEAMPROOF_URL/$n"; done';
+      const script = `for _ in $(seq 10); do sh journey.sh && exit; ${between}; sleep 1; done; touch gave-up; exit 1`;
       writeFileSync(project.file('retrying.sh'), script);
       const more = ['--nemesis', 'double-click'];
       const { code, stdout } = await project.test({ command: 'sh retrying.sh', horizon: '2s', failFast: true, more });

@@ -96,10 +96,16 @@ async function visitUntil(instance: Instance, learned: Learned, wanted: readonly
     const [{ from, atMs }] = wanted as [SeenSeam];
     const waitMs = from === clients ? 0 : Math.max(requestWaitMs.inTrial(atMs), learned.pauseMs);
     await settler.waitWhile(() => acts.includes(undefined), waitMs, signal);
-    return { visit, acts };
+    return { visit: last && due.size === 0 ? untilUnanswered(visit) : visit, acts };
   } finally {
     remove();
   }
+}
+
+/** How many later requests were refused depends on when the command was ended, so those are no steps. */
+function untilUnanswered(visit: Visit): Visit {
+  const at = visit.steps.findIndex((step) => step.outcome === 'no answer' && !step.status && !step.isAbandoned);
+  return at < 0 ? visit : { ...visit, steps: visit.steps.slice(0, at + 1) };
 }
 
 /** After an empty answer, a step may lack the version that it would have sent back. A serial id may gain a digit. */
