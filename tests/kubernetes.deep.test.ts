@@ -25,7 +25,7 @@ afterAll(() => directory.remove());
 const shop = `--target ${root}/examples/order-service/target.ts`;
 const journey = `--target ${root}/tests/kubernetes/journey.ts`;
 const lostCommit = 'lost-response:from=invoices:kind=COMMIT';
-const exitCodes = { valid: 0, invalid: 1, failed: 4 };
+const exitCodes = { valid: 0, invalid: 1, unknown: 2, failed: 4 };
 
 async function expectRun(wanted: keyof typeof exitCodes, line: string): Promise<FinishedRun> {
   const run = await runExpecting(wanted, directory.path, line);
@@ -89,9 +89,10 @@ describe.skipIf(!canHaveCluster())('on Kubernetes', () => {
         `test --target ${root}/tests/kubernetes/database.ts ${flags()} --workload registers --nemesis pause --rate 20 --time 10`,
       ));
 
-    it('is valid when explored, without crash points', async () => {
-      const { stdout } = await expectRun('valid', `explore ${shop} ${flags()} --horizon 5`);
-      expect(stdout).toMatch(/only a crash shows need --crash-points[\s\S]*can't reset it/);
+    it('has no finding when explored, and is asked about crash points', async () => {
+      const { stdout } = await expectRun('unknown', `explore ${shop} ${flags()} --horizon 5`);
+      expect(stdout).toMatch(/or\s+ignore\s+crash-points/);
+      expect(stdout).toMatch(/can't reset it/);
       expect(stdout).not.toMatch(/is not read: \S+ calls it/);
     });
 

@@ -29,7 +29,7 @@ export {
 } from './races/race.ts';
 export { Ranking } from './ranking.ts';
 export { gapMax, type SampleGroup, sample } from './sampling.ts';
-export { traitsOf } from './seam-kinds.ts';
+export { questionOnUnreadLink, traitsOf } from './seam-kinds.ts';
 export {
   bringsWork,
   fanOutNs,

@@ -1,4 +1,5 @@
 /** Sorts seams by what their requests do. The table of failures says which failure is tried at which. */
+import type { Question } from '../../core/evidence/exploration.ts';
 import { requestKinds } from '../../core/evidence/index.ts';
 import { clients } from '../../nemesis/index.ts';
 import type { Landmark } from './landmarks.ts';
@@ -38,6 +39,13 @@ export function traitsOf(seam: SeenSeam, all: readonly SeenSeam[]): readonly [Se
     other.from === from && other.record?.purpose === 'delivery' && other.atMs < atMs;
   if (kind === 'commit' && all.some(isItsDelivery)) finer.push('for-message');
   return [kind, ...finer];
+}
+
+/** For a link whose seams are turns. */
+export function questionOnUnreadLink({ from, to }: Pick<SeenSeam, 'from' | 'to'>): Question {
+  const name = `requests:${from}>${to}`;
+  const text = `requests of ${from} → ${to} can't be read, so they are never lost, no node is killed at them, and their retries can't be counted; let the proxy read that link, or ignore ${name}`;
+  return { name, text };
 }
 
 function kindOf(seam: SeenSeam, all: readonly SeenSeam[]): SeamKind {

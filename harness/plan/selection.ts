@@ -1,7 +1,7 @@
 /** Which of the possible trials are run, and which of them a `valid` needs. */
 
 import { digestOf, withoutPart, withoutScripts } from '../../checkers/effects/index.ts';
-import type { Trial } from '../../core/evidence/exploration.ts';
+import type { Question, Trial } from '../../core/evidence/exploration.ts';
 import { beginsLike } from '../../nemesis/index.ts';
 import { UsageError } from '../config/index.ts';
 import { withOneNameForScripts } from '../workloads/index.ts';
@@ -23,6 +23,8 @@ export interface Precaution {
   covers(failure: PlannedFailure): boolean;
   /** Tells the user that this failure was left out. */
   notice(failure: PlannedFailure): string;
+  /** Takes the place of the notice if `valid` would have needed that trial. `undefined`: others stand for it. */
+  question(failure: PlannedFailure): Question | undefined;
 }
 
 const wholeName = /^[\w-]+: (?:[\w-]+|race .+ after) \S+>\S+ .*[^*]$/;

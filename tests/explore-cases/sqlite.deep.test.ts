@@ -39,7 +39,7 @@ it.runIf(hasOwnNetworksAnd('curl'))(
     const flags = { target: 'target.ts', command: 'sh journey.sh', horizon: '1s', options: { FIX: 'on' } };
     const first = await project.test({
       ...flags,
-      more: ['retry-storm', 'kill', 'lost-request', 'lost-responses', 'race', 'client>'].flatMap((one) => [
+      more: ['retry-storm', 'kill', 'lost-request*>', 'lost-responses', 'race', 'client>'].flatMap((one) => [
         '--skip',
         one,
       ]),

@@ -22,6 +22,10 @@ export function precautionsFor(
       flag: '--crash-points',
       isHarmless: true,
       notice: () => 'mistakes that only a crash shows need --crash-points',
+      question: () => ({
+        name: 'crash-points',
+        text: 'no pod is killed, since each restart takes longer, so mistakes that only a crash shows are untested; add --crash-points, or ignore crash-points',
+      }),
       // A liveness probe ends a paused node.
       covers: (failure) => stoppedBy(failure) !== undefined || pausesNode(failure.kind),
     });
@@ -30,6 +34,13 @@ export function precautionsFor(
       flag: '--kill-stores',
       notice: (failure) =>
         `${stoppedBy(failure)} is not killed, since it may lose data that are not the run's; --kill-stores allows that`,
+      question(failure) {
+        // A restart meets no customer, and the services see in it what they see in `close-idle`.
+        const role = killedBy(failure);
+        if (role === undefined) return undefined;
+        const text = `it is untested what a crash of ${role} does to a customer, since a kill may lose data that are not the run's; add --kill-stores, or ignore kills:${role}`;
+        return { name: `kills:${role}`, text };
+      },
       covers(failure) {
         const role = stoppedBy(failure);
         if (role === undefined || !isAttached) return state.foreign.has(role ?? '');

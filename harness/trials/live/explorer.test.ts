@@ -5,7 +5,7 @@ import type { NodeEnd, RunningSystem } from '../../learn/instance/running-system
 import { readRulings } from '../../rulings/index.ts';
 import { tooLarge } from '../../system/stores/state.ts';
 import { horizonMs, plainShop } from './test-support/blueprints.ts';
-import { exploreSimulated, lostCharge, madeIn } from './test-support/index.ts';
+import { exploreSimulated, lostCharge, madeIn, type Simulation, teamRulings } from './test-support/index.ts';
 
 describe('the explorer', () => {
   it('blames a late charge on the trial that caused it, not on the one in which it came', async () => {
@@ -145,23 +145,44 @@ describe('a service with a restart policy', () => {
 });
 
 describe('of a system that the run did not start', () => {
-  async function killed(killStores: boolean, stores: string[], only = ['kill-']) {
+  async function killed(killStores: boolean, stores: string[], only = ['kill-'], more: Simulation = {}) {
     let ends: RunningSystem['ends'] = [];
     const system = (simulated: RunningSystem) => {
       ends = simulated.ends;
       return { ...simulated, isAttached: true, state: { ...simulated.state, stores } };
     };
-    const options = { system, killStores, budgetMs: 600_000, only, skip: [' + '] };
+    const options = { system, killStores, budgetMs: 600_000, only, skip: [' + '], ...more };
     const found = await exploreSimulated({ ...plainShop, handOver: 'outbox' }, options);
     return { nodes: [...new Set(ends.map(({ node }) => node))].sort(), ...found };
   }
 
-  it('only services are killed, and the user is told', async () => {
+  it('only services are killed, and a kill that the plan requires is a question', async () => {
     expect(await killed(false, ['db', 'broker'])).toMatchObject({
-      verdict: 'valid',
+      verdict: 'unknown',
       nodes: ['api-1', 'worker-1'],
-      notices: ['broker', 'db'].map((role) => expect.stringMatching(`^${role} is not killed.*--kill-stores`)),
+      questions: [{ name: 'kills:broker', text: expect.stringContaining('--kill-stores') }],
+      notices: expect.arrayContaining([expect.stringMatching(/^db is not killed.*--kill-stores/)]),
     });
+  });
+
+  it.each<[string, Simulation]>([
+    ['--skip', { skip: [' + ', 'kill-broker'] }],
+    [
+      'the accept file',
+      { rulings: { ...teamRulings, isIgnored: (name) => name === 'kills:broker' || teamRulings.isIgnored(name) } },
+    ],
+  ])('%s settles that question', async (_how, more) => {
+    expect(await killed(false, ['db', 'broker'], ['kill-'], more)).toMatchObject({ verdict: 'valid', questions: [] });
+  });
+
+  it('pods that are not killed are a question', async () => {
+    const system: Simulation['system'] = (simulated) => ({ ...simulated, restartsSlowly: true });
+    const explored = (only: string[]) => exploreSimulated(plainShop, { system, only });
+    expect(await explored([lostCharge, 'kill-'])).toMatchObject({
+      verdict: 'unknown',
+      questions: [{ name: 'crash-points' }],
+    });
+    expect(await explored([lostCharge])).toMatchObject({ verdict: 'valid' });
   });
 
   it('no store is killed that the harness does not know', async () => {

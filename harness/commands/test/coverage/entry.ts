@@ -13,13 +13,14 @@ export interface Step extends Place, Pick<PlannedFault, 'options'> {
 }
 
 interface Omitted extends Place {
+  /** Only a fault that can't happen doesn't apply. One that the harness won't or can't make is left out. */
   readonly state: 'not hit' | 'left out' | 'does not apply';
   readonly why: string;
   readonly elsewhere?: 'shard';
   /** The fault can happen, and can't be made here. Flags that leave the entry out drop this too. */
   readonly question?: Question;
-  /** It is left out, and a question says why. */
-  readonly isAsked?: true;
+  /** The options of its nemesis mean other faults. */
+  readonly isByOptions?: true;
 }
 
 export type Entry = Step | Omitted;

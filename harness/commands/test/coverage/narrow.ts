@@ -73,6 +73,21 @@ const choosing = {
   how: ['in-turn', 'usual'],
 };
 
+/** Would a whole plan have a trial of this name and failure, if it were possible? */
+export function isChosen(
+  trial: Pick<Entry, 'name' | 'alias'>,
+  failure: string,
+  { isAll, nemeses, only = [], skip = [] }: Flags & Pick<ResolvedConfig, 'isAll' | 'nemeses'>,
+): boolean {
+  const nemesis = failure.startsWith('kill-') ? 'kill' : failure;
+  const step = { ...trial, nemesis, seam: '', options: {} };
+  return (
+    isAll === true &&
+    nemeses.some((one) => one.name === nemesis && scopeOf({ nemeses: [one] }).length === 0) &&
+    narrowed([step], { skip, ...(only.length > 0 && { only }) }).some(isStep)
+  );
+}
+
 export function scopeOf({
   nemeses,
   only = [],

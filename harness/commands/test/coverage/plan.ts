@@ -52,7 +52,7 @@ export function planOf(
     }
     const isInPlan = own.some(isStep) || questionsIn(own).length > 0;
     // Options may name what no customer writes, such as a read or a database's node. Those faults keep their times.
-    const namesNoSeam = !isInPlan && own.some((one) => !isStep(one) && one.state === 'left out' && !one.isAsked);
+    const namesNoSeam = !isInPlan && own.some((one) => !isStep(one) && one.isByOptions);
     if (namesNoSeam)
       remarks.add({
         text: `the options of ${nemesis} name no seam of the plan, so it aims by chance`,

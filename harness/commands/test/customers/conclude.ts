@@ -98,7 +98,7 @@ function madeIn(log: Log, { signal }: Run, { load, share }: Context): (step: Ste
     if (leftOutBy === 'shard') return { state: 'left out', why, faults: [], elsewhere: 'lane' };
     if (leftOutBy === 'change') return { state: 'left out', why, faults: [] };
     return {
-      state: needless.has(name) ? 'does not apply' : 'not hit',
+      state: !needless.has(name) ? 'not hit' : status === 'not reached' ? 'left out' : 'does not apply',
       why: waiting.has(name) ? whyLeft : why,
       faults: [],
     };

@@ -20,7 +20,17 @@ import {
   type StormPath,
   unplaced,
 } from '../../../trials/index.ts';
-import { type Entry, isStep, narrowed, omitted, type Plan, planOf, questionsIn, type Step } from '../coverage/index.ts';
+import {
+  type Entry,
+  isChosen,
+  isStep,
+  narrowed,
+  omitted,
+  type Plan,
+  planOf,
+  questionsIn,
+  type Step,
+} from '../coverage/index.ts';
 import { isRechecked } from '../findings/index.ts';
 import { budgetOf, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
@@ -36,7 +46,6 @@ const soakLeastMs = 1000;
 const afterSoakMs = 10_000;
 
 export class CustomerLoad implements Load {
-  readonly isWhole: boolean;
   readonly recoverWithinMs: number;
   readonly reaperMs: number;
   readonly concurrency: number | undefined;
@@ -70,7 +79,6 @@ export class CustomerLoad implements Load {
 
   constructor(run: Run, copies: Copies, share: Share, times: Times, isKnown: IsKnown) {
     const { recoverWithinMs = defaults.recoverWithinMs, budgetMs = 0, concurrency } = run.config;
-    this.isWhole = run.config.isAll === true && run.config.only === undefined;
     this.recoverWithinMs = recoverWithinMs;
     // A short budget must not make a sound queue invalid. With a whole one, no time would be left for the plan.
     const leastMs = statedHorizonMs(run) === undefined ? defaults.budgetMs / 2 : defaults.timersMs;
@@ -85,6 +93,8 @@ export class CustomerLoad implements Load {
     this.#compensations = new Compensations(run);
     this.#scheduled = run.plan.faults;
   }
+
+  readonly isChosen: Load['isChosen'] = (trial, failure) => isChosen(trial, failure, this.#run.config);
 
   judgedBy({ hasCheck }: Learned): 'effects' | 'check' {
     return hasCheck || this.#run.config.checkers?.includes('effects') === false ? 'check' : 'effects';
@@ -174,7 +184,7 @@ export class CustomerLoad implements Load {
       (fault) => entriesOf(fault, setting, this.#pauses),
       this.#forRecheck,
     );
-    context.recorder.ask(questionsIn(this.planned.entries).filter(({ name }) => !context.rulings.isIgnored(name)));
+    askAbout(this.planned.entries, context);
     this.#steps = new Map(
       this.planned.steps.flatMap((step) =>
         step.trial
@@ -235,6 +245,7 @@ export class CustomerLoad implements Load {
     // They stay in the shard of their first fault.
     const { shard: _, ...flags } = this.#run.config;
     const entries = narrowed(entriesIn(setting), flags);
+    askAbout(entries, context);
     const steps = entries.filter(isStep);
     for (const step of steps) this.#steps.set(step.name, step);
     const { planned } = this;
@@ -344,6 +355,9 @@ export class CustomerLoad implements Load {
     return playing.finally(() => this.#share.tell({ is: 'loaded' }));
   }
 }
+
+const askAbout = (entries: readonly Entry[], { recorder, rulings }: AttemptContext): void =>
+  recorder.ask(questionsIn(entries).filter(({ name }) => !rulings.isIgnored(name)));
 
 const inWords = ({ nemesis, targets }: FaultRecord): string =>
   `${nemesis} hits ${targets.join(', ').replaceAll('->', ' → ')}`;

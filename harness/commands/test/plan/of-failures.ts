@@ -30,8 +30,10 @@ export function stepsOfFailure(
   return trials.map(({ group: _, ...trial }): Entry => {
     const [{ seam }] = trial.failures as [PlannedTrial['failures'][number]];
     const place = { name: trial.name, ...defined({ alias: trial.alias }), nemesis, seam: rowOf(seam) };
-    const [spared] = precautions.flatMap(({ covers, notice }) => trial.planned.filter(covers).map(notice));
-    if (spared !== undefined) return omitted(place, 'does not apply', spared);
+    const [spared] = precautions.flatMap(({ covers, notice, question }) =>
+      trial.planned.filter(covers).map((one) => ({ why: notice(one), question: question(one) })),
+    );
+    if (spared) return { ...omitted(place, 'left out', spared.why), ...defined({ question: spared.question }) };
     const ofNemesis = { name: nemesis, covers: () => true, silenceMs: 0, isById: false };
     const planned = trial.planned.map((one) => ({ ...one, nemesis: ofNemesis }));
     return { ...place, options, trial: { ...trial, planned, nemesis, tier: 'reduced' } };

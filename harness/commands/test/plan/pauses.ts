@@ -58,8 +58,7 @@ export class Pauses {
       const hasAddedNode = instance.nodesOf(job.role) === 1;
       const { why, question } = (hasAddedNode && whyNoSecondNode(run, context, point)) || {};
       if (question && narrowed([{ ...place, options }], run.config).some(isStep)) context.recorder.ask([question]);
-      if (why !== undefined)
-        return question ? { ...omitted(place, 'left out', why), isAsked: true } : omitted(place, 'does not apply', why);
+      if (why !== undefined) return omitted(place, question ? 'left out' : 'does not apply', why);
       const pause = {
         ...{ point, hasAddedNode, holdMs: Number(options['holdMs']) },
         // A singleton may have no reaper, so it is not awaited for longer than after a kill.

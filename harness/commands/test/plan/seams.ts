@@ -1,5 +1,6 @@
 /** The plans of `lost-response`, `lost-request` and `kill`: the explorer's trials, narrowed by the nemesis' options. */
 import type { EdgeName } from '../../../../core/contracts/links.ts';
+import type { Question } from '../../../../core/evidence/exploration.ts';
 import { requestKinds } from '../../../../core/evidence/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { Failure } from '../../../../nemesis/aimed/index.ts';
@@ -41,7 +42,7 @@ export function stepsAtSeams(fault: PlannedFault, setting: Setting): readonly En
       if (own.length > 0) return own.map((trial) => entryOf(trial, journey, fault, setting));
       const why = whyNotPlanned(nemesis, seam, seams);
       const place = { name: `${journey.name}: ${nemesis} ${seamName(seam)}`, nemesis, seam: rowOf(seam) };
-      return why === undefined ? [] : omitted(place, 'does not apply', why);
+      return why === undefined ? [] : omitted(place, seam.record ? 'does not apply' : 'left out', why);
     });
   });
 }
@@ -54,11 +55,16 @@ export function entryOf(trial: PlannedTrial, journey: Learned, fault: PlannedFau
   const { nemesis, options } = fault;
   const place = { name: trial.name, ...defined({ alias: trial.alias }), nemesis, seam: rowOf(seam) };
   const chosen = nemesis === 'kill' ? killOf({ kind, seam }, options) : lossOf({ kind, seam }, journey, fault, setting);
-  if (chosen === undefined) return omitted(place, 'left out', `left out by the options of ${nemesis}`);
+  if (chosen === undefined)
+    return { ...omitted(place, 'left out', `left out by the options of ${nemesis}`), isByOptions: true };
   const spared = whySpared({ kind, seam }, setting);
-  if (spared !== undefined) return omitted(place, 'does not apply', spared);
+  if (spared !== undefined) {
+    // Options that name the store have it killed at random times instead.
+    const question = options['targets'] === 'any' && options['role'] === '' ? spared.question : undefined;
+    return { ...omitted(place, 'left out', spared.why), ...defined({ question }) };
+  }
   if (journey.unsteady.some(isSame) && (seam.occurrence > 1 || !setting.rehearsal.owners?.haveIds(seam)))
-    return omitted(place, 'does not apply', 'only some customers send it, so a fault might wait for ever');
+    return omitted(place, 'left out', 'only some customers send it, so a fault might wait for ever');
 
   const isById = seam.isPoll !== plannedAt.isPoll || journey.unsteady.some(isSame);
   const ofNemesis = { name: nemesis, covers: chosen.covers, silenceMs: silenceMsOf(options), isById };
@@ -104,15 +110,23 @@ function lossOf({ kind, seam }: PlannedFailure, journey: Learned, fault: Planned
   return seam.view?.protocol === 'http1' ? { covers, failure: { name: 'error', status: Number(how) } } : undefined;
 }
 
-/** The loss of a whole store would drown all other findings, or destroy data that are not the run's. */
-function whySpared(planned: PlannedFailure, { run, instance: { system }, journeys }: Setting): string | undefined {
+/**
+ * The loss of a whole store would drown all other findings, or destroy data that are not the run's. The first needs no
+ * question: a store without persistence is known to lose its data.
+ */
+function whySpared(
+  planned: PlannedFailure,
+  { run, instance: { system }, journeys }: Setting,
+): { readonly why: string; readonly question?: Question | undefined } | undefined {
   const role = killedBy(planned);
   if (role === undefined) return undefined;
   const advice = `kill:role=${role} kills it`;
-  if ((system.state.survives.get(role) ?? 'a kill') !== 'a kill') return `${role} has persistence disabled; ${advice}`;
+  if ((system.state.survives.get(role) ?? 'a kill') !== 'a kill')
+    return { why: `${role} has persistence disabled; ${advice}` };
   const seams = journeys.flatMap((journey) => journey.seams);
-  const isForeign = precautionsFor(system, seams, { ...run.config, crashPoints: true }).some(({ covers }) =>
+  const precaution = precautionsFor(system, seams, { ...run.config, crashPoints: true }).find(({ covers }) =>
     covers(planned),
   );
-  return isForeign ? `${role} may have data that are not the run's; --kill-stores allows that` : undefined;
+  const why = `${role} may have data that are not the run's; --kill-stores allows that`;
+  return precaution && { why, question: precaution.question(planned) };
 }

@@ -1,5 +1,6 @@
 /** The plan of `retry-storm`: each callee fails, and later stalls. */
 import type { PlannedFault } from '../../../../nemesis/index.ts';
+import { questionOnUnreadLink } from '../../../plan/index.ts';
 import { contextFor, entryNamed } from '../../../runs/index.ts';
 import { unplaced } from '../../../trials/index.ts';
 import { anywhere, type Entry, omitted } from '../coverage/index.ts';
@@ -31,8 +32,12 @@ export function stormSteps(fault: PlannedFault, setting: Setting): readonly Entr
     const { to, how } = options;
     const place = { name: `${nemesis.name} ${how} ${to}`, nemesis: nemesis.name, seam: `every request to ${to}` };
     const own = journeys.flatMap(({ seams }) => seams).filter((seam) => seam.to === to);
-    if (run.config.isAll && own.length > 0 && own.every(({ view }) => view === undefined))
-      return omitted(place, 'does not apply', `the proxies can't read the requests to ${to}`);
+    const [first] = own;
+    if (run.config.isAll && first && own.every(({ view }) => view === undefined))
+      return {
+        ...omitted(place, 'left out', `the proxies can't read the requests to ${to}`),
+        ...(!setting.context.rulings.isIgnored(first.to) && { question: questionOnUnreadLink(first) }),
+      };
     const failures = [
       unplaced(nemesis.name, `${place.seam} ${how}s for ${Number(options['durationMs']) / 1000} s`, String(to)),
     ];

@@ -71,7 +71,9 @@ export class Recorder {
   ask(questions: readonly Question[]): void {
     for (const question of questions) {
       this.announce(question);
-      this.add({ is: 'question', ...question });
+      // Hundreds of trials may have the same one.
+      if (!entriesOf(this.#log, 'question').some(({ name }) => name === question.name))
+        this.add({ is: 'question', ...question });
     }
   }
 

@@ -10,16 +10,25 @@ import {
   precautionsFor,
   type Scope,
 } from '../../../learn/index.ts';
-import { changedSince, fillsBudget, gating, inOrder, isNamed, seamFinder, sharing } from '../../../plan/index.ts';
+import {
+  changedSince,
+  fillsBudget,
+  gating,
+  inOrder,
+  isNamed,
+  seamFinder,
+  seamName,
+  sharing,
+} from '../../../plan/index.ts';
 import { entriesOf, estimateIn, leftMsIn, waitingIn, widening } from '../../verdict/index.ts';
-import type { AttemptContext } from '../attempt/index.ts';
+import { type AttemptContext, pausePointsOf } from '../attempt/index.ts';
 import { expectedMsOf, planInWords } from './expected-time.ts';
 import type { Lane } from './lane.ts';
 import { limitsOf, spareLeastMs } from './limits.ts';
 import { trialsOf } from './planner.ts';
 import { obstacleToLanes, scopeOf } from './scope.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
-import { questionsOnUnreadWrites, questionsOnWebhooks } from './untested.ts';
+import { type IsChosen, questionsOnUntested } from './untested.ts';
 
 export async function learnAndPlan(lane: Lane): Promise<void> {
   const { options, instances, recorder } = lane;
@@ -70,16 +79,14 @@ async function learn(
     ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
     ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
   });
-  // A user who names the faults has chosen what stays untested.
-  const isWhole = load?.isWhole ?? options.only.length === 0;
-  if (isWhole || load === undefined) recorder.ask(questionsOnWebhooks(journeys, context));
-  if (isWhole) recorder.ask(questionsOnUnreadWrites(journeys, context));
   recorder.ask(journeys.flatMap(({ reads }) => reads?.questions ?? []));
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)
     if (preventsValid) recorder.doubtAtOnce(text);
     else recorder.notice(text);
-  recorder.ask([...questions, ...blind.questions]);
+  const isChosen: IsChosen = load?.isChosen ?? planner.isLeftIn;
+  const untested = await questionsOnUntested({ ...context, journeys }, isChosen);
+  recorder.ask([...questions, ...blind.questions, ...untested]);
 }
 
 function plan(lane: Lane, context: AttemptContext, scope: Scope): void {
@@ -110,6 +117,7 @@ function plan(lane: Lane, context: AttemptContext, scope: Scope): void {
     if (notice !== undefined) recorder.notice(notice);
     recorder.ask(questionsOnUnsteadyWrites(learned, context, planner.isChosen));
   }
+  noteSingleWorkers(lane, context);
   if (!fillsBudget(options) && options.only.length === 0 && change === undefined) noteSpareRaces(lane);
   const waiting = waitingIn(recorder.log);
   const changed = waiting.filter((name) => urgent.includes(name)).length;
@@ -127,6 +135,20 @@ function plan(lane: Lane, context: AttemptContext, scope: Scope): void {
       obstacle: obstacleToLanes(instance.system),
     });
   planner.remarkOnChoice(false);
+}
+
+/** Only the plan of `harness test` adds a node, and can tell a job without a lease from a slow takeover. */
+function noteSingleWorkers({ instances, planner, recorder }: Lane, { instance }: AttemptContext): void {
+  for (const learned of instance.system.inject ? instances.journeys : [])
+    for (const { job, seam, isUnqueued } of pausePointsOf(instance, learned))
+      if (
+        !isUnqueued &&
+        instance.nodesOf(job.role) === 1 &&
+        planner.isLeftIn({ name: `${learned.name}: pause-leader ${seamName(seam)}` })
+      )
+        recorder.notice(
+          `${job.role} has one node, so this plan doesn't pause it; the plan of \`harness test\` adds a second one if it claims its work`,
+        );
 }
 
 function noteSpareRaces({ planner, recorder }: Lane): void {

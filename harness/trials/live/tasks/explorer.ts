@@ -37,8 +37,8 @@ export async function exploreLane(
   repeat: Repeat,
   load?: Load,
 ): Promise<void> {
-  const { recorder, source } = instances.options;
-  const planner = new Planner(recorder, source.isOfShard ? { ...options, shard: undefined } : options);
+  const { recorder, source, rulings } = instances.options;
+  const planner = new Planner(recorder, source.isOfShard ? { ...options, shard: undefined } : options, rulings);
   const lane: Lane = {
     options,
     instances,

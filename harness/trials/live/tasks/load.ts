@@ -4,10 +4,11 @@ import type { Learned } from '../../../learn/index.ts';
 import type { PlannedTrial, SeenSeam } from '../../../plan/index.ts';
 import type { Fact } from '../../verdict/index.ts';
 import type { AttemptContext, Crowd, PlayedFault, Sightings, UnderLoad } from '../attempt/index.ts';
+import type { IsChosen } from './untested.ts';
 
 export interface Load extends UnderLoad {
-  /** Its plan is `all`, and not narrowed to some trials. */
-  readonly isWhole: boolean;
+  /** Only `all` claims to cover a customer, so nothing is chosen without it. */
+  readonly isChosen: IsChosen;
   /** How long later customers may go unserved. */
   readonly recoverWithinMs: number;
   /** From the end of one trial to the next fault. With it, there are no groups. */

@@ -1,6 +1,6 @@
 /** Writes into the log which trials are possible, which of them are to be made, and in what order. */
 
-import { isSuspectedTable } from '../../../../checkers/effects/index.ts';
+import { isSuspectedTable, type Rulings } from '../../../../checkers/effects/index.ts';
 import type { Secrets } from '../../../../core/secrets/index.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import type { Learned } from '../../../learn/index.ts';
@@ -83,8 +83,10 @@ export class Planner {
   readonly #groups = new Map<SampleGroup, number>();
   readonly #recorder: Recorder;
   readonly #options: PlannerOptions;
+  readonly #rulings: Rulings;
 
-  constructor(recorder: Recorder, options: PlannerOptions) {
+  constructor(recorder: Recorder, options: PlannerOptions, rulings: Rulings) {
+    this.#rulings = rulings;
     this.#recorder = recorder;
     this.#options = options;
   }
@@ -94,7 +96,7 @@ export class Planner {
     return this.#options.secrets?.storedValues(names) ?? names;
   }
 
-  #choice(...unplanned: readonly PlannedTrial[]): ExploreOptions {
+  #choice(...unplanned: readonly Pick<PlannedTrial, 'name' | 'alias'>[]): ExploreOptions {
     const { only, skip } = this.#options;
     return withPartsOfNames({ ...this.#options, ...this.#masked({ only, skip }) }, [
       ...unplanned,
@@ -109,7 +111,7 @@ export class Planner {
   };
 
   /** Do the flags leave it in, in some shard? */
-  readonly isLeftIn = (trial: PlannedTrial): boolean => {
+  readonly isLeftIn = (trial: Pick<PlannedTrial, 'name' | 'alias'>): boolean => {
     const named = { ...trial, name: this.#masked(trial.name) };
     return leftOutByName(named, { ...this.#choice(named), shard: undefined }) === undefined;
   };
@@ -130,16 +132,23 @@ export class Planner {
     const plans = [...new Set([...urgent, ...named])].flatMap((trial) => {
       const isWidened = this.isBesidesOnly(trial) && !options.only.includes(trial.name);
       const selection = select(trial, isWidened ? { ...options, only: [] } : options, this.precautions);
-      // The user hears of a precaution only if it leaves out a trial that would be made otherwise.
-      if (selection.why !== undefined && select(trial, options, []).why === undefined)
-        for (const { covers, notice } of this.precautions)
-          for (const failure of trial.planned.filter(covers)) this.#recorder.notice(notice(failure));
+      if (selection.why !== undefined) this.#tellOfPrecautions(trial, select(trial, options, []));
       if (trial.failures.length > 1 && selection.why !== undefined) return [];
       const plan = this.#planOf(trial, selection, options);
       return plan.sort && isUrgent?.(trial) ? { ...plan, isUrgent: true as const } : plan;
     });
     if (plans.length > 0) this.#recorder.add({ is: 'planned', trials: plans });
     return urgent.flatMap((trial) => (isUrgent?.(trial) ? trial.name : []));
+  }
+
+  /** The user hears of a precaution only if it leaves out a trial that would be made otherwise. */
+  #tellOfPrecautions({ planned }: PlannedTrial, otherwise: Selection): void {
+    for (const { covers, notice, question } of otherwise.why === undefined ? this.precautions : [])
+      for (const failure of planned.filter(covers)) {
+        const asked = otherwise.isRequired ? question(failure) : undefined;
+        if (asked === undefined) this.#recorder.notice(notice(failure));
+        else if (!this.#rulings.isIgnored(asked.name)) this.#recorder.ask([asked]);
+      }
   }
 
   #planOf(trial: PlannedTrial, selection: Selection, options: ExploreOptions): Planned {

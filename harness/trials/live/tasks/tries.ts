@@ -18,7 +18,7 @@ import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
 import type { Races } from './races.ts';
 import { makeAmongSuspects } from './suspects.ts';
-import { provesUnsteady } from './unsteady-seams.ts';
+import { provesUnsteady, questionsOnRareWrite } from './unsteady-seams.ts';
 
 const ofAnotherLane: Fact<'untried'>['as'] = {
   status: 'skipped',
@@ -131,8 +131,10 @@ export class Tries {
       if (compensationIn(attempt, outcome) === 'own') this.#rare.delete(due.trial);
       const why = this.#rare.get(due.trial) ?? (await this.#whyRare(attempt, outcome));
       if (why !== undefined) this.#rare.set(due.trial, why);
-      if (why !== undefined && outcome.missed !== undefined && !due.mayRepeat)
+      if (why !== undefined && outcome.missed !== undefined && !due.mayRepeat) {
         leaveOut({ status: 'not reached', isRequired: false, why });
+        recorder.ask(questionsOnRareWrite(attempt.trial, await this.#lane.instances.open()));
+      }
     } catch (error) {
       if (!(error instanceof DataLost)) throw error;
       yield 'reset';

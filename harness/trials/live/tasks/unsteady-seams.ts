@@ -67,6 +67,21 @@ export function provesUnsteady(
   );
 }
 
+/**
+ * For a trial whose second fault has missed, because the first has caused that write only once. A write to a store that
+ * has left no new record is mostly the note of a retry.
+ */
+export function questionsOnRareWrite(
+  { planned: [, second], failures: [first], compensations = [] }: PlannedTrial,
+  { instance, rulings }: AttemptContext,
+): readonly Question[] {
+  if (second === undefined || (instance.system.state.stores.includes(second.seam.to) && compensations.length === 0))
+    return [];
+  const name = `compensation:${nameOf(second.seam)}`;
+  const text = `${nameOf(second.seam)} came once when ${first?.inWords}, but not again, so no fault could hit it; run again, let a customer cause it every time, or ignore "${name}"`;
+  return [name, second.seam.to].some(rulings.isIgnored) ? [] : [{ name, text }];
+}
+
 /** Without its occurrence. */
 const nameOf = ({ from, to, name }: SeenSeam): string => seamName({ from, to, request: name });
 

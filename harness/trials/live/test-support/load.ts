@@ -28,7 +28,7 @@ export function simulatedLoad({ groupSize, seed, stormAt }: SimulatedLoad): Load
     await Promise.all(delays.map((delayMs) => clock.sleep(delayMs).then(() => crowd.together(1, journeys))));
   };
   return {
-    ...{ isWhole: true, recoverWithinMs: 8000, reaperMs: 8000, concurrency: groupSize },
+    ...{ isChosen: () => true, recoverWithinMs: 8000, reaperMs: 8000, concurrency: groupSize },
     judgedBy: () => 'effects',
     onLearned(context) {
       journeys = context.journeys;

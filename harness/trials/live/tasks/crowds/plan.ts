@@ -38,10 +38,11 @@ export function planLoad(lane: Lane, load: Load, context: AttemptContext, rehear
   if (load.stormLanes) recorder.add({ is: 'storm lanes', lanes: load.stormLanes });
   const trials = load.plan(context, rehearsed);
   // A load can aim at an unsteady write only by its customer's id.
-  const isUntried = ({ planned: [first] }: PlannedTrial): boolean =>
-    first !== undefined && (first.seam.occurrence > 1 || !owners?.haveIds(first.seam));
-  for (const learned of load.isWhole ? instances.journeys : [])
-    recorder.ask(questionsOnUnsteadyWrites(learned, context, isUntried));
+  const isUntried = ({ planned: [first], ...trial }: PlannedTrial): boolean =>
+    first !== undefined &&
+    (first.seam.occurrence > 1 || !owners?.haveIds(first.seam)) &&
+    load.isChosen(trial, first.kind.name);
+  for (const learned of instances.journeys) recorder.ask(questionsOnUnsteadyWrites(learned, context, isUntried));
   const { earlier, others } = options;
   if (entriesOf(recorder.log, 'learned')[0]?.change === undefined)
     planner.add(trials, earlier && changedSince(earlier, (journey) => journeyOf(journey).seams));
