@@ -190,6 +190,13 @@ describe('a loss', () => {
     expect(verdict, summary).toBe('unknown');
   });
 
+  it('that comes once in a group is not hidden by a suspect that is repaired later', async () => {
+    const shop = { ...sweeping, sweepMs: 83_000, abandonedAfterMs: 600_000, forgetsOrder: once() };
+    const load = simulatedLoad({ groupSize: 3, seed: 178, stormAt: 'pay.example' });
+    const { verdict, summary } = await run(shop, { load, failFast: true });
+    expect(verdict, summary).toBe('unknown');
+  });
+
   it('that comes once in a storm is not taken for repaired', async () => {
     const { verdict, summary } = await run({ ...retrying, forgetsRetry: once() }, { ...plans.test(), only: ['storm'] });
     expect(verdict, summary).toBe('unknown');

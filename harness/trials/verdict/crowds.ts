@@ -3,7 +3,7 @@
  * harm in a group, a storm or the soak is no finding either. If no trial has it alone, that crowd is repeated.
  */
 import { type Ending, isAbsence, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
-import { standingIn } from './endings.ts';
+import { type Standing, standingIn } from './endings.ts';
 import { type IsKnown, knowingChance } from './known-harms.ts';
 import { type Check, checksOf, type Entry, entriesOf, type Harm, type Log } from './log.ts';
 import { type TrialState, trialsIn } from './trials.ts';
@@ -100,7 +100,13 @@ export function unrepeatedIn(lane: Log, isKnown?: IsKnown): readonly number[] {
   );
 }
 
-export function crowdRepeat(lane: Log, isKnown?: IsKnown): Check | undefined {
-  const [crowd] = unrepeatedIn(lane, isKnown);
+/**
+ * A crowd is repeated only once. So it is put off while one of `suspects` stands for any of its harms, since that may
+ * still be withdrawn.
+ */
+export function crowdRepeat(lane: Log, isKnown?: IsKnown, suspects: readonly Standing[] = []): Check | undefined {
+  const isOfSuspect = ({ ending: harm }: Harm): boolean =>
+    suspects.some(({ ending }) => ending.id === harm.id || standsFor(ending, harm));
+  const crowd = unrepeatedIn(lane, isKnown).find((at) => !entriesOf(lane, 'crowded')[at]?.harms.some(isOfSuspect));
   return crowd === undefined ? undefined : { is: 'crowd repeat', crowd };
 }

@@ -82,11 +82,12 @@ export function next(lane: Log, policy: Policy): Due | undefined {
   return (
     reopenedTrial(lane, trials) ??
     asBefore(lane) ??
-    crowdRepeat(lane, policy.isKnown) ??
+    crowdRepeat(lane, policy.isKnown, suspects) ??
     (isBroken ? undefined : cutTimers(lane)) ??
     horizon(lane) ??
     (isBroken ? undefined : crashControl(lane)) ??
     ((failFast && policy.isInvalidElsewhere) || !isWorthWaiting ? undefined : waitIn(lane)) ??
+    crowdRepeat(lane, policy.isKnown) ??
     toConfirm(lane, trials, endings, suspects) ??
     (failFast ? undefined : lastLook(lane)) ??
     (isInvalid ? undefined : lateChange(lane)) ??

@@ -18,8 +18,15 @@ import {
   sortOf,
   suspectsIn,
 } from '../../verdict/index.ts';
-import { type AttemptContext, type CrowdLook, readLateChanges, seeTimers } from '../attempt/index.ts';
-import type { Lane } from './lane.ts';
+import { type AttemptContext, type CrowdLook, type Instances, readLateChanges, seeTimers } from '../attempt/index.ts';
+import type { OtherLanes, Recorder } from '../record/index.ts';
+
+/** What this needs of the lane that owns it. */
+interface Lane {
+  readonly instances: Instances;
+  readonly recorder: Recorder;
+  readonly options: { readonly failFast: boolean; readonly others?: Pick<OtherLanes, 'haveFound'> | undefined };
+}
 
 /** Only the customer's second try, or its reads, show whether it is over. */
 export const needsCustomer = ({ ending }: Standing): boolean =>
