@@ -187,30 +187,14 @@ module.exports = {
       to: { path: '^harness/(customers|learn/(lines|instance|baseline|leases)|trials/live|runs)/' },
     },
     {
-      name: 'rules-read-no-names',
-      comment: 'A name may rank a finding, raise a question, or be a printed excuse. It never decides inside a rule.',
+      name: 'laws-read-no-names',
+      comment: 'Names decide only roles. The judge asks checkers/effects/roles/ what a table or a column is.',
       severity: 'error',
-      from: {
-        path: '^checkers/effects/oracle/',
-        pathNot: [
-          aTest,
-          // They rank.
-          '/(brief|harmed|summary)\\.ts$',
-          // They word a finding, or withhold advice.
-          '/(declined-charge|ignorable)\\.ts$',
-          // They raise questions.
-          '/(assess|assess-race|assess-second-try|delivery-logs|weigh)\\.ts$',
-          // It writes the entry that would accept an ending.
-          '/stored\\.ts$',
-          // They excuse.
-          '/(compensation|excuses|judge)\\.ts$',
-          // They read what was promised: by the body of a response, or by a payment.
-          '/(bodies|money-rows|payments)\\.ts$',
-        ],
-      },
+      // `stored.ts` writes the entry that would accept an ending.
+      from: { path: '^checkers/effects/oracle/', pathNot: [aTest, '/stored\\.ts$'] },
       to: { path: '^checkers/effects/policy/', dependencyTypesNot: ['type-only'] },
     },
-    ...layered('checkers/effects', ['model', 'policy', 'oracle'], ['^checkers/every-checker\\.ts$']),
+    ...layered('checkers/effects', ['model', 'policy', 'roles', 'oracle'], ['^checkers/every-checker\\.ts$']),
     ...layered('harness/learn', ['effects', 'sight', 'lines', 'instance', 'baseline', 'leases']),
     ...layered('harness/trials/live', ['record', 'attempt', 'tasks']),
     // `several/` makes whole runs, so it also imports the files beside these folders.

@@ -3,7 +3,8 @@
  *
  * 1. `model/`: effects and answers, as plain data.
  * 2. `policy/`: what people have said. Their rulings, known libraries, and every list of names.
- * 3. `oracle/`: the allowed endings, and the rules that name a difference from them.
+ * 3. `roles/`: what each table and column is to a customer.
+ * 4. `oracle/`: the allowed endings, the laws, and the doubts.
  *
  * `checker.ts` counts the judged endings of a run, and gives the verdict.
  */
@@ -12,3 +13,4 @@ export { endings } from './checker.ts';
 export * from './model/index.ts';
 export * from './oracle/index.ts';
 export * from './policy/index.ts';
+export { matters, rolesIn, suspectsIn } from './roles/index.ts';

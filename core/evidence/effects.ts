@@ -8,6 +8,8 @@ import {
   type Ending,
   type EndingKind,
   type Exploration,
+  isCompensated,
+  mayBeRight,
   questionsOf,
   wouldBeInvalid,
 } from './exploration.ts';
@@ -64,7 +66,8 @@ export function effectFindingOf(ending: Ending): EffectFinding {
   const { id, kind, summary, harmed, fix, ruling, excuses, acceptance } = ending;
   return {
     ...{ ending: id, kind, summary },
-    ...defined({ table: harmed?.table, column: harmed?.column, fix, acceptance }),
+    ...defined({ table: harmed?.table, column: harmed?.column, fix }),
+    ...(mayBeRight(ending) && defined({ acceptance })),
     ...(ruling ? { isRejected: true } : defined({ excuse: excuses?.[0]?.because })),
     ...(wouldBeInvalid(ending) && !ending.isConfirmed && { excuse: 'no repeat of its fault has confirmed that' }),
     ...(kind === 'stuck' && { isOutage: true }),
@@ -82,8 +85,13 @@ export const doubtsIn = (judged: Exploration): readonly string[] => [
 
 /** Completes a claim that no effect was lost or doubled. */
 export function exceptAccepted(effects: EffectsEvidence | undefined): string {
-  const accepted = effects?.judged?.endings.filter(({ ruling }) => ruling?.is === 'accepted').length ?? 0;
-  return accepted === 0 ? '' : counted`, except in ${accepted} accepted ending[s]`;
+  const passing = effects?.judged?.endings.filter(({ ruling }) => ruling?.is === 'accepted') ?? [];
+  const undone = passing.filter(isCompensated).length;
+  const parts = [
+    undone > 0 && counted`${undone} compensated ending[s]`,
+    passing.length > undone && counted`${passing.length - undone} accepted ending[s]`,
+  ];
+  return passing.length === 0 ? '' : `, except in ${parts.filter(Boolean).join(' and ')}`;
 }
 
 export const isViolation = (finding: EffectFinding): boolean =>

@@ -20,6 +20,7 @@ import { asWildcards, Secrets } from '../../core/secrets/index.ts';
 import { beginsLike } from '../../nemesis/index.ts';
 import { UsageError } from '../config/index.ts';
 import { type Reading, readingsOf, retiredExcuses } from './accept-migration.ts';
+import { GivenByUser, rolesSchema } from './roles.ts';
 import { openYaml, type YamlFile } from './yaml-file.ts';
 
 export const usualAcceptFile = 'explore.accepted.yaml';
@@ -41,6 +42,7 @@ const fileSchema = z.strictObject({
   reject: z.array(entrySchema).nullish(),
   overrule: z.record(z.string(), reason, 'expected lines such as "route-only-asks: it moves money"').nullish(),
   outside: z.record(z.string(), reason, 'expected lines such as "payments: our fake of the provider"').nullish(),
+  roles: rolesSchema,
   crashes: z.literal('invalid', 'expected "crashes: invalid"').optional(),
 });
 
@@ -64,7 +66,8 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
     throw new UsageError({ code: 'unknown-name', happened, expected: `one of ${excuses.join(', ')}` });
   }
   const idle = new Set(overruled);
-  const ignored = Object.keys(ignore ?? {});
+  const roles = new GivenByUser(content.roles ?? {});
+  const ignored = [...Object.keys(ignore ?? {}), ...roles.bookkeeping];
   const providers = Object.keys(outside ?? {});
   const uncalled = new Set(providers);
   const used = new Set<unknown>();
@@ -102,7 +105,8 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
       [...named, ...ignored].some(
         (name) => name.startsWith(`${server}/`) && ofCall.test(name.slice(server.length + 1)),
       ),
-    isNamed: (name) => named.has(name),
+    rolesOf: roles.of,
+    isNamed: (name) => named.has(name) || roles.has(name),
     isIgnored: (name) => isCovered(name.replaceAll('*', star)),
     stillIgnores: (key) => isCovered(withStars(key)),
     rulingOn(ending, leftOut = [], suite = ending.journey) {
@@ -118,6 +122,7 @@ export function readAcceptFile(file: string, excuses: readonly string[], secrets
         ...ignored.filter((key) => !used.has(key)).map((key) => `ignore: ${key}`),
         ...declared.filter((one) => !used.has(one)).map(({ policy, key }) => `${policy}: ${key}`),
         ...entries.filter((entry) => !used.has(entry)).map(({ because }) => `"${because}"`),
+        ...roles.unused().map((key) => `roles: ${key}`),
         ...[...uncalled].map((role) => `outside: ${role}`),
         ...[...idle].map((id) => `overrule: ${id}`),
       ].map((what) => `nothing matched ${what} in ${file}`),
@@ -147,7 +152,9 @@ function matches(entry: Entry, ending: Ruled, leftOut: readonly string[], secret
     (entry.told ?? ending.told) === ending.told;
   const listsRows = namesIn([entry]).length > 0;
   const hasRows = ending.with.length + ending.without.length > 0;
-  if (!isAbout || ![ending.kind, hiddenKindOf(ending)].includes(entry.kind) || listsRows !== hasRows) return false;
+  const hidden = hiddenKindOf(ending);
+  const fitsKind = entry.kind === hidden || (hidden === undefined && entry.kind === ending.kind);
+  if (!isAbout || !fitsKind || listsRows !== hasRows) return false;
   return (['with', 'without'] as const).every((side) => {
     if (entry[side]?.some(hasStrayWord)) return false;
     const given = (entry[side] ?? []).map(parseLine);

@@ -4,7 +4,7 @@
  * outlasts a change of either.
  */
 
-import { withoutActions, withoutDecline, withoutScripts } from '../../checkers/effects/index.ts';
+import { hiddenKindOf, withoutActions, withoutDecline, withoutScripts } from '../../checkers/effects/index.ts';
 import {
   breaksPromise,
   type Ending,
@@ -53,7 +53,8 @@ function kindUnderLoad(ending: Ending): Ending['kind'] {
 }
 
 const isOfKind = (entry: Entry, ending: Ending): boolean =>
-  entry.kind === ending.kind || (entry['under-load'] === true && entry.kind === kindUnderLoad(ending));
+  [ending.kind, hiddenKindOf(ending)].includes(entry.kind) ||
+  (entry['under-load'] === true && entry.kind === kindUnderLoad(ending));
 
 export class KnownEndings {
   readonly #file: string;

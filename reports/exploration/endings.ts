@@ -6,13 +6,14 @@ import {
   endingKinds,
   ignoreKeyOf,
   isAbsence,
-  keepsMoney,
+  isCompensated,
+  mayBeRight,
   type Trial,
   verdictOfEnding,
 } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import type { StoryRow, SubjectStory } from '../sequence/story.ts';
-import { formatDuration, plural, shortenIds } from '../text/format.ts';
+import { formatDuration, plural, shortenIds, upperFirst } from '../text/format.ts';
 
 export interface ShownEnding extends Ending {
   /** Stands for it in the tables: A to Z, then AA. */
@@ -105,6 +106,7 @@ function standingOf(
   const { ruling, isConfirmed } = ending;
   const horizon = formatDuration(Math.max(horizonMs, isAbsence(ending) ? timersMs : 0)).replace('.0 ', ' ');
   const reason = `in ${acceptFile}: ${ruling?.because.replace(/\.$/, '')}.`;
+  if (isCompensated(ending)) return { status: 'compensated', standing: `${upperFirst(ending.summary)}.` };
   if (ruling?.is === 'accepted') return { status: 'accepted', standing: `Accepted ${reason}` };
   if (ruling === undefined && !breaksPromise(ending))
     return {
@@ -225,10 +227,10 @@ export interface Snippet {
   readonly code: string;
 }
 
-/** What a person could add to the accept file. Nothing, if the file has ruled already. */
+/** What a person could add to the accept file. Nothing if the file has ruled already, or for a broken promise. */
 export function rulingsFor(ending: Ending, acceptFile: string): readonly Snippet[] {
   const { acceptance, ignorable, ruling } = ending;
-  if (ruling !== undefined || acceptance === undefined || keepsMoney(ending)) return [];
+  if (ruling !== undefined || acceptance === undefined || !mayBeRight(ending)) return [];
   const accept = { title: `If this ending is right, add to ${acceptFile}`, code: acceptance };
   if (ignorable.length === 0) return [accept];
   return [accept, { title: 'Or, for what is only bookkeeping, such as a log of attempts', code: ignoring(ignorable) }];

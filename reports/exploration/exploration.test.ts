@@ -68,17 +68,20 @@ describe('an exploration in the terminal', () => {
                import { seamproof } from 'seamproof/vitest';
 
                seamproof('./target.ts').explore('place', { only: 'place: lost-response api>payments POST /charges' });
-             If this ending is right, add to explore.accepted.yaml:
-               accept:
-                 - with: [payments kind=capture]
-                   because: say why this is right
-             Or, for what is only bookkeeping, such as a log of attempts:
-               ignore:
-                 payments: say why this does not matter
 
         ? 2  HALF DONE, TO REVIEW: something is missing in invoices
              When POST /charges meets error, something is missing in invoices.
              In 1 trial of place (B). After a fix: npx harness explore --recheck b23fc9
+             This may be intended, so a person must accept or reject it.
+             Told: POST /orders → 201
+             Compared with a run without faults (+ more, - missing):
+             - invoices
+               orders state=paid
+               payments kind=capture
+             If this ending is right, add to explore.accepted.yaml:
+               accept:
+                 - with: [payments kind=capture]
+                   because: say why this is right
 
         ✓ 3  UNUSUAL, ACCEPTED: payments kind=capture is there twice
              Accepted in explore.accepted.yaml: it is refunded.
@@ -234,7 +237,7 @@ describe('an exploration in the terminal', () => {
         isConfirmed: true,
       }),
     );
-    const withoutStory = Array.from({ length: 40 }, (_, length) => {
+    const withoutStory = Array.from({ length: 60 }, (_, length) => {
       const doubts = Array.from({ length }, (_, at) => `doubt ${at}`);
       return terminal(explored('invalid', explorationOf([struck, other], { endings, doubts })));
     }).find((text) => !text.includes('The same as a test'));
@@ -328,9 +331,16 @@ describe('the other reports of an exploration', () => {
     expect(markdown.replace(/^ {4}.*/gm, '')).not.toMatch(/<img|^ *# forged/m);
   });
 
+  it('offer no entry that accepts a broken promise', () =>
+    expect([rulingsFor(endingOf(struck), ''), rulingsFor(endingOf(struck, { kind: 'review' }), '').length > 0]).toEqual(
+      [[], true],
+    ));
+
   it('quote the name of a table where YAML needs it', () => {
     const ignorable = ['db/log', '*', 'cache/order: #1', 'redis/*', 'redis/rate:*', 'redis/end:'];
-    const { ignore } = parse(rulingsFor(endingOf(struck, { ignorable }), '')[1]?.code ?? '') as { ignore: object };
+    const { ignore } = parse(rulingsFor(endingOf(struck, { kind: 'review', ignorable }), '')[1]?.code ?? '') as {
+      ignore: object;
+    };
     expect(Object.keys(ignore)).toEqual(ignorable.map((name) => name.replace('*', '\\*')));
   });
 });

@@ -94,7 +94,9 @@ function settlementOf({ policy, endings: [lead], isSettled }: Finding, acceptFil
 
 /** What is not proven must not read like a fact. */
 export const headlineWithStatus = ({ verdict, headline, endings: [lead] }: ShownFinding): string =>
-  verdict === 'invalid' || lead === undefined ? headline : headline.replace(':', () => `, ${lead.status}:`);
+  verdict === 'invalid' || lead === undefined || lead.status === 'compensated'
+    ? headline
+    : headline.replace(':', () => `, ${lead.status}:`);
 
 export const placeOfSite = ({ file, line }: CallSite): string => `${file}:${line}`;
 

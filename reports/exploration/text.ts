@@ -102,7 +102,7 @@ const questionLines = ({ doubts, answers }: ExplorationView, style: TextStyle): 
 ];
 
 /** The last screen has room for so many lines of findings. If they are longer, it repeats the titles of the worst. */
-const lastScreen = { lines: 8, titles: 3 };
+const lastScreen = { lines: 5, titles: 3 };
 
 interface LoadParagraphs {
   readonly findings: readonly (readonly string[])[];

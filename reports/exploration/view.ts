@@ -190,8 +190,14 @@ function effortOf({ trials }: Exploration, durationMs: number): string {
 
 function tallyOf(findings: readonly ShownFinding[]): string {
   const stateOf = ({ verdict, endings: [lead] }: ShownFinding): string =>
-    lead === undefined ? 'crash' : lead.knownBecause === undefined ? states[verdict] : 'known';
-  const counts = [states.invalid, states.unknown, 'crash', 'known', states.valid].flatMap((state) => {
+    lead === undefined
+      ? 'crash'
+      : lead.status === 'compensated'
+        ? lead.status
+        : lead.knownBecause === undefined
+          ? states[verdict]
+          : 'known';
+  const counts = [states.invalid, states.unknown, 'crash', 'known', 'compensated', states.valid].flatMap((state) => {
     const { length } = findings.filter((finding) => stateOf(finding) === state);
     return length === 0 ? [] : state === 'crash' ? plural(length, state, 'crashes') : `${formatCount(length)} ${state}`;
   });

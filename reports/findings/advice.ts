@@ -22,7 +22,7 @@ const hasOutbox = (journey: string, service: string | undefined, { journeys }: E
 
 function fixByHarmOf(lead: Placed, exploration: Exploration): FixName | undefined {
   const { kind, harmed, wentOn, declinedCharge } = lead.ending;
-  if (wentOn) return undefined;
+  if (wentOn || lead.ending.isUndone) return undefined;
   if (declinedCharge !== undefined) return 'reconciliation';
   // The system may have done just what it should.
   if (!harmed?.stays && lead.ending.excuses?.some(({ id }) => id === 'compensation')) return undefined;

@@ -9,6 +9,7 @@ import {
   type Harmed,
   type Seam,
   type Trial,
+  verdictOfEnding,
   wouldBeInvalid,
 } from '../../core/evidence/exploration.ts';
 import { writes } from './writes.ts';
@@ -84,6 +85,7 @@ export function actorsOf({ trials: [trial] }: Placed): string | undefined {
 export function causeOf(one: Placed): string {
   const { ending, trials, step = ending.journey } = one;
   const { kind, summary } = ending;
+  if (ending.isUndone) return `compensated ${step}`;
   const [crash] = trials[0]?.crashes ?? [];
   if ((kind === 'crashed' || kind === 'died') && crash !== undefined) return causeOfCrash(crash);
   const isOfCheck = ending.acceptance === undefined && ending.fix !== undefined && ending.harmed === undefined;
@@ -91,22 +93,36 @@ export function causeOf(one: Placed): string {
   // One change of the script ends them all. But what can't be taken back is decided step by step.
   if (ending.wentOn) return `went on ${ending.harm === 'record' ? ending.journey : step}`;
   if (kind === 'stuck') return `${kind} ${trials[0]?.failures[0]?.seam.to}`;
-  if (ending.isOfRace) return `race ${actorsOf(one) ?? ending.journey}`;
   const { harmed } = ending;
+  if (ending.isOfRace)
+    return `${raceOf(one)}${wouldBeInvalid(ending) ? ` ${harmed?.is ?? kind} ${harmed?.table}` : ''}`;
   if (harmed === undefined || endingKinds[kind].needsName) return `${kind} ${step}`;
   if (harmed.stays) return `orphaned ${harmed.table}`;
   // Which of many wrong values comes first says nothing about their cause.
-  if (harmed.is === 'different') return `different ${harmed.table}`;
+  // But a refund is one thing if its order is gone, and another if that stays.
+  const lacking = ending.harm === 'money' ? new Set(ending.without.map((line) => line.split(' ', 1).join())) : [];
+  if (harmed.is === 'different') return ['different', harmed.table, ...lacking].join(' ');
   // Several steps may add rows to one table, each with code of its own. But one policy covers all mails.
   const isOfStep = harmed.of === 'row' && harmed.column === undefined && !harmed.isNotification;
   return `${harmed.is} ${nameOfHarmed(harmed)}${isOfStep ? ` ${step}` : ''}${ending.isOfTakeover ? ' takeover' : ''}`;
 }
 
+const raceOf = (one: Placed): string => `race ${actorsOf(one) ?? one.ending.journey}`;
+
 /** By these, an ending lacks nothing but a masked value or a cursor. */
 const ofTails = ['only-a-stamp', 'only-a-cursor'];
 
 /** Is it the same work as in `whole`, which has stopped so late that only its last update is missing? */
-export function isTailOf({ ending, step }: Placed, whole: Placed): boolean {
+export function isTailOf(one: Placed, whole: Placed): boolean {
+  const { ending, step } = one;
+  // What else the same race leaves is not worth a review until its harm is fixed.
+  if (ending.isOfRace && whole.ending.isOfRace)
+    return (
+      verdictOfEnding(ending) === 'unknown' &&
+      !wouldBeInvalid(ending) &&
+      wouldBeInvalid(whole.ending) &&
+      raceOf(one) === raceOf(whole)
+    );
   const { journey, without, with: more, harmed, isOfRace } = whole.ending;
   const lacksRecord = harmed?.is === 'missing' && harmed.column === undefined && !isOfRace;
   const isOfSameStep = journey === ending.journey && step !== undefined && step === whole.step;
@@ -122,7 +138,10 @@ export function isTailOf({ ending, step }: Placed, whole: Placed): boolean {
  */
 export function isTwinOf(one: Placed, unheard: Placed): boolean {
   const seamOf = ({ ending, trials: [trial] }: Placed, failure: string): Seam | undefined =>
-    ending.kind === 'review' && trial?.failures.length === 1 && trial.failures[0]?.failure === failure
+    ending.kind === 'review' &&
+    ending.ruling === undefined &&
+    trial?.failures.length === 1 &&
+    trial.failures[0]?.failure === failure
       ? trial.failures[0].seam
       : undefined;
   const [seam, other] = [seamOf(one, 'lost-requests'), seamOf(unheard, 'lost-responses')];

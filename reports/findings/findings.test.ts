@@ -233,3 +233,28 @@ it('makes one finding of a crash, its other messages, its trace in the log and t
     'd,0,valid',
   ]);
 });
+
+it.each<[string, Partial<Ending>, Partial<Ending>]>([
+  ['an accepted ending and a harm', lockedOut, { ...lockedOut, ruling: { is: 'accepted', because: 'so' } }],
+  [
+    'a refund whose order is gone, and one whose order stays',
+    { kind: 'review', harm: 'money', harmed: { table: 'refunds', is: 'different', of: 'row' }, without: ['orders'] },
+    { kind: 'review', harm: 'money', harmed: { table: 'refunds', is: 'different', of: 'row' }, without: [] },
+  ],
+  [
+    'two harms of one race',
+    { isOfRace: true, kind: 'doubled', harmed: { ...member, is: 'doubled' } },
+    { isOfRace: true, kind: 'lost update', harmed: { table: 'wallets', is: 'different', of: 'row' } },
+  ],
+])('gives two ids to %s', (_, one, other) =>
+  expect(
+    new Set(findings(['api>db INSERT members', one], ['api>db INSERT teams', other]).map(({ id }) => id)).size,
+  ).toBe(2),
+);
+
+it('lists undone work as compensated, with no advice', () => {
+  const ruling = { is: 'accepted', because: '', isByPolicy: true } as const;
+  expect(findings(['api>db INSERT members', { kind: 'review', isUndone: true, ruling }])).toMatchObject([
+    { verdict: 'valid', headline: 'Compensated: POST /teams can fail, and is then wholly undone', fix: undefined },
+  ]);
+});

@@ -18,6 +18,7 @@ export function headlineOf(all: readonly Placed[], crash: Crash | undefined): st
   const [lead] = all;
   if (lead === undefined) return cut(`Crash: ${crash?.role} exits with ${crash?.stack[0]?.trim() ?? crash?.exit}`);
   const { kind, summary, declinedCharge, acceptance } = lead.ending;
+  if (lead.ending.isUndone) return `Compensated: ${stepsOf(all)} can fail, and is then wholly undone`;
   if (declinedCharge !== undefined) return `Charged, but declined: ${declinedCharge}`;
   const alike = all.filter(({ ending }) => ending.kind === kind);
   const label = (lead.ending.harmed?.stays && 'orphaned') || (labels[kind] ?? endingKinds[kind].label ?? kind);
@@ -65,7 +66,7 @@ function harmOf(lead: Placed, step: string, email: string): string | undefined {
   const { ending } = lead;
   const { harmed } = ending;
   if (ending.isOfRace) return ofRace(lead, harmed);
-  // Only a rule, which also gives the fix, tells whether a row is missing, or only one of its columns.
+  // Only the judge, which also gives the fix, tells whether a row is missing, or only one of its columns.
   if (harmed === undefined || ending.fix === undefined) return undefined;
   const lack = `${nounOf(harmed, email)} is ${harmed.column === undefined ? 'missing' : 'not updated'}`;
   if (harmed.is === 'doubled') return `${step} can ${actionOf(harmed, email)}`;

@@ -73,10 +73,14 @@ export function findingsOf(exploration: Exploration, tails: 'joined' | 'apart' =
   );
   // Once the worse ending is settled, what is left is a finding of its own.
   const open = all.filter(({ ending }) => tails === 'joined' && !isSettled(ending));
+  const isAccepted = ({ ending }: Placed): boolean => verdictOfEnding(ending) === 'valid';
+  const ofHarms = new Set(all.filter((one) => !isAccepted(one)).map(causeOf));
   const byCause = Map.groupBy(all, (one) => {
+    // One id must not stand for a harm and for what is harmless.
+    if (isAccepted(one) && ofHarms.has(causeOf(one))) return `accepted ${causeOf(one)}`;
     const crash = tails === 'joined' ? crashBehind(one, exploration) : undefined;
     if (crash !== undefined) return causeOfCrash(crash.id);
-    return causeOf(open.find((whole) => isTailOf(one, whole) || isTwinOf(one, whole)) ?? one);
+    return causeOf(open.find((whole) => !isAccepted(one) && (isTailOf(one, whole) || isTwinOf(one, whole))) ?? one);
   });
   const distinct = (exploration.crashes ?? []).filter(
     (crash) => tails === 'apart' || firstLike(crash.id, exploration) === crash,

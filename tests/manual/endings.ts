@@ -1,119 +1,172 @@
-/** The page on endings, and on the rules and excuses that judge them. */
+/** The page on the laws by which an ending is judged. */
 
+import { columnRoles, type RowRole, rowRoles } from '../../checkers/effects/index.ts';
 import { excuses } from '../../checkers/effects/oracle/excuses.ts';
-import { type Rule, rules } from '../../checkers/effects/oracle/rules.ts';
-import { breaksPromise, endingKinds } from '../../core/evidence/exploration.ts';
-import { code, codes, paragraphs, table } from './markdown.ts';
+import { doubts, type Reach } from '../../checkers/effects/oracle/facts.ts';
+import { type Law, laws, ownLaws } from '../../checkers/effects/oracle/laws.ts';
+import { type EndingKind, endingKinds } from '../../core/evidence/exploration.ts';
+import { code, paragraphs, table } from './markdown.ts';
 
-const whenOf = ({ always, afterFailure, afterRace, afterSecondTry }: Rule): string =>
-  always || (afterFailure && afterRace) ? 'both' : afterRace ? 'race' : afterSecondTry ? 'second try' : 'failure';
+const labelOf = (kind: EndingKind): string => endingKinds[kind].label ?? kind;
 
-const introduction = `An *ending* is the result of one customer's [journey](../guides/journeys.md), which is what that customer does from
-beginning to end. It has two parts: what the customer was told, and what was left in your databases and at outside
-services. This page lists the rules by which \`harness test\` and \`harness explore\` judge an ending.
+const introduction = `An *ending* is what one customer was told, together with what it has left in your databases and at outside services.
+Each ending gets one of three verdicts:
 
-## An example
+| the ending | verdict |
+|---|---|
+| breaks a [law](#laws), no [doubt](#doubts) applies to that breach, and a repetition confirms it | \`invalid\` |
+| is [allowed](#allowed-endings), or is [wholly undone](#undone-work) | \`valid\` |
+| is anything else: each breach is in doubt, or it [differs without breaking a law](#to-review) | \`unknown\`, to review |
 
-For each order, an API charges the card, and then asks a stock service to hold the goods. If the stock service can't be
-reached, the API refunds the charge. It has a bug: each retry of the refund has a new idempotency key. The file
-\`target.ts\` describes this system, and has one journey that places an order.
+Every law is asked about every ending, so one sure breach is enough, whatever else is in doubt. The worst breach gives
+the finding its headline. A missing effect is confirmed only after
+[your system's timers](../concepts/seams.md#slow-repairs).
 
-    npx harness test --target ./target.ts --workload journeys --nemesis all
+## Allowed endings
 
-In one trial, the harness drops every request to the stock service. \`+\` marks what a run without faults doesn't leave,
-and \`-\` what is missing:
+- A customer who saw success is left with the same data as without faults.
+- A customer who got no answer to a step, or a 5xx, can't know whether it happened. So the state before that step and
+  the state after it are both allowed. If the step is half done, the harness sends it again, and the ending passes if
+  that [second try](customers.md#the-second-try) completes it and no money had moved.
+- After a [race](../guides/races.md), the result is one that the two requests also give one after the other.
+- A job may [end as a dead letter](../guides/plan.md#until-the-caller-gives-up), if no money was taken for it.`;
 
-\`\`\`text
-? 2  UNUSUAL, TO REVIEW: pay.example/charges took effect, and something is missing in
-     stock.example/holds; something differs in orders.state; there is more in pay.example/refunds
-     …
-     This would be LOST, but a row or a call for this customer that no allowed ending has may make
-     up for it. If that doesn't apply, add "overrule: { compensation: why }" to
-     explore.accepted.yaml.
-     …
-       pay.example/charges cents=1250 id=$order
-     + pay.example/refunds cents=1250
-     - stock.example/holds cents=1250 id=$order
-     - orders id=$order state=confirmed
-     + orders id=$order state=refunded
+const usualNames: Readonly<Record<RowRole, string>> = {
+  money: '`charges`, `payments`, `ledger`, `wallets`',
+  refund: '`refunds`, `reversals`, or a row of money with `kind=refund`',
+  transfer: '`payouts`, `transfers`, `credits`, `payment_intents`',
+  purchase: '`orders`, `bookings`, `subscriptions`, `tickets`; if there is none, the first record that has a state',
+  part: '`order_items`, `lines`, `addresses`',
+  hold: '`reservations`, `holds`, `allocations`',
+  delivery: '`shipments`, `deliveries`, `parcels`',
+  record: 'any other name',
+  notice: 'emails, topics, `notifications`, `outbox`, `events`, `sessions`',
+  query: '`/quotes`, `/estimates`, `/search`',
+  job: 'queues, `jobs`, `tasks`, `sagas`',
+  bookkeeping: 'keys that expire, `audit_log`, `payment_attempts`, `versions`',
+};
+
+const usualColumns: Readonly<Record<keyof typeof columnRoles, string>> = {
+  amount: '`amount`, `cents`, `total`',
+  balance: '`balance`, `credit`',
+  stock: '`stock`, `quantity`, `available`, `left`',
+  count: '`count`, `points`, `value`',
+  state: '`status`, `state`, or the one column that moves from word to word',
+  code: '`kind`, `type`, `code`',
+  stamp: '`run_at`, `deadline`',
+  bookkeeping: '`attempts`, `version`, `locked_by`',
+  value: 'any other name',
+};
+
+const roles = paragraphs(
+  '## Roles',
+  `The laws know no names, only *roles*. The harness gives each table, each route of a stand-in and each column one role,
+mostly by its name. \`--dry-run\` and the report show them, and [\`roles\`](accept-file.md#roles) in the accept file corrects
+one.`,
+  table(
+    ['role of a table', 'what it means', 'usual names'],
+    Object.entries(rowRoles).map(([role, means]) => [code(role), means, usualNames[role as RowRole]]),
+  ),
+  table(
+    ['role of a column', 'what it means', 'usual names'],
+    Object.entries(columnRoles).map(([role, means]) => [code(role), means, usualColumns[role as 'amount']]),
+  ),
+  `A state is \`failed\` if it says \`failed\`, \`error\`, \`declined\`, \`denied\`, \`rejected\` or \`cancelled\`. It is \`undone\` if it says
+\`refunded\`, \`reversed\`, \`void\`, \`released\`, \`expired\`, \`aborted\` or \`compensated\`. In both cases, the row is *given up*.`,
+);
+
+const sectionOf = ({ name, ways }: Law): string =>
+  paragraphs(
+    `### ${name}`,
+    table(
+      ['it is broken if', 'example', 'finding', 'usual fix'],
+      ways.map(({ means, example, kind, fix }) => [
+        means,
+        example,
+        labelOf(kind),
+        `[${fix.replaceAll('-', ' ')}](../guides/fixes.md#${fix})`,
+      ]),
+    ),
+  );
+
+const undone = `## Undone work
+
+"Nothing" includes "undone", which is what a saga is for. An ending passes, and the report lists it as *compensated*, if
+all of this is true:
+
+1. It says that it has failed: its \`purchase\` or its row of \`money\` is given up. A customer who was refused, or got no
+   answer, may have only a refund instead. A failed \`job\` is not enough.
+2. Each payment has one refund of the same amount, or nothing was taken.
+3. Nothing else stays of that work, except rows that are given up, the \`part\`s of the purchase, queries, finished jobs
+   and notices. Of the usual notices, neither an email nor the last one may be there, since those may tell of success.
+4. No message still waits, and no other step of the customer has lost its work.
+
+The laws *What was acknowledged is done* and *All or nothing* then hold, and the others are still asked. If what stays
+is a \`hold\`, a \`delivery\`, a moved \`stock\` or \`balance\`, or a \`purchase\` that looks successful, the work is only partly
+undone, and \`invalid\`. If any other row stays, or a refund has another amount, the ending is to review.
+
+To forbid a compensation, [\`reject\`](accept-file.md#accept-and-reject) its ending.`;
+
+const reachInWords = (reach: Reach): string =>
+  typeof reach === 'string'
+    ? { absences: 'what is missing or left over', rows: 'the first four laws', all: 'all laws' }[reach]
+    : reach.map(labelOf).join(', ');
+
+const doubtsIntroduction = `## Doubts
+
+There are five reasons to doubt a breach. The harness knows each by some signs, called *excuses*. An excuse is a guess,
+so it never makes an ending pass: it turns \`invalid\` into *to review*, and is printed with the ending. Time can repair an
+absence, but not a surplus. So after a failure, neither of the first two doubts applies to a second row or call.
+
+If an excuse is never true of your system, name it under [\`overrule\`](accept-file.md#overrule) in the accept file, and
+continue the run with \`--resume\`:
+
+\`\`\`yaml
+overrule:
+  route-only-asks: our /tax/charges moves money
 \`\`\`
 
-The customer saw success, and the hold is missing, so the *rule* \`lost-row\` applies. But there is also a refund, which
-may be just what the shop intends. The harness can't know that, so the *excuse* \`compensation\` applies, and you are
-asked to review the ending.
+Most excuses of the last doubt apply only where many customers run at once, as in a storm.`;
 
-In a second trial, the harness also drops the response to the refund:
+const toReview = `## To review
 
-\`\`\`text
-✗ 1  DOUBLED: POST /orders can call pay.example/refunds twice
-     …
-       pay.example/charges cents=1250 id=$order
-     + pay.example/refunds cents=1250
-     + pay.example/refunds cents=1250
-\`\`\`
+These endings break no law, but aren't allowed either:
 
-Here the rule \`doubled-compensation\` applies, and no excuse does. The run is \`invalid\`.
+| label | the ending |
+|---|---|
+| half done | The customer got no answer, the work has stopped part of the way, and a second try didn't settle it. |
+| unfinished | The customer has every effect, but a job or a row is left in a passing state. |
+| died | A service has exited, and has no restart policy. |
+| overwritten | A paused node has overwritten a value of its successor that differs in every run. |
+| orphaned, to review | Some other row stays, although the rest of its work was undone. |
+| unusual | The data, a response or a read differ in any other way, your command has failed, or the system never became quiet. |
 
-## How an ending is judged
-
-1. **The harness works out which endings are allowed.** After a fault, a customer who saw success must be left with the
-   same data as without faults. A customer who got no answer to a step can't know whether it happened, so the state
-   before that step and the state after it are both allowed. After a [race](../guides/races.md) between two requests,
-   the result must be one that they also give when they run one after the other, in a *serial order*.
-2. **For any other ending, a [rule](#rules) names how it differs** from the nearest allowed one. Some rules describe a
-   broken promise, such as a second charge. Others describe something that you may intend, and only ask for a review.
-3. **An [excuse](#excuses) can turn a broken promise into an ending to review**, if there is a sign that it is harmless.
-4. **A broken promise is confirmed before it counts.** The harness repeats the trial, and waits for one *horizon*, the
-   time that it allows for late work (25 s by default, or \`--horizon\`). So a slow retry isn't reported as a loss.
-
-## If the run is unknown
-
-An ending to review makes the run \`unknown\` (exit code 2), unless another makes it \`invalid\`. Waiting or running again
-won't settle it, because only you know what your system should do. Run \`npx harness test --review\`, or
-\`npx harness explore --review\` after an exploration. It shows each ending, and saves your decision in the
-[accept file](accept-file.md).
+Running again won't settle them, because only you know what your system should do. \`npx harness test --review\` shows each,
+and saves your decision in the [accept file](accept-file.md):
 
 | you think that the ending | what to do | the result |
 |---|---|---|
-| is right, like the single refund above | Accept it. | It passes, now and in later runs. |
+| is right | Accept it. | It passes, now and in later runs. |
 | is a bug | Reject it. | It is \`invalid\` until you fix it. |
-| is a bug that can wait | Record it as [known](accept-file.md#known-findings). Don't accept it, since it would then count as correct. | It is still reported, but doesn't fail CI. |
-| was repaired, only later than the horizon | Raise \`--horizon\`, and run again. | The harness waits for the repair. |`;
+| is a bug that can wait | Record it as [known](accept-file.md#known-findings). | It is still reported, but doesn't fail CI. |`;
 
 export const endingsPage = (): string =>
   paragraphs(
-    '# Endings, rules and excuses',
+    '# How an ending is judged',
     introduction,
-    '## Rules',
-    `The rules are tried in this order. The ending is named after the first rule that applies and has no excuse. A later rule wins if it finds a more harmful broken promise: a lost payment outranks a doubled row.
-
-The column *after a* says when a rule is used: after an injected *failure*, after a *race*, after *both*, or after the
-customer's [*second try*](customers.md#the-second-try) of a step that got no answer. The column *ending* has the label
-that the output prints. A *stand-in* is a [mock of an outside service](../guides/stand-ins.md).`,
-    table(
-      ['rule', 'after a', 'ending', 'verdict', 'meaning', 'example', 'usual fix'],
-      rules.map((rule) => [
-        code(rule.id),
-        whenOf(rule),
-        endingKinds[rule.kind].label ?? rule.kind,
-        breaksPromise(rule) ? '`invalid`' : 'review',
-        rule.means,
-        rule.example,
-        `[${rule.fix.replaceAll('-', ' ')}](../guides/fixes.md#${rule.fix})`,
-      ]),
-    ),
-    '## Excuses',
-    `An excuse is a guess that a broken promise may be harmless, often made from a name or from work that is still waiting.
-A guess can be wrong, so an excuse never makes an ending pass. It only turns \`invalid\` into *review*, and is printed
-with the ending. If the customer's second try then completes the step, the trial passes because of that evidence.
-
-If an excuse is never true of your system, name it under \`overrule\` in the [accept file](accept-file.md#overrule), with
-your reason. Then continue the run with \`--resume\`, so that the harness confirms the endings that it had excused:`,
-    '```yaml\noverrule:\n  route-only-asks: our /tax/charges moves money\n```',
-    `The last column lists the rules that each excuse can soften. The excuses from \`also-without-faults\` on apply only in
-\`harness test\`, where many customers run at once.`,
-    table(
-      ['excuse', 'the ending is only to review, because', 'example', 'rules'],
-      excuses.map((one) => [code(one.id), one.because, one.example, codes(one.rules)]),
-    ),
+    roles,
+    '## Laws',
+    ...[...laws, ownLaws].map(sectionOf),
+    undone,
+    doubtsIntroduction,
+    ...doubts.flatMap((doubt) => [
+      `### ${doubt}`,
+      table(
+        ['excuse', 'the sign', 'example', 'it applies to'],
+        excuses
+          .filter((one) => one.doubt === doubt)
+          .map((one) => [code(one.id), one.because, one.example, reachInWords(one.reach)]),
+      ),
+    ]),
+    toReview,
   );

@@ -1,10 +1,13 @@
 /** What a journey has left in a store or at a stand-in, without the values that differ in every run. */
 import type { Change } from './change.ts';
+import type { GivenRoles } from './roles.ts';
 
 /** One state of a row. Neither its names nor its values have spaces. */
 export interface Form extends Pick<Change, 'table' | 'is'> {
   /** By column, in the order of their names. A masked value is `*`. */
   readonly cells: ReadonlyMap<string, string>;
+  /** Only the judge sets these, and they are never stored. */
+  readonly roles?: GivenRoles;
 }
 
 /** Two that differ only in their `messages` are equal, since a broker may deliver more than once. */

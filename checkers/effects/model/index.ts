@@ -8,3 +8,4 @@ export * from './effect.ts';
 export * from './formula.ts';
 export { asShown, lineOf, linesOf, parseLine } from './lines.ts';
 export * from './parts.ts';
+export * from './roles.ts';

@@ -3,7 +3,7 @@
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import { namesCredential } from '../../../core/secrets/index.ts';
 import { type Effect, leavingOut, lineOf, minus, stepInWords, tablesOf } from '../model/index.ts';
-import { countsTries, holdsRetries, suspectsIn } from '../policy/index.ts';
+import { countsTries, holdsRetries, suspectsIn } from '../roles/index.ts';
 import { compare } from './compare.ts';
 import { logsOfDeliveries } from './delivery-logs.ts';
 import { type Assessment, findingOf, type Observation } from './finding.ts';
@@ -52,7 +52,7 @@ export function assessRace(seen: Observation, whole: RaceObservation, standard: 
   const isSpentTwice = orders.isAllowed && winnersIn(race.told, race).length === 2 && spendsCredential(known);
   const isAllowed = (orders.isAllowed && !isSpentTwice) || isTolerated;
 
-  // 4. Let the rules name what is wrong.
+  // 4. Let the laws name what is wrong.
   const isRetrying = suspects.some((name) => holdsRetries(name) || countsTries(name));
   const facts = { ...seen, sameNumbers, effects, missing, extra, isRetrying, isSpentTwice };
   const judgement = judge({ ...facts, race: { ...race, ...orders, isAllowed } }, rulings.isOverruled);

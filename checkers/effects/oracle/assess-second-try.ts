@@ -1,16 +1,26 @@
-/** The rules judge the state after each of the two tries. This chooses which of them is the ending. */
+/** The laws judge the state after each of the two tries. This chooses which of them is the ending. */
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
-import { areSameState, type Effect, leavingOut, minus, stepInWords, tablesOf } from '../model/index.ts';
-import { hasBalance, isDebit, matters } from '../policy/index.ts';
+import {
+  areSameState,
+  type Effect,
+  isAmong,
+  isNewRecord,
+  leavingOut,
+  minus,
+  stepInWords,
+  tablesOf,
+} from '../model/index.ts';
+import { hasColumn, matters } from '../roles/index.ts';
 import type { Baseline, Comparison } from './compare.ts';
+import { holdsMoney } from './compensation.ts';
 import { isDispensable } from './excuses.ts';
 import type { SecondTry, SecondTryFacts } from './facts.ts';
 import { type Assessment, findingOf, type JudgedEnding, type Observation } from './finding.ts';
 import { type Judgement, judge, judgementOf } from './judge.ts';
-import { takesMoney } from './payments.ts';
+import { takesMoney } from './money.ts';
 import { doublesIn, lockedOut, secondAnswerIn } from './second-try.ts';
-import { stateAfter } from './states.ts';
-import { differenceIn, isMoney, lacking } from './summary.ts';
+import { finalState, stateAfter } from './states.ts';
+import { differenceIn, lacking } from './summary.ts';
 
 import { type Standard, weigh, withoutSuspects } from './weigh.ts';
 
@@ -33,6 +43,15 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
     differences: { ...judged.differences, sinceOddStep: again.left },
   };
 
+  if (first.finding?.isUndone) {
+    // It may change nothing, or buy anew beside what was undone.
+    const anew = [...stateAfter(second.at, baseline.states), ...minus(effects, seen.effects)];
+    const { missing, extra } = weigh({ ...seen, steps: baseline.steps, effects: anew }, standard).facts;
+    const isAnew = extra.length === 0 && !missing.some(matters);
+    if (isAnew || areSameState(withoutSuspects(effects, rulings), withoutSuspects(seen.effects, rulings))) return first;
+    const rest = judgement?.kind === 'orphaned' ? judgement : restAfter(again, atEnd, judgement?.excuses);
+    return { ...first, course, finding: findingOf(seen, atEnd, rest, rulings) };
+  }
   // 1. The second try ends worse than the first. But a key that has been left is a question already.
   const isAsked = lacks.length > 0 && again.hasExpiringKey;
   // A sign-in with a spent code leaves no session, and its other status promises none.
@@ -43,7 +62,8 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
   const isInStores = first.compared.with.length + first.compared.without.length > 0;
   if (first.finding === undefined || !isInStores) return { ...first, course };
   // 3. It completes the work. That settles nothing if money had moved, since a customer may never try again.
-  const hasPaid = seen.effects.some(takesMoney) || [isMoney, hasBalance, isDebit].some((is) => again.left.some(is));
+  const hasPaid =
+    seen.effects.some(takesMoney) || again.left.some((one) => holdsMoney(one) && !isOnlyNoted(one, baseline));
   const maySettle = seen.unanswered === undefined && !hasPaid;
   const ofFirst = first.suspects.filter((name) => !wasNotReached(name, seen.effects, baseline.states.slice(second.at)));
   const ofBoth = { ...first, course, suspects: [...new Set([...ofFirst, ...suspects])] };
@@ -62,6 +82,13 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
   const summary = `${first.finding.summary}; ${course.isComplete ? 'only a second try completes it' : secondAnswerIn(again)}`;
   return { ...first, course, finding: { ...first.finding, steps, summary, ...(excuses && { excuses }) } };
 }
+
+/** A row that is still on its way says that a provider is about to be asked for the money. */
+const isOnlyNoted = (row: Effect, { states }: Baseline): boolean =>
+  isNewRecord(row) &&
+  !isAmong(row, finalState(states)) &&
+  hasColumn(row, 'state') &&
+  finalState(states).some(takesMoney);
 
 /** The first try has stopped before it wrote this table. Then only the state after the second one matters. */
 function wasNotReached(

@@ -76,10 +76,21 @@ describe('an ending', () => {
       [...silence, { name: 'GET /orders', outcome: 'ok', attempts: 1 }],
       { ...user, line: placed.line },
     ],
-    ['a line whose order was cancelled', 'review', silence, { ...placed, order: 'orders state=cancelled' }],
+    [
+      'a line whose order was cancelled',
+      'review',
+      silence,
+      { ...placed, stock: undefined, order: 'orders state=cancelled' },
+    ],
+    [
+      'stock that stays taken for a cancelled order',
+      'orphaned',
+      silence,
+      { ...placed, order: 'orders state=cancelled' },
+    ],
     ['a whole transaction, and no more', 'half done', silence, placed],
     ['a charge and a refusal', 'refused but done', refusal, charged, atProvider],
-    ['a charge, its refund and a refusal', 'review', refusal, { ...charged, refund }, atProvider],
+    ['a charge, its refund and a refusal', 'review', refusal, { ...charged, stock: undefined, refund }, atProvider],
     [
       'a charge, a refusal and a mail about it',
       'refused but done',

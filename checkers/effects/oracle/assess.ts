@@ -6,7 +6,8 @@
 import assert from 'node:assert';
 import { breaksPromise } from '../../../core/evidence/exploration.ts';
 import { type Effect, isNewRecord, leavingOut, tablesOf } from '../model/index.ts';
-import { type Rulings, suspectsIn } from '../policy/index.ts';
+import type { Rulings } from '../policy/index.ts';
+import { classify, suspectsIn, type WithRoles } from '../roles/index.ts';
 import { withAbandonedSteps } from './abandoned.ts';
 import { assessRace, type RaceStandard } from './assess-race.ts';
 import { assessSecondTry } from './assess-second-try.ts';
@@ -25,14 +26,22 @@ import { baselineWithout, type Standard, weigh, withoutSuspects } from './weigh.
 
 export class Oracle {
   readonly #baselines: ReadonlyMap<string, Baseline>;
+  readonly #roles: ReadonlyMap<string, WithRoles>;
   readonly #rulings: Rulings;
   readonly #written: Standard['written'];
 
   /** `baselines`: by journey. */
   constructor(baselines: ReadonlyMap<string, Baseline>, rulings: Rulings) {
     this.#rulings = rulings;
-    this.#baselines = new Map([...baselines].map(([name, one]) => [name, baselineWithout(one, rulings.isIgnored)]));
+    const compared = [...baselines].map(([name, one]) => [name, baselineWithout(one, rulings.isIgnored)] as const);
+    this.#roles = new Map(compared.map(([name, one]) => [name, classify(one, rulings)]));
+    this.#baselines = new Map(compared.map(([name, one]) => [name, baselineWith(this.#rolesOf(name), one)]));
     this.#written = tablesOf([...baselines.values()].flatMap(({ states }) => states.flat()));
+  }
+
+  /** A race needs no baseline of its journey. */
+  #rolesOf(journey: string): WithRoles {
+    return this.#roles.get(journey) ?? classify({ states: [], path: [] }, this.#rulings);
   }
 
   /** What an entry of the accept file names is compared, whatever its name suggests. */
@@ -44,7 +53,8 @@ export class Oracle {
     return withoutSuspects(effects, this.#rulings);
   }
 
-  assess(seen: Observation): Assessment {
+  assess(given: Observation): Assessment {
+    const seen = observationWith(this.#rolesOf(given.journey), given);
     const { journey, judgedBy, bookkeeping = [] } = seen;
     // The accept file may have ruled on it since.
     const isLeftOut = (name: string): boolean => bookkeeping.includes(name) && !this.#rulings.isNamed(name);
@@ -73,6 +83,24 @@ export class Oracle {
     const ruling = { is: 'accepted', because: [...tolerance.reasons].join('; '), isByPolicy: true } as const;
     return { ...rest, finding: { ...strict.finding, ruling } };
   }
+}
+
+const baselineWith = (withRoles: WithRoles, { states, path, ...rest }: Baseline): Baseline => ({
+  ...rest,
+  states: states.map(withRoles),
+  path: path.map((row) => ({ ...row, forms: withRoles(row.forms) })),
+});
+
+function observationWith(withRoles: WithRoles, { race, secondTry, ...seen }: Observation): Observation {
+  const ofEffects = <One extends Pick<Observation, 'effects'>>(one: One): One => ({
+    ...one,
+    effects: withRoles(one.effects),
+  });
+  return {
+    ...ofEffects(seen),
+    ...(race && { race: { ...race, orders: race.orders.map(ofEffects) } }),
+    ...(secondTry && { secondTry: ofEffects(secondTry) }),
+  };
 }
 
 function assessAttempt(seen: Observation, given: RaceStandard): Assessment {

@@ -4,7 +4,7 @@
  */
 import type { ToldStep } from '../../../core/evidence/steps.ts';
 import { linesOf, minus, stepInWords, withoutPolls } from '../model/index.ts';
-import { reportsDelay, reportsFailure, reportsSuccess } from '../policy/index.ts';
+import { reportsDelay, reportsFailure, reportsSuccess } from '../roles/index.ts';
 import type { Comparison } from './compare.ts';
 
 const shownMax = 3;

@@ -1,7 +1,7 @@
 /** Shortens rows to what a reader needs: the columns that differ, and a few that say which row it is. */
 
 import { asShown, type Form, lineOf, pairsOf, withColumns } from '../model/index.ts';
-import { isWordOf, namesAmount } from '../policy/index.ts';
+import { placeInBrief } from '../roles/index.ts';
 
 type Cell = readonly [column: string, value: string];
 
@@ -12,13 +12,7 @@ const otherRank = 4;
 /** Defaults, and what is nested, seldom tell one row from another. */
 const isTelling = ([column, value]: Cell): boolean => !/^(?:\*|0|false|)$/.test(value) && !/\..*\./.test(column);
 
-/** Lower ones tell the rows of a table apart better. */
-function rankOf([column, value]: Cell): number {
-  if (isWordOf(column, 'sort', 'label')) return 0;
-  if (isWordOf(column, 'status')) return 1;
-  if (value.includes('$')) return 2;
-  return namesAmount(column) ? 3 : otherRank;
-}
+const rankOf = (cell: Cell): number => placeInBrief(cell) ?? otherRank;
 
 /**
  * Keeps the columns that differ from the same row in `others`, and up to two that say which row it is. `extra`: these

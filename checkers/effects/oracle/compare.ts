@@ -19,8 +19,8 @@ import {
 } from '../model/index.ts';
 import { isDoubled, timesOf } from './doubles.ts';
 import { ignorableIn } from './ignorable.ts';
+import { type Debt, debtsIn, takesMoney } from './money.ts';
 import { formsOn, type Path } from './path.ts';
-import { type Debt, debtsIn, takesMoney } from './payments.ts';
 import { finalState, stateAfter } from './states.ts';
 import type { Tolerance } from './tolerance.ts';
 
@@ -63,6 +63,7 @@ export interface Differences {
   /** In its place, without faults. */
   readonly usualStep?: ToldStep | undefined;
   readonly path: Path;
+  readonly states: Baseline['states'];
   /** The statuses were the usual ones, but a body was not. */
   readonly saysOtherwise?: boolean;
   /** The other answer is an error type of GraphQL, with which the journey ends. Like a 5xx, it promises nothing. */
@@ -147,7 +148,14 @@ export function compare(
   const rows = { effects, missing, extra, doubled, unfamiliar, sinceOddStep, debt, hasAllPayments };
   return {
     compared,
-    differences: { ...rows, ...answers, path, usualCount: usual, timesOf: (one) => timesOf(one, effects, states) },
+    differences: {
+      ...rows,
+      ...answers,
+      path,
+      states,
+      usualCount: usual,
+      timesOf: (one) => timesOf(one, effects, states),
+    },
   };
 }
 

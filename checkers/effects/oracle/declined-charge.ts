@@ -1,20 +1,19 @@
 /** Words and ranks an ending to review in which the customer has paid, and was turned down. It changes no verdict. */
 import { isRead, type ToldStep } from '../../../core/evidence/steps.ts';
 import { type Effect, lineOf, stepInWords, tablesOf } from '../model/index.ts';
-import { namesMoney, namesPurchase, namesRepayment, saysDeclined } from '../policy/index.ts';
+import { hasRole, isMoney, mayRepay, saysDeclined } from '../roles/index.ts';
 import { briefLineOf } from './brief.ts';
 import type { Comparison } from './compare.ts';
-import { isAtProviderOf, isStoredAsFailed, takesMoney } from './payments.ts';
+import { isAtProviderOf, isStoredAsFailed, takesMoney } from './money.ts';
 import { listed } from './summary.ts';
 
 export function declinedChargeIn({ compared, differences }: Comparison): string | undefined {
   const { effects, missing, unfamiliar, oddStep, sinceOddStep, hasAllPayments } = differences;
   // Unless all are made, the decline may be that of a further payment, which has taken nothing.
   const payments = (hasAllPayments ? effects : sinceOddStep).filter(takesMoney);
-  const mayReturn = (one: Effect): boolean =>
-    payments.some((payment) => isAtProviderOf(payment, one)) || (one.kind !== 'mail' && namesRepayment(lineOf(one)));
+  const mayReturn = (one: Effect): boolean => payments.some((payment) => isAtProviderOf(payment, one)) || mayRepay(one);
   // The journey may ask for a refund itself.
-  const isRefunded = effects.some(({ kind, table }) => kind === 'call' && namesRepayment(table));
+  const isRefunded = effects.some((one) => one.kind === 'call' && mayRepay(one));
   if (payments.length === 0 || isRefunded || unfamiliar.some(mayReturn)) return undefined;
 
   const charged = `${listed(tablesOf(payments))} took effect`;
@@ -31,6 +30,6 @@ export function declinedChargeIn({ compared, differences }: Comparison): string 
 
 /** A job that has failed declines nobody. */
 const isFailedPurchase = (row: Effect): boolean =>
-  isStoredAsFailed(row) && (namesPurchase(row.table) || namesMoney(row.table) || saysDeclined(lineOf(row)));
+  isStoredAsFailed(row) && (hasRole(row, 'purchase') || isMoney(row) || saysDeclined(lineOf(row)));
 
 const isDecline = (step: ToldStep): boolean => step.status === 402 || saysDeclined(stepInWords(step));

@@ -3,9 +3,8 @@
  * handler is not idempotent, so the rows must also look like the delivery itself. Then the table is a question.
  */
 import type { Effect } from '../model/index.ts';
-import { namesDelivery, namesPurchase } from '../policy/index.ts';
+import { isLogOfDeliveries } from '../roles/index.ts';
 import type { Observation } from './finding.ts';
-import { isMoney } from './summary.ts';
 
 const rowsByTable = (effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> =>
   Map.groupBy(
@@ -21,7 +20,6 @@ export function logsOfDeliveries(
   const found = rowsByTable(effects);
   return [...rowsByTable(usual)].flatMap(([table, rows]) => {
     const hasMore = race !== undefined || (found.get(table)?.length ?? 0) > rows.length;
-    const isCopy = (row: Effect): boolean => namesDelivery(table, [...row.cells.keys()]) && !isMoney(row);
-    return rows.length === webhooks && hasMore && !namesPurchase(table) && rows.every(isCopy) ? table : [];
+    return rows.length === webhooks && hasMore && rows.every(isLogOfDeliveries) ? table : [];
   });
 }

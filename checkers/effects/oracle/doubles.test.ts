@@ -86,6 +86,16 @@ it.each<[string, object, string]>([
   expect(withRows(key, ['paid', 'pending'], more)).toBe(expected),
 );
 
+it('heads a double by its shipment, and not by the row of its outbox', () => {
+  const usual = { event: 'outbox topic=shipped', parcel: 'shipments to=ann' };
+  const oracle = new Oracle(
+    new Map([['j', { steps: success, states: [[], effectsOf(usual)], path: [] }]]),
+    rulingsOf(''),
+  );
+  const effects = [...effectsOf(usual), ...effectsOf(usual)];
+  expect(oracle.assess({ journey: 'j', steps: success, effects }).finding?.harmed?.table).toBe('shipments');
+});
+
 it.each([
   [['pending', 'pending', 'paid'], 'doubled'],
   [['paid', 'cancelled'], 'review'],

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ToldStep } from '../../../core/evidence/steps.ts';
-import { namesQuery, suspectsIn } from '../policy/names.ts';
-import { excuses } from './excuses.ts';
+import { namesQuery } from '../policy/names.ts';
+import { suspectsIn } from '../roles/index.ts';
 import type { Observation } from './finding.ts';
-import { rules } from './rules.ts';
 import {
   assess,
   done,
@@ -70,11 +69,6 @@ describe('an excuse', () => {
   it('never makes an ending allowed, also if no later rule names it', () => {
     const { finding } = assess(success, done, { unanswered: 'POST /orders', forgetful: 'redis' });
     expect(finding?.kind).toBe('review');
-  });
-
-  it('names only rules that exist', () => {
-    const ids = rules.map(({ id }) => id);
-    expect(excuses.flatMap((one) => one.rules).filter((id) => !ids.includes(id))).toEqual([]);
   });
 
   it('that does not exist is refused in the accept file', () =>

@@ -1,4 +1,4 @@
-/** What the rules are given, and what they find. */
+/** What the laws are given, and what they find. */
 
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { Busy, ToldStep } from '../../../core/evidence/steps.ts';
@@ -153,24 +153,59 @@ export interface Violation {
   readonly mayCompensate?: readonly Effect[];
   /** It is the harm, although a fault-free run has it too. */
   readonly stays?: Effect;
-  /** In place of its rule's. */
+  /** In place of the usual one. */
   readonly fix?: Ending['fix'];
   /** No timer can put it right, so a trial doesn't wait for one. */
   readonly isFinal?: true;
   readonly wentOn?: true;
+  /** It is a copy that is still on its way, and that a sweeper may remove. */
+  readonly isLeftOver?: true;
+  /** It harms all customers, which is worse than any harm to one. */
+  readonly isOfAll?: true;
+  /** In place of that of its effects. */
+  readonly harm?: Ending['harm'];
 }
+
+/** Which of these is asked depends on the trial. */
+export interface Finder {
+  /** For what the state doesn't show. */
+  always?(facts: Facts): Found;
+  afterFailure?(facts: FailureFacts): Found;
+  /** Is asked only if no serial order allows the ending. */
+  afterRace?(facts: RaceFacts): Found;
+  /** Is asked only if no promise was broken before it. */
+  afterSecondTry?(facts: FailureFacts, again: SecondTryFacts): Found;
+}
+
+export interface Breach extends Violation, Pick<Ending, 'kind'> {
+  readonly fix: NonNullable<Ending['fix']>;
+  /** Of its law. */
+  readonly isOfRows: boolean;
+}
+
+export const doubts = [
+  'It may not be over',
+  'It may have been made up for',
+  'It may not matter',
+  'It may not have been promised',
+  'It may not be this customer, or this fault',
+] as const;
+
+/** `absences`: all that time can repair. `rows`: any breach of a law about rows. */
+export type Reach = 'absences' | 'rows' | 'all' | readonly Ending['kind'][];
 
 export interface Excuse {
   readonly id: string;
-  /** The ids of the rules whose findings it may excuse. */
-  readonly rules: readonly string[];
+  readonly doubt: (typeof doubts)[number];
+  /** The breaches that it may put in doubt. */
+  readonly reach: Reach;
   /** Completes "This would be lost, but …". */
   readonly because: string;
   /** For the manual. */
   readonly example: string;
-  applies(violation: Violation, facts: Facts): boolean;
-  /** The ending is then to review under this summary. Otherwise the later rules name it. */
-  summaryOf?(violation: Violation, facts: Facts): string | undefined;
+  applies(breach: Breach, facts: Facts): boolean;
+  /** The ending is then to review under this summary. Otherwise its differences name it. */
+  summaryOf?(breach: Breach, facts: Facts): string | undefined;
 }
 
 /** A text is the summary. Several are the worst first, and each may have an excuse of its own. */

@@ -11,7 +11,7 @@ import { declinedChargeIn } from './declined-charge.ts';
 import type { Circumstances, Course, SecondTry } from './facts.ts';
 import { harmedIn } from './harmed.ts';
 import type { Judgement } from './judge.ts';
-import { isStoredAsFailed } from './payments.ts';
+import { isStoredAsFailed } from './money.ts';
 import type { OddRead, ReadsBack } from './read-back.ts';
 import type { RaceObservation } from './serial-orders.ts';
 
@@ -104,14 +104,15 @@ export function findingOf(
     outside: tablesOf([...effects, ...missing].filter(isOutside)),
     ...(standing.length > 0 && { standing: standing.map(briefLineOf) }),
   };
-  const { violation: _, ...judged } = judgement;
+  const { violation: _, isUndone, ...judged } = judgement;
   // A check says what its author has lost. A row that is missing beside that may be mere bookkeeping.
-  const harmed = hasFailedCheck && judged.kind !== 'doubled' ? undefined : harmedIn(judgement, differences);
+  const harmed =
+    isUndone || (hasFailedCheck && judged.kind !== 'doubled') ? undefined : harmedIn(judgement, differences);
   // Ignoring what shows a broken promise, such as the key of a stale read, would hide the bug.
   const isBroken = breaksPromise(judged) || judged.excuses !== undefined;
   const ignorable = compared.ignorable.filter((name) => !(isBroken && name === harmed?.table));
   // In a race, the charge may be that of the other actor.
-  const isVague = ['review', 'half done', 'unfinished'].includes(judged.kind) && seen.race === undefined;
+  const isVague = ['review', 'half done', 'unfinished'].includes(judged.kind) && seen.race === undefined && !isUndone;
   const declinedCharge = isVague ? declinedChargeIn({ compared, differences }) : undefined;
   const found = {
     ...compared,
@@ -119,19 +120,22 @@ export function findingOf(
     ...judged,
     ...defined({ harmed }),
     ...(declinedCharge !== undefined && { declinedCharge, harm: 'money' as const }),
-    ...(judged.kind === 'orphaned' && { harm: 'money' as const }),
     id,
     journey,
     hasFailedCheck,
     brief,
     seen,
     ...(seen.race && { isOfRace: true as const }),
+    ...(isUndone && { isUndone }),
   };
   const ruling = hasFailedCheck
     ? undefined
     : rulings.rulingOn({ ...found, unmasked: seen.unmasked }, seen.leftOut, seen.suite);
-  return { ...found, ...(ruling && { ruling }) };
+  return { ...found, ...defined({ ruling: ruling ?? (isUndone && compensated) }) };
 }
+
+/** It is watched as what a policy allows is, since a late webhook may still do the work. */
+const compensated = { is: 'accepted', because: 'all that it had done was undone', isByPolicy: true } as const;
 
 /** A second try can't take back a broken promise or a ruling, and says nothing of a system that is unwell. */
 export const mayTryAgain = ({ busy, died = [] }: Observation, { finding, compared }: Assessment): boolean =>

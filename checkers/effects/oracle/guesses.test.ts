@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import type { Effect } from '../model/index.ts';
 import { Oracle } from './assess.ts';
 import type { Observation } from './finding.ts';
+import { takesMoney } from './money.ts';
 import { pathOf } from './path.ts';
-import { takesMoney } from './payments.ts';
 import { assess, done, effectsOf, rulingsOf, silence, success, told } from './test-support/order.ts';
 
 /** A step makes `first` and then `second`, and has failed in between. */

@@ -11,11 +11,11 @@ import {
   isRecord,
   pairsOf,
 } from '../model/index.ts';
-import { namesNotice } from '../policy/index.ts';
+import { hasRole, isMoney } from '../roles/index.ts';
 import type { Differences } from './compare.ts';
 import type { Judgement } from './judge.ts';
 import { formsOn } from './path.ts';
-import { isMoney, lacking } from './summary.ts';
+import { lacking } from './summary.ts';
 
 interface Candidate {
   readonly effect: Effect;
@@ -23,7 +23,7 @@ interface Candidate {
   readonly column?: string | undefined;
 }
 
-const isNotification = ({ kind, table }: Effect): boolean => kind === 'mail' || namesNotice(table);
+const isNotification = (effect: Effect): boolean => effect.kind !== 'topic' && hasRole(effect, 'notice');
 
 export function harmedIn({ kind, violation }: Judgement, differences: Differences): Harmed | undefined {
   if (violation.wentOn) return undefined;

@@ -3,7 +3,8 @@
  * with a doubled row, money, a state or a quantity. The team can accept that one ending instead.
  */
 import { columnsBetween, type Effect, isOutside, pairsOf, tablesOf } from '../model/index.ts';
-import { hasBalance, namesMoney, namesOutcome, namesPurchase, namesRemark } from '../policy/index.ts';
+import { hasRole, isOutcome, isRemark, mayBeOfMoney } from '../roles/index.ts';
+import { holdsMoney } from './compensation.ts';
 import { formsOn, type Path } from './path.ts';
 
 /** What matters here of an `OddRead`. */
@@ -27,14 +28,15 @@ export function ignorableIn(rows: Rows, path: Path, isWritten: (table: string) =
 }
 
 export const isIgnorableRead = ({ is, fields }: Read): boolean =>
-  is === 'other' && !fields.some(({ field }) => namesOutcome(field));
+  is === 'other' && !fields.some(({ field }) => isOutcome({}, field));
 
 function mayHarm(effect: Effect): boolean {
-  const { table, kind, is, cells } = effect;
-  if (isOutside(effect) || namesMoney(table) || namesPurchase(table) || hasBalance(effect)) return true;
+  const { kind, is, cells } = effect;
+  if (isOutside(effect) || holdsMoney(effect) || mayBeOfMoney(effect) || hasRole(effect, 'purchase')) return true;
   // A log only grows, and its new rows may well have a status.
-  if (kind !== 'cache') return is !== 'added' && (cells.size === 0 || ![...cells.keys()].every(namesRemark));
-  return [...cells.keys()].some((column) => column !== 'value' && namesOutcome(column));
+  if (kind !== 'cache')
+    return is !== 'added' && (cells.size === 0 || ![...cells.keys()].every((one) => isRemark(effect, one)));
+  return [...cells.keys()].some((column) => column !== 'value' && isOutcome(effect, column));
 }
 
 /** The columns in which a row differs from its fault-free form, if all are remarks that no fault-free run writes. */
@@ -46,7 +48,9 @@ function remarksIn({ unfamiliar, missing }: Rows, path: Path): readonly string[]
     const forms = [usual, ...formsOn(path).filter(({ table }) => table === effect.table)];
     const columns = columnsBetween(effect, usual);
     const areNew = columns.every((column) => !forms.some(({ cells }) => cells.has(column)));
-    return areNew && columns.every(namesRemark) ? columns.map((column) => `${effect.table}.${column}`) : [];
+    return areNew && columns.every((one) => isRemark(effect, one))
+      ? columns.map((column) => `${effect.table}.${column}`)
+      : [];
   });
   return [...new Set(names)];
 }

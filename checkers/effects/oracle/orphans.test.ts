@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { type Ending, keepsMoney } from '../../../core/evidence/exploration.ts';
 import { lineOf } from '../model/index.ts';
 import { Oracle } from './assess.ts';
 import type { Observation } from './finding.ts';
@@ -23,11 +22,10 @@ describe('a charge whose response was lost', () => {
   const unheard = [{ table: 'charges', rows: 1 }];
   const failed = { ...charged, order: 'orders status=failed' };
 
-  it('is orphaned if its order is only marked as failed, and no report offers to accept that', () => {
+  it('is orphaned if its order is only marked as failed', () => {
     const finding = judged(saga, failed, { unheard });
     expect(finding).toMatchObject({ kind: 'orphaned', fix: 'compensation', harmed: { table: 'charges', stays: true } });
     expect(finding?.summary).toMatch(/^charges .*stays, although its purchase is stored as orders status=failed/);
-    expect(keepsMoney(finding as unknown as Ending)).toBe(true);
   });
 
   it.each([
@@ -43,7 +41,7 @@ describe('a purchase that a later step has given up', () => {
 
   it('leaves its charge orphaned, unless that is refunded', () => {
     expect(judged(saga, { ...charged, order })).toMatchObject({ kind: 'orphaned', harmed: { table: 'charges' } });
-    expect(judged(saga, { ...charged, order, refund })?.kind).toBe('review');
+    expect(judged(saga, { ...charged, order, refund })?.isUndone).toBe(true);
   });
 
   it('has taken no money if its payment was only noted', () => {
@@ -84,11 +82,13 @@ describe('a job that its queue has given up', () => {
   );
 });
 
-it('names a reservation that stays although the order was refunded, and leaves it to review', () => {
-  const state = { ...reserved, refund, order: 'orders status=refunded' };
-  const finding = judged(saga, state, { unheard: [{ table: 'reservations', rows: 1 }] });
-  expect(finding).toMatchObject({ kind: 'review', harmed: { table: 'reservations', stays: true } });
-  expect(judged(saga, state)?.harmed?.stays).toBeUndefined();
+it('names any other row that stays although the order was refunded, and leaves it to review', () => {
+  const noted = { ...charged, note: 'wishes text=a' };
+  const path = [placed, charged, noted, { ...noted, order: 'orders status=confirmed' }];
+  const state = { ...noted, refund, order: 'orders status=refunded' };
+  const finding = judged(path, state, { unheard: [{ table: 'wishes', rows: 1 }] });
+  expect(finding).toMatchObject({ kind: 'review', harmed: { table: 'wishes', stays: true } });
+  expect(judged(path, state)?.harmed?.stays).toBeUndefined();
 });
 
 it.each(['payment_authorizations', 'payment_intents', 'credit_checks'])('takes a row in %s for no money', (table) => {
@@ -144,10 +144,10 @@ describe('work that has failed', () => {
   const job = 'jobs status=failed';
 
   it.each([
-    ['a hold that is still open', { ...held, job }, 'holds'],
-    ['a number that has not moved back', { ...held, job, hold: 'holds status=released' }, 'accounts'],
-  ])('has kept %s', (_, state, table) =>
-    expect(judged(path, state)).toMatchObject({ kind: 'review', fix: 'compensation', harmed: { table, stays: true } }),
+    ['a hold that is still open', { ...held, job }, 'review', 'holds'],
+    ['a number that has not moved back', { ...held, job, hold: 'holds status=released' }, 'orphaned', 'accounts'],
+  ])('has kept %s', (_, state, kind, table) =>
+    expect(judged(path, state)).toMatchObject({ kind, fix: 'compensation', harmed: { table, stays: true } }),
   );
 
   it('has kept nothing if all is given back', () =>

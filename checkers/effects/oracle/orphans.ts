@@ -3,23 +3,15 @@
  * is no compensation: it takes nothing back.
  */
 import { areAlike, countOf, type Effect, isDifference, isWaiting, stepInWords } from '../model/index.ts';
+import { hasRole, isMoney } from '../roles/index.ts';
 import { briefLineOf } from './brief.ts';
-import { mayRepay } from './compensation.ts';
+import { mayReturnMoney } from './compensation.ts';
 import type { FailureFacts, Found, Violation } from './facts.ts';
-import { isRefusal } from './failure-rules.ts';
-import {
-  amountsOf,
-  isFailedPurchase,
-  isLastingRecord,
-  isMovement,
-  isOnlyPurchase,
-  isPayment,
-  saysRepaid,
-} from './money-rows.ts';
-import { isMainWork, isStoredAsFailed, takesMoney } from './payments.ts';
+import { isRefusal } from './losses.ts';
+import { amountsOf, isLastingRecord, isMainWork, isPayment, isRefund, isStoredAsFailed } from './money.ts';
 
 export function orphanedMoney(facts: FailureFacts): Found {
-  return [...keptPayments(facts), ...unreversedEntries(facts)];
+  return [...keptPayments(facts), ...unreversedEntries(facts)].map((one) => ({ ...one, harm: 'money' }));
 }
 
 /**
@@ -32,7 +24,7 @@ export function isOnlyDeadLetter(facts: FailureFacts): boolean {
   // It doesn't explain a read that fails, or what the customer's second try has met.
   if (again !== undefined || oddReads.some(({ is }) => is === 'failing')) return false;
   const isOfQueue = (one: Effect): boolean => isWaiting(one) || deadLetters.includes(one.table);
-  return unfamiliar.every(isOfQueue) && !effects.some((one) => takesMoney(one) || isPayment(one));
+  return unfamiliar.every(isOfQueue) && !effects.some(isPayment);
 }
 
 export function orphanedEffects(facts: FailureFacts): Found {
@@ -80,15 +72,17 @@ function keptPayments(facts: FailureFacts): readonly Violation[] {
   const { effects, unfamiliar, missing, usualCount } = facts;
   const why = declaredFailureIn(facts);
   // While a part of the payment is missing, a row may only note that it is due.
-  const isPaid = unfamiliar.some(isFailedPurchase) && !missing.some((one) => takesMoney(one) || isMovement(one));
+  const isPaid = failedPurchaseIn(facts) !== undefined && !missing.some(isMoney);
   const made = isPaid
     ? effects.filter((one) => one.kind === 'rows' && isLastingRecord(one) && usualCount(one) > 0)
     : [];
   const payment = [...unheardRowsIn(facts), ...made].find(isPayment);
   if (why === undefined || payment === undefined) return [];
   // A refund may look like one that the journey has without faults.
-  const repayments = effects.filter(saysRepaid);
-  const mayCompensate = [...repayments, ...unfamiliar.filter(mayRepay)].filter((one) => !isStoredAsFailed(one));
+  const repayments = effects.filter(isRefund);
+  const mayCompensate = [...repayments, ...unfamiliar.filter((one) => mayReturnMoney(one, payment))].filter(
+    (one) => !isStoredAsFailed(one),
+  );
   return [{ ...orphan(payment, why), mayCompensate }];
 }
 
@@ -99,10 +93,17 @@ const unheardRowsIn = ({ unheard = [], effects, usualCount }: FailureFacts): rea
     return own.length < rows ? [] : (own.at(-1) ?? []);
   });
 
-function declaredFailureIn({ unfamiliar, missing, oddStep, steps }: FailureFacts): string | undefined {
+/** A payment may be the purchase, unless its row is only one more attempt. */
+const failedPurchaseIn = ({ unfamiliar, missing }: FailureFacts): Effect | undefined =>
+  unfamiliar
+    .filter(isStoredAsFailed)
+    .find((row) => hasRole(row, 'purchase') || (hasRole(row, 'money') && missing.some((one) => areAlike(one, row))));
+
+function declaredFailureIn(facts: FailureFacts): string | undefined {
+  const { missing, oddStep, steps } = facts;
   // A failed attempt may stay on record beside the one that has succeeded.
   if (!missing.some(isMainWork)) return undefined;
-  const row = unfamiliar.find(isFailedPurchase);
+  const row = failedPurchaseIn(facts);
   if (row !== undefined) return `its purchase is stored as ${briefLineOf(row)}`;
   // A journey that goes on may have tried again.
   const isLastWord = oddStep !== undefined && isRefusal(oddStep) && stepInWords(oddStep) === steps.at(-1);
@@ -129,8 +130,8 @@ const ofFailedStep = ({ sinceOddStep, ofOddStep = sinceOddStep, usualCount }: Fa
 function reversalIn({ unfamiliar, effects }: FailureFacts): Effect | undefined {
   const usual = effects.filter((one) => countOf(one, unfamiliar) === 0);
   const takesBack = (row: Effect, paid: Effect): boolean =>
-    saysRepaid(row)
+    isRefund(row)
       ? haveSameSize(amountsOf(row), amountsOf(paid))
       : row.table === paid.table && amountsOf(row).some((amount) => amountsOf(paid).includes(-amount));
-  return unfamiliar.find((row) => !isOnlyPurchase(row) && usual.some((paid) => takesBack(row, paid)));
+  return unfamiliar.find((row) => !hasRole(row, 'purchase') && usual.some((paid) => takesBack(row, paid)));
 }

@@ -1,9 +1,9 @@
 /** Finds a payment that stands while the system has given up its work, or waits for a customer who has gone. */
 import { type Effect, stepInWords, tablesOf } from '../model/index.ts';
 import { briefLineOf } from './brief.ts';
-import { compensationIn, mayRepay } from './compensation.ts';
+import { compensationIn, mayReturnMoney } from './compensation.ts';
 import type { FailureFacts, Found } from './facts.ts';
-import { isAtProviderOf, isStoredAsFailed, isWork, paymentsAmong, takesMoney } from './payments.ts';
+import { isAtProviderOf, isStoredAsFailed, isWork, paymentsAmong, takesMoney } from './money.ts';
 import { differenceIn, listed } from './summary.ts';
 
 export function paidForNothing(facts: FailureFacts): Found {
@@ -19,7 +19,9 @@ export function paidForNothing(facts: FailureFacts): Found {
     why !== undefined && {
       summary: `${listed(tablesOf(payments))} took effect and is not returned, but ${why}`,
       effects: payments,
-      mayCompensate: compensationIn(facts).filter((one) => isAtProvider(one) || mayRepay(one)),
+      mayCompensate: compensationIn(facts).filter(
+        (one) => isAtProvider(one) || mayReturnMoney(one, payments[0] as Effect),
+      ),
     }
   );
 }

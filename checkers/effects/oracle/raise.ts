@@ -2,7 +2,7 @@
  * What odd reads make of an ending. They can raise a finding, and never lower one: an orphaned basket and a doubled
  * post look alike from outside.
  */
-import { breaksPromise } from '../../../core/evidence/exploration.ts';
+import { breaksPromise, isCompensated } from '../../../core/evidence/exploration.ts';
 import { type Effect, isNewRecord, isWaiting, lineOf } from '../model/index.ts';
 import type { Comparison } from './compare.ts';
 import type { JudgedEnding } from './finding.ts';
@@ -21,9 +21,9 @@ export function raisedBy(
   mayBeBehind: boolean,
   judgeWith: (facts: { oddReads: readonly OddRead[] }, comparison: Comparison) => JudgedEnding | undefined,
 ): JudgedEnding | undefined {
-  if (ofStores !== undefined && (ofStores.ruling !== undefined || breaksPromise(ofStores)))
-    return withMentionOf(odd, ofStores);
-  const harmful = odd.filter((read) => isHarmful(read, comparison, mayBeBehind));
+  const isRuled = ofStores?.ruling !== undefined && !isCompensated(ofStores);
+  if (ofStores !== undefined && (isRuled || breaksPromise(ofStores))) return withMentionOf(odd, ofStores);
+  const harmful = odd.filter((read) => isHarmful(read, comparison, mayBeBehind || ofStores?.isUndone === true));
   const others = ofStores === undefined ? odd.map((read): OddRead => ({ ...read, is: 'other' })) : [];
   const reads = harmful.length > 0 ? harmful : others;
   const raised = reads.length === 0 ? undefined : judgeWith({ oddReads: reads }, withReads(comparison, reads));

@@ -5,9 +5,9 @@
 import { answerInWords, isAmong, isBlob, tablesOf } from '../model/index.ts';
 import { compensationIn } from './compensation.ts';
 import type { FailureFacts, Found, SecondTry, SecondTryFacts, Violation } from './facts.ts';
-import { doubledRows, doubledSteps } from './failure-rules.ts';
-import { takesMoney } from './payments.ts';
+import { takesMoney } from './money.ts';
 import { lacking, listed, worstFirst } from './summary.ts';
+import { doubledRows, doubledSteps } from './surplus.ts';
 
 export const doublesIn = (facts: FailureFacts): readonly Violation[] =>
   [...doubledRows(facts), ...doubledSteps(facts)].filter(({ effects = [] }) =>

@@ -11,7 +11,7 @@ import type { Baseline } from './compare.ts';
 import type { JudgedEnding, Observation } from './finding.ts';
 import { sideWorkIn } from './unawaited.ts';
 
-interface StoredEffect extends Omit<Effect, 'cells'> {
+interface StoredEffect extends Omit<Effect, 'cells' | 'roles'> {
   readonly text: string;
 }
 
@@ -28,7 +28,7 @@ export type Stored<Data> = WithRows<Data, StoredEffect, string>;
 
 const storeEffects = (effects: readonly Effect[]): readonly StoredEffect[] =>
   effects.map((effect) => {
-    const { cells: _, ...rest } = effect;
+    const { cells: _, roles: __, ...rest } = effect;
     return { ...rest, text: lineOf(effect) };
   });
 

@@ -1,7 +1,7 @@
 /** Says in a clause how an ending differs. The worst harm comes first, and a long list is cut short. */
 import { harms } from '../../../core/evidence/exploration.ts';
 import { areAlike, columnsBetween, type Effect, isNewRecord, isOutside, tablesOf } from '../model/index.ts';
-import { isAtPaymentProvider, namesMoney, namesQuery } from '../policy/index.ts';
+import { isMoney, matters } from '../roles/index.ts';
 import type { Differences } from './compare.ts';
 
 const namesMax = 3;
@@ -9,18 +9,21 @@ const namesMax = 3;
 export const times = (count: number): string => ['never', 'once', 'twice'][count] ?? `${count} times`;
 
 /** Its place among `harms`. */
-export function harmOf(effect: Effect): number {
-  const { kind, table } = effect;
-  const isOfMoney = (kind !== 'mail' && namesMoney(table)) || (kind === 'call' && isAtPaymentProvider(table));
-  if (isOfMoney && !namesQuery(table)) return harms.indexOf('money');
-  return harms.indexOf(isOutside(effect) ? 'outside effect' : 'record');
+export const harmOf = (effect: Effect): number =>
+  harms.indexOf(isMoney(effect) ? 'money' : isOutside(effect) ? 'outside effect' : 'record');
+
+export const recordGravity = 2;
+
+/** Lower is worse. A second shipment is worse than the row of the outbox, or the email, that comes with it. */
+export function gravityOf(effect: Effect): number {
+  if (isMoney(effect)) return 0;
+  if (!(matters(effect) || effect.isUsed)) return recordGravity + 1;
+  return isOutside(effect) ? 1 : recordGravity;
 }
 
-export const isMoney = (effect: Effect): boolean => harms[harmOf(effect)] === 'money';
-
-/** Of two that move money, the outside effect comes first. */
+/** Of two that are as grave, the outside effect comes first. */
 export const worstFirst = (effects: readonly Effect[]): readonly Effect[] =>
-  effects.toSorted((a, b) => harmOf(a) - harmOf(b) || Number(isOutside(b)) - Number(isOutside(a)));
+  effects.toSorted((a, b) => gravityOf(a) - gravityOf(b) || Number(isOutside(b)) - Number(isOutside(a)));
 
 export function listed(names: readonly string[]): string {
   const more = names.length - namesMax;

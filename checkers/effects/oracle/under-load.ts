@@ -4,8 +4,8 @@ import { isRead } from '../../../core/evidence/steps.ts';
 import { areSameState, digestOf, parseLine, tablesOf } from '../model/index.ts';
 import type { Baseline } from './compare.ts';
 import { deviationOf } from './crowd-excuses.ts';
-import { isRefusal } from './failure-rules.ts';
 import type { Assessment, JudgedEnding, Observation } from './finding.ts';
+import { isRefusal } from './losses.ts';
 
 export function underLoad(assessed: Assessment, seen: Observation, { states }: Baseline): Assessment {
   const { finding } = assessed;

@@ -1,8 +1,9 @@
-/** From an observation to the facts that the rules are given. Suspected bookkeeping is set aside, as questions. */
+/** From an observation to the facts that the laws are given. Suspected bookkeeping is set aside, as questions. */
 
 import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
 import { type Effect, type Form, type IsLeftOut, isAmong, leavingOut, withoutPolls } from '../model/index.ts';
-import { countsTries, holdsRetries, namesLog, type Rulings, suspectsIn } from '../policy/index.ts';
+import type { Rulings } from '../policy/index.ts';
+import { countsTries, holdsRetries, isLog, suspectsIn } from '../roles/index.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
 import { danglingIn } from './dangling.ts';
 import { logsOfDeliveries } from './delivery-logs.ts';
@@ -23,7 +24,7 @@ export interface Standard {
   readonly tolerance?: Tolerance;
 }
 
-/** A comparison of everything, and one without the `names` of suspected bookkeeping, which the rules are given. */
+/** A comparison of everything, and one without the `names` of suspected bookkeeping, which the laws are given. */
 interface Weighed extends Pick<Assessment, 'suspects'> {
   readonly whole: Comparison;
   readonly judged: Comparison;
@@ -76,7 +77,7 @@ function suspectedNames(seen: Observation, whole: Differences, { baseline, rulin
   const logs = logsOfDeliveries(seen, finalState(baseline.states)).filter((name) => !rulings.isNamed(name));
   const ofReads = (seen.changedByReads ?? []).filter((name) => !rulings.isIgnored(name));
   // A table whose rows point at objects has records, also if it is called `versions`.
-  const pointing = danglingIn(whole).flatMap(({ table }) => (namesLog(table) ? [] : table));
+  const pointing = danglingIn(whole).flatMap(({ table }) => (isLog(table) ? [] : table));
   // One question about a table covers its columns.
   const isOfLog = (name: string): boolean => logs.some((table) => name.startsWith(`${table}.`));
   const all = [...suspectsIn([...seen.effects, ...baseline.states.flat()]), ...ofReads, ...logs];

@@ -1,10 +1,9 @@
 /**
- * Every guess that the oracle makes from a name. Traffic can't tell a log of attempts from a table of payments: both
- * get a row for each try. So a name may rank a finding, raise a question, or be a printed excuse. Rules can't import
- * this.
+ * Every list of words, and what a name may mean by it. The judge can't import this: it knows only the `roles/` that
+ * follow from it.
  */
 import { memoized } from '../../../core/util/memoized.ts';
-import { type Effect, isOutside } from '../model/index.ts';
+import type { Form, StateRole } from '../model/index.ts';
 
 /** Each word is a regular expression. */
 export const wordLists = {
@@ -25,6 +24,7 @@ export const wordLists = {
   amount: 'amounts? cents total',
   holding: 'balances? stock price quantity',
   funds: 'balance credit funds',
+  stock: 'stock inventory quantity qty seats left available remaining reserved',
   count: 'value count qty uses used seats points credits left available',
   status: 'state status',
   code: 'type kind code result outcome phase stage step level mode role priority flags?',
@@ -45,6 +45,11 @@ export const wordLists = {
     look lookups? token\\w* intents? sessions? rates? tax taxes`,
   purchase: `orders? bookings? purchases? payments? subscriptions? tickets? entitlements? memberships? enrol+ments?
     licen[cs]es? donations?`,
+  part: 'items? lines? address addresses details?',
+  hold: 'reservations? holds? allocations?',
+  shipment: 'shipments? deliveries delivery parcels? fulfil+ments? dispatch dispatches',
+  job: 'jobs? tasks? sagas? workflows?',
+  refund: 'refunds? revers\\w+',
   repayment: 'refund\\w* revers\\w+ vouchers? reconcil\\w+ review',
   // Responses
   failure: 'err errors? errno errcode fail failed failure declined denied rejected refused',
@@ -88,7 +93,7 @@ export function isSuspectedTable(table: string): boolean {
   return namesLog(table) || hasWord(words, 'counter') || /:id$|[/:]requests$/.test(table);
 }
 
-const namesCounter = (column: string): boolean =>
+export const namesCounter = (column: string): boolean =>
   hasWord(wordsOf(column).replace(/ request /, ' '), 'tries', 'counter', 'epoch');
 
 /** `locked_amount` is none. */
@@ -102,10 +107,6 @@ export const namesTrace = (name: string): boolean => hasWord(name, 'trace');
 /** Its rows only tell of other work, or are made again at the next sign-in. */
 export const namesNotice = (table: string): boolean => endsInWord(table.replace(/_keys?$/, ''), 'notice');
 
-/** A customer can do without a notification, and a second one does no harm. */
-export const matters = ({ kind, table }: Effect): boolean =>
-  kind !== 'mail' && !namesNotice(table) && !(kind === 'call' && namesQuery(table));
-
 /** Its rows are named like webhooks, or keep the request as it came. */
 export const namesDelivery = (table: string, columns: readonly string[]): boolean =>
   contains(table, 'delivery') || columns.some((column) => /^(?:raw_?)?(?:body|payload|headers)(?:\.|$)/i.test(column));
@@ -113,14 +114,16 @@ export const namesDelivery = (table: string, columns: readonly string[]): boolea
 export const namesValue = (column: string): boolean => hasWord(column, 'amount', 'holding');
 export const namesQuantity = (column: string): boolean => namesValue(column) || hasWord(column, 'count');
 export const namesAmount = (column: string): boolean => contains(column, 'amount');
+export const namesBalance = (column: string): boolean => contains(column, 'funds');
+export const namesStock = (column: string): boolean => hasWord(column, 'stock');
 export const namesNoTime = (column: string): boolean => contains(column, 'amount', 'holding');
 
 /** It has a balance, or has moved an amount in a row that was there before. */
-export const hasBalance = ({ is, cells }: Effect): boolean =>
+export const hasBalance = ({ is, cells }: Form): boolean =>
   [...cells.keys()].some((column) => contains(column, 'funds') || (is === 'changed' && contains(column, 'amount')));
 
 /** The account may be one that the journey has opened itself, and then its row is new. */
-export const isDebit = ({ table, cells }: Effect): boolean =>
+export const isDebit = ({ table, cells }: Form): boolean =>
   contains(table, 'account') && contains([...cells.keys()].join(), 'amount');
 
 /** A number there is a code, such as 2 for a payment that has failed. */
@@ -152,12 +155,27 @@ export const namesForeignKey = (column: string): boolean => /[^.]_id$|[a-z](?:Id
 export const namesMoney = (table: string): boolean => hasWord(withoutStore(table), 'money');
 export const namesPurchase = (table: string): boolean => endsInWord(table, 'purchase');
 export const namesRepayment = (line: string): boolean => hasWord(line, 'repayment');
-export const saysPaid = (line: string): boolean => /=paid\b/i.test(line);
-export const saysDeclined = (text: string): boolean => /declined|payment[-_ /]?failed/i.test(text);
+export const namesRefund = (name: string): boolean => hasWord(withoutStore(name), 'refund');
+export const namesPart = (table: string): boolean => endsInWord(table, 'part');
+export const namesHold = (table: string): boolean => endsInWord(table, 'hold');
+export const namesJob = (table: string): boolean => endsInWord(table, 'job');
+/** Unlike `webhook_deliveries`. */
+export const namesShipment = (table: string): boolean => endsInWord(table, 'shipment') && !hasWord(table, 'notice');
+export const namesDecline = (text: string): boolean => /declined|payment[-_ /]?failed/i.test(text);
 export const opensPaymentPage = (line: string): boolean => / \S*(?:redirect|success|callback)_?url=/i.test(line);
-export const saysFailed = ([column, value]: readonly [string, string]): boolean =>
-  /^(?:payment_?|order_?)?(?:state|status|result|outcome)$/i.test(column) &&
-  /^(?:payment[_-]?|card[_-]?)?(?:failed|failure|error|declined|denied|rejected|cancel+ed)$/i.test(value);
+
+/** It says how far the work of its whole row is, unlike `email_status`. */
+export const namesProgress = (column: string): boolean =>
+  /^(?:payment_?|order_?)?(?:state|status|result|outcome)$/i.test(column);
+
+const states: Readonly<Record<StateRole, RegExp>> = {
+  failed: /^(?:payment[_-]?|card[_-]?)?(?:failed|failure|error|declined|denied|rejected|cancel+ed)$/i,
+  undone: /^(?:refunded|reversed|void|voided|released|expired|aborted|compensated|rolled[_-]?back)$/i,
+  paid: /^paid$/i,
+};
+
+export const stateNamed = (value: string): StateRole | undefined =>
+  (Object.keys(states) as StateRole[]).find((state) => states[state].test(value));
 
 /** By the host of a stand-in's table. */
 export const isAtPaymentProvider = (table: string): boolean =>
@@ -178,31 +196,3 @@ export const reportsFailure = (field: string): boolean =>
   /=(?:false|0)$/.test(field)
     ? / (?:ok|success|successful|succeeded)(?: false)? $/.test(wordsOf(field))
     : hasWord(field, 'failure');
-
-/**
- * As `table` or `table.column`. Keys that expire are suspected whatever their names are. An outside effect is never
- * one, though a field of it may be. Nor is a job that waits, also if its queue is called `retry`.
- */
-export function suspectsIn(effects: readonly Effect[]): readonly string[] {
-  const names = effects.flatMap((effect) => {
-    const { table, cells, kind } = effect;
-    if (kind === 'cache' || (!isOutside(effect) && kind !== 'queue' && isSuspectedTable(table))) return table;
-    return [...cells.keys()].filter(isSuspectedColumn).map((column) => `${table}.${column}`);
-  });
-  const amounts = names.length === 0 ? [] : amountsIn(effects);
-  return [...new Set(names)].filter((name) => !amounts.includes(name));
-}
-
-/**
- * What one column loses, another gains: `next_discount=+25` beside `points=-25` is an amount, whatever its name
- * suggests. A counter may match by chance, and so may any step of 1.
- */
-function amountsIn(effects: readonly Effect[]): readonly string[] {
-  const moves = effects.flatMap(({ table, cells }) =>
-    [...cells].flatMap(([column, value]) =>
-      /^[+-](?!1$)[\d.]+$/.test(value) && !namesCounter(column) ? { table, column, by: value.slice(1) } : [],
-    ),
-  );
-  const ofRecords = new Set(moves.flatMap(({ column, by }) => (isSuspectedColumn(column) ? [] : by)));
-  return moves.flatMap(({ table, column, by }) => (ofRecords.has(by) ? `${table}.${column}` : []));
-}

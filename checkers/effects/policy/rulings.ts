@@ -1,8 +1,9 @@
 /** What people have ruled in the accept file, as the judge asks it, and the entry that would accept an ending. */
 import { stringify } from 'yaml';
 import { type Ending, endingKinds, type Policy } from '../../../core/evidence/exploration.ts';
+import type { Form, GivenRoles } from '../model/index.ts';
 
-export type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief' | 'isOfRace'> & {
+export type Ruled = Pick<Ending, 'journey' | 'told' | 'kind' | 'with' | 'without' | 'brief' | 'isOfRace' | 'seen'> & {
   readonly unmasked?: readonly string[] | undefined;
 };
 
@@ -16,6 +17,8 @@ export interface Rulings {
   readonly hasPolicies: boolean;
   /** Does an entry under `accept` or `reject` speak of this table, or of this `table.column`? */
   isNamed(name: string): boolean;
+  /** What `roles` says of the table of this row. */
+  rolesOf(row: Form): GivenRoles | undefined;
   /** Is this role a provider, whose writes are outside effects? */
   isOutside(role: string): boolean;
   /** Does the file speak of the requests of this server of S3 as calls, and not of its objects? */
@@ -37,8 +40,11 @@ export interface Rulings {
   unused(): readonly string[];
 }
 
-export const hiddenKindOf = ({ kind }: Ruled): Ruled['kind'] | undefined =>
-  endingKinds[kind].needsName ? kind : undefined;
+/** What an entry must name, since no row shows it. One that accepts missing rows must not accept a death unseen. */
+export function hiddenKindOf({ kind, seen = {} }: Pick<Ruled, 'kind' | 'seen'>): Ruled['kind'] | undefined {
+  const { died = [] } = seen as { readonly died?: readonly string[] };
+  return endingKinds[kind].needsName ? kind : died.length > 0 && kind !== 'doubled' ? 'died' : undefined;
+}
 
 export function entryFor(ending: Ruled, because: string): object {
   const listed = (lines: readonly string[]): string[] | undefined => (lines.length === 0 ? undefined : [...lines]);

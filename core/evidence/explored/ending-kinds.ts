@@ -13,7 +13,7 @@ export interface EndingTraits {
   readonly differsBySummary?: true;
 }
 
-/** `check` includes the built-in checkers. `checkers/effects/oracle/rules.ts` has the rules that find them. */
+/** `check` includes the built-in checkers. `checkers/effects/oracle/laws.ts` and `open.ts` find them. */
 const kinds = {
   doubled: { breaksPromise: true },
   lost: { breaksPromise: true, isAbsence: true },

@@ -32,6 +32,8 @@ export interface Ending {
   readonly kind: EndingKind;
   /** It differs only because the journey went on after a step that failed without any effect. */
   readonly wentOn?: true;
+  /** Its work has failed, and is wholly undone. Reports call it compensated. */
+  readonly isUndone?: true;
   /** What is wrong, as a clause: `payments kind=capture is there twice instead of once`. */
   readonly summary: string;
   readonly told: 'success' | 'no answer' | 'another answer';
@@ -64,7 +66,7 @@ export interface Ending {
   readonly declinedCharge?: string;
   /** Absent: its state is as expected. */
   readonly harmed?: Harmed;
-  /** The usual one for the rule that names it. Absent: no rule does. */
+  /** The usual one for the way in which it differs. */
   readonly fix?: FixName;
   /** The guesses by which it is only to review, and the kind that it would have without them. */
   readonly excuses?: readonly { readonly id: string; readonly kind: EndingKind; readonly because: string }[];
@@ -126,9 +128,17 @@ export const breaksPromise = ({ kind }: Pick<Ending, 'kind'>): boolean => ending
 export const isAbsence = ({ kind, isOfRace }: Pick<Ending, 'kind' | 'isOfRace'>): boolean =>
   endingKinds[kind].isAbsence === true && isOfRace !== true;
 
-/** Money has moved, and its work was given up. No report offers to accept that. */
+/** Something was paid or held, and its work was given up. Not even a review offers to accept that. */
 export const keepsMoney = ({ kind, declinedCharge }: Ending): boolean =>
   declinedCharge !== undefined || kind === 'orphaned' || kind === 'paid for nothing';
+
+/** A report may offer the entry that accepts it. It doesn't for a broken promise, or for money that stays. */
+export const mayBeRight = (ending: Pick<Ending, 'kind' | 'declinedCharge'>): boolean =>
+  !breaksPromise(ending) && ending.declinedCharge === undefined;
+
+/** It passes by itself, and not by an entry of the accept file. */
+export const isCompensated = ({ isUndone, ruling }: Pick<Ending, 'isUndone' | 'ruling'>): boolean =>
+  isUndone === true && ruling?.isByPolicy === true;
 
 /** Nothing is invalid on first sight. */
 export function verdictOfEnding(ending: Ending): Verdict {

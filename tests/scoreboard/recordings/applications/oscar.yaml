@@ -1,6 +1,6 @@
 source: django-oscar 4.2.1 (BSD-3-Clause), in a small shop of ours
 labels:
-  "43e0c8":
+  a26927:
     is: real
     why: >-
       The stock is checked before the order is placed, with no lock, so the last item is sold twice. Confirmed without

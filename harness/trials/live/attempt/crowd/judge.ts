@@ -116,7 +116,10 @@ export class CrowdJudge {
         .reverse(),
     );
     const [best = assert.fail('a customer has an answer')] = all.toSorted((a, b) => gravityOf(a) - gravityOf(b));
-    const choice = { ...best, states: all.flatMap(({ at, finding }) => (finding === undefined ? at : [])) };
+    const choice = {
+      ...best,
+      states: all.flatMap(({ at, finding }) => (finding === undefined || finding.isUndone ? at : [])),
+    };
     this.#choices.set(key, choice);
     return choice;
   }

@@ -1,5 +1,5 @@
 /**
- * What the rules look for after a race. The promise is serializability: steps that overlap end as they would in series.
+ * What the laws look for after a race. The promise is serializability: steps that overlap end as they would in series.
  */
 
 import assert from 'node:assert';
@@ -20,7 +20,7 @@ import {
 } from '../model/index.ts';
 import { briefLineOf } from './brief.ts';
 import { inOtherState } from './compensation.ts';
-import { type Found, type RaceFacts, type Violation, withCheck } from './facts.ts';
+import { type Facts, type Found, type RaceFacts, type Violation, withCheck } from './facts.ts';
 import { onlyLacksColumns } from './path.ts';
 import {
   type Answers,
@@ -81,7 +81,15 @@ export function credentialUsedTwice({ race, isSpentTwice }: RaceFacts): Found {
   return `a credential works twice: both were told ${lastAnswer(race.told[0])}; one after the other, the second is told ${second}`;
 }
 
-export const surplusRows = (facts: RaceFacts): Found =>
+export const sameNumbers = ({ sameNumbers: names = [] }: Facts): Found =>
+  names.length > 0 &&
+  names.map((name) => ({
+    summary: `two customers have got the same ${name}; one after the other, each gets its own`,
+    columns: [name],
+    isFinal: true,
+  }));
+
+export const surplusRows = (facts: RaceFacts): readonly Violation[] =>
   worstFirst(surplusOf(facts)).map((row) => {
     const count = times(countIn(facts.effects, row.table));
     const most = times(mostIn(facts.race.orders, row.table));
@@ -148,7 +156,7 @@ function rowsTakenByBoth(facts: RaceFacts): readonly Violation[] {
 }
 
 /** A number has made the steps of both actors, of which every order makes only one. */
-export function stepsOfBoth(facts: RaceFacts): Found {
+export function stepsOfBoth(facts: RaceFacts): readonly Violation[] {
   const { extra, missing, race } = facts;
   return [...pairsOf(extra, missing)].flatMap(([at, to]) => {
     const [row, usual] = [extra[at], missing[to]] as [Effect, Effect];

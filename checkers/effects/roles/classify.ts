@@ -1,0 +1,71 @@
+/** Gives rows the roles that their names don't show: those of the accept file, and those that their path shows. */
+import {
+  type ColumnRole,
+  columnsBetween,
+  type Effect,
+  type Form,
+  type GivenRoles,
+  type RowRole,
+} from '../model/index.ts';
+import type { Rulings } from '../policy/index.ts';
+import { hasColumn, roleOfColumn } from './columns.ts';
+import { hasRole, roleOf } from './rows.ts';
+
+export type WithRoles = <One extends Form>(rows: readonly One[]) => readonly One[];
+
+interface Usual {
+  readonly states: readonly (readonly Effect[])[];
+  readonly path: readonly { readonly forms: readonly Form[] }[];
+}
+
+export function classify({ states, path }: Usual, { rolesOf }: Pick<Rulings, 'rolesOf'>): WithRoles {
+  const learned = new Map<string, GivenRoles>();
+  const withRoles: WithRoles = (rows) =>
+    rows.map((row) => {
+      const [own, given] = [learned.get(row.table), rolesOf(row)];
+      if (own === undefined && given === undefined && row.roles === undefined) return row;
+      const columns = new Map([...(own?.columns ?? []), ...(given?.columns ?? [])]);
+      return { ...row, roles: { ...own, ...given, columns } };
+    });
+  const records = withRoles(states.flat()).filter(({ kind, is }) => kind === 'rows' && is === 'added');
+  const rows = path.flatMap(({ forms }) => {
+    const record = records.find(({ table }) => table === forms[0]?.table);
+    return record === undefined ? [] : { record, state: stateIn(withRoles(forms)) };
+  });
+  for (const { record, state } of rows)
+    if (state !== undefined) learned.set(record.table, { columns: new Map<string, ColumnRole>([[state, 'state']]) });
+
+  // The first row that a customer causes and that has a state is what the customer has come for.
+  const stateful = rows.flatMap(({ record, state }) =>
+    state !== undefined || hasColumn(record, 'state') ? record : [],
+  );
+  const purchase = stateful.find((row) => hasRole(row, 'record')) ?? stateful.find((row) => hasRole(row, 'hold'));
+  if (purchase !== undefined && !records.some((row) => hasRole(row, 'purchase')))
+    learned.set(purchase.table, { ...learned.get(purchase.table), row: 'purchase' });
+  return withRoles;
+}
+
+/** The one column that moves from word to word, if no column is a state by its name. */
+function stateIn(forms: readonly Form[]): string | undefined {
+  const [first, last] = [forms[0], forms.at(-1)];
+  if (first === undefined || last === undefined || hasColumn(last, 'state')) return undefined;
+  const isWord = (value = ''): boolean => /^(?!true$|false$)[\p{L}_-]+$/u.test(value);
+  const [column, other] = columnsBetween(first, last).filter(
+    (one) => isWord(first.cells.get(one)) && isWord(last.cells.get(one)) && roleOfColumn(last, one) !== 'bookkeeping',
+  );
+  return other === undefined ? column : undefined;
+}
+
+/** For the user to see: each table that a customer writes, with the columns whose roles can decide a verdict. */
+export function rolesIn(usual: Usual, rulings: Pick<Rulings, 'rolesOf'>): Record<string, RowRole | ColumnRole> {
+  const shown: readonly ColumnRole[] = ['amount', 'balance', 'stock', 'state', 'bookkeeping'];
+  const rows = classify(usual, rulings)(usual.states.toReversed().flat());
+  return Object.fromEntries(
+    [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, [first, ...others]]) => {
+      const row = first as Effect;
+      const columns = [row, ...others].flatMap(({ cells }) => [...cells.keys()]);
+      const ofColumns = columns.map((column) => [`${table}.${column}`, roleOfColumn(row, column)] as const);
+      return [[table, roleOf(row)] as const, ...ofColumns.filter(([, role]) => shown.includes(role))];
+    }),
+  );
+}

@@ -1,0 +1,20 @@
+/**
+ * What each table and column is to a customer. This is all that the judge knows of names. The user sees these roles,
+ * and can correct one in the accept file.
+ */
+
+export { countsTries, holdsRetries, reportsDelay, reportsFailure, reportsSuccess } from '../policy/index.ts';
+export { isLog, isLogOfDeliveries, suspectsIn } from './bookkeeping.ts';
+export { classify, rolesIn, type WithRoles } from './classify.ts';
+export { belongsToOne, hasColumn, isOutcome, isRemark, placeInBrief, roleOfColumn } from './columns.ts';
+export {
+  hasRole,
+  isMoney,
+  matters,
+  mayBeOfMoney,
+  mayRepay,
+  mayTakeMoney,
+  roleOf,
+  saysDeclined,
+  stateOf,
+} from './rows.ts';
