@@ -195,7 +195,7 @@ module.exports = {
       to: { path: '^checkers/effects/policy/', dependencyTypesNot: ['type-only'] },
     },
     ...layered('checkers/effects', ['model', 'policy', 'roles', 'oracle'], ['^checkers/every-checker\\.ts$']),
-    ...layered('harness/learn', ['effects', 'sight', 'lines', 'instance', 'baseline', 'leases']),
+    ...layered('harness/learn', ['effects', 'invariants', 'sight', 'lines', 'instance', 'baseline', 'leases']),
     ...layered('harness/trials/live', ['record', 'attempt', 'tasks']),
     // `several/` makes whole runs, so it also imports the files beside these folders.
     ...testParts.map((part, at) => ({

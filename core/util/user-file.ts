@@ -6,7 +6,15 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from '
 import { decodeText } from './decode-text.ts';
 
 /** `docs/reference/limits.md` states these. */
-const kibMax = { startup: 128, yaml: 512, manifest: 1024, credentials: 16_384, code: 16_384, schedule: 16_384 };
+const kibMax = {
+  startup: 128,
+  yaml: 512,
+  sql: 512,
+  manifest: 1024,
+  credentials: 16_384,
+  code: 16_384,
+  schedule: 16_384,
+};
 
 export type FileKind = keyof typeof kibMax;
 

@@ -51,7 +51,13 @@ function shardOf({ config, report }: FinishedRun): Shard {
   const { target, targetOptions, bug, horizonMs, scale, shard, checkers, ages, acceptFile = '' } = config;
   const { command, workload, nemeses, isExploration, only, skip, changed, crashPoints, killStores } = config;
   const ofSystem = [path.basename(target), targetOptions, bug, horizonMs, scale];
-  const ofJudging = [checkers, ages, path.basename(acceptFile), config.compareLibraries];
+  const ofJudging = [
+    checkers,
+    ages,
+    path.basename(acceptFile),
+    config.compareLibraries,
+    path.basename(config.invariants ?? ''),
+  ];
   const ofTrials = [command, workload, nemeses, isExploration, only, skip, shard?.of, changed, crashPoints, killStores];
   return { shard, plan: [ofSystem, ofJudging, ofTrials], commit: judgedIn(report.evidence)?.commit };
 }

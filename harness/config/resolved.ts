@@ -44,6 +44,7 @@ export const resolvedConfigSchema = z
     /** File that lists accepted endings and ignored tables. Absent: the usual file. */
     acceptFile: name.exactOptional(),
     /** Paths that are read after each trial of the command, with spaces between them. */
+    invariants: name.exactOptional(),
     readBack: name.exactOptional(),
     /** The data of well-known job queues and web frameworks are compared like any others. */
     compareLibraries: z.literal(true).exactOptional(),

@@ -57,6 +57,7 @@ export {
   type Held,
   type Row,
   type RowToAge,
+  rowsMax,
   type Saved,
   type Snapshot,
   type StateReader,
@@ -65,7 +66,18 @@ export {
   type Table,
   together,
 } from './stores/state.ts';
-export { anyTime, dayMs, hourMs, isStep, isTypedTime, liesAhead, minuteMs, type Time, timeIn } from './stores/times.ts';
+export {
+  anyTime,
+  dayMs,
+  hourMs,
+  isStep,
+  isTypedTime,
+  liesAhead,
+  minuteMs,
+  type Time,
+  timeIn,
+  withoutType,
+} from './stores/times.ts';
 export type {
   DeploymentOptions,
   Membership,

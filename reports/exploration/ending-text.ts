@@ -46,6 +46,7 @@ export function endingBodyLines(ending: ShownEnding, style: TextStyle, hasStory:
     // A story begins with this.
     ...labelled('How', hasStory || schedule ? undefined : story?.gist, style),
     ...labelled('Told', toldOf(ending, isWhole), style),
+    ...snippetLines({ title: 'Its query returns', code: ending.brokenRows?.join('\n') ?? '' }, style),
     ...differenceLines(ending, style),
     ...(hasStory && told !== undefined ? ['', ...told.map((line) => `  ${line}`), ''] : []),
   ];

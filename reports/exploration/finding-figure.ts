@@ -62,6 +62,7 @@ function endingBody(ending: ShownEnding, acceptFile: string, isWorst: boolean): 
   const lines = differenceLines(ending, false);
   return html`${ending.place && html`<p class="small under"><span class="quiet">At:</span> <code>${ending.place}</code></p>`}
 ${told && html`<p class="small under"><span class="quiet">The customer of ${ending.journey} was told:</span> <code>${told}</code></p>`}
+${ending.brokenRows && html`<p class="small quiet">Its query returns:</p><pre class="difference">${ending.brokenRows.join('\n')}</pre>`}
 ${lines.length === 0 ? undefined : html`<p class="small quiet">${differenceTitle(ending)}:</p><pre class="difference">${lines}</pre>`}
 ${ending.brief && html`<details><summary>All rows, with all columns</summary><pre class="difference">${differenceLines(ending, true)}</pre></details>`}
 ${schedule && html`<details${isWorst ? html` open` : undefined}><summary>How it happened</summary>${scheduleFigure(schedule)}</details>`}

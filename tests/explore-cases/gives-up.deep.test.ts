@@ -9,10 +9,10 @@ import { atCharge, atRefund, givingUp, givingUpLate } from './support/gives-up.t
 import { patient } from './support/project.ts';
 
 describe.runIf(hasOwnNetworksAnd('psql'))('a caller that gives up', patient, () => {
-  it('has only its compensation to review if the refund keeps its key', async () => {
+  it('passes with its compensation if the refund keeps its key', async () => {
     const { code, stdout } = await givingUp('usual', atRefund);
-    expect(stdout).toMatch(/2 of 2 faults of the plan hit.*1 finding: 1 to review/);
-    expect(code, stdout).toBe(2);
+    expect(stdout).toMatch(/2 of 2 faults of the plan hit.*1 finding: 1 compensated/);
+    expect(code, stdout).toBe(0);
   });
 
   it.each([

@@ -10,9 +10,8 @@ import {
   stepInWords,
   tablesOf,
 } from '../model/index.ts';
-import { hasColumn, matters } from '../roles/index.ts';
+import { hasColumn, holdsMoney, matters } from '../roles/index.ts';
 import type { Baseline, Comparison } from './compare.ts';
-import { holdsMoney } from './compensation.ts';
 import { isDispensable } from './excuses.ts';
 import type { SecondTry, SecondTryFacts } from './facts.ts';
 import { type Assessment, findingOf, type JudgedEnding, type Observation } from './finding.ts';

@@ -4,7 +4,7 @@
  */
 
 import { areAlike, columnsBetween, type Effect, type Form, isWaiting } from '../model/index.ts';
-import { hasColumn, hasRole, isMoney, mayRepay, roleOfColumn } from '../roles/index.ts';
+import { hasRole, holdsMoney, mayRepay, roleOfColumn } from '../roles/index.ts';
 import type { FailureFacts, RaceFacts } from './facts.ts';
 import { amountsOf, hostOf, isStoredAsFailed } from './money.ts';
 import { quantityOf } from './overshoot.ts';
@@ -71,9 +71,6 @@ export function inOtherState({ extra, race }: RaceFacts): readonly Effect[] {
     isCode(row, column) && !usual.some((one) => areAlike(one, row) && one.cells.get(column) === row.cells.get(column));
   return extra.filter((row) => row.kind === 'rows' && [...row.cells.keys()].some((column) => isNovel(row, column)));
 }
-
-export const holdsMoney = (row: Effect): boolean =>
-  isMoney(row) || hasColumn(row, 'balance') || (row.is === 'changed' && hasColumn(row, 'amount'));
 
 /** A new row with the amount of the payment may be a refund, whatever it is called. */
 export function mayReturnMoney(row: Effect, payment: Effect): boolean {

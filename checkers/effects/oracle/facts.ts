@@ -9,8 +9,9 @@ import type { NearestOrders, RaceObservation } from './serial-orders.ts';
 
 /** What the state doesn't show. */
 export interface Circumstances {
-  /** What the journey's check says. */
+  /** What the journey's check says, or which invariant is broken, and by which rows. */
   readonly failedCheck?: string | undefined;
+  readonly brokenRows?: readonly string[] | undefined;
   /** Why the system never became quiet. */
   readonly busy?: Busy | undefined;
   /** What later customers without faults got, if that was not what the first ones got. */

@@ -54,7 +54,10 @@ export interface Observation extends Circumstances {
 export interface JudgedEnding
   extends EndingLines,
     Omit<Judgement, 'violation'>,
-    Pick<Ending, 'id' | 'journey' | 'ruling' | 'isOfRace' | 'isOfTakeover' | 'harmed' | 'declinedCharge'> {
+    Pick<
+      Ending,
+      'id' | 'journey' | 'ruling' | 'isOfRace' | 'isOfTakeover' | 'harmed' | 'declinedCharge' | 'brokenRows'
+    > {
   readonly hasFailedCheck: boolean;
   readonly brief: NonNullable<Ending['brief']>;
   readonly seen: Observation;
@@ -118,7 +121,7 @@ export function findingOf(
     ...compared,
     ignorable,
     ...judged,
-    ...defined({ harmed }),
+    ...defined({ harmed, brokenRows: seen.brokenRows }),
     ...(declinedCharge !== undefined && { declinedCharge, harm: 'money' as const }),
     id,
     journey,

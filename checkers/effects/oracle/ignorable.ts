@@ -3,8 +3,7 @@
  * with a doubled row, money, a state or a quantity. The team can accept that one ending instead.
  */
 import { columnsBetween, type Effect, isOutside, pairsOf, tablesOf } from '../model/index.ts';
-import { hasRole, isOutcome, isRemark, mayBeOfMoney } from '../roles/index.ts';
-import { holdsMoney } from './compensation.ts';
+import { hasRole, holdsMoney, isOutcome, isRemark, mayBeOfMoney } from '../roles/index.ts';
 import { formsOn, type Path } from './path.ts';
 
 /** What matters here of an `OddRead`. */

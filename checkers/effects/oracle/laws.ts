@@ -280,7 +280,8 @@ export const ownLaws: Law = {
     {
       kind: 'check',
       fix: 'one-transaction',
-      means: "The journey's `check` or `checkAll` fails.",
+      means:
+        "A query of [`invariants.sql`](../guides/invariants.md) returns a new row, or the journey's `check` or `checkAll` fails.",
       example: 'A check finds the invoice of another order.',
       always: ({ failedCheck }) => failedCheck,
     },

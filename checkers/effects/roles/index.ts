@@ -9,12 +9,12 @@ export { classify, rolesIn, type WithRoles } from './classify.ts';
 export { belongsToOne, hasColumn, isOutcome, isRemark, placeInBrief, roleOfColumn } from './columns.ts';
 export {
   hasRole,
+  holdsMoney,
   isMoney,
   matters,
   mayBeOfMoney,
   mayRepay,
   mayTakeMoney,
-  roleOf,
   saysDeclined,
   stateOf,
 } from './rows.ts';

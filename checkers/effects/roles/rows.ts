@@ -38,6 +38,10 @@ export const hasRole = (row: Row, ...roles: readonly RowRole[]): boolean => role
 
 export const isMoney = (row: Row): boolean => hasRole(row, 'money', 'refund', 'transfer');
 
+/** It is money, or has moved a balance or an amount. */
+export const holdsMoney = (row: Row): boolean =>
+  isMoney(row) || hasColumn(row, 'balance') || (row.is === 'changed' && hasColumn(row, 'amount'));
+
 /** A customer can do without a notice or a query, and a second one does no harm. */
 export const matters = (row: Row): boolean => !hasRole(row, 'notice', 'query');
 

@@ -56,6 +56,8 @@ export interface Ending {
     /** If work is stored as failed: the rows that are still as without faults. */
     readonly standing?: readonly string[];
   };
+  /** The first that a broken invariant returns. */
+  readonly brokenRows?: readonly string[];
   /** It is compared with the serial orders of a race, and not with a run without faults. */
   readonly isOfRace?: true;
   /** Its harm is a call of a stand-in or a mail, which can't be taken back. */

@@ -43,6 +43,7 @@ export const ofSystem = [
   'skip',
   'ageing',
   'compareLibraries',
+  'invariants',
   'readBack',
   'lanes',
   'since',
@@ -88,6 +89,8 @@ export interface CommandOptions {
   readonly ageing?: boolean;
   /** Compares all data of well-known job queues and web frameworks. */
   readonly compareLibraries?: boolean;
+  /** A file of queries that must return no row. Default: `invariants.sql` beside the compose file. */
+  readonly invariants?: string;
   /** For a command: further paths to GET after each trial, with spaces between them. They may have `$SEAMPROOF_ID`. */
   readonly readBack?: string;
   /** Whole copies of the system that run side by side. Default: as many as fill the cores. */

@@ -63,6 +63,13 @@ const systemFlags: readonly Omit<Flag, 'group'>[] = [
     defaultText: usualAcceptFile,
   },
   {
+    name: 'invariants',
+    kind: 'value',
+    placeholder: 'path',
+    description: 'File of SQL queries that must return no row after any trial',
+    defaultText: 'invariants.sql beside the compose file',
+  },
+  {
     name: 'read-back',
     kind: 'list',
     placeholder: 'path',

@@ -79,6 +79,7 @@ function journeyOptionsIn(args: Arguments): {
   command?: string[];
   test?: string[];
   acceptFile?: string;
+  invariants?: string;
   readBack?: string;
   compareLibraries?: true;
 } {
@@ -99,6 +100,8 @@ function journeyOptionsIn(args: Arguments): {
   const acceptFile = String(args['accept-file'] ?? usualAcceptFile);
   if (acceptFile !== usualAcceptFile && !existsSync(acceptFile))
     throw wrong('accept-file', acceptFile, 'a file that exists');
+  const invariants = args['invariants']?.toString();
+  if (invariants !== undefined && !existsSync(invariants)) throw wrong('invariants', invariants, 'a file that exists');
   const readBack = listOf(args['read-back']).join(' ') || undefined;
   if (readBack?.split(' ').some((one) => !one.startsWith('/')))
     throw wrong('read-back', readBack, "a path in single quotes, such as '/orders?key=$SEAMPROOF_ID'");
@@ -109,7 +112,7 @@ function journeyOptionsIn(args: Arguments): {
       advice: "in a journey, write: await t.readBack('/orders')",
     });
   return {
-    ...defined({ command, test, readBack }),
+    ...defined({ command, test, invariants, readBack }),
     ...(acceptFile !== usualAcceptFile && { acceptFile }),
     ...(args['compare-libraries'] === true && { compareLibraries: true }),
   };

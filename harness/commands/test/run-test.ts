@@ -58,6 +58,13 @@ export async function runTest(
       happened: '--shard splits the trials of a command or of journeys, but this workload has operations',
       advice: 'give each job a --nemesis of its own',
     });
+  if (config.invariants !== undefined && !hasCustomers)
+    throw new UsageError({
+      code: 'conflicting-settings',
+      happened:
+        '--invariants are checked after the trials of a command or of journeys, but this workload has operations',
+      advice: 'add a customer, as in -- sh order.sh',
+    });
   const share = hasCustomers
     ? await (await import('./parts/index.ts')).Share.open(prepared, wishes, io, stopping)
     : undefined;

@@ -98,6 +98,11 @@ export class ChangeLog<Owner> {
     return this.#first;
   }
 
+  /** From the last `close`, or the end of a fixture. */
+  get before(): Snapshot {
+    return this.#before;
+  }
+
   get latest(): Snapshot {
     return this.#latest;
   }
@@ -153,7 +158,10 @@ export class ChangeLog<Owner> {
   /** Its own ids have been replaced by their names, so any id in it is an earlier visit's. */
   ownerOf(change: Change): Owner | undefined {
     if (change.is !== 'added') return this.#rows.get(rowOf(change));
-    const text = [...change.cells.values()].join(' ');
+    return this.ownerOfText([...change.cells.values()].join(' '));
+  }
+
+  ownerOfText(text: string): Owner | undefined {
     return [...this.#ids].find(([id]) => text.includes(id))?.[1];
   }
 

@@ -26,7 +26,7 @@ export function withRelativePaths(config: ResolvedConfig, here = process.cwd()):
     const way = path.relative(here, file);
     return leadsUp(way) ? way : `./${way}`;
   };
-  const { target, use, schedule, acceptFile, runsDirectory, ssh } = config;
+  const { target, use, schedule, acceptFile, invariants, runsDirectory, ssh } = config;
   const ifGiven = (file: string | undefined): string | undefined => (file === undefined ? undefined : relative(file));
   return {
     ...config,
@@ -35,6 +35,7 @@ export function withRelativePaths(config: ResolvedConfig, here = process.cwd()):
     ...defined({
       use: use?.map(relative),
       acceptFile: ifGiven(acceptFile),
+      invariants: ifGiven(invariants),
       schedule: ifGiven(schedule),
       ssh: ssh && { ...ssh, ...defined({ key: ifGiven(ssh.key), knownHosts: ifGiven(ssh.knownHosts) }) },
     }),

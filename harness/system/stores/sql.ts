@@ -97,6 +97,7 @@ const isTime = ({ meaning }: Column): boolean => meaning === 'time' || meaning =
 export const shapeOf = (name: string, columns: readonly Column[]): Omit<Table, 'rows'> => ({
   name,
   kind: 'rows',
+  columns: columns.map((column) => column.name),
   ...(keysOf(columns).length === 0 && { isKeyless: true }),
 });
 

@@ -17,6 +17,8 @@ export interface Table {
   /** By primary key. Without one, by content and a number among equals. `pages.ts` has the ways to go through them. */
   readonly rows: Rows;
   readonly isKeyless?: true;
+  /** Absent: its store has no schema. */
+  readonly columns?: readonly string[];
 }
 
 /** By column: the time that the harness has left in a row, and how far it has set it back in all. */

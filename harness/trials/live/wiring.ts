@@ -10,7 +10,7 @@ import { Recorder, type RecorderOptions } from './record/index.ts';
 import { type ExplorerOptions, exploreLane, type Load, limitsOf, type Repeat } from './tasks/index.ts';
 
 export interface Wiring
-  extends Pick<InstancesOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons'>,
+  extends Pick<InstancesOptions, 'rulings' | 'source' | 'canReset' | 'start' | 'lessons' | 'invariants'>,
     Partial<Omit<RecorderOptions, 'nowMs'>> {
   readonly options: ExplorerOptions;
   /** Absent: it is an exploration. */
@@ -78,6 +78,7 @@ export function wireExploration({ options, horizonMs, commit, code, done = [], .
       if (!(error instanceof Halt)) throw error;
       recorder.doubt(error.message);
     } finally {
+      wiring.invariants?.close();
       recorder.add({ is: 'closed', notCompared: instances.notCompared });
     }
   }

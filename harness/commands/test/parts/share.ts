@@ -34,6 +34,7 @@ import {
 } from '../../../trials/index.ts';
 import { budgetIsUsedUp, deadlineMsOf } from '../budget/index.ts';
 import { endJournal, publishSoFar, withFindings } from '../findings/index.ts';
+import { invariantsOf } from './invariants.ts';
 import { joinLanes, logSoFar } from './lanes.ts';
 import { type Part, readLane } from './part.ts';
 import { Phases } from './phases.ts';
@@ -52,7 +53,7 @@ export interface Wishes extends Pick<ExploreOptions, 'lane' | 'claims'> {
 }
 
 type Known = Pick<Wiring['options'], 'change' | 'earlier' | 'rechecking'> &
-  Pick<Wiring, 'commit' | 'code'> & { readonly resumed?: Resumed };
+  Pick<Wiring, 'commit' | 'code' | 'invariants'> & { readonly resumed?: Resumed };
 
 /** The first lane needs the verdicts of the others before its own time is up. */
 const headStartMs = 5000;
@@ -87,7 +88,10 @@ export class Share {
     // A mistake in the known file would otherwise show only after the whole load.
     readKnown(knownFileOf(acceptFile));
     const rulings = readRulings(acceptFile, secrets);
-    const code = wishes.lane ? undefined : await digestOfCode([acceptFile, knownFileOf(acceptFile)]);
+    const { invariants, digest } = invariantsOf(prepared);
+    const ofFiles = wishes.lane ? undefined : await digestOfCode([acceptFile, knownFileOf(acceptFile)]);
+    // A trial that has passed says nothing of a query that was added since, whether git tracks it or not.
+    const code = digest === undefined ? ofFiles : `${ofFiles} ${digest}`;
     const resumed = wishes.resumed
       ? await readResumed(wishes.resumed, prepared, { rulings, acceptFile, code })
       : undefined;
@@ -97,6 +101,7 @@ export class Share {
       rechecking: recheck && { earlier: await readEarlier(recheck.run), ids: recheck.ids },
       resumed,
       code,
+      invariants,
       commit: await currentCommit(),
     });
     const { allowWrites, crashPoints, killStores, compareLibraries } = config;
@@ -174,13 +179,13 @@ export class Share {
     shaping: unknown,
     source: JourneySource,
     logOf: () => Log,
-  ): Pick<Wiring, 'lessons' | 'done' | 'proofs' | 'commit' | 'code'> & {
+  ): Pick<Wiring, 'lessons' | 'done' | 'proofs' | 'commit' | 'code' | 'invariants'> & {
     readonly options: Partial<Wiring['options']>;
   } {
     const { directory, signal, config } = this.run;
     const { options, others } = this;
     this.#shard = source.isOfShard ? undefined : options.shard;
-    const { resumed, commit, code, ...ofChange } = this.known;
+    const { resumed, commit, code, invariants, ...ofChange } = this.known;
     // The first runs show how many trials an exploration would have, which is a fair guess only for a whole plan.
     const isWhole = config.isAll && !config.only && !config.skip && !config.shard && !options.changed && !resumed;
     const lessons = lessonStoreOf({
@@ -192,7 +197,7 @@ export class Share {
     });
     const isReportDue = reportsDue();
     return {
-      ...defined({ commit, code, done: resumed?.done, proofs: resumed?.proofs }),
+      ...defined({ commit, code, invariants, done: resumed?.done, proofs: resumed?.proofs }),
       lessons: {
         ...lessons,
         // The first lane chooses the rate by its rehearsal, which so many other lanes would slow down.

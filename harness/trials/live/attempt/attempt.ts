@@ -14,6 +14,7 @@ import { watchForExamples } from './examples/index.ts';
 import { HeldWork } from './held/index.ts';
 import type { Injected } from './inject.ts';
 import type { Instances } from './instances.ts';
+import { stillBroken } from './invariants.ts';
 import { kindOf } from './kinds/index.ts';
 import type { AttemptKind } from './kinds/kind.ts';
 import { recordLate } from './late.ts';
@@ -131,5 +132,9 @@ async function conclude(context: AttemptContext, attempt: Attempt, kind: Attempt
   if (attempt.trial !== undefined || kind.mayEndNodes) await recordEnds(context, attempt.trial?.name);
   else await recordLateEnds(context);
   const hasCheckHeld = finding?.hasFailedCheck !== true && mistake === undefined;
-  if (kind.isCheckedAgain !== false && hasCheckHeld && visit.recheck) context.heldChecks.set(attempt, visit.recheck);
+  if (kind.isCheckedAgain === false || !hasCheckHeld || (visit.recheck ?? context.invariants) === undefined) return;
+  context.heldChecks.set(attempt, async () => {
+    const broken = await stillBroken(context, visit);
+    return broken ? { is: 'failed', message: broken.failedCheck } : ((await visit.recheck?.()) ?? { is: 'held' });
+  });
 }

@@ -45,7 +45,7 @@ export interface SecondNode {
 export interface InstancesOptions
   extends Pick<
     AttemptContext,
-    'rulings' | 'ages' | 'timeLeftMs' | 'outwaited' | 'usualDelays' | 'recorder' | 'source' | 'load'
+    'rulings' | 'ages' | 'timeLeftMs' | 'outwaited' | 'usualDelays' | 'recorder' | 'source' | 'load' | 'invariants'
   > {
   /** `number` counts from 1. */
   start(number: number, secondNode?: SecondNode): Promise<Instance>;

@@ -7,6 +7,7 @@ import { clients } from '../../../../nemesis/index.ts';
 import type { Visit } from '../../../customers/index.ts';
 import {
   aboutTables,
+  type Breakage,
   type Crash,
   failedCallsOf,
   keysThatStay,
@@ -18,17 +19,24 @@ import {
 import { isSentTwice, leaveSenderInDoubt, type PlannedFailure } from '../../../plan/index.ts';
 import { withoutErrorLogs } from './error-logs.ts';
 import type { Injected } from './inject.ts';
+import { brokenSince } from './invariants.ts';
 import { sameNumbersIn } from './races/numbers.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
 
 export interface Reading extends Pick<Outcome, 'changes' | 'late' | 'lateSuspects'> {
   readonly check: CheckOutcome | undefined;
+  readonly broken?: Breakage | undefined;
 }
 
 export async function read(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Reading> {
   const changed = await readChanges(context, attempt, visit);
   const isAsked = visit.mistake === undefined && ordersOf(context, attempt)?.hasCheck !== false;
-  return { ...changed, check: isAsked ? await context.instance.seams.without(() => visit.check?.()) : undefined };
+  const broken = isAsked ? await brokenSince(context, context.changeLog.before, visit.ids) : undefined;
+  return {
+    ...changed,
+    broken,
+    check: isAsked ? await context.instance.seams.without(() => visit.check?.()) : undefined,
+  };
 }
 
 export async function readChanges(
@@ -96,7 +104,7 @@ export function seenIn(
   context: AttemptContext,
   attempt: Attempt,
   { visit, played, overwritten, takeover, deadLetters, hasOutlastedPolls }: Injected,
-  { changes, check }: Reading,
+  { changes, check, broken }: Reading,
   busy: Busy | undefined,
 ): Observation {
   const { instance, rulings } = context;
@@ -130,6 +138,7 @@ export function seenIn(
     ...(takeover && context.load && { isOfTakeover: true }),
     ...(takeover?.hasOutwaitedPause && context.load && { hasOutwaitedPause: true }),
     failedCheck: check?.is === 'failed' ? check.message : undefined,
+    ...(check?.is !== 'failed' && broken),
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: [...rolesThat('died'), ...instance.lifeless],
     ...(instance.lifeless.length > 0 && { hasNoExit: true }),

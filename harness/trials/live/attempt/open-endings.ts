@@ -106,8 +106,8 @@ export class OpenEndings {
     return open !== undefined;
   }
 
-  /** By the last read of the stores. `failedCheck`: what the journey's check says now. */
-  judge(context: Context, number: number, failedCheck?: { readonly message: string | undefined }): Assessed {
+  /** By the last read of the stores. `check`: what the journey's check and the invariants say now. */
+  judge(context: Context, number: number, check?: Pick<Observation, 'failedCheck' | 'brokenRows'>): Assessed {
     const { changeLog, masks, oracle } = context;
     const { learned, outcome, fromMs, touched, topics } = this.#all.get(number) as Open;
     const { first, latest, noise } = changeLog;
@@ -123,7 +123,7 @@ export class OpenEndings {
     const { readBack: _, ...stored } = outcome.seen;
     const seen = {
       ...(touched.size === 0 ? outcome.seen : { ...stored, effects }),
-      ...(failedCheck && { failedCheck: failedCheck.message }),
+      ...check,
     };
     return { ...oracle.assess(seen), seen };
   }

@@ -12,6 +12,7 @@ import type { Subject } from '../../../../core/evidence/journeys.ts';
 import type { JourneySource, Visit } from '../../../customers/index.ts';
 import type {
   ChangeLog,
+  Invariants,
   LateChange,
   Learned,
   LearningContext,
@@ -128,6 +129,7 @@ export interface AttemptContext extends LearningContext {
   /** Of the races that are learned. */
   readonly orders: ReadonlyMap<Race, Orders>;
   readonly ages: boolean;
+  readonly invariants?: Invariants | undefined;
   /** Absent: it is an exploration. */
   readonly load: UnderLoad | undefined;
   /** Of `--budget`. */

@@ -1,4 +1,5 @@
 /** What comes before the first attempt: the system starts, the baselines are learned, and the trials are planned. */
+import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import {
@@ -39,6 +40,9 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   options.others?.started();
   const scope = scopeOf(lane, context, pace);
   await learn(lane, context, scope);
+  const { invariants, changeLog } = context;
+  await invariants?.requireKept(changeLog.first, changeLog.latest);
+  if (invariants) recorder.notice(counted`${invariants.count} invariant[s] [is|are] checked after each trial`);
   lane.planner.expectedMsOf = (trial) =>
     expectedMsOf(trial, instances.journeys.find(({ name }) => name === trial.journey) as Learned, pace);
   if (lane.load === undefined) plan(lane, context, scope);

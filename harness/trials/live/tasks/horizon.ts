@@ -1,9 +1,17 @@
 /** A trial ends once its state looks right. After the last one, this waits for what changes later. */
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { formatDuration } from '../../../config/index.ts';
+import type { Breakage } from '../../../learn/index.ts';
 import { lookPauseMs } from '../../../runs/index.ts';
-import { horizonMsIn, servedAfterFaultsMs, watchMsIn } from '../../verdict/index.ts';
-import { type AttemptContext, readLateChanges, recordLateEnds, seePeriod, type Task } from '../attempt/index.ts';
+import { entriesOf, horizonMsIn, servedAfterFaultsMs, standingIn, watchMsIn } from '../../verdict/index.ts';
+import {
+  type AttemptContext,
+  allBrokenSince,
+  readLateChanges,
+  recordLateEnds,
+  seePeriod,
+  type Task,
+} from '../attempt/index.ts';
 import { claimAfter } from '../record/index.ts';
 import { controlled } from './controls.ts';
 import type { Lane } from './lane.ts';
@@ -28,7 +36,9 @@ export async function* awaitHorizon(lane: Lane): Task {
   if (busy?.kind === 'node-down') recorder.doubt(`in the end, a service was down: ${busy.text}`, 'any trial');
   await readLateChanges(context);
   await recordLateEnds(context);
+  const broken = await allBrokenSince(context, context.changeLog.first);
   yield* checkAgain(lane, context);
+  for (const one of broken) doubtUnlessFound(lane, one);
   const [learned] = journeys;
   if (learned === undefined || !context.source.checksEverything) return;
   // Built-in checkers and `checkAll` look at every earlier trial too, also where no store can be read.
@@ -36,6 +46,15 @@ export async function* awaitHorizon(lane: Lane): Task {
   if (finding?.hasFailedCheck !== true) return;
   recorder.doubt(`a late change that no trial explains: ${finding.summary}`, 'any trial');
   yield 'reset';
+}
+
+/** A row may have come between two trials, or have no id that leads to one. */
+function doubtUnlessFound({ recorder }: Lane, { failedCheck, brokenRows: [row] }: Breakage): void {
+  const harms = entriesOf(recorder.log, 'crowded').flatMap((crowd) => crowd.harms);
+  const isFound = [...standingIn(recorder.log), ...harms].some(
+    ({ ending }) => Reflect.get(ending.seen ?? {}, 'failedCheck') === failedCheck,
+  );
+  if (!isFound) recorder.doubt(`in the end, ${failedCheck} by ${row}, which no trial explains`, 'any trial');
 }
 
 /** The wait itself may show a slower job, or that a period was guessed wrong. */

@@ -37,6 +37,7 @@ import {
   readLateChanges,
   recordLateEnds,
   seeTimers,
+  stillBroken,
   type Task,
   type TrialAttempt,
   watchKey,
@@ -184,9 +185,12 @@ function tellsOf({ recorder: { log } }: Lane, { attempt }: Standing, { finding, 
 
 async function judgedAgain(context: AttemptContext, outcome: Outcome): Promise<Outcome> {
   const check = await context.instance.seams.without(() => outcome.visit.check?.());
-  const failedCheck =
-    check && check.is !== 'error' ? { message: check.is === 'failed' ? check.message : undefined } : undefined;
-  return { ...outcome, ...context.openEndings.judge(context, outcome.number, failedCheck) };
+  const { failedCheck, brokenRows } = outcome.seen;
+  const broken = await stillBroken(context, outcome.visit, failedCheck);
+  const ofInvariants = broken ?? { failedCheck: undefined, brokenRows: undefined };
+  const now = check?.is === 'failed' ? { failedCheck: check.message, brokenRows: undefined } : ofInvariants;
+  const isUnknown = check?.is === 'error' && brokenRows === undefined;
+  return { ...outcome, ...context.openEndings.judge(context, outcome.number, isUnknown ? undefined : now) };
 }
 
 /** Ageing may bring a repair sooner. But a harm that only ageing has caused doesn't count. */

@@ -16,7 +16,7 @@ import {
 } from '../../../../../checkers/effects/index.ts';
 import { breaksPromise } from '../../../../../core/evidence/exploration.ts';
 import { defined } from '../../../../../core/util/defined.ts';
-import type { Learned } from '../../../../learn/index.ts';
+import type { Breakage, Learned } from '../../../../learn/index.ts';
 import { circumstancesOf } from '../look.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
 import type { CrowdCustomer } from './crowd.ts';
@@ -42,6 +42,7 @@ export interface CrowdLook {
 export interface Besides extends Pick<Observation, 'forgetful' | 'isHeld' | 'mayRepeatMail' | 'died' | 'crashed'> {
   readonly crowd: InCrowd;
   readonly leftOut: readonly string[];
+  readonly broken?: Breakage | undefined;
   of(customer: string): Pick<Observation, 'crowd' | 'failedCheck'>;
 }
 
@@ -59,7 +60,7 @@ export class CrowdJudge {
   }
 
   judge(observed: Observed, all: readonly CrowdCustomer[], besides: Besides): CrowdLook {
-    const { died = [], crashed = [], crowd, leftOut, of, ...ofFaults } = besides;
+    const { died = [], crashed = [], crowd, leftOut, broken, of, ...ofFaults } = besides;
     // A row without an owner can explain a loss, but no second row with one.
     const ownerless = (observed.crowd.ownerless ?? []).flatMap((table) => [`fewer ${table}`, `other ${table}`]);
     const seenOf = (learned: Learned, changes: readonly Change[] = [], own: InCrowd = {}): Observation => {
@@ -91,7 +92,12 @@ export class CrowdJudge {
     return {
       observed,
       customers,
-      ofAll: [...sums.flatMap(({ assessed }) => assessed ?? []), ...orphans, ...ended],
+      ofAll: [
+        ...sums.flatMap(({ assessed }) => assessed ?? []),
+        ...orphans,
+        ...ended,
+        ...(broken ? [this.#assess({ ...usualOf(), ...broken })] : []),
+      ],
       inexact: sums.map(({ name }) => name),
     };
   }

@@ -10,11 +10,12 @@ import {
 import { isAbsence, wouldBeInvalid } from '../../../../../core/evidence/exploration.ts';
 import { maxOf } from '../../../../../core/util/extremes.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
-import { ChangesSince, type Crash, rowOf } from '../../../../learn/index.ts';
+import { type Breakage, ChangesSince, type Crash, rowOf } from '../../../../learn/index.ts';
 import { lookPauseMs, noteAfterMs, patienceMsOf } from '../../../../runs/index.ts';
 import type { Snapshot } from '../../../../system/index.ts';
 import { hasSlowRepair, missesAgedRows, sortOf } from '../../../verdict/index.ts';
 import { claimsIn, type HeldWork, type InStores, jobsIn } from '../held/index.ts';
+import { brokenSince } from '../invariants.ts';
 import { seeTimers } from '../timers.ts';
 import type { Assessed, AttemptContext } from '../types.ts';
 import { waitingJobsIn } from '../waiting-jobs.ts';
@@ -54,6 +55,8 @@ export class CrowdSettling {
   readonly #held: HeldWork;
   #hasMoved = false;
   #isHeld = false;
+  readonly #before: Snapshot;
+  #broken: Breakage | undefined;
   /** The first absence that has stayed long enough to be more than a state on the way. */
   #passing: JudgedEnding | undefined;
   readonly #judge: CrowdJudge;
@@ -79,6 +82,7 @@ export class CrowdSettling {
     this.#crowd = crowd;
     this.#held = held;
     this.#judge = new CrowdJudge(context, crowding.observer);
+    this.#before = latest;
     this.#changes = new ChangesSince(latest);
     this.#earlierEnds = ends.length;
     this.#startedMs = (latest.atMs ?? Date.now()) - msOf(clock.now());
@@ -252,6 +256,7 @@ export class CrowdSettling {
   async #look(): Promise<CrowdLook> {
     const { changeLog, instance } = this.#context;
     await changeLog.read();
+    this.#broken = await brokenSince(this.#context, this.#before);
     for (const { key, check } of this.#crowd.customers) {
       if (check === undefined || (this.#checks.has(key) && this.#checks.get(key) === undefined)) continue;
       const outcome = await check();
@@ -283,6 +288,7 @@ export class CrowdSettling {
     const isTooLarge = snapshot.unread.some((one) => one.isTooLarge && !rulings.isIgnored(one.name));
     return this.#judge.judge(observed, customers, {
       leftOut: [...this.#crowding.varying],
+      broken: this.#broken,
       ...(this.#isHeld && { isHeld: true }),
       died: rolesThat('died'),
       crashed: rulings.forbidsCrashes ? rolesThat('crashed') : [],

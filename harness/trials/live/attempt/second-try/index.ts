@@ -16,7 +16,9 @@ import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { stepOfCopy } from '../../../../customers/index.ts';
+import type { Breakage } from '../../../../learn/index.ts';
 import { ageingOf } from '../ageing.ts';
+import { brokenSince } from '../invariants.ts';
 import { readChanges } from '../look.ts';
 import type { Attempt, AttemptContext, Outcome } from '../types.ts';
 import { isVoid, type Kept, type KeptRequests, namedBy } from './request.ts';
@@ -146,7 +148,8 @@ async function settled(retry: Retry, sent: Omit<SecondTry, 'effects'>): Promise<
     const now = { ...first, changes, late, endedMs: msOf(clock.now()) };
     const restless = { ...first.seen, busy: busy ?? (look.isOverdue ? settler.activity.ongoing : undefined) };
     if (busy !== undefined || look.isOverdue) return { ...now, ...oracle.assess(restless), seen: restless };
-    const outcome = judged(retry, now, { ...sent, effects: masks.effectsOf(changes) });
+    const broken = await brokenSince(retry.context, retry.context.changeLog.before, first.visit.ids);
+    const outcome = judged(retry, now, { ...sent, effects: masks.effectsOf(changes) }, broken);
     const isAccepted = sent.told.outcome === 'ok';
     const isFinal = outcome.course?.isComplete === true && sent.at === steps.length - 1;
     // What has been accepted may be done by a job, which the next trial must not be blamed for.
@@ -159,9 +162,9 @@ async function settled(retry: Retry, sent: Omit<SecondTry, 'effects'>): Promise<
   }
 }
 
-function judged({ context, first }: Retry, outcome: Outcome, secondTry: SecondTry): Outcome {
+function judged({ context, first }: Retry, outcome: Outcome, secondTry: SecondTry, broken?: Breakage): Outcome {
   const { oracle, instance } = context;
-  const seen = { ...first.seen, secondTry };
+  const seen = { ...first.seen, ...broken, secondTry };
   const { finding, course, suspects } = oracle.assess(seen);
   const isNews = finding !== undefined && finding.id !== first.finding?.id;
   const alone = first.subject.alone && { ...first.subject.alone, to: instance.system.clock.now() };
