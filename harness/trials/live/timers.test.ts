@@ -197,6 +197,12 @@ describe('a loss', () => {
     expect(verdict, summary).toBe('unknown');
   });
 
+  it('that comes once is not cleared by a later wait on a fresh copy', async () => {
+    const shop = { ...sweeping, sweepMs: 70_000, abandonedAfterMs: 3000, forgetsOrder: once() };
+    const { verdict, summary } = await run(shop, { ...plans.explore(), failFast: true });
+    expect(verdict, summary).toBe('unknown');
+  });
+
   it('that comes once in a storm is not taken for repaired', async () => {
     const { verdict, summary } = await run({ ...retrying, forgetsRetry: once() }, { ...plans.test(), only: ['storm'] });
     expect(verdict, summary).toBe('unknown');

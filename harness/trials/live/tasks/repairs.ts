@@ -166,6 +166,8 @@ async function waitTogether(
   const alone: Suspect[] = [];
   const waitedMs = recorder.nowMs - beganMs;
   for (const [suspect, all] of parked) {
+    // The first repetition was aged if the suspect was.
+    if (!isOpen(all[0]?.outcome.finding)) lane.unserved.afterRepair(context, suspect);
     const best = mostTelling(all);
     const { finding, number, beganMs: fromMs } = best.outcome;
     const isWrong = isOpen(finding) && (isAbsence(finding) || !wouldBeInvalid(finding));
@@ -203,7 +205,7 @@ function mostTelling(all: readonly Repetition[]): Repetition {
 
 /** Records what has become of a suspect whose repetition has had `waitedMs`. */
 async function conclude(lane: Lane, suspect: Standing, all: readonly Repetition[], waitedMs: number): Promise<void> {
-  const { recorder, instances, unserved } = lane;
+  const { recorder, unserved } = lane;
   const { attempt, outcome } = mostTelling(all);
   const { finding, number, repairedAfterMs, hasAged } = outcome;
   const watched = { ...attempt, mode: 'left alone' } as const;
@@ -215,12 +217,8 @@ async function conclude(lane: Lane, suspect: Standing, all: readonly Repetition[
     await recordEnding(lane, watched, outcome);
     return recorder.add({ is: 'checked', check: { is: 'confirmation', of: attemptIn(suspect) }, again: number });
   }
-  // The first repetition was aged if the suspect was.
-  const isOnlyUnaged = isOpen(all[0]?.outcome.finding);
-  if (!isOpen(finding)) recordRepair(lane, suspect, repairedAfterMs ?? 0, isOnlyUnaged);
-  // Only a shared wait shows that its rows can be told from those of others.
-  if (!isOpen(finding) && !isOnlyUnaged && attempt.isParked && unserved.isStillWaiting(await instances.open(), suspect))
-    return recordSeenOnce(lane, suspect, waitedMs);
+  if (!isOpen(finding)) recordRepair(lane, suspect, repairedAfterMs ?? 0, isOpen(all[0]?.outcome.finding));
+  if (!isOpen(finding) && unserved.isPassedOver(suspect)) return recordSeenOnce(lane, suspect, waitedMs);
   withdraw(lane, suspect);
   // The trial has broken a promise twice, and this is how that ends.
   await recordEnding(lane, watched, outcome, finding && wouldBeInvalid(finding) ? { isConfirmed: true } : {});

@@ -49,6 +49,8 @@ export class Unserved {
   readonly #crowds = new Map<number, LeftCrowd>();
   /** The attempts whose customers were still waiting after the timers, before a kill could serve them. */
   readonly #overdue = new Set<number>();
+  /** Those whose customers the system has left waiting, while it served their repetitions. */
+  readonly #passedOver = new Set<number>();
 
   /** A storm or a soak has itself waited for what would make the run invalid. */
   addCrowd(number: number, purpose: Fact<'crowded'>['purpose'], look: CrowdLook, judgeNow: () => CrowdLook): void {
@@ -69,9 +71,14 @@ export class Unserved {
     return own.length > 0 && own.every(({ isServed }) => isServed);
   }
 
-  /** Call it after the timers. `false` also if that can't be told. */
-  isStillWaiting(context: AttemptContext, suspect: Standing): boolean {
-    return this.#overdue.has(suspect.attempt) || lacksItsEffects(context, suspect);
+  /** Call it after a shared wait that has repaired its repetition, and so shows that its rows can be told apart. */
+  afterRepair(context: AttemptContext, suspect: Standing): void {
+    if (this.#overdue.has(suspect.attempt) || lacksItsEffects(context, suspect)) this.#passedOver.add(suspect.attempt);
+  }
+
+  /** `false` also if that can't be told. */
+  isPassedOver({ attempt }: Standing): boolean {
+    return this.#passedOver.has(attempt);
   }
 
   /** Waits for the customers of that crowd, whose harms are about to be judged. */
