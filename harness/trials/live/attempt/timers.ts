@@ -45,7 +45,12 @@ export async function seeTimers(context: AttemptContext): Promise<number> {
   // A reaper may have come just before the lease ends. Unless the user has stated a time, it may be too slow to be
   // known.
   const unseenMs = isUnstated(recorder.log) && leaseMs > defaults.timersMs - unseenPeriodMs ? unseenPeriodMs : 0;
-  const ms = leaseMs + Math.ceil(Math.max(unseenMs, instance.periods.longestMs(ofCustomers(context))));
+  const own = ofCustomers(context);
+  // A sweeper may leave a young row for its next round. The usual wait has two rounds only of one that runs each
+  // minute.
+  const twiceMs = isUnstated(recorder.log) ? 2 * instance.rarePolls.longestMs(own, defaults.timersMs) : 0;
+  const afterLeaseMs = leaseMs + Math.max(unseenMs, instance.periods.longestMs(own));
+  const ms = Math.ceil(Math.max(afterLeaseMs, twiceMs > defaults.timersMs ? twiceMs : 0));
   if (ms > maxOf([horizonMs, ...earlier.map((one) => one.ms)])) recorder.add({ is: 'timer', ms, leaseMs });
   return timersMsIn(recorder.log);
 }

@@ -150,7 +150,10 @@ async function waitTogether(
   }
   await look(false);
   const beganMs = recorder.nowMs;
-  const patienceMs = (): number => patienceMsFor(recorder.log, [...parked.keys()]);
+  // A timer that reaches a suspect's first customer during the wait needs as long for its repetition.
+  const isParked = ({ attempt }: Suspect): boolean => parked.keys().some((one) => one.attempt === attempt);
+  const patienceMs = (): number =>
+    patienceMsFor(recorder.log, [...parked.keys(), ...suspectsIn(recorder.log).filter(isParked)]);
   await seeTimers(context);
   const text = `waiting ${formatDuration(1000 * Math.ceil(patienceMs() / 1000))} to see whether a timer of the system repairs what is missing`;
   if (parked.size > 0) recorder.announce({ name: text, text });
