@@ -70,11 +70,14 @@ export const pauseMsOf = ({ pauseMs }: Lateness): number => (pauseMs === 0 ? 0 :
 /** After the warm-up: three plain runs and two traced ones. */
 export const baselineRuns = 5;
 
-export async function runWithoutFaults(
+type WarmJourney = Pick<FaultFreeRuns, 'name' | 'warmUp'>;
+
+/** It learns nothing from them yet. `undefined`: the journey only reads. */
+export async function makeBaselineRuns(
   context: LearningContext,
-  { name, warmUp }: Pick<FaultFreeRuns, 'name' | 'warmUp'>,
-  { hasLateWork }: Watched,
-): Promise<JourneyRuns | undefined> {
+  { name, warmUp }: WarmJourney,
+  hasLateWork: boolean,
+): Promise<FaultFreeRuns | undefined> {
   const { instance, masks } = context;
   const called = tablesOfCalls(instance.system.standIns.calls).map((table) => table.name);
   // A timer in memory shows in no traffic, and may have come early by chance. So outside effects are always awaited.
@@ -97,6 +100,20 @@ export async function runWithoutFaults(
   const plain = [first, await runAlike(first), await runAlike(first)] as const;
   const trace = (): Promise<CleanRun> => traceIfPossible(context, name, plain[0], lateness, instance.system.lines);
   const paced = plain[0].changes.length > 0 ? [await trace(), await trace()] : [];
+  return { name, warmUp, plain, paced, lateness, hasLateWork };
+}
+
+/** `early`: its runs, if they were made during the watch. */
+export async function runWithoutFaults(
+  context: LearningContext,
+  journey: WarmJourney,
+  { hasLateWork }: Watched,
+  early?: FaultFreeRuns,
+): Promise<JourneyRuns | undefined> {
+  const { instance, masks } = context;
+  const runs = early ?? (await makeBaselineRuns(context, journey, hasLateWork));
+  if (runs === undefined) return undefined;
+  const { warmUp, plain, paced } = runs;
   const withDoubt = await doubtTurns(
     instance,
     plain.map(({ seams }) => seams),
@@ -113,10 +130,10 @@ export async function runWithoutFaults(
     warmUp.changes,
     paced.flatMap(({ earlier }) => earlier),
   );
-  const invalidations = invalidationsIn(traced, withoutPolls(first.visit.steps), context.changeLog.latest).filter(
+  const invalidations = invalidationsIn(traced, withoutPolls(plain[0].visit.steps), context.changeLog.latest).filter(
     ({ table }) => !masks.isOfLibrary(table),
   );
-  return { name, warmUp, plain, paced, lateness, withDoubt, hasLateWork, invalidations };
+  return { ...runs, reads: undefined, withDoubt, invalidations };
 }
 
 /** After each write and each step, in their order. */

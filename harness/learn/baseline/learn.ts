@@ -1,6 +1,7 @@
 /**
  * Describes the application by runs without faults. Each journey runs once to warm up. The system is then watched for
- * a horizon, and each chosen journey gets its baseline. Last come the customers whose reads are sent again.
+ * a horizon, and each chosen journey gets its baseline, if possible meanwhile. Last come the customers whose reads are
+ * sent again.
  */
 
 import { nameOfDeclined, type RequestNames } from '../../../checkers/effects/index.ts';
@@ -13,6 +14,7 @@ import { baselineRuns, type Learned, learnedFrom, onlyReads, runWithoutFaults } 
 import { Choice } from './choice.ts';
 import { type LearningContext, runCold } from './clean-run.ts';
 import { learnDeclined, paymentsIn, questionsOnDeclined } from './declined.ts';
+import { watchBesideRuns } from './early-runs.ts';
 import { filledOnFirstUse } from './first-use.ts';
 import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
@@ -23,7 +25,6 @@ import { survey } from './survey.ts';
 import { withUsedMails } from './used-mails.ts';
 import type { ReadsLesson } from './usual-reads.ts';
 import { questionsAbout, toldIn, whyUnrepeatable } from './variation.ts';
-import { watchHorizon } from './watch.ts';
 
 export interface Learning {
   readonly journeys: readonly Learned[];
@@ -69,14 +70,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
   for (const name of names) context.progress?.expect(name, 1 + baselineRuns);
   const warm = await survey(context, names, doubts);
   if (warm.length === 0) throw new Unrepeatable(doubts.join('; '));
-  context.scope?.onSurveyed?.(warm);
-  // Late work belongs to the warm-up.
-  instance.names.run = 'warm-up';
-  const watched = await watchHorizon(
-    context,
-    warm.map(({ warmUp }) => warmUp),
-  );
-  instance.names.run = undefined;
+  const { watched, early } = await watchBesideRuns(context, warm);
   const racing = new Map(
     warm.flatMap(({ name, warmUp: { visit } }) => (visit.actors ? [[name, visit.actors] as const] : [])),
   );
@@ -87,7 +81,7 @@ export async function learn(context: LearningContext, names: readonly string[]):
     others.filter(({ name }) => !reading.includes(name)),
   );
   const made = await withEach(context, choice.journeys(doubts), doubts, async (one) => {
-    const runs = await runWithoutFaults(context, one, watched);
+    const runs = await runWithoutFaults(context, one, watched, early);
     if (runs === undefined) reading.push(one.name);
     else choice.note(one.name, runs.plain[0]);
     return runs ?? [];

@@ -19,9 +19,10 @@ export interface Scope {
   readonly learnsAll?: boolean;
   /** Other shards have the other tests. */
   readonly mayBeEmpty?: boolean | undefined;
-  /** Is called after the survey, and early in a long one too. */
+  /** Is called after the survey, and early in a long one too. `watchedMs`: that part of the watch is over. */
   onSurveyed?(
     journeys: readonly { readonly name: string; readonly seams: readonly SeenSeam[] }[],
     isEarly?: boolean,
+    watchedMs?: number,
   ): void;
 }

@@ -6,9 +6,9 @@
 import { type Change, isRecord } from '../../../checkers/effects/index.ts';
 import type { Question } from '../../../core/evidence/exploration.ts';
 import type { TrafficRecord } from '../../../core/evidence/index.ts';
-import { msOf } from '../../../core/util/nanoseconds.ts';
+import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
 import { patienceMsOf } from '../../runs/index.ts';
-import { isChange, longPollNs, sortRare } from '../../workloads/index.ts';
+import { type Background, isChange, longPollNs, sortRare } from '../../workloads/index.ts';
 import { carriesId, columnOf, rowOf } from '../instance/index.ts';
 import { burstOf, joined } from './bursts.ts';
 import type { CleanRun, LearningContext } from './clean-run.ts';
@@ -30,15 +30,25 @@ const heartbeatMarginMs = 2000;
 /** Late work may well move one number twice. What changes more often, with no work going on, does so by itself. */
 const idleChangesLeast = 3;
 
-export async function watchHorizon(context: LearningContext, warmUps: readonly CleanRun[]): Promise<Watched> {
+/** Is it news, and no part of what the idle system is known to do? */
+export const isUnknown = (record: TrafficRecord, background: Background): boolean =>
+  !(background.includes(record) && (isChange(record) || background.isUsual(record))) &&
+  record.purpose !== 'setup' &&
+  record.outcome === 'completed';
+
+/** `runsMs`: from the warm-up to the last early run. `watchedMs`: so much of the horizon counts as over. */
+export async function watchHorizon(
+  context: LearningContext,
+  warmUps: readonly CleanRun[],
+  { runsMs, watchedMs }: { readonly runsMs: number; readonly watchedMs: number },
+): Promise<Watched> {
   const { instance, changeLog, masks } = context;
   const { plane, settler, clock, signal } = instance.system;
   const { activity, horizonMs } = settler;
   const { background } = activity;
   const records: TrafficRecord[] = [];
   const stop = plane.onTraffic((record) => {
-    const isKnown = background.includes(record) && (isChange(record) || background.isUsual(record));
-    if (!isKnown && record.purpose !== 'setup' && record.outcome === 'completed') records.push(record);
+    if (isUnknown(record, background)) records.push(record);
   });
   const looks: Look[] = [];
   const beganAt = activity.changedAt;
@@ -50,6 +60,7 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
       records.filter(({ endedAt }) => endedAt > ownAt),
       (one) => background.keyOf(one),
       clock.now(),
+      nsOf(runsMs),
     );
   const made = new Map(
     warmUps
@@ -66,7 +77,8 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   };
   // A write without a customer may be a heartbeat whose period is one horizon. It must be seen again to be known.
   const marginMs = (): number => (workAt > ownAt ? Math.min(heartbeatMarginMs, horizonMs / 4) : 0);
-  const leftMs = (): number => horizonMs + marginMs() - msOf(clock.now() - workAt);
+  const leftMs = (): number =>
+    horizonMs + marginMs() - (workAt === beganAt ? watchedMs : 0) - msOf(clock.now() - workAt);
   while (leftMs() > 0 && msOf(clock.now() - beganAt) < horizonMs + patienceMsOf(horizonMs)) {
     context.progress?.show(`watching for background jobs, about ${Math.ceil(leftMs() / 1000)} s left (--horizon)`);
     await clock.sleep(Math.min(leftMs(), horizonMs / looksInHorizon), signal);
@@ -83,19 +95,22 @@ export async function watchHorizon(context: LearningContext, warmUps: readonly C
   const idle = leftMs() > 0 ? [] : looks.filter((look) => look.from > workAt);
   const questions = learnIdleChanges(context, idle, new Set(warmUps.flatMap(({ changes }) => changes.map(rowOf))));
   const late = changeLog.noise.without(looks.flatMap(({ changes }) => changes));
-  // A slow poller may have come early by chance. Not every protocol tells whether a read has found something.
-  const mayHaveFound = (record: TrafficRecord): boolean =>
-    background.mayInclude(record) && (isChange(record) ? !background.isUsual(record) : record.isEmpty !== true);
-  const hasFoundWork = warmUps
-    .flatMap(({ seams }) => seams)
-    .some(({ record, isPoll }) => !isPoll && record !== undefined && mayHaveFound(record));
   await instance.settle();
   const hasLateWork =
-    hasFoundWork ||
-    warmUps.some((run) => run.wentOnUnseen || hasMetTimer(context, run)) ||
+    warmUps.some((run) => mayHaveLateWork(context, run)) ||
     masks.effectsOf(late).length > 0 ||
     records.some((one) => one.journeys && isChange(one));
   return { hasLateWork, questions };
+}
+
+/** By what the run itself shows, and what is known of the background so far. */
+export function mayHaveLateWork(context: LearningContext, run: CleanRun): boolean {
+  const { background } = context.instance.system.settler.activity;
+  // A slow poller may have come early by chance. Not every protocol tells whether a read has found something.
+  const mayHaveFound = (record: TrafficRecord): boolean =>
+    background.mayInclude(record) && (isChange(record) ? !background.isUsual(record) : record.isEmpty !== true);
+  const hasFoundWork = run.seams.some(({ record, isPoll }) => !isPoll && record !== undefined && mayHaveFound(record));
+  return hasFoundWork || run.wentOnUnseen === true || hasMetTimer(context, run);
 }
 
 /** A timer may have come early by chance too. Then a write has followed the customer's work, with nothing between. */

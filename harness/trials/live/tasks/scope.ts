@@ -31,7 +31,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
     mayBeEmpty: source.isOfShard,
     change,
     earlier,
-    onSurveyed(journeys, isEarly = false) {
+    onSurveyed(journeys, isEarly = false, watchedMs = 0) {
       if (options.offersGuess === false) return;
       const times = journeys.flatMap(({ name, seams }) => {
         const runMs = runMsOf(seams);
@@ -48,7 +48,7 @@ export function scopeOf({ options, planner }: Lane, { source, instance }: Attemp
         isGuess: true,
         isEarly,
         leftMs: () => Math.min(leftMs, options.budgetMs ?? leftMs),
-        watchMs: () => (isEarly ? 0 : pace.horizonMs - msOf(clock.now() - watchedFrom)),
+        watchMs: () => (isEarly ? 0 : pace.horizonMs - watchedMs - msOf(clock.now() - watchedFrom)),
         runsMs: 2 * maxOf(journeys.map(({ seams }) => runMsOf(seams))),
         obstacle: obstacleToLanes(instance.system),
       });

@@ -6,6 +6,7 @@ import * as fc from 'fast-check';
 import type { EndingKind } from '../../../../core/evidence/exploration.ts';
 import type { Tamper } from './backends.ts';
 import { type Habit, seenHabits } from './habits.ts';
+import type { CleanUp } from './periodic.ts';
 import type { RaceName } from './racing.ts';
 
 /**
@@ -89,6 +90,7 @@ export type Mistake = keyof typeof rows;
 export const mistakes: Readonly<Record<Mistake, MistakeRow>> = rows;
 
 export interface Blueprint {
+  readonly cleanUp?: CleanUp;
   readonly handOver: HandOver;
   /** What must happen once for each order: a call of the provider, or a row. A saga always charges. */
   readonly effect: 'charge' | 'invoice';

@@ -19,6 +19,7 @@ import { type Blueprint, horizonMs } from './blueprints.ts';
 import { amountOf } from './habits.ts';
 import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
+import { cleanUpEvery } from './periodic.ts';
 import { type Program, racing, racingProgram } from './racing.ts';
 import type { Racing } from './racing-service.ts';
 import { lockEnds, Service } from './shop.ts';
@@ -37,10 +38,10 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
   let serial = 0;
   const { hasReplica, hasTwoWorkers, mayDecline }: Partial<Racing> = shop.race ? racing[shop.race.name] : {};
   const replicas = hasReplica ? ['replica'] : [];
-  const workers = hasTwoWorkers ? ['worker', 'worker'] : ['worker'];
+  const workers = hasTwoWorkers || shop.cleanUp?.hasTwoWorkers ? ['worker', 'worker'] : ['worker'];
   const nodes = startNodes(time, ['api', ...workers, 'db', 'broker', ...replicas], {
     startMs: shop.startMs,
-    hasRestartPolicy: shop.mistake !== 'no restart policy',
+    hasRestartPolicy: shop.mistake !== 'no restart policy' && !shop.cleanUp?.lacksRestartPolicy,
     onStart(process) {
       const db = backends.clientsOf(process);
       const service = shop.race
@@ -55,6 +56,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       services.set(process, service);
       if (process.node === 'api-1') service.startApi();
       if (roleOf(process.node) === 'worker') service.startWorker();
+      if (roleOf(process.node) === shop.cleanUp?.role) void cleanUpEvery(shop.cleanUp, process, db, service);
     },
     onEnd: (node) => queues.nodeEnded(node),
   });

@@ -20,17 +20,19 @@ export interface Sorted {
 
 /**
  * Background is what still recurs, or a read that leads to nothing. Nothing counts that came before the last change
- * with a journey's id. `records` are in the order in which they ended.
+ * with a journey's id. `records` are in the order in which they ended. `crowdNs`: for so long customers have
+ * come one after the other, so their late work recurs for as long.
  */
 export function sortRare(
   records: readonly TrafficRecord[],
   keyOf: (record: TrafficRecord) => string,
   now: number,
+  crowdNs = 0,
 ): Sorted {
   const lastOwn = records.findLastIndex((record) => record.journeys !== undefined && isChange(record));
   const anonymous = records.slice(lastOwn + 1).filter(({ journeys }) => journeys === undefined);
   const groups = [...Map.groupBy(anonymous, keyOf).values()];
-  const recurring = new Set(groups.filter((group) => stillRecurs(group, now)));
+  const recurring = new Set(groups.filter((group) => stillRecurs(group, now, crowdNs)));
   const others = groups.filter((group) => !recurring.has(group));
   const work = [...records.slice(lastOwn, lastOwn + 1), ...others.flat().filter(isChange)];
   const isAlone = ({ endedAt }: TrafficRecord): boolean =>
@@ -41,9 +43,9 @@ export function sortRare(
   };
 }
 
-function stillRecurs(group: readonly TrafficRecord[], now: number): boolean {
+function stillRecurs(group: readonly TrafficRecord[], now: number, crowdNs: number): boolean {
   const times = group.map(({ endedAt }) => endedAt);
   const [first = 0, last = 0] = [times[0], times.at(-1)];
   const periodNs = maxOf(times.map((time, at) => time - (times[at - 1] ?? time)));
-  return last - first > togetherNs && now - last < lateness * periodNs + togetherNs;
+  return last - first > togetherNs + lateness * crowdNs && now - last < lateness * periodNs + togetherNs;
 }

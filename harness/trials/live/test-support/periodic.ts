@@ -1,0 +1,34 @@
+/** A periodic job of a simulated shop, which works for no customer. */
+import type { Clients } from './backends.ts';
+import type { Process } from './nodes.ts';
+import type { Program } from './racing.ts';
+
+export interface CleanUp {
+  readonly role: 'api' | 'worker';
+  readonly everyMs: number;
+  /** `pauses`: for 20 s. `refuses`: all later customers. */
+  readonly onError: 'goes on' | 'pauses' | 'exits' | 'stops' | 'refuses';
+  /** After so many it ends by itself. */
+  readonly rounds?: number;
+  readonly hasTwoWorkers?: true;
+  readonly lacksRestartPolicy?: true;
+}
+
+export async function cleanUpEvery(
+  { everyMs, onError, rounds = Number.POSITIVE_INFINITY }: CleanUp,
+  process: Process,
+  db: Clients,
+  service: Program,
+): Promise<void> {
+  for (let round = 0; round < rounds; round += 1) {
+    await process.sleep(everyMs);
+    try {
+      await db.write(undefined, ['DELETE sessions', () => false]);
+    } catch {
+      if (onError === 'stops') return;
+      if (onError === 'pauses') await process.sleep(20_000);
+      if (onError === 'exits') await process.exit();
+      if (onError === 'refuses') service.order = async () => 503;
+    }
+  }
+}
