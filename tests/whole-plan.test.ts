@@ -32,7 +32,7 @@ it.runIf(hasOwnNetworksAnd('psql', 'curl'))(
       state === 'hit' ? nemesis : [],
     );
     expect(new Set(hit)).toEqual(
-      new Set(['lost-response', 'lost-request', 'double-click', 'pause-leader', 'retry-storm', 'kill']),
+      new Set(['lost-response', 'lost-request', 'double-click', 'pause-leader', 'retry-storm', 'kill', 'job-error']),
     );
   },
 );

@@ -73,6 +73,15 @@ const error = (status?: number): Row => ({
 const commits = ['commit', 'quorum'] as const;
 const writes = ['call', ...commits, 'publish'] as const;
 
+/** It is at no seam of a customer. See `periodic.ts`. */
+export const jobError: FailureKind = {
+  name: 'job-error',
+  failure: { name: 'lost-request' },
+  reduced: [],
+  also: [],
+  inWords: ({ request }) => `${request} of a periodic job fails once`,
+};
+
 export const failureKinds: readonly FailureKind[] = [
   {
     name: 'lost-response',
@@ -293,6 +302,7 @@ export const failureKinds: readonly FailureKind[] = [
     also: [],
     inWords: ({ request, to }) => `${to} is killed before ${request} arrives`,
   },
+  jobError,
 ];
 
 /** A provider repeats its webhooks for days, so only the calls of a service are worth it. */

@@ -3,14 +3,23 @@
 export { occurrencesAt } from './aim.ts';
 export { assign } from './assignment.ts';
 export { type CodeChange, changeMarker } from './change.ts';
-export { endsNode, type FailureKind, failureKinds, type NodeCount, pausesNode, stormKindAt } from './failures.ts';
+export {
+  endsNode,
+  type FailureKind,
+  failureKinds,
+  jobError,
+  type NodeCount,
+  pausesNode,
+  stormKindAt,
+} from './failures.ts';
 export { pausePointsIn, questionOnSecondNode, type RankedPoint } from './jobs.ts';
 export { callAround, seamsWhileServing, unawaitedWrites, writesAfterAnswers } from './landmarks.ts';
 export { leaveSenderInDoubt } from './mail-senders.ts';
 export { gating, type SeamFinder, seamFinder, sharing } from './narrowing.ts';
 export type { ExploreOptions, LanePlace } from './options.ts';
 export { Pairs } from './pairs.ts';
-export { inOrder, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
+export { namesJobTrial, onlyFramesTransaction, promptJobMs, trialOfJob } from './periodic.ts';
+export { inOrder, type PeriodicJob, type PlannedFailure, type PlannedTrial, trialsAt } from './plan.ts';
 export { isAlike, type Overlap } from './races/overlaps.ts';
 export { automaticRaces, raceKinds, schedulesOf, seamOfActor } from './races/plan.ts';
 export {

@@ -65,6 +65,8 @@ export function sharing(trials: readonly PlannedTrial[], find: SeamFinder, shari
  */
 export function gating(trials: readonly PlannedTrial[], find: SeamFinder): readonly PlannedTrial[] {
   const orderOf = (trial: PlannedTrial): number => {
+    // No stack of a customer shows whether the change touches a periodic job.
+    if (trial.job !== undefined) return 2;
     const changes = seamsOf(trial, find).map((seam) => (seam === undefined ? 'touched' : seam.change));
     const isOfOwnRace = trial.schedule !== undefined && trial.schedule.race.repeated === undefined;
     return isOfOwnRace || changes.includes('touched') ? 0 : changes.includes('likely') ? 1 : 2;

@@ -39,6 +39,8 @@ export interface PlannedTrial
   /** A race has one of these, and nothing in `planned`. */
   readonly schedule?: Schedule;
   readonly overlap?: Overlap;
+  /** Nor has the failure of a periodic job. */
+  readonly job?: PeriodicJob;
   /** Nor has a load with faults that hit many customers. */
   readonly load?: 'storm' | 'soak';
   /** The nemesis that has nothing but trials of this kind. */
@@ -54,6 +56,12 @@ export interface PlannedTrial
   readonly series?: string;
   /** This role has one node, and needs another for this trial. */
   readonly secondNode?: string;
+}
+
+export interface PeriodicJob {
+  /** See `Background.signatureOf`. */
+  readonly signature: string;
+  readonly everyMs: number;
 }
 
 interface Choice {

@@ -7,6 +7,7 @@ import { UsageError } from '../config/index.ts';
 import { withOneNameForScripts } from '../workloads/index.ts';
 import { failureKinds } from './failures.ts';
 import type { ExploreOptions } from './options.ts';
+import { namesJobTrial } from './periodic.ts';
 import type { PlannedFailure, PlannedTrial } from './plan.ts';
 import { raceKinds } from './races/plan.ts';
 
@@ -112,7 +113,7 @@ export function leftOutByName(
     digestOf(name.replace(/(?<=^[\w-]+: race)(?: \S+ after .*|( .+?) after .*)/, '$1').split(' + ')[0] ?? name),
     16,
   );
-  const isOfShard = shard === undefined || hash % shard.of === shard.index - 1;
+  const isOfShard = shard === undefined || (namesJobTrial(name) ? 0 : hash % shard.of) === shard.index - 1;
   if (!isOfShard) return { leftOutBy: 'shard', why: 'it belongs to another shard' };
   if (only.length > 0 && !only.some((pattern) => isNamed(trial, pattern) || leadsTo(trial, pattern)))
     return byFlag('by --only');

@@ -37,7 +37,7 @@ export const journeyOf = (trial: string): string => trial.split(':', 1).join();
 export const requestOf = (trial: string): string => withoutNumbers(trial).replace(/ [a-z-]+(?= \S+>)/g, '');
 
 const isOfLoad = (trial: string): boolean =>
-  /^[^:]+: (?:lost-|closed |kill-|pause-leader |overlapping-retry |retry-storm|race |soak)/.test(trial);
+  /^[^:]+: (?:lost-|closed |kill-|pause-leader |overlapping-retry |job-error |retry-storm|race |soak)/.test(trial);
 
 /** Does the plan that has recorded the entry lack this kind of failure, so that the entry couldn't name the trial? */
 export function isOfOtherPlan({ seen }: Ending, trial: string, entry: Entry): boolean {

@@ -82,16 +82,20 @@ export function actorsOf({ trials: [trial] }: Placed): string | undefined {
     : withoutNumbers(label);
 }
 
+export const hasStoppedJob = ({ seen = {} }: Ending): boolean => 'stoppedJob' in seen;
+
 export function causeOf(one: Placed): string {
   const { ending, trials, step = ending.journey } = one;
   const { kind, summary } = ending;
   if (ending.isUndone) return `compensated ${step}`;
   const [crash] = trials[0]?.crashes ?? [];
-  if ((kind === 'crashed' || kind === 'died') && crash !== undefined) return causeOfCrash(crash);
+  const isOfJob = hasStoppedJob(ending);
+  if ((kind === 'crashed' || kind === 'died' || isOfJob) && crash !== undefined) return causeOfCrash(crash);
   const isOfCheck = ending.acceptance === undefined && ending.fix !== undefined && ending.harmed === undefined;
   if (endingKinds[kind].differsBySummary || isOfCheck) return `${kind} ${summary.replace(/\S*\d\S*/g, '')}`;
   // One change of the script ends them all. But what can't be taken back is decided step by step.
   if (ending.wentOn) return `went on ${ending.harm === 'record' ? ending.journey : step}`;
+  if (isOfJob) return `${kind} ${summary}`;
   if (kind === 'stuck') return `${kind} ${trials[0]?.failures[0]?.seam.to}`;
   const { harmed } = ending;
   if (ending.isOfRace)

@@ -3,7 +3,7 @@
  * that stays down or the trace in its log, needs no fix of its own.
  */
 import type { Crash, Exploration } from '../../core/evidence/exploration.ts';
-import type { Placed } from './causes.ts';
+import { hasStoppedJob, type Placed } from './causes.ts';
 
 const framesOf = ({ stack }: Crash): string =>
   stack
@@ -33,7 +33,7 @@ export function crashBehind({ ending, trials: [trial] }: Placed, exploration: Ex
   const { crashes = [], endings } = exploration;
   const { kind, checker, summary } = ending;
   const crash = firstLike(trial?.crashes?.[0] ?? '', exploration);
-  if (kind === 'crashed' || kind === 'died') return crash;
+  if (kind === 'crashed' || kind === 'died' || hasStoppedJob(ending)) return crash;
   if (checker === 'storms') {
     const staysDown = endings.some((one) => one.kind === 'died' && one.summary.startsWith(`${crash?.role} `));
     return staysDown && summary.startsWith("the system doesn't recover") ? crash : undefined;

@@ -88,7 +88,7 @@ function needsOf(nemesis: Nemesis): string | false {
 const ofTrials = (): string =>
   paragraphs(
     '## Single kinds of trials',
-    'These need a command, or journeys without a check. Each gets a trial wherever it is likeliest to do harm. `all` has `double-click` and `overlapping-retry`.',
+    'These need a command, or journeys without a check. Each gets a trial wherever it is likeliest to do harm. `all` has `double-click`, `overlapping-retry` and `job-error`.',
     table(
       ['nemesis', 'its trial'],
       registry.nemeses

@@ -36,6 +36,8 @@ export interface Circumstances {
   readonly compensations?: readonly string[];
   /** What a leader still does long after another has taken over, as a clause. */
   readonly formerLeader?: string;
+  /** How one failure has stopped a periodic job for good, as a clause. */
+  readonly stoppedJob?: string;
   /** A job waits although it is due. Its broker says so, or that of a later customer has been done. */
   readonly isJobStuck?: true;
   /** A broker still holds work that it will hand over after the wait has ended. */

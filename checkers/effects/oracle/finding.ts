@@ -86,9 +86,14 @@ export function findingOf(
   // Ids and counts in a summary would make every ending a new one.
   const words = endingKinds[judgement.kind].differsBySummary ? judgement.summary.replace(/\S*\d\S*/g, '') : '';
   // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
-  const hidden = [seen.died, seen.crashed, seen.busy?.kind, seen.unanswered, seen.race?.actors].flatMap(
-    (one) => one ?? [],
-  );
+  const hidden = [
+    seen.died,
+    seen.crashed,
+    seen.busy?.kind,
+    seen.unanswered,
+    seen.race?.actors,
+    seen.stoppedJob,
+  ].flatMap((one) => one ?? []);
   const named = [journey, compared.told, judgement.kind, compared.without, compared.with, words, hasFailedCheck];
   const id = digestOf(JSON.stringify([...named, ...hidden]));
   const { extra, unfamiliar, doubled, missing, effects } = differences;

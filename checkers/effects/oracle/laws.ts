@@ -234,6 +234,14 @@ const systemRecovers: Law = {
     {
       kind: 'stuck',
       fix: 'error-handling',
+      means:
+        'After one failed request, a periodic job never comes again, or its service exits and has no restart policy.',
+      example: 'A clean-up in `setInterval` has no `catch`, so one error of the database ends the server.',
+      always: ({ stoppedJob: summary }) => summary !== undefined && { summary, isOfAll: true, isFinal: true },
+    },
+    {
+      kind: 'stuck',
+      fix: 'error-handling',
       means: 'The fault is over, but new customers are still refused or harmed.',
       example: 'The database was restarted, and the API never connects again.',
       always: ({ laterCustomers: got }) =>

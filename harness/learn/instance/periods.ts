@@ -2,40 +2,113 @@
  * Watches for background jobs during the whole run, beside the trials. The watch of the idle system lasts only one
  * horizon, so it can't know the period of a job that runs once a minute.
  */
-import { maxOf } from '../../../core/util/extremes.ts';
-import { msOf } from '../../../core/util/nanoseconds.ts';
+import type { TrafficRecord } from '../../../core/evidence/index.ts';
+import { hasFailed } from '../../../core/evidence/storm.ts';
+import { maxOf, minOf } from '../../../core/util/extremes.ts';
+import { msOf, nsOf } from '../../../core/util/nanoseconds.ts';
 import { clients } from '../../../nemesis/index.ts';
+import type { PeriodicJob } from '../../plan/index.ts';
 import type { RunningSystem } from './running-system.ts';
 
+/** The requests with one signature that one process has sent for no customer. */
 interface Series {
   readonly signature: string;
-  lastAt: number;
+  /** When the process began, or the watch. */
+  readonly lifeFrom: number;
+  readonly firstAt: number;
+  /** The first has not directly followed a failure of its node, or work for a customer. */
+  readonly isUnprompted: boolean;
+  last: TrafficRecord;
+  /** The first since the last customer or fault. */
+  calmFrom: number;
+  rounds: number;
   gapMs: number;
+  /** 0 until two gaps were equal. */
   periodMs: number;
+  /** The longest gap while there was no customer and no fault. 0 until it has recurred then. */
+  idleGapMs: number;
 }
 
 /** Requests that follow each other more closely belong to one run of a job. */
 const roundMs = 1000;
 /** Two gaps of a timer differ by at most this share. A request that faults cause is hardly ever so regular. */
 const jitter = 0.05;
+/** A slow timer may fire only twice in a run. Its one gap is a round number, which that of two faults seldom is. */
+const slowTimerMs = { least: 10_000, step: 5000, off: 150 };
+/** A process may take so long to set its timers. */
+const startMs = 10_000;
+/** A restart may take so much longer than the first start. */
+const slackMs = 5000;
+/** A request that comes so soon after another of its node is part of the same work. */
+const promptMs = 50;
+
+/** `undefined`: customers or faults may have caused its requests, or a start. */
+function everyMsOf({ lifeFrom, firstAt, rounds, gapMs, periodMs, idleGapMs }: Series): number | undefined {
+  if (idleGapMs > 0) return idleGapMs;
+  const { least, step, off } = slowTimerMs;
+  const isRound = rounds === 2 && gapMs + off >= least && (gapMs + off) % step <= 2 * off;
+  const ms = periodMs || (isRound ? gapMs : 0);
+  // A timer fires within its first period.
+  return ms > 0 && msOf(firstAt - lifeFrom) <= ms + startMs ? ms : undefined;
+}
 
 export class Periods {
+  readonly #system: RunningSystem;
+  readonly #beganAt: number;
   readonly #series = new Map<string, Series>();
+  #disturbedAt = 0;
+  /** The same by node. */
+  readonly #promptedAt = new Map<string, number>();
 
-  constructor({ plane, settler, ends }: RunningSystem) {
-    plane.onTraffic((record) => {
-      const { from, journeys, purpose, receivedAt } = record;
-      if (journeys !== undefined || from === clients || purpose !== 'work') return;
-      const signature = settler.activity.background.signatureOf(record);
-      // A timer begins anew with its process.
-      const key = `${from} ${ends.findLast(({ node }) => node === from)?.at} ${signature}`;
-      const series = this.#series.get(key) ?? { signature, lastAt: receivedAt, gapMs: 0, periodMs: 0 };
-      const gapMs = msOf(receivedAt - series.lastAt);
-      if (gapMs >= roundMs && Math.abs(gapMs - series.gapMs) <= jitter * gapMs) series.periodMs = gapMs;
-      if (gapMs >= roundMs) series.gapMs = gapMs;
-      series.lastAt = receivedAt;
-      this.#series.set(key, series);
-    });
+  constructor(system: RunningSystem) {
+    this.#system = system;
+    this.#beganAt = system.clock.now();
+    system.plane.onTraffic((record) => this.#add(record));
+  }
+
+  #add(record: TrafficRecord): void {
+    const { from, journeys, purpose, receivedAt, endedAt } = record;
+    const isOfCustomer = journeys !== undefined || from === clients;
+    const isFailure = purpose === 'work' && hasFailed(record);
+    if (isOfCustomer || isFailure) this.#disturbedAt = endedAt;
+    if (isOfCustomer || isFailure) this.#promptedAt.set(from, endedAt);
+    if (isOfCustomer || purpose !== 'work') return;
+    const signature = this.#system.settler.activity.background.signatureOf(record);
+    // A timer begins anew with its process.
+    const lifeFrom = this.#lifeFrom(from);
+    const key = `${from} ${lifeFrom} ${signature}`;
+    const series = this.#series.get(key) ?? {
+      ...{ signature, lifeFrom, firstAt: receivedAt, calmFrom: receivedAt, last: record },
+      isUnprompted: msOf(receivedAt - (this.#promptedAt.get(from) ?? 0)) > promptMs,
+      ...{ rounds: 1, gapMs: 0, periodMs: 0, idleGapMs: 0 },
+    };
+    const gapMs = msOf(receivedAt - series.last.receivedAt);
+    if (gapMs >= roundMs) {
+      if (Math.abs(gapMs - series.gapMs) <= jitter * gapMs) series.periodMs = gapMs;
+      series.gapMs = gapMs;
+      series.rounds += 1;
+    }
+    if (series.calmFrom <= this.#disturbedAt) series.calmFrom = receivedAt;
+    if (msOf(receivedAt - series.calmFrom) >= roundMs) series.idleGapMs = Math.max(series.idleGapMs, gapMs);
+    series.last = record;
+    this.#series.set(key, series);
+  }
+
+  #lifeFrom(node: string): number {
+    return this.#system.ends.findLast((end) => end.node === node)?.at ?? this.#beganAt;
+  }
+
+  /** It has not stopped, unless with its process. */
+  #goesOn({ lifeFrom, last }: Series, everyMs: number): boolean {
+    const { ends, clock } = this.#system;
+    const until = ends.find(({ node, at }) => node === last.from && at > lifeFrom)?.at ?? clock.now();
+    return msOf(until - last.endedAt) <= 2 * everyMs + roundMs;
+  }
+
+  #ofRunningNodes(signature: string): readonly Series[] {
+    return [...this.#series.values()].filter(
+      (one) => one.signature === signature && one.lifeFrom === this.#lifeFrom(one.last.from),
+    );
   }
 
   /** `ofCustomers`: the signatures of the requests that come for each customer, and so at the pace of the trials. */
@@ -44,5 +117,62 @@ export class Periods {
       0,
       ...this.#series.values().map(({ signature, periodMs }) => (ofCustomers.has(signature) ? 0 : periodMs)),
     ]);
+  }
+
+  /** Those that have been seen so far. Each node that runs one has an entry. */
+  get jobs(): readonly (PeriodicJob & { readonly record: TrafficRecord })[] {
+    return [...this.#series.values()].flatMap((series) => {
+      const { signature, last: record } = series;
+      const everyMs = everyMsOf(series);
+      return everyMs !== undefined && this.#goesOn(series, everyMs) ? { signature, everyMs, record } : [];
+    });
+  }
+
+  /**
+   * A request that has come once, long after the start of its process, may be the first round of a slow timer. Kills
+   * can keep that from ever firing twice. Returns how much longer it takes to tell, for periods up to `everyMsMax`.
+   */
+  unsureForMs(ofCustomers: ReadonlySet<string>, everyMsMax: number): number {
+    const { ends, clock, startedAt } = this.#system;
+    const isSettled = ({ rounds, firstAt, lifeFrom, isUnprompted }: Series): boolean =>
+      rounds > 1 || !isUnprompted || msOf(firstAt - lifeFrom) <= startMs;
+    const settled = new Set(this.#series.values().flatMap((one) => (isSettled(one) ? [one.signature] : [])));
+    const times = this.#series.values().map(({ signature, lifeFrom, firstAt, last }) => {
+      const everyMs = msOf(firstAt - (lifeFrom === this.#beganAt ? startedAt : lifeFrom));
+      if (everyMs > everyMsMax || settled.has(signature) || ofCustomers.has(signature)) return 0;
+      const lives = [this.#beganAt, ...ends.flatMap(({ node, at }) => (node === last.from ? at : []))];
+      const overdueMs = lives.map((from, at) => {
+        const latest = this.#series.get(`${last.from} ${from} ${signature}`)?.firstAt ?? from;
+        return msOf((lives[at + 1] ?? clock.now()) - latest) - everyMs - slackMs;
+      });
+      return overdueMs.some((ms) => ms > 0) ? 0 : -(overdueMs.at(-1) ?? 0);
+    });
+    return maxOf([0, ...times]);
+  }
+
+  /** When it will probably come next. A whole period if there is no telling. */
+  dueInMs({ signature, everyMs }: PeriodicJob): number {
+    const now = this.#system.clock.now();
+    const times = this.#ofRunningNodes(signature).map(({ last }) => everyMs - msOf(now - last.endedAt));
+    return Math.max(0, minOf([everyMs, ...times.filter((ms) => ms > -roundMs)]));
+  }
+
+  /**
+   * Call it when the job has failed at this node. Returns whether it has come again since. A replica that has been
+   * running it as well says nothing about this node, unless they take turns. One that begins now has taken over.
+   */
+  watchForReturn({ signature, everyMs }: PeriodicJob, node: string): () => boolean {
+    // Other requests of the failed round may still be on their way.
+    const since = this.#system.clock.now() + nsOf(Math.max(everyMs / 2, roundMs / 10));
+    const steady = this.#ofRunningNodes(signature)
+      .filter((one) => (one.periodMs > 0 || (one.idleGapMs > 0 && everyMs < roundMs)) && this.#goesOn(one, everyMs))
+      .map(({ last }) => last.from);
+    const beside = steady.includes(node) ? steady.filter((one) => one !== node) : [];
+    // A restart brings back a job that had stopped.
+    const life = this.#lifeFrom(node);
+    const counts = ({ last: { from }, lifeFrom }: Series): boolean =>
+      from === node ? lifeFrom === life : !beside.includes(from);
+    return () =>
+      this.#series.values().some((one) => one.signature === signature && one.last.receivedAt > since && counts(one));
   }
 }

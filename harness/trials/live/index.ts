@@ -49,5 +49,13 @@ export {
   tellerOf,
   type Work,
 } from './record/index.ts';
-export { type FailurePath, type Load, type Rehearsal, type StormPath, trialsOf, unplaced } from './tasks/index.ts';
+export {
+  type FailurePath,
+  jobTrialsOf,
+  type Load,
+  type Rehearsal,
+  type StormPath,
+  trialsOf,
+  unplaced,
+} from './tasks/index.ts';
 export { type WiredExploration, type Wiring, wireExploration } from './wiring.ts';

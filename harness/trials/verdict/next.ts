@@ -22,7 +22,7 @@ import {
   isUnderLoad,
   type Log,
 } from './log.ts';
-import { inTurn, type Place } from './order.ts';
+import { inTimeWithJobs, inTurn, type Place } from './order.ts';
 import { type NextTry, type TrialState, trialsIn } from './trials.ts';
 
 export interface Policy extends Times {
@@ -33,6 +33,8 @@ export interface Policy extends Times {
   readonly isInvalidElsewhere: boolean;
   /** Under load. Absent: it is the only lane. */
   readonly place?: Place;
+  /** For the trial of a slow periodic job: how long it would wait for that. */
+  readonly jobDueInMs?: (trial: string) => number | undefined;
   /** Such an ending doesn't fail the run, so it ends nothing early. */
   readonly isKnown?: IsKnown | undefined;
 }
@@ -133,11 +135,11 @@ function withNewsFirst(trials: readonly TrialState[], endings: readonly Ending[]
   return [...trials.filter((one) => !isOld(one)), ...trials.filter(isOld)];
 }
 
-function amongTrials(lane: Log, trials: readonly TrialState[], times: Times): Due {
+function amongTrials(lane: Log, trials: readonly TrialState[], times: Policy): Due {
   const { budgetMs } = times;
   const [spoilt] = entriesOf(lane, 'spoilt');
   if (spoilt !== undefined) return { is: 'end of trials', why: spoilt.why, isLast: true };
-  const chosen = trials.filter(timeIn(lane, trials, times));
+  const chosen = inTimeWithJobs(trials.filter(timeIn(lane, trials, times)), times.jobDueInMs);
   const spare = chosen.find(({ spareTry }) => spareTry !== undefined);
   const isLeft = trials.some(({ nextTry }) => nextTry !== undefined);
   // What the verdict doesn't need must not use up the budget of what it does.

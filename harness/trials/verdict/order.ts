@@ -1,5 +1,6 @@
 /** The order of the trials under load. It decides how early a bug is found, and how often a lane must wait. */
 import { sortedByRanks } from '../../../core/util/sorted-by-ranks.ts';
+import { promptJobMs } from '../../plan/index.ts';
 import { sum } from './budget.ts';
 import { inDoubtIn, likelyOutagesIn } from './crowds.ts';
 import { entriesOf, horizonMsIn, type Log, type Sort } from './log.ts';
@@ -123,3 +124,13 @@ export function inTurn(lane: Log, trials: readonly TrialState[], place: Place): 
     ];
   });
 }
+
+/** The trial of a slow periodic job comes first when that job is about to run, and otherwise last. */
+export const inTimeWithJobs = (
+  trials: readonly TrialState[],
+  dueInMs?: (trial: string) => number | undefined,
+): readonly TrialState[] =>
+  sortedByRanks(trials, ({ trial }) => {
+    const ms = dueInMs?.(trial.name);
+    return ms === undefined ? [0] : [ms <= promptJobMs ? -1 : 1, ms];
+  });

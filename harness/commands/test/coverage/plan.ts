@@ -4,6 +4,7 @@ import { isDrawn } from '../../../../core/evidence/pairs.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { defaultsOf, type PlannedFault } from '../../../../nemesis/index.ts';
 import { membersOfAll } from '../../../config/index.ts';
+import { jobError } from '../../../plan/index.ts';
 import { entryNamed, type Run } from '../../../runs/index.ts';
 import { withOneNameForScripts } from '../../../workloads/index.ts';
 import { anywhere, type Entry, isStep, omitted, questionsIn, type Step } from './entry.ts';
@@ -65,6 +66,8 @@ export function planOf(
     const isByChance = isInPlan ? ofRandomAim.some(isSet) : own.length === 0 || namesNoSeam;
     all.push(...own, ...(isByChance ? [{ ...anywhere(nemesis), options }] : []));
   }
+  // `all` has these trials too. But a run can't tell at its start that it has no periodic job, so it claims nothing.
+  if (config.isAll) all.push(...entriesOf({ id: jobError.name, nemesis: jobError.name, atMs: 0, options: {} }));
   // A nemesis may be given twice, each time for other seams, and two nemeses may share a trial.
   const byName = Map.groupBy(all, ({ name }) => name);
   const isNeeded = (entry: Entry): boolean => {

@@ -6,9 +6,10 @@ import { storm } from '../../../../core/evidence/storm.ts';
 import { messageOf } from '../../../../core/util/message-of.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { PlannedFault } from '../../../../nemesis/index.ts';
+import { findingsWithIds } from '../../../../reports/findings/index.ts';
 import { defaults } from '../../../config/index.ts';
 import { Halt, type Learned, type StoreLeases } from '../../../learn/index.ts';
-import type { PlannedTrial } from '../../../plan/index.ts';
+import { jobError, type PlannedTrial } from '../../../plan/index.ts';
 import { type Run, statedHorizonMs } from '../../../runs/index.ts';
 import {
   type AttemptContext,
@@ -34,7 +35,15 @@ import {
 import { isRechecked } from '../findings/index.ts';
 import { budgetOf, injectFaults, prepareToLearn } from '../inject/index.ts';
 import type { Share } from '../parts/index.ts';
-import { Compensations, entriesOf, noteBackgroundWork, Pauses, randomSteps, type Setting } from '../plan/index.ts';
+import {
+  Compensations,
+  entriesOf,
+  noteBackgroundWork,
+  Pauses,
+  randomSteps,
+  type Setting,
+  stepsOfJobs,
+} from '../plan/index.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Copies, Copy } from './copies.ts';
 import { type IsKnown, type Played, Storms } from './storms.ts';
@@ -231,6 +240,24 @@ export class CustomerLoad implements Load {
   planAfterStorm(storm: string, customers: readonly StormPath[], context: AttemptContext): readonly PlannedTrial[] {
     const step = this.stepOf(storm) as Step;
     return this.#addToPlan(context, (setting) => this.#compensations.entriesAfterStorm(step, customers, setting));
+  }
+
+  planJobs(context: AttemptContext): readonly PlannedTrial[] {
+    const { config, isReplay } = this.#run;
+    if (isReplay || !(config.isAll || config.nemeses.some(({ name }) => name === jobError.name))) return [];
+    const isNew = ({ name }: Entry): boolean => !this.planned.entries.some((one) => one.name === name);
+    return this.#addToPlan(context, (setting) => stepsOfJobs(setting).filter(isNew));
+  }
+
+  get namedTrials(): readonly string[] {
+    const { config, plan } = this.#run;
+    const { rechecking } = this.#share.known;
+    const findings = rechecking ? findingsWithIds(rechecking.earlier, rechecking.ids) : [];
+    return [
+      ...(config.only ?? config.nemeses.map(({ name }) => name)),
+      ...plan.faults.flatMap(({ trial }) => trial ?? []),
+      ...findings.flatMap(({ trials }) => trials.map(({ name }) => name)),
+    ];
   }
 
   isNewWrite(name: string): boolean {

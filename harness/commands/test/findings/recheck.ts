@@ -40,8 +40,8 @@ export function isRechecked({ earlier, ids }: Recheck, planned: readonly Planned
   if (!findings.every(({ trials }) => trials.some(isPlanned))) return () => true;
   const own = new Set(findings.flatMap(({ trials }) => trials.map(firstOf)));
   const seams = new Set(earlier.journeys.flatMap(({ seams: all }) => all.map(seamName)));
-  const isNew = ({ failures }: PlannedTrial): boolean =>
-    failures.some(({ seam }) => seam.request !== '' && !seams.has(seamName(seam)));
+  const isNew = ({ failures, job }: PlannedTrial): boolean =>
+    job === undefined && failures.some(({ seam }) => seam.request !== '' && !seams.has(seamName(seam)));
   return (trial) => own.has(trial) || planned.some((one) => one.name === trial && isNew(one));
 }
 

@@ -1,9 +1,11 @@
 /** The trials of each nemesis, from what single customers have shown. Try it in examples/payouts. */
 import { defaultsOf, type PlannedFault } from '../../../../nemesis/index.ts';
+import { jobError } from '../../../plan/index.ts';
 import { entryNamed } from '../../../runs/index.ts';
 import { anywhere, type Entry, type Step } from '../coverage/index.ts';
 import { stepsOfFailure } from './of-failures.ts';
 import type { Pauses } from './pauses.ts';
+import { stepsOfJobs } from './periodic.ts';
 import { stepsAtSeams } from './seams.ts';
 import type { Setting } from './setting.ts';
 import { stormSteps } from './storms.ts';
@@ -11,6 +13,7 @@ import { stormSteps } from './storms.ts';
 export { needsBaseline, noteBackgroundWork } from './background-work.ts';
 export { Compensations } from './compensations.ts';
 export { Pauses } from './pauses.ts';
+export { stepsOfJobs } from './periodic.ts';
 export type { Setting } from './setting.ts';
 
 /** Empty if the nemesis has no trials, or if the target describes what it needs. */
@@ -19,6 +22,7 @@ export function entriesOf(given: PlannedFault, setting: Setting, pauses: Pauses)
   const nemesis = entryNamed(registry.nemeses, 'nemesis', given.nemesis);
   if (nemesis.observed !== undefined && Reflect.get(target, nemesis.observed.unless) !== undefined) return [];
   const fault = { ...given, options: { ...defaultsOf(nemesis), ...given.options } };
+  if (nemesis.name === jobError.name) return stepsOfJobs(setting);
   if (nemesis.isOnlyPlanned) return stepsOfFailure(fault, setting);
   if (['lost-response', 'lost-request', 'kill'].includes(nemesis.name)) return stepsAtSeams(fault, setting);
   if (nemesis.name === 'pause-leader') return pauses.stepsOf(fault, setting);

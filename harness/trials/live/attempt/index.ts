@@ -9,6 +9,7 @@ export { Instances, type InstancesOptions, type SecondNode } from './instances.t
 export { allBrokenSince, stillBroken } from './invariants.ts';
 export { DataLost } from './kinds/between.ts';
 export { kindOf } from './kinds/index.ts';
+export { waitUntil } from './kinds/periodic.ts';
 export { readLateChanges, recordLate } from './late.ts';
 export type { PlannedPause, UnderLoad } from './load.ts';
 export { CheckBrokenForGood, learnOrders, NoRace } from './races/learn.ts';

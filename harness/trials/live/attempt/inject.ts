@@ -51,10 +51,19 @@ export interface Injected {
   readonly paused?: Disturbance;
   /** See `Observation`. */
   readonly overwritten?: readonly string[];
+  /** See `Observation`. */
+  readonly stoppedJob?: string;
+  /** The periodic job is slow, and had not come again when the customer came. */
+  readonly jobState?: () => JobState;
+  /** The request that seemed periodic has not come. */
+  readonly isNoJob?: true;
   readonly story?: Story;
   /** Of a schedule. Absent: its set-up did not come as far. */
   readonly played?: Played;
 }
+
+/** Of a periodic job after its failure. `cut off`: its node has ended, and the timers with it. */
+export type JobState = 'back' | 'awaited' | 'stopped' | 'cut off';
 
 /** How far the customer is. */
 export interface Progress {

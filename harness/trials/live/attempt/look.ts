@@ -103,7 +103,7 @@ export const failedTestOf = (
 export function seenIn(
   context: AttemptContext,
   attempt: Attempt,
-  { visit, played, overwritten, takeover, deadLetters, hasOutlastedPolls }: Injected,
+  { visit, played, overwritten, takeover, deadLetters, hasOutlastedPolls, stoppedJob }: Injected,
   { changes, check, broken }: Reading,
   busy: Busy | undefined,
 ): Observation {
@@ -134,6 +134,7 @@ export function seenIn(
       }),
     ...(orders?.numbered.size && { sameNumbers: sameNumbersIn(changes, orders.numbered) }),
     ...(overwritten && { overwritten }),
+    ...(stoppedJob && { stoppedJob }),
     ...(deadLetters && { deadLetters }),
     ...(takeover && context.load && { isOfTakeover: true }),
     ...(takeover?.hasOutwaitedPause && context.load && { hasOutwaitedPause: true }),

@@ -26,6 +26,7 @@ import { type AttemptContext, pausePointsOf } from '../attempt/index.ts';
 import { expectedMsOf, planInWords } from './expected-time.ts';
 import type { Lane } from './lane.ts';
 import { limitsOf, spareLeastMs } from './limits.ts';
+import { awaitNamedJobs, ownJobTrials } from './periodic.ts';
 import { trialsOf } from './planner.ts';
 import { obstacleToLanes, scopeOf } from './scope.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
@@ -45,6 +46,7 @@ export async function learnAndPlan(lane: Lane): Promise<void> {
   if (invariants) recorder.notice(counted`${invariants.count} invariant[s] [is|are] checked after each trial`);
   lane.planner.expectedMsOf = (trial) =>
     expectedMsOf(trial, instances.journeys.find(({ name }) => name === trial.journey) as Learned, pace);
+  await awaitNamedJobs(lane, await instances.open());
   if (lane.load === undefined) plan(lane, context, scope);
 }
 
@@ -107,7 +109,10 @@ function plan(lane: Lane, context: AttemptContext, scope: Scope): void {
     earlier && changedSince(earlier, (journey) => all.find(({ name }) => name === journey)?.seams ?? []);
   const find = seamFinder(all);
   const possible = all.flatMap((learned) => trialsOf(learned, context)).filter(isPossible);
-  const trials = inOrder(sharing(possible, find, { ...scope, isChosen: planner.isLeftIn }));
+  const trials = inOrder([
+    ...sharing(possible, find, { ...scope, isChosen: planner.isLeftIn }),
+    ...ownJobTrials(lane, { ...context, journeys: all }),
+  ]);
   const change = entriesOf(recorder.log, 'learned')[0]?.change;
   const { budgetMs, spareMs } = limitsOf(options);
   if (change !== undefined && budgetMs === undefined)

@@ -32,9 +32,10 @@ async function* crashSooner(lane: Lane): Task {
   const { recorder, planner, instances, load } = lane;
   const isLate = (trial: string): boolean =>
     soonestIn(recorder.log).some((one) => one.trial === trial && one.lifeMs > lifeMsMax);
-  const trials = soonestIn(recorder.log).flatMap(({ trial = '' }) =>
-    load && planner.planned.get(trial)?.planned.length && isLate(trial) ? trial : [],
-  );
+  const trials = soonestIn(recorder.log).flatMap(({ trial = '' }) => {
+    const { planned, job } = planner.planned.get(trial) ?? {};
+    return load && (planned?.length || job) && isLate(trial) ? trial : [];
+  });
   for (const trial of trials)
     for (let made = 0; made < repetitionsMax && isLate(trial); made += 1)
       yield* makeAndProbe(lane, attemptOf(lane, { trial, retries: false }));

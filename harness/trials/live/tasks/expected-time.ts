@@ -1,7 +1,7 @@
 /** How long a trial may take if it holds, before any was made. */
 
 import type { Learned } from '../../../learn/index.ts';
-import type { ExploreOptions, PlannedTrial } from '../../../plan/index.ts';
+import { type ExploreOptions, type PlannedTrial, promptJobMs } from '../../../plan/index.ts';
 import { delayMs, everyAttemptMs } from '../../../runs/index.ts';
 import type { Estimate } from '../../verdict/index.ts';
 import { roughly } from '../record/index.ts';
@@ -24,12 +24,13 @@ const loadMs = 20_000;
 const takeoverMs = 6000;
 
 export function expectedMsOf(
-  { planned, load, nemesis }: PlannedTrial,
+  { planned, load, nemesis, job }: PlannedTrial,
   { runMs, repeatable }: Pick<Learned, 'runMs' | 'repeatable'>,
   { startMs, horizonMs }: Pace,
 ): number {
   const [first] = planned;
   if (load !== undefined) return loadMs + 2 * runMs;
+  if (job !== undefined) return Math.min(2 * job.everyMs, promptJobMs) + runMs;
   if (first === undefined) return (nemesis ? runsOfRace.underLoad : runsOfRace.explored) * runMs;
   const { failure, lasts, isLong, isRepeated } = first.kind;
   const waits = [

@@ -23,6 +23,7 @@ import { recordUnrepeated, rehearseAndPlan } from './crowds/index.ts';
 import type { ExplorerOptions, Lane, Repeat } from './lane.ts';
 import { limitsOf } from './limits.ts';
 import type { Load } from './load.ts';
+import { PeriodicJobs } from './periodic.ts';
 import { Planner } from './planner.ts';
 import { Races } from './races.ts';
 import { shareWait } from './repairs.ts';
@@ -68,15 +69,18 @@ export async function exploreLane(
 async function doWhatIsDue(lane: Lane): Promise<void> {
   const { options, instances, recorder } = lane;
   const races = new Races(lane);
-  const tries = new Tries(lane, races, (await instances.open()).instance.nodesOf);
+  const jobs = new PeriodicJobs(lane);
+  const tries = new Tries(lane, races, jobs, (await instances.open()).instance.nodesOf);
   const policy = { ...options, budgetMs: limitsOf(options).budgetMs, lastLookMs: lastLookAfterMs };
   let lanes = 1;
   for (;;) {
     // Also once the others have ended, since a change of the order would cost a horizon.
     lanes = Math.max(lanes, options.others?.count ?? 1);
+    await jobs.look();
     if (lane.load !== undefined) tries.leaveOutTaken();
     const due = next(recorder.log, {
       ...policy,
+      jobDueInMs: jobs.dueInMs,
       isInvalidElsewhere: options.others?.haveFound === true,
       place: {
         lane: options.lane?.index ?? 1,
@@ -85,6 +89,7 @@ async function doWhatIsDue(lane: Lane): Promise<void> {
         isScreened: (trial) => options.isTaken?.(trial) === true,
       },
     });
+    if (await runTask(lane, jobs.before(due))) continue;
     if (due === undefined) return;
     if (!(await runTask(lane, onFittingCopy(lane, due)))) continue;
     const entries = recorder.log.length;

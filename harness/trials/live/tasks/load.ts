@@ -39,7 +39,11 @@ export interface Load extends UnderLoad {
   plan(context: AttemptContext, rehearsal: Rehearsal): readonly PlannedTrial[];
   /** The further trials that this one has shown to be possible. */
   planAfter(path: FailurePath, context: AttemptContext): readonly PlannedTrial[];
-  /** The same for a storm. */
+  /** Those of the periodic jobs that it has not planned yet. */
+  planJobs?(context: AttemptContext): readonly PlannedTrial[];
+  /** The trials and nemeses that the user has asked for by name. */
+  readonly namedTrials?: readonly string[];
+  /** The further trials that a storm has shown to be possible. */
   planAfterStorm?(storm: string, customers: readonly StormPath[], context: AttemptContext): readonly PlannedTrial[];
   /** Might `planAfter` have further trials for a customer who causes the write of this name? */
   isNewWrite?(name: string): boolean;

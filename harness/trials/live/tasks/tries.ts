@@ -16,6 +16,7 @@ import { claimAfter, claimOf } from '../record/index.ts';
 import { screen, tryLoad } from './crowds/index.ts';
 import { isDisturbed } from './keep.ts';
 import { attemptOf, type Lane } from './lane.ts';
+import type { PeriodicJobs } from './periodic.ts';
 import type { Races } from './races.ts';
 import { makeAmongSuspects } from './suspects.ts';
 import { provesUnsteady, questionsOnRareWrite } from './unsteady-seams.ts';
@@ -47,6 +48,7 @@ function compensationIn({ trial }: TrialAttempt, outcome: Outcome): 'own' | 'unk
 export class Tries {
   readonly #lane: Lane;
   readonly #races: Races;
+  readonly #jobs: PeriodicJobs;
   readonly #nodesOf: NodeCount;
   /** The first lane makes these even if another has, so that its report can show each kind of fault. */
   readonly #examples: ReadonlySet<string>;
@@ -56,9 +58,10 @@ export class Tries {
   /** The schedules of races in which an actor got a 5xx, without harm. */
   #harmlessErrors = 0;
 
-  constructor(lane: Lane, races: Races, nodesOf: NodeCount) {
+  constructor(lane: Lane, races: Races, jobs: PeriodicJobs, nodesOf: NodeCount) {
     this.#lane = lane;
     this.#races = races;
+    this.#jobs = jobs;
     this.#nodesOf = nodesOf;
     this.#examples = new Set(lane.options.lane === undefined ? examplesIn(lane.recorder.log) : []);
   }
@@ -125,6 +128,8 @@ export class Tries {
     if (refused !== undefined) return leaveOut({ status: 'not reached', why: refused });
     try {
       const outcome = yield* makeAmongSuspects(this.#lane, attempt, due.mayRepeat);
+      await this.#jobs.note(attempt, outcome);
+      if (outcome.isNoJob) return leaveOut({ status: 'not reached', isRequired: false, why: outcome.missed ?? '' });
       await this.#planCompensations(attempt, outcome);
       this.#record(due, attempt, outcome, beganMs);
       if ((outcome.missed ?? outcome.mistake ?? outcome.finding) === undefined) this.#tellPassed(due.trial);

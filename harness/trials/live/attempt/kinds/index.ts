@@ -10,11 +10,13 @@ import { leak } from './leaks.ts';
 import { leave } from './leave.ts';
 import { overlappingRetry } from './overlapping-retry.ts';
 import { pause } from './pause.ts';
+import { periodic } from './periodic.ts';
 import { declaredRace, overlap, repeatedRequest } from './races.ts';
 import { slow } from './slow.ts';
 
 /** The first that is for an attempt makes it. */
 const kinds: readonly AttemptKind[] = [
+  periodic,
   lag,
   leak,
   leave,
