@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { questionsOf } from '../../../core/evidence/exploration.ts';
 import { cases } from '../../../tests/test-support/cases.ts';
 import { everyTryTrialsAt } from '../../plan/index.ts';
+import { entriesOf } from '../verdict/index.ts';
 import { type Blueprint, plainShop } from './test-support/blueprints.ts';
 import { exploreSimulated, type Simulation, teamRulings } from './test-support/index.ts';
 import { simulatedLoad } from './test-support/load.ts';
@@ -101,4 +102,11 @@ describe.each([
 it('asks nothing if a caller gives up, and only the customer sends that request again', async () => {
   const { verdict, questions } = await givingUp({ handOver: 'sweeper', hasRetry: true }, atCharge);
   expect([verdict, questions]).toEqual(['valid', []]);
+});
+
+it("asks nothing if only the harness's second try of the customer's request causes that request again", async () => {
+  const race = { name: 'charge, then order', isRepaired: true } as const;
+  const { verdict, questions, log } = await givingUp({ race }, { only: ['lost-requests api>pay'] });
+  const hasTriedAgain = entriesOf(log, 'attempted').some(({ seen }) => seen.secondTry !== undefined);
+  expect([hasTriedAgain, questions, verdict]).toEqual([true, [], 'valid']);
 });

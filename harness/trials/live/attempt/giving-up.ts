@@ -251,13 +251,13 @@ export class GivingUp {
 
   /** A timer in memory shows only when it fires. That may be long after this attempt, so it keeps listening. */
   #askIfItComesAgain(): void {
-    const { instance, recorder } = this.#context;
+    const { instance, recorder, secondTry } = this.#context;
     const { plane } = instance.system;
     const earlier = entriesOf(recorder.log, 'attempted').length;
     const isOwnAttempt = (): boolean => entriesOf(recorder.log, 'attempted').length === earlier;
     const stopListening = plane.onTraffic((record) => {
       const isOwn = this.#key === undefined || record.journeys?.includes(this.#key);
-      if (!isOwn || !this.#isTry(record) || record.faults.length > 0) return;
+      if (!isOwn || !this.#isTry(record) || record.faults.length > 0 || secondTry.isUnderWay) return;
       stop();
       const pause = formatDuration(1000 * Math.ceil((this.#nowMs - this.#last.atMs) / 1000));
       this.#ask(`tried again after a pause of ${pause}, when the fault had ended`, '--horizon');

@@ -146,6 +146,7 @@ export class Instances {
       lasting: this.#lasting,
       recovery: this.#recovery,
       watched: this.watched,
+      secondTry: { isUnderWay: false },
       heldChecks: new Map(),
       ...(control && { recorder: control.recorder, lasting: new Set(), recovery: { isSlow: false } }),
       openEndings: new OpenEndings(),

@@ -141,6 +141,8 @@ export interface AttemptContext extends LearningContext {
   readonly lasting: Set<string>;
   /** Slow: a state has moved on by itself after a long calm. What lasts after one fault may then pass after another. */
   readonly recovery: { isSlow: boolean };
+  /** The harness is sending a customer's failed request again. No rule of the proxies sees such a copy. */
+  readonly secondTry: { isUnderWay: boolean };
   /**
    * The queues whose held work has not come in the longest wait, and the callers that have not given up in it. All
    * lanes share them.

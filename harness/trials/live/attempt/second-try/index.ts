@@ -59,7 +59,12 @@ export async function tryAgain(
   const { mistakes } = instance.system.standIns;
   const earlierMistakes = mistakes.length;
   const retry = { ...kept, context, attempt, first, step: { at, ...defined({ names }) } };
-  const second = await instance.optionally(() => makeRetry(retry, wasDone));
+  context.secondTry.isUnderWay = true;
+  const second = await instance
+    .optionally(() => makeRetry(retry, wasDone))
+    .finally(() => {
+      context.secondTry.isUnderWay = false;
+    });
   changeLog.close({ owner: attempt, changes: second.changes, ids: visit.ids });
   // The check is asked again in the end, but it may rightly object to a request that its journey has not sent.
   const { recheck, ...unchecked } = visit;
