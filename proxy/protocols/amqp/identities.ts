@@ -6,9 +6,17 @@
 import { crc32 } from 'node:zlib';
 import { RecentMap } from '../../messages/recent-map.ts';
 import type { Content } from './content.ts';
+import { readArray, readTable } from './table.ts';
 
 /** A redelivery may be any of the equal messages before it. It is listed as the last so many. */
 const equalsListedMax = 100;
+
+/** A dead letter may come back under another routing key. Its header `x-death` has the one that it had in this queue. */
+function firstKeyIn(queue: string, { wasDeadLetter, headers }: Content): string | undefined {
+  if (!wasDeadLetter) return undefined;
+  const death = readArray(headers, 'x-death').findLast((entry) => readTable(entry).get('queue') === queue);
+  return readArray(death, 'routing-keys')[0]?.toString();
+}
 
 export class Identities {
   readonly #counts = new RecentMap<string, number>(50_000);
@@ -16,7 +24,8 @@ export class Identities {
   of(queue: string, routingKey: string, content: Content | undefined, isRedelivered: boolean): readonly string[] {
     if (content === undefined) return [];
     const { bodyBytes, ids, checksum } = content;
-    const text = `${queue}/${crc32(`${routingKey} ${bodyBytes} ${ids.join(' ')}`, checksum).toString(36)}`;
+    const key = firstKeyIn(queue, content) ?? routingKey;
+    const text = `${queue}/${crc32(`${key} ${bodyBytes} ${ids.join(' ')}`, checksum).toString(36)}`;
     const before = this.#counts.get(text) ?? 0;
     const count = isRedelivered ? Math.max(before, 1) : before + 1;
     this.#counts.set(text, count);

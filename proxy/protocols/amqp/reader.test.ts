@@ -249,4 +249,13 @@ describe('a queue that delays messages', () => {
     const [first, second] = only('deliver', found).map(({ head }) => head.messages);
     expect([first?.length, second]).toEqual([1, first]);
   });
+
+  it('does so if the way back has changed its routing key, beside an equal body under another key', () => {
+    const table = frames.deaths(['orders.wait', 'orders.wait'], ['orders', 'created']);
+    const sent = [deliver('orders', 1, { key: 'created' }), deliver('orders', 2, { key: 'paid' })];
+    const found = read([opening, client(consume('orders')), broker(...sent, deliver('orders', 3, { table }))]);
+    const [created, paid, again] = only('deliver', found).map(({ head }) => head.messages);
+    expect(again).toEqual(created);
+    expect(again).not.toEqual(paid);
+  });
 });

@@ -18,17 +18,38 @@ function decoded(type: string, bytes: Buffer): string | number | undefined {
   return 'Bui'.includes(type) ? bytes.readUIntBE(0, bytes.length) : undefined;
 }
 
-/** A table that is cut off is read as far as it goes. It is the broker's job to refuse it. */
-export function readTable(bytes: Buffer | undefined): Table {
-  const table = new Map<string, string | number>();
+interface Field {
+  readonly name: string;
+  readonly type: string;
+  readonly value: Buffer;
+}
+
+/**
+ * Of a table, or of an array, whose fields have no names. One that is cut off is read as far as it goes. It is the
+ * broker's job to refuse it.
+ */
+function* fieldsIn(bytes: Buffer | undefined, of: 'table' | 'array'): Generator<Field> {
   for (let at = 0; bytes !== undefined && at < bytes.length;) {
-    const typeAt = at + 1 + bytes.readUInt8(at);
+    const typeAt = of === 'table' ? at + 1 + bytes.readUInt8(at) : at;
     const [name, type] = [bytes.toString('utf8', at + 1, typeAt), bytes.toString('latin1', typeAt, typeAt + 1)];
     const from = typeAt + (type in widths ? 1 : 5);
-    if (from > bytes.length) break;
+    if (from > bytes.length) return;
     at = from + (widths[type] ?? bytes.readUInt32BE(typeAt + 1));
-    const value = at > bytes.length ? undefined : decoded(type, bytes.subarray(from, at));
-    if (value !== undefined) table.set(name, value);
+    if (at <= bytes.length) yield { name, type, value: bytes.subarray(from, at) };
+  }
+}
+
+export function readTable(bytes: Buffer | undefined): Table {
+  const table = new Map<string, string | number>();
+  for (const { name, type, value } of fieldsIn(bytes, 'table')) {
+    const plain = decoded(type, value);
+    if (plain !== undefined) table.set(name, plain);
   }
   return table;
+}
+
+/** The elements of the array that a table has under `name`, still encoded. */
+export function readArray(table: Buffer | undefined, name: string): readonly Buffer[] {
+  const array = fieldsIn(table, 'table').find((field) => field.name === name && field.type === 'A');
+  return [...fieldsIn(array?.value, 'array')].map(({ value }) => value);
 }

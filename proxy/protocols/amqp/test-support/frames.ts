@@ -17,6 +17,15 @@ export const tableOf = (values: Readonly<Record<string, string | number>>): stri
     .map((bytes) => bytes.toString('latin1'))
     .join('');
 
+/** The header of a dead letter: the queues that it has left, the latest first, and its routing key in each. */
+export function deaths(...left: readonly (readonly [queue: string, key: string])[]): string {
+  const sized = (type: string, value: string): string => type + encoded(value).toString('latin1');
+  const entries = left.map(([queue, key]) =>
+    sized('F', `${tableOf({ count: 1, queue })}\x0crouting-keys${sized('A', sized('S', key))}`),
+  );
+  return `\x07x-death${sized('A', entries.join(''))}`;
+}
+
 export function frame(type: number, channel: number, ...fields: readonly Buffer[]): Buffer {
   const payload = Buffer.concat(fields);
   return Buffer.concat([number(type, 1), number(channel, 2), number(payload.length, 4), payload, Buffer.of(0xce)]);
@@ -82,9 +91,9 @@ export const bindExchange = (destination: string, source: string, key: string): 
 export const deliver = (
   queue: string,
   tag: number,
-  { channel = 1, body = 'x', isRedelivered = false, table = '' } = {},
+  { channel = 1, body = 'x', isRedelivered = false, table = '', key = queue } = {},
 ): Buffer[] => [
-  method(channel, 60, 60, text(queue), number(tag, 8), number(Number(isRedelivered), 1), text(''), text(queue)),
+  method(channel, 60, 60, text(queue), number(tag, 8), number(Number(isRedelivered), 1), text(''), text(key)),
   ...content(channel, body, table),
 ];
 
