@@ -49,8 +49,10 @@ export class Oracle {
     return suspectsIn(effects).filter((name) => !this.#rulings.isNamed(name));
   }
 
-  withoutSuspects(effects: readonly Effect[]): readonly Effect[] {
-    return withoutSuspects(effects, this.#rulings);
+  /** `bookkeeping`: what the run has shown to be that, whatever its name. */
+  withoutSuspects(effects: readonly Effect[], bookkeeping: readonly string[] = []): readonly Effect[] {
+    const isLeftOut = (name: string): boolean => bookkeeping.includes(name) && !this.#rulings.isNamed(name);
+    return withoutSuspects(leavingOut(effects, isLeftOut), this.#rulings);
   }
 
   assess(given: Observation): Assessment {

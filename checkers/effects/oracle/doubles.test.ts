@@ -103,3 +103,11 @@ it.each([
 ])('rows with the same id and the states %j are %s', (found, expected) =>
   expect(withRows('id=$id', found)).toBe(expected),
 );
+
+it('leaves out what the run has shown to be bookkeeping, unless the accept file names it', () => {
+  const left = (accepted: string) =>
+    new Oracle(new Map(), rulingsOf(accepted))
+      .withoutSuspects(chargesWith(['a']), ['charges.key'])
+      .map(({ cells }) => [...cells.keys()]);
+  expect([left(''), left('roles:\n  charges.key: state\n')]).toEqual([[['amount']], [['amount', 'key']]]);
+});

@@ -48,15 +48,15 @@ export class Compensations {
   readonly isNew = (name: string): boolean => this.#faults.length > 0 && !this.#seen.has(name);
 
   entriesAfter({ trial: first, learned, seams, effects }: FailurePath, setting: Setting): readonly Entry[] {
-    const { instance, context } = setting;
+    const { instance } = setting;
     const [only, second] = first.planned;
     if (only === undefined || second !== undefined || this.#faults.length === 0) return [];
     for (const name of [...seams.map(nameOf), ...effects.map(lineOf)]) this.#seen.add(name);
-    const withoutSuspects = (all: readonly Effect[]): readonly Effect[] => context.oracle.withoutSuspects(all);
+    const states = learned.states.map((state) => comparedIn(state, setting));
     const added = addedWritesIn({
       seams,
-      effects: withoutSuspects(effects),
-      usual: { seams: [...learned.seams, ...learned.unsteady], states: learned.states.map(withoutSuspects) },
+      effects: comparedIn(effects, setting),
+      usual: { seams: [...learned.seams, ...learned.unsteady], states },
       hasRestarted: endsNode(only.kind),
     }).filter(({ seam, id }) => instance.nodesOf(seam.from) > 0 && !this.#planned.has(id));
     for (const { id } of added) this.#planned.add(id);
@@ -75,8 +75,8 @@ export class Compensations {
     const fault = this.#faults.find(({ nemesis }) => nemesis === 'lost-request');
     if (trial === undefined || fault === undefined) return [];
     const entries = customers.flatMap(({ learned, effects, writes, failedAt }): Entry | [] => {
-      const own = setting.context.oracle.withoutSuspects(effects);
-      const news = [...writes, ...own.filter((one) => !isAmong(one, learned.states.flat())).map(lineOf)];
+      const [own, usual] = [comparedIn(effects, setting), comparedIn(learned.states.flat(), setting)];
+      const news = [...writes, ...own.filter((one) => !isAmong(one, usual)).map(lineOf)];
       const calls = learned.seams.filter((one) => one.to === to && one.view && setting.instance.nodesOf(one.from) > 0);
       const seam = calls.find((one) => nameOf(one) === failedAt) ?? calls.find(({ isPoll }) => !isPoll);
       if (seam === undefined || !news.some(this.isNew)) return [];
@@ -100,6 +100,10 @@ export class Compensations {
     return [...new Map(entries.map((entry) => [entry.name, entry])).values()];
   }
 }
+
+/** The usual states were learned before a trial showed, say, that a column holds a fencing token. */
+const comparedIn = (effects: readonly Effect[], { context }: Setting): readonly Effect[] =>
+  context.oracle.withoutSuspects(effects, [...context.changeLog.noise.bookkeeping]);
 
 /** What the failure has added once. A row that is there several times may be written for each try. */
 const singleRecordsIn = (effects: readonly Effect[], { states }: Learned): readonly string[] =>
