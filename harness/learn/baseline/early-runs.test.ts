@@ -27,8 +27,8 @@ async function learned(shop: Partial<Blueprint>) {
   };
 }
 
-it('makes the baseline runs within the horizon for which it watches', async () => {
-  const { runsInWatch, runsAfterWatch, ms } = await learned({});
+it.each([{}, { pingsEveryMs: 5000 }])('makes the baseline runs within the horizon of its watch: %j', async (shop) => {
+  const { runsInWatch, runsAfterWatch, ms } = await learned(shop);
   expect([runsInWatch, runsAfterWatch, Math.floor(ms / 1000)]).toEqual([5, 0, horizonMs / 1000]);
 });
 

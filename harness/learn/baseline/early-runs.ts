@@ -69,7 +69,10 @@ async function runEarly(context: LearningContext, journey: Surveyed): Promise<Ea
   /** Of each run, what it has sent and changed. */
   const outlines = [new Set<string>()];
   const stop = plane.onTraffic((record) => {
-    if (record.from !== clients && isUnknown(record, background)) outlines.at(-1)?.add(background.keyOf(record));
+    if (record.from === clients || !isUnknown(record, background)) return;
+    // A connection's heartbeat or an empty fetch is background by its protocol, and leaves nothing in a run.
+    if (record.purpose === 'idle') background.addRare([record]);
+    else outlines.at(-1)?.add(background.keyOf(record));
   });
   const onRun: LearningContext['onRun'] = (_name, run, mode) => {
     made.push({ run, mode });

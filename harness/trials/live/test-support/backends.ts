@@ -33,6 +33,8 @@ export interface Clients {
   /** The stand-in lacks the route `/unknown`. Resolves with `false` if it has declined. */
   post(order: string, path: string, idempotencyKey: string): Promise<unknown>;
   publish(order: string): Promise<unknown>;
+  /** The heartbeat of a connection to the database. */
+  ping(): Promise<unknown>;
 }
 
 export interface Backends extends StoreReader {
@@ -192,6 +194,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes, tampe
           return done(true);
         }),
       }),
+    ping: () => call(process, { name: 'ping', purpose: 'idle', ...sql(() => done(false)) }),
   });
 
   return {

@@ -91,6 +91,7 @@ export const mistakes: Readonly<Record<Mistake, MistakeRow>> = rows;
 
 export interface Blueprint {
   readonly cleanUp?: CleanUp;
+  readonly pingsEveryMs?: number;
   readonly handOver: HandOver;
   /** What must happen once for each order: a call of the provider, or a row. A saga always charges. */
   readonly effect: 'charge' | 'invoice';

@@ -1,4 +1,4 @@
-/** A periodic job of a simulated shop, which works for no customer. */
+/** What a simulated shop does periodically, for no customer. */
 import type { Clients } from './backends.ts';
 import type { Process } from './nodes.ts';
 import type { Program } from './racing.ts';
@@ -30,5 +30,12 @@ export async function cleanUpEvery(
       if (onError === 'exits') await process.exit();
       if (onError === 'refuses') service.order = async () => 503;
     }
+  }
+}
+
+export async function pingEvery(everyMs: number, process: Process, db: Clients): Promise<void> {
+  for (;;) {
+    await process.sleep(everyMs);
+    await db.ping().catch(() => undefined);
   }
 }

@@ -19,7 +19,7 @@ import { type Blueprint, horizonMs } from './blueprints.ts';
 import { amountOf } from './habits.ts';
 import { createNetwork, type Network } from './network.ts';
 import { type Nodes, type Process, startNodes } from './nodes.ts';
-import { cleanUpEvery } from './periodic.ts';
+import { cleanUpEvery, pingEvery } from './periodic.ts';
 import { type Program, racing, racingProgram } from './racing.ts';
 import type { Racing } from './racing-service.ts';
 import { lockEnds, Service } from './shop.ts';
@@ -57,6 +57,7 @@ export async function simulateSystem(shop: Blueprint, time: Time, clock: Clock):
       if (process.node === 'api-1') service.startApi();
       if (roleOf(process.node) === 'worker') service.startWorker();
       if (roleOf(process.node) === shop.cleanUp?.role) void cleanUpEvery(shop.cleanUp, process, db, service);
+      if (process.node === 'api-1' && shop.pingsEveryMs) void pingEvery(shop.pingsEveryMs, process, db);
     },
     onEnd: (node) => queues.nodeEnded(node),
   });
