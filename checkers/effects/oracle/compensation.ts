@@ -4,7 +4,7 @@
  */
 
 import { areAlike, columnsBetween, type Effect, type Form, isWaiting } from '../model/index.ts';
-import { hasRole, holdsMoney, mayRepay, roleOfColumn } from '../roles/index.ts';
+import { hasRole, holdsMoney, mayRepay, mayStillRun, roleOfColumn } from '../roles/index.ts';
 import type { FailureFacts, RaceFacts } from './facts.ts';
 import { amountsOf, hostOf, isStoredAsFailed } from './money.ts';
 import { quantityOf } from './overshoot.ts';
@@ -24,7 +24,7 @@ export function compensationIn({
     kind === 'call' && !untied.includes(table) ? hostOf(table) : [],
   );
   return unfamiliar
-    .filter((effect) => !(isJobStuck && isWaiting(effect)))
+    .filter((effect) => !isWaiting(effect) || (mayStillRun(effect) && !isJobStuck))
     .filter(({ kind, table }) => !untied.includes(table) || (kind === 'call' && providers.includes(hostOf(table))))
     .filter((effect) => !usual.some((form) => fallsShortOf(effect, form)));
 }

@@ -6,8 +6,8 @@
  */
 
 import { endingKinds } from '../../../core/evidence/exploration.ts';
-import { type Effect, isAmong, isBlob, isMasked, isNewRecord, isWaiting, stepInWords } from '../model/index.ts';
-import { belongsToOne, hasRole, isMoney, matters, roleOfColumn } from '../roles/index.ts';
+import { type Effect, isAmong, isBlob, isMasked, isNewRecord, stepInWords } from '../model/index.ts';
+import { belongsToOne, hasRole, isMoney, matters, mayStillRun, roleOfColumn } from '../roles/index.ts';
 import { isCode, mayBeCode } from './compensation.ts';
 import { crowdExcuses } from './crowd-excuses.ts';
 import { type Breach, doubts, type Excuse, type Facts, type Reach, type Violation } from './facts.ts';
@@ -68,7 +68,7 @@ export const excuses: readonly Excuse[] = [
     because: "a message or a job still waits, and a clock that the harness can't set may deliver it",
     example: 'The email is missing, and the broker has got no acknowledgement for its message.',
     applies: (breach, facts) =>
-      !isForGood(breach, facts) && (facts.isHeld === true || (!facts.isJobStuck && facts.extra.some(isWaiting))),
+      !isForGood(breach, facts) && (facts.isHeld === true || (!facts.isJobStuck && facts.extra.some(mayStillRun))),
   },
   {
     id: 'still-at-work',
@@ -123,10 +123,11 @@ export const excuses: readonly Excuse[] = [
     id: 'work-item',
     doubt: noMatter,
     reach: ['lost'],
-    because: 'the row may be only a job, since an idle worker polls its table',
+    because: 'the row may be only a job, by its role or since an idle worker polls its table',
     example: 'The email is sent, and its row in `jobs` stays `running`.',
     applies: ({ effects = [], columns }, { polled = [] }) =>
-      columns !== undefined && effects.every(({ is, table }) => is === 'added' && polled.includes(table)),
+      columns !== undefined &&
+      effects.every((row) => row.is === 'added' && (polled.includes(row.table) || hasRole(row, 'job'))),
   },
   {
     id: 'only-a-stamp',

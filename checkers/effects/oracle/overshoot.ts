@@ -33,7 +33,8 @@ function hasOvershot(effect: Effect, column: string, forms: readonly Form[], at:
   const passed = values.slice(0, at + 2);
   const value = quantityOf(effect.cells.get(column));
   // Within the range of its path, a number may as well have missed a step.
-  if (values.some((one) => one >= value) && values.some((one) => one <= value)) return false;
+  const range = effect.is === 'added' && new Set(given).size > 1 ? values.slice(1) : values;
+  if (range.some((one) => one >= value) && range.some((one) => one <= value)) return false;
   // Offsets of times are rounded.
   const tolerance = /^[+-]?[\d.]+[a-z]$/.test(given[at] ?? '') ? 0.1 : 1e-6;
   return passed.slice(1).some((after, step) => {

@@ -107,7 +107,7 @@ export const listsDoneJobs = (table: string): boolean => libraryOf(table) !== un
 const givenUp = /(?:^|[:_ ])(?:failed|dead|archived|discarded|cancell?ed|aborted)(?:[:_ ]|$)/i;
 
 /** Its library has given this job up, and keeps it only for a person to look at. */
-export const isDeadJob = ({ table, key, cells }: Change): boolean =>
+export const isDeadJob = ({ table, key, cells }: Pick<Change, 'table' | 'key' | 'cells'>): boolean =>
   [table, key.split(' ', 2).join(' '), ...statesIn(cells)].some((text) => givenUp.test(text));
 
 const statesIn = (cells: Change['cells']): readonly string[] =>

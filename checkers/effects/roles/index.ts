@@ -14,6 +14,7 @@ export {
   matters,
   mayBeOfMoney,
   mayRepay,
+  mayStillRun,
   mayTakeMoney,
   saysDeclined,
   stateOf,

@@ -2,8 +2,10 @@
 import { type Effect, type Form, lineOf, type RowRole, type StateRole } from '../model/index.ts';
 import {
   isAtPaymentProvider,
+  isDeadJob,
   isDebit,
   isSuspectedTable,
+  libraryOf,
   namesDecline,
   namesHold,
   namesJob,
@@ -110,6 +112,10 @@ export function stateOf(row: Row): StateRole | undefined {
   );
   return (['failed', 'undone', 'paid'] as const).find((state) => states.includes(state));
 }
+
+/** A message or a job that its queue has not given up. */
+export const mayStillRun = (job: Row): boolean =>
+  job.kind === 'queue' && !(libraryOf(job.table) && isDeadJob({ ...job, key: '' }));
 
 /** Of a row or a response. */
 export const saysDeclined = namesDecline;

@@ -21,6 +21,6 @@ labels:
   6a1818:
     is: noise
     why: The reply that is left belongs to the queue of a gateway process that was killed.
-  ad857c:
+  "244774":
     is: real
     why: The publisher repeats an event whose confirmation was lost, and its handler lowers the stock for each copy.
