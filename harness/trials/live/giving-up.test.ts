@@ -13,6 +13,7 @@ async function givingUp(
   given: Partial<Blueprint>,
   simulation: Simulation = {},
   onSystem?: (system: SimulatedSystem) => void,
+  reaperMs = 300_000,
 ) {
   const load = simulatedLoad({ groupSize: 6, seed: 1 });
   const plan: typeof load.plan = ({ journeys, instance }) =>
@@ -35,7 +36,7 @@ async function givingUp(
     };
   };
   const shop = { ...plainShop, handOver: 'timer', ...given } as const;
-  const run = await exploreSimulated(shop, { load: { ...load, plan, reaperMs: 300_000 }, system, ...simulation });
+  const run = await exploreSimulated(shop, { load: { ...load, plan, reaperMs }, system, ...simulation });
   return { ...run, hits, questions: questionsOf(run).map(({ name }) => name) };
 }
 
@@ -54,6 +55,14 @@ it.each(cases(20))('finds the loss behind the last try, however many horizons th
 it('takes a caller for endless after 27 tries, and needs only six in its next trial', async () => {
   const { verdict, hits } = await givingUp({ retryMs: 500 }, atCharge);
   expect([verdict, hits]).toEqual(['valid', [27, 6]]);
+});
+
+it.each([
+  [5100, [], 27],
+  [20_000, [question], 7],
+])('with a short wait for reapers, a try every %i ms raises the questions %j', async (retryMs, asked, tries) => {
+  const { questions, hits } = await givingUp({ retryMs, horizonMs: 25_000 }, atCharge, undefined, 130_000);
+  expect([questions, hits[0]]).toEqual([asked, tries]);
 });
 
 it('does not take a tight loop for endless before a horizon has passed', async () => {

@@ -11,7 +11,9 @@ import { readArray, readTable } from './table.ts';
 /** A redelivery may be any of the equal messages before it. It is listed as the last so many. */
 const equalsListedMax = 100;
 
-/** A dead letter may come back under another routing key. Its header `x-death` has the one that it had in this queue. */
+/**
+ * A dead letter may come back under another routing key. Its header `x-death` has the one that it had in this queue.
+ */
 function firstKeyIn(queue: string, { wasDeadLetter, headers }: Content): string | undefined {
   if (!wasDeadLetter) return undefined;
   const death = readArray(headers, 'x-death').findLast((entry) => readTable(entry).get('queue') === queue);

@@ -106,7 +106,7 @@ export class GivingUp {
         const isLong = ms >= Math.max(settler.horizonMs, everyAttemptMs.atMost);
         if (this.#isEndless(isLong)) break;
         if (isLong && timeLeftMs() <= 0) return { missed: 'the budget ended before its caller gave up' };
-        if (ms >= limitMs) {
+        if (ms >= limitMs && !this.#isEndInReach(ms)) {
           this.#ask(counted`had not given up after ${this.#tries} tr[y|ies] in ${formatDuration(limitMs)}`, '--budget');
           break;
         }
@@ -159,6 +159,11 @@ export class GivingUp {
     if (!outwaited.has(this.#name) && !rulings.isIgnored(this.#name))
       return isLong && this.#tries > triesMax.ofLibraries;
     return isLong || (this.#attempt.mode === undefined && this.#tries > triesMax.onceKnown);
+  }
+
+  /** At this pace, the try that shows it to be endless comes within the usual limit, so a shorter one doesn't apply. */
+  #isEndInReach(ms: number): boolean {
+    return (ms / this.#tries) * (triesMax.ofLibraries + 1) <= defaults.budgetMs / 2;
   }
 
   /** Also hurries the next try. */
