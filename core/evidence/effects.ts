@@ -5,6 +5,7 @@ import { defined } from '../util/defined.ts';
 import { atSeam } from './coverage.ts';
 import {
   breaksPromise,
+  byTable,
   type Ending,
   type EndingKind,
   type Exploration,
@@ -80,7 +81,7 @@ export const findingsIn = ({ endings }: Exploration): readonly EffectFinding[] =
 export const doubtsIn = (judged: Exploration): readonly string[] => [
   ...judged.doubts,
   ...(judged.needs ?? []),
-  ...questionsOf(judged).map(({ text }) => text),
+  ...byTable(questionsOf(judged), judged).map(({ text }) => text),
 ];
 
 /** Completes a claim that no effect was lost or doubled. */

@@ -1,10 +1,11 @@
 /** What `harness explore` has tried and found: the content of `exploration.json`. See docs/reference/explore.md. */
-import { counted } from '../util/counted.ts';
 import type { Ending } from './explored/endings.ts';
+import type { Question } from './explored/questions.ts';
 import type { Seam, Trial } from './explored/trials.ts';
 
 export * from './explored/ending-kinds.ts';
 export * from './explored/endings.ts';
+export * from './explored/questions.ts';
 export * from './explored/trials.ts';
 
 export interface ExploredJourney {
@@ -19,15 +20,6 @@ export interface ExploredJourney {
   readonly sight?: { readonly writes: number; readonly seen: number };
   /** What its endings are compared with: a `Baseline` of the explorer. */
   readonly reference?: object;
-}
-
-/** It keeps the verdict from being valid, until the accept file has `name` under `ignore`. */
-export interface Question {
-  readonly name: string;
-  /** A sentence without a full stop. */
-  readonly text: string;
-  /** Of a late change in a column: its table. Chance decides whether the row or only that column comes late. */
-  readonly lateIn?: string;
 }
 
 /**
@@ -121,16 +113,3 @@ export interface Exploration {
 
 /** The `why` of the trials that were left when a run was stopped. A doubt says what has stopped it. */
 export const endedEarly = 'the exploration ended early';
-
-/** One for each table or column, however many trials it makes differ. */
-export function questionsOf({ questions = [], trials, isUnderLoad }: Exploration): readonly Question[] {
-  const suspects = Map.groupBy(
-    trials.flatMap((trial) => trial.suspects ?? []),
-    (name) => name,
-  );
-  const ofTrials = [...suspects].map(([name, { length }]) => ({
-    name,
-    text: `${name} differs after ${isUnderLoad ? counted`${length} fault[s]` : counted`${length} trial[s]`}, but may be only bookkeeping`,
-  }));
-  return [...new Map([...ofTrials, ...questions].map((question) => [question.name, question])).values()];
-}

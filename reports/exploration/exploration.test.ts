@@ -227,6 +227,14 @@ describe('an exploration in the terminal', () => {
     );
   });
 
+  it('has one question for a table, with a line for each of its columns', () => {
+    const trials = [trialOf('late', 'GET /a', { suspects: ['jobs.hits', 'jobs.seq'] })];
+    const journeys = [{ name: 'place', seams: [], effects: ['jobs id=$id'] }];
+    expect(terminal(explored('unknown', explorationOf(trials, { journeys })))).toMatch(
+      /jobs.hits and jobs.seq differ.* 1 question\..*ignore:\s+jobs.hits: say why.*jobs.seq: say why/s,
+    );
+  });
+
   it('gives a second finding its command too, where there is no room for a story', () => {
     const other = trialOf('late', 'POST /mails', { endings: ['b'] });
     const endings = [struck, other].map((trial, at) =>

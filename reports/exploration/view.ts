@@ -1,6 +1,6 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
 
-import { type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
+import { byTable, type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { dueQuestionsOf } from '../findings/index.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';
@@ -71,6 +71,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
     ? []
     : trials.filter(({ isRequired, status, why }) => isRequired && status !== 'made' && !isExplained(why));
   const questions = dueQuestionsOf(exploration).filter(({ name }) => !knownQuestions.includes(name));
+  const asked = byTable(questions, exploration);
   const told = [...knownQuestions, ...questions.map(({ name }) => name)];
   const explained = questionsOf(exploration).flatMap(({ name }) => (told.includes(name) ? [] : name));
   const hasKnown = news.length < endings.length || knownQuestions.length > 0;
@@ -82,7 +83,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
       ([why, some]) => `${plural(some.length, 'required trial was', 'required trials were')} ${why}`,
     ),
     // Last, since the headline takes the first as the reason why no trial has run.
-    ...questions.map(({ text }) => text),
+    ...asked.map(({ text }) => text),
   ];
   const made = trials.filter(({ status }) => status === 'made').length;
   const headlineWithoutEnding =
@@ -125,7 +126,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
       questions.length === 0
         ? undefined
         : {
-            title: `${plural(questions.length, 'question')}. For each that doesn't matter, add its line to ${acceptFile}, and run \`${commandOf(exploration)} --rejudge\``,
+            title: `${plural(asked.length, 'question')}. For each ${asked.length < questions.length ? 'name ' : ''}that doesn't matter, add its line to ${acceptFile}, and run \`${commandOf(exploration)} --rejudge\``,
             code: ignoring(questions.map(({ name }) => name)),
           },
     crashes: crashesOf(exploration),

@@ -15,3 +15,17 @@ it('asks once for each finding, worst first, and offers one line for all lost ma
   expect(matters[1]?.choices.get('b')?.rulings).toEqual([{ part: 'best-effort', name: 'smtp/mails' }]);
   expect(matters[1]?.choices.get('a')?.rulings).toHaveLength(2);
 });
+
+it('asks once about the columns of a table, and can ignore all of them or one', () => {
+  const names = ['teams.hits', 'teams.seq'];
+  const [matter, other] = mattersIn(teamExplored([['api>db INSERT teams', undefined, { suspects: names }]]));
+  const [hits, seq] = names.map((name) => ({ part: 'ignore', name }));
+  expect([other, [...(matter?.choices ?? [])].map(([key, { rulings }]) => [key, rulings])]).toEqual([
+    undefined,
+    [
+      ['i', [hits, seq]],
+      ['1', [hits]],
+      ['2', [seq]],
+    ],
+  ]);
+});

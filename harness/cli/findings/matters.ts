@@ -1,5 +1,11 @@
 /** What `--review` asks about: first the questions, whose answers may dissolve findings, then these, worst first. */
-import { type Ending, type Exploration, keepsMoney, type Question } from '../../../core/evidence/exploration.ts';
+import {
+  byTable,
+  type Ending,
+  type Exploration,
+  type JoinedQuestion,
+  keepsMoney,
+} from '../../../core/evidence/exploration.ts';
 import { dueQuestionsOf, type Finding, findingsOf } from '../../../reports/findings/index.ts';
 import type { addRuling } from '../../rulings/index.ts';
 
@@ -14,15 +20,23 @@ interface Matter {
 }
 
 export const mattersIn = (exploration: Exploration): readonly Matter[] => [
-  ...dueQuestionsOf(exploration).map(ofQuestion),
+  ...byTable(dueQuestionsOf(exploration), exploration).map(ofQuestion),
   ...findingsOf(exploration).flatMap(ofFinding),
 ];
 
-const ofQuestion = ({ name, text }: Question): Matter => ({
-  id: name,
+const ofQuestion = ({ names, text }: JoinedQuestion): Matter => ({
+  id: names.join(),
   lines: [`${text}.`],
-  choices: new Map([['i', { label: `[i]gnore ${name}`, rulings: [{ part: 'ignore', name }] }]]),
+  choices: new Map([
+    ['i', { label: `[i]gnore ${names.join(', ')}`, rulings: names.map((name) => ({ part: 'ignore', name })) }],
+    ...(names.length > 1 ? names.map(toIgnore) : []),
+  ]),
 });
+
+const toIgnore = (name: string, at: number): Choice => [
+  String(at + 1),
+  { label: `[${at + 1}] ignore ${name}`, rulings: [{ part: 'ignore', name }] },
+];
 
 function ofFinding(finding: Finding): readonly Matter[] {
   const { id, headline, endings, policy, sites } = finding;
@@ -41,12 +55,7 @@ function ofFinding(finding: Finding): readonly Matter[] {
     }),
     ...(open.some(keepsMoney) ? [] : [accept]),
     ['r', { label: `[r]eject${all}`, rulings: open.map((ending) => ({ list: 'reject', ending })) }],
-    ...[...new Set(open.flatMap(({ ignorable }) => ignorable))].map(
-      (name, at): Choice => [
-        String(at + 1),
-        { label: `[${at + 1}] ignore ${name}`, rulings: [{ part: 'ignore', name }] },
-      ],
-    ),
+    ...[...new Set(open.flatMap(({ ignorable }) => ignorable))].map(toIgnore),
   ];
   const places = sites.map(({ file, line, request }) => `${file}:${line}  ${request}`);
   const lines = [headline, ...places, ...open.flatMap((ending) => linesOf(ending, finding))];

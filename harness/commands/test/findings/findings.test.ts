@@ -170,7 +170,9 @@ const printed = (node: string, meaning = 'a panic'): Load => ({
     ],
   },
 });
-const asked = (name: string): Load => ({ facts: [{ is: 'question', name, text: `${name} is not read` }] });
+const asked = (...names: string[]): Load => ({
+  facts: names.map((name) => ({ is: 'question', name, text: `${name} is not read` })),
+});
 
 describe('after --record-known', () => {
   it.each<[string, number, Load, Load]>([
@@ -188,6 +190,8 @@ describe('after --record-known', () => {
     ['a finding with a secret', 0, { ...twice, cents: 7 }, { ...twice, cents: 7 }],
     ['the same question', 0, asked('audit'), asked('audit')],
     ['another question', 2, asked('audit'), asked('jobs')],
+    ['the same columns of a table', 0, asked('payments.a', 'payments.b'), asked('payments.a', 'payments.b')],
+    ['a further column of that table', 2, asked('payments.a'), asked('payments.a', 'payments.b')],
     ['a storm with another factor', 0, storm(16, 1), storm(20, 1)],
     ['a storm whose other link is the worst now', 0, storm(16, 12), storm(12, 16)],
     ['a new link behind the known one', 1, storm(16, 1), storm(16, 12)],

@@ -1,7 +1,7 @@
 /** The verdict that a run would have without some of its findings. */
 import { type Checker, composeVerdict } from '../../../../checkers/index.ts';
 import type { EffectsEvidence } from '../../../../core/evidence/effects.ts';
-import { type Exploration, questionsOf } from '../../../../core/evidence/exploration.ts';
+import { byTable, type Exploration, questionsOf } from '../../../../core/evidence/exploration.ts';
 import type { RunEvidence } from '../../../../core/evidence/index.ts';
 import { judgedIn } from '../../../../core/evidence/run.ts';
 import type { RunVerdict, Verdict } from '../../../../core/history/index.ts';
@@ -54,16 +54,14 @@ export async function verdictWith(
 }
 
 function reducedTo(left: Exploration, all: Exploration, effects: EffectsEvidence, secrets: Secrets): EffectsEvidence {
-  const partsOf = (one: Exploration): readonly string[] => [
-    ...one.endings.map(({ id }) => id),
-    ...questionsOf(one).map(({ text }) => text),
-  ];
-  const kept = new Set(partsOf(left));
-  const dropped = new Set(partsOf(all).filter((part) => !kept.has(part)));
+  const dropped = new Set(all.endings.map(({ id }) => id)).difference(new Set(left.endings.map(({ id }) => id)));
+  const askedIn = (one: Exploration): readonly string[] => byTable(questionsOf(one), one).map(({ text }) => text);
+  // A stored run may have a doubt for each column.
+  const asked = new Set([...askedIn(all), ...questionsOf(all).map(({ text }) => text)]);
   return {
     ...effects,
     judged: left,
     findings: effects.findings.filter(({ ending }) => ending === undefined || !dropped.has(ending)),
-    doubts: effects.doubts.filter((text) => !dropped.has(secrets.shown(text))),
+    doubts: [...effects.doubts.filter((text) => !asked.has(secrets.shown(text))), ...askedIn(left)],
   };
 }
