@@ -77,6 +77,8 @@ function harmOf(lead: Placed, step: string, email: string): string | undefined {
     case 'lost':
       return `${step} can report success although ${lack}`;
     case 'locked out':
+      // Its summary names the lock.
+      if (ending.fix === 'lease') return undefined;
       return `${step} can fail${done}; then ${lack}, and trying again doesn't help`;
     case 'paid for nothing':
       return `the customer has paid, but ${lack}`;

@@ -28,6 +28,8 @@ the finding its headline. A missing effect is confirmed only after
 - A customer who got no answer to a step, or a 5xx, can't know whether it happened. So the state before that step and
   the state after it are both allowed. If the step is half done, the harness sends it again, and the ending passes if
   that [second try](customers.md#the-second-try) completes it and no money had moved.
+- A job's count of tries, its errors, a row's version and a lease may differ, if runs without faults show that they are
+  only [traces of a retry](../concepts/seams.md#bookkeeping).
 - After a [race](../guides/races.md), the result is one that the two requests also give one after the other.
 - A job may [end as a dead letter](../guides/plan.md#until-the-caller-gives-up), if no money was taken for it.`;
 

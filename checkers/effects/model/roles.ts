@@ -12,7 +12,8 @@ export const rowRoles = {
   notice: 'It only tells of other work. It is compared too, but a customer can do without it.',
   query: 'A call that only asks.',
   job: 'It stands for work that is still to be done.',
-  bookkeeping: 'A log, a counter or a cache. If it differs, the run asks once whether it matters.',
+  bookkeeping:
+    'A log, a counter or a cache. If it differs, and is no trace of a retry, the run asks once whether it matters.',
 } as const;
 
 export const columnRoles = {

@@ -17,7 +17,7 @@ import type { SecondTry, SecondTryFacts } from './facts.ts';
 import { type Assessment, findingOf, type JudgedEnding, type Observation } from './finding.ts';
 import { type Judgement, judge, judgementOf } from './judge.ts';
 import { takesMoney } from './money.ts';
-import { doublesIn, lockedOut, secondAnswerIn } from './second-try.ts';
+import { blockedByLock, doublesIn, lockedOut, secondAnswerIn } from './second-try.ts';
 import { finalState, stateAfter } from './states.ts';
 import { differenceIn, lacking } from './summary.ts';
 
@@ -27,10 +27,11 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
   const standard = untilStep(second.at, whole);
   const { baseline, rulings } = standard;
   const effects = leavingOut(second.effects, rulings.isIgnored);
-  const { judged, facts, suspects } = weigh({ ...seen, steps: baseline.steps, effects }, standard);
-  const again = factsOf(second, seen.effects, standard);
+  const { judged, facts, suspects, locks } = weigh({ ...seen, steps: baseline.steps, effects }, standard);
+  const held = first.locks?.filter(({ names }) => locks.some((one) => one.names.some((name) => names.includes(name))));
+  const again = { ...factsOf(second, seen.effects, standard), locks: held ?? [] };
   const judgement = judge({ ...facts, again }, rulings.isOverruled);
-  const lacks = lockedOut(facts, again);
+  const lacks = [...blockedByLock(facts, again), ...lockedOut(facts, again)];
   const course = {
     isComplete: facts.missing.length + facts.extra.length === 0,
     lacksRow: lacks.some((one) => !isDispensable(one, facts)),
@@ -51,15 +52,16 @@ export function assessSecondTry(seen: Observation, second: SecondTry, first: Ass
     const rest = judgement?.kind === 'orphaned' ? judgement : restAfter(again, atEnd, judgement?.excuses);
     return { ...first, course, finding: findingOf(seen, atEnd, rest, rulings) };
   }
-  // 1. The second try ends worse than the first. But a key that has been left is a question already.
-  const isAsked = lacks.length > 0 && again.hasExpiringKey;
+  // 1. The second try ends worse than the first. But a key that has been left is a question already, unless it is a
+  //    lease.
+  const isAsked = lacks.length > 0 && again.hasExpiringKey && again.locks.length === 0;
   // A sign-in with a spent code leaves no session, and its other status promises none.
   const isHarmless = lacks.length > 0 && !course.lacksRow && second.told.status !== baseline.steps.at(-1)?.status;
   if (judgement && (breaksPromise(judgement) || (first.finding === undefined && !isAsked && !isHarmless)))
     return { ...first, course, finding: findingOf(seen, atEnd, judgement, rulings) };
-  // 2. There was no work to complete.
+  // 2. There was no work to complete. And a customer who was refused has no reason to try again.
   const isInStores = first.compared.with.length + first.compared.without.length > 0;
-  if (first.finding === undefined || !isInStores) return { ...first, course };
+  if (first.finding === undefined || !isInStores || first.compared.told !== 'no answer') return { ...first, course };
   // 3. It completes the work. That settles nothing if money had moved, since a customer may never try again.
   const hasPaid =
     seen.effects.some(takesMoney) || again.left.some((one) => holdsMoney(one) && !isOnlyNoted(one, baseline));
@@ -120,7 +122,11 @@ function untilStep(at: number, standard: Standard): Standard {
   return { ...standard, baseline, written: tablesOf(baseline.states.flat()) };
 }
 
-function factsOf(second: SecondTry, afterFirst: readonly Effect[], { baseline, rulings }: Standard): SecondTryFacts {
+function factsOf(
+  second: SecondTry,
+  afterFirst: readonly Effect[],
+  { baseline, rulings }: Standard,
+): Omit<SecondTryFacts, 'locks'> {
   const before = stateAfter(second.at, baseline.states);
   const after = stateAfter(second.at + 1, baseline.states);
   const beyond = (state: readonly Effect[], other: readonly Effect[]): readonly Effect[] =>

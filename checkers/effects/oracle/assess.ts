@@ -134,7 +134,7 @@ function assessFirstTry(seen: Observation, standard: Standard): Assessment {
 /** The stores, then the reads, then the objections: a read that differs says more than the test that fails on it. */
 function assessState(seen: Observation, standard: Standard, objections?: FailureFacts['objections']): Assessment {
   const { baseline, rulings } = standard;
-  const { whole, judged, facts, names, suspects } = weigh(seen, standard);
+  const { whole, judged, facts, names, ...bookkeeping } = weigh(seen, standard);
   const judgeWith = (more: Partial<FailureFacts>, shown: Comparison): JudgedEnding | undefined => {
     const judgement = judge({ ...facts, ...more }, rulings.isOverruled);
     return judgement && findingOf(seen, shown, judgement, rulings);
@@ -147,5 +147,5 @@ function assessState(seen: Observation, standard: Standard, objections?: Failure
   const isTakenBack = oddReads.length > 0 && compensationIn(facts).some(({ kind }) => kind === 'call');
   const raised = raisedBy(oddReads, judged, ofStores, hasRetryRow || isTakenBack, judgeWith);
   const finding = raised ?? (objections && judgeWith({ objections }, judged));
-  return { compared: judged.compared, finding, oddReads, suspects };
+  return { compared: judged.compared, finding, oddReads, ...bookkeeping };
 }

@@ -10,7 +10,15 @@ import { type Effect, isAmong, isBlob, isMasked, isNewRecord, stepInWords } from
 import { belongsToOne, hasRole, isMoney, matters, mayStillRun, roleOfColumn } from '../roles/index.ts';
 import { isCode, mayBeCode } from './compensation.ts';
 import { crowdExcuses } from './crowd-excuses.ts';
-import { type Breach, doubts, type Excuse, type Facts, type Reach, type Violation } from './facts.ts';
+import {
+  type Breach,
+  doubts,
+  type Excuse,
+  type Facts,
+  type Reach,
+  type SecondTryFacts,
+  type Violation,
+} from './facts.ts';
 import { isMainWork, isStoredAsFailed } from './money.ts';
 import { hasFailed, hasSeveralWrites, hasUnknownAnswer, isAlone } from './serial-orders.ts';
 import { lacking } from './summary.ts';
@@ -51,6 +59,14 @@ const hasOnlyOwnId = (row: Effect): boolean =>
   [...row.cells.keys()].every(
     (column) => !isMasked(row, column) || column === '_id' || roleOfColumn(row, column) === 'stamp',
   );
+
+/** Ageing would have ended a lock that has a time, but it reaches only the customer's own rows. */
+function mayPass({ hasExpiringKey, locks, left }: SecondTryFacts, unaged: readonly string[] = []): boolean {
+  if (hasExpiringKey) return true;
+  return locks.length > 0
+    ? locks.some(({ hasTime, row }) => hasTime && (row.is === 'changed' || unaged.includes(row.table)))
+    : left.every((one) => one.kind !== 'mail' && hasRole(one, 'notice'));
+}
 
 export const excuses: readonly Excuse[] = [
   {
@@ -213,10 +229,7 @@ export const excuses: readonly Excuse[] = [
     reach: ['locked out'],
     because: 'what refuses the second try may be a lock that expires, or a token that can be had again',
     example: 'The first try has left only a key in Redis, a used token, or nothing that is compared.',
-    applies: (_, facts) =>
-      facts.race === undefined &&
-      (facts.again?.hasExpiringKey === true ||
-        facts.again?.left.every((one) => one.kind !== 'mail' && hasRole(one, 'notice')) === true),
+    applies: (_, facts) => facts.race === undefined && facts.again !== undefined && mayPass(facts.again, facts.unaged),
   },
   {
     id: 'on-the-side',

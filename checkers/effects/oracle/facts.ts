@@ -3,6 +3,7 @@
 import type { Ending } from '../../../core/evidence/exploration.ts';
 import type { Busy, ToldStep } from '../../../core/evidence/steps.ts';
 import type { Effect } from '../model/index.ts';
+import type { Lock } from '../roles/index.ts';
 import type { Differences } from './compare.ts';
 import type { OddRead } from './read-back.ts';
 import type { NearestOrders, RaceObservation } from './serial-orders.ts';
@@ -108,6 +109,8 @@ export interface SecondTryFacts extends SecondTry {
   readonly left: readonly Effect[];
   /** A key has been left that will expire. */
   readonly hasExpiringKey: boolean;
+  /** Those that were held before it, and still are. */
+  readonly locks: readonly Lock[];
 }
 
 /** What a second try has come to. */

@@ -5,6 +5,7 @@ import type { ToldStep } from '../../../core/evidence/steps.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { asShown, digestOf, type Effect, isOutside, minus, tablesOf } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
+import type { Lock } from '../roles/index.ts';
 import { briefLineOf, briefly } from './brief.ts';
 import type { Comparison, EndingLines } from './compare.ts';
 import { declinedChargeIn } from './declined-charge.ts';
@@ -69,6 +70,10 @@ export interface Assessment {
   readonly finding: JudgedEnding | undefined;
   /** The suspected bookkeeping in which it differs. */
   readonly suspects: readonly string[];
+  /** The bookkeeping in which it differs, and that needs no question. See `roles/traces.ts`. */
+  readonly traces?: readonly string[];
+  /** Those that are still held after the first try. */
+  readonly locks?: readonly Lock[];
   /** Also those that don't name the ending. */
   readonly oddReads?: readonly OddRead[];
   /** Of the second try, if there was one. */
@@ -145,9 +150,16 @@ export function findingOf(
 /** It is watched as what a policy allows is, since a late webhook may still do the work. */
 const compensated = { is: 'accepted', because: 'all that it had done was undone', isByPolicy: true } as const;
 
-/** A second try can't take back a broken promise or a ruling, and says nothing of a system that is unwell. */
-export const mayTryAgain = ({ busy, died = [] }: Observation, { finding, compared }: Assessment): boolean =>
-  compared.told === 'no answer' &&
+/** As `table` or `table.column`: the locks that nothing shows to end by themselves. */
+export const keptLocksIn = ({ locks = [] }: Assessment): readonly string[] =>
+  locks.flatMap(({ hasEnd, names }) => (hasEnd ? [] : names));
+
+/**
+ * A second try can't take back a broken promise or a ruling, and says nothing of a system that is unwell. A refusal is
+ * an answer, unless a lock may have caused it.
+ */
+export const mayTryAgain = ({ busy, died = [] }: Observation, { finding, compared, locks = [] }: Assessment): boolean =>
+  (compared.told === 'no answer' || (compared.told === 'another answer' && locks.length > 0)) &&
   busy === undefined &&
   died.length === 0 &&
   (finding === undefined ||

@@ -6,7 +6,7 @@ export { briefly } from './brief.ts';
 export type { Baseline } from './compare.ts';
 export { excuses } from './excuses.ts';
 export type { InCrowd, SecondTry } from './facts.ts';
-export { type Assessment, isOpen, type JudgedEnding, mayTryAgain, type Observation } from './finding.ts';
+export { type Assessment, isOpen, type JudgedEnding, keptLocksIn, mayTryAgain, type Observation } from './finding.ts';
 export { refundedTwiceIn, takesMoney } from './money.ts';
 export { formsOn, pathOf } from './path.ts';
 export { type FieldDifference, type OddRead, type ReadBack, statusField, tableOfRead } from './read-back.ts';

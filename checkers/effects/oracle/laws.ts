@@ -15,7 +15,7 @@ import { orphanedMoney } from './orphans.ts';
 import { paidForNothing } from './paid-for-nothing.ts';
 import { lostUpdates, rowsLostInRace, sameNumbers, staleKeys, stepsOfBoth, surplusRows, twoWinners } from './races.ts';
 import { oddReadsInWords } from './read-back.ts';
-import { doubledByRetry, lockedOut } from './second-try.ts';
+import { blockedByLock, doubledByRetry, lockedOut } from './second-try.ts';
 import { doubledRefunds, doubledRows, doubledSteps, unfinishedCopies } from './surplus.ts';
 import { partlyUndone } from './undone.ts';
 
@@ -134,6 +134,13 @@ const allOrNothing: Law = {
         'A call to a stand-in seemed to fail but took effect, and the customer got a 4xx other than 408, 409 and 429.',
       example: 'A charge times out after its effect, and the API says that the card was declined.',
       afterFailure: refusedButDone,
+    },
+    {
+      kind: 'locked out',
+      fix: 'lease',
+      means: 'A fault has left a lock behind, and a step fails even at a second try.',
+      example: 'A worker is killed while its name is in `orders.locked_by`, and each try to cancel the order gets 409.',
+      afterSecondTry: blockedByLock,
     },
     {
       kind: 'locked out',

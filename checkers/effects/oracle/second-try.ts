@@ -2,7 +2,7 @@
  * After a step without an answer, the harness sends that request again. The state is then compared with the end of
  * that step. This tells half-done work that only pauses from work that can never be completed.
  */
-import { answerInWords, isAmong, isBlob, tablesOf } from '../model/index.ts';
+import { answerInWords, isAmong, isBlob, isRecord, tablesOf } from '../model/index.ts';
 import { compensationIn } from './compensation.ts';
 import type { FailureFacts, Found, SecondTry, SecondTryFacts, Violation } from './facts.ts';
 import { takesMoney } from './money.ts';
@@ -13,6 +13,18 @@ export const doublesIn = (facts: FailureFacts): readonly Violation[] =>
   [...doubledRows(facts), ...doubledSteps(facts)].filter(({ effects = [] }) =>
     effects.every((one) => one.kind !== 'mail' && !isBlob(one)),
   );
+
+/** Whatever the step lacks counts here, also a change of one column. */
+export function blockedByLock(facts: FailureFacts, again: SecondTryFacts): readonly Violation[] {
+  const { told, made, locks, isVoid } = again;
+  if (isVoid || told.outcome === 'ok' || locks.length === 0) return [];
+  const held = listed(locks.flatMap(({ names }) => names));
+  return worstFirst(facts.missing.filter((one) => isRecord(one) && isAmong(one, made))).map((effect) => ({
+    summary: `the lock in ${held} is never released, so ${secondAnswerIn(again)}, and its write to ${effect.table} stays missing`,
+    effects: [effect],
+    mayCompensate: compensationIn(facts),
+  }));
+}
 
 export function lockedOut(facts: FailureFacts, again: SecondTryFacts): readonly Violation[] {
   const { told, made, left, isVoid } = again;

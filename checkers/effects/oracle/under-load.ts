@@ -11,11 +11,13 @@ export function underLoad(assessed: Assessment, seen: Observation, { states }: B
   const { finding } = assessed;
   const isAboutSystem = ['stuck', 'died', 'crashed', 'deposed'].includes(finding?.kind ?? '');
   if (seen.judgedBy === 'check' && !isAboutSystem)
-    return { ...assessed, suspects: [], finding: finding?.hasFailedCheck ? finding : undefined };
+    return { ...assessed, suspects: [], traces: [], locks: [], finding: finding?.hasFailedCheck ? finding : undefined };
   const isAllDone = seen.effects.length > 0 && areSameState(states.at(-1) ?? [], finding?.seen.effects ?? []);
   // Only the first answer may turn a customer away.
+  const isTriedAgain =
+    seen.secondTry !== undefined && (finding?.told !== 'another answer' || assessed.course?.lacksRow);
   const isOfMore =
-    (seen.race ?? seen.secondTry ?? assessed.oddReads?.[0]) !== undefined || hasFailedOwnCheck(seen, finding);
+    isTriedAgain || (seen.race ?? assessed.oddReads?.[0]) !== undefined || hasFailedOwnCheck(seen, finding);
   const isExcused = !seen.busy && !isOfMore && !(isAllDone && hasLostResult(seen));
   if (finding === undefined || (isExcused && isOnlyTurnedAway(finding, isAllDone)))
     return { ...assessed, finding: undefined };

@@ -3,7 +3,7 @@
 import { ignoreKeyOf } from '../../../core/evidence/exploration.ts';
 import { type Effect, type Form, type IsLeftOut, isAmong, leavingOut, withoutPolls } from '../model/index.ts';
 import type { Rulings } from '../policy/index.ts';
-import { countsTries, holdsRetries, isLog, suspectsIn } from '../roles/index.ts';
+import { countersIn, countsTries, holdsRetries, isLog, leasesAmong, locksIn, suspectsIn } from '../roles/index.ts';
 import { type Baseline, type Comparison, compare, type Differences } from './compare.ts';
 import { danglingIn } from './dangling.ts';
 import { logsOfDeliveries } from './delivery-logs.ts';
@@ -25,7 +25,7 @@ export interface Standard {
 }
 
 /** A comparison of everything, and one without the `names` of suspected bookkeeping, which the laws are given. */
-interface Weighed extends Pick<Assessment, 'suspects'> {
+interface Weighed extends Required<Pick<Assessment, 'suspects' | 'traces' | 'locks'>> {
   readonly whole: Comparison;
   readonly judged: Comparison;
   readonly facts: FailureFacts;
@@ -36,14 +36,20 @@ const distanceOf = ({ differences: { missing, extra } }: Comparison): number => 
 
 export function weigh(seen: Observation, standard: Standard): Weighed {
   const whole = compareWithout([], seen, standard);
-  const names = distanceOf(whole) === 0 ? [] : suspectedNames(seen, whole.differences, standard);
+  const { states, path } = standard.baseline;
+  const suspected = distanceOf(whole) === 0 ? [] : suspectedNames(seen, whole.differences, standard);
+  const locks = locksIn(whole.differences, finalState(states));
+  const leases = leasesAmong(locks, path).filter((name) => !standard.rulings.isNamed(name));
+  // Beside work that is missing, a lease tells where that has stopped.
+  const isOnlyLeased = leases.length > 0 && distanceOf(compareWithout([...suspected, ...leases], seen, standard)) === 0;
+  const names = isOnlyLeased ? [...new Set([...suspected, ...leases])] : suspected;
   const narrow = names.length === 0 ? whole : compareWithout(names, seen, standard);
   // A skipped step explains every difference, so none is a question about bookkeeping.
   const { skipping } = whole.differences;
   const judged = skipping && distanceOf(narrow) === 0 ? whole : narrow;
   const { compared, differences } = judged;
   // The path lacks the rows of the steps that only prepare.
-  const forms = [...formsOn(standard.baseline.path), ...standard.baseline.states.flat()];
+  const forms = [...formsOn(path), ...states.flat()];
   const isRetrying =
     whole.differences.extra.some(({ table, is }) => is === 'added' && holdsRetries(table)) ||
     differences.extra.some((one) => hasIgnoredTries(one, differences, standard.rulings)) ||
@@ -56,7 +62,7 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
     standard.rulings,
   );
   const facts = { ...seen, ...compared, ...differences, isRetrying, onTheSide, race: undefined };
-  if (skipping) return { whole, judged, facts: { ...facts, skipping }, names, suspects: [] };
+  if (skipping) return { whole, judged, facts: { ...facts, skipping }, names, locks, suspects: [], traces: [] };
   const others = (name: string): readonly string[] => names.filter((other) => other !== name);
   const isWider = distanceOf(whole) !== distanceOf(judged);
   const differing = names.filter(
@@ -64,7 +70,10 @@ export function weigh(seen: Observation, standard: Standard): Weighed {
       hasUnusualValue(name, whole.differences) ||
       (isWider && distanceOf(compareWithout(others(name), seen, standard)) > distanceOf(judged)),
   );
-  return { whole, judged, facts, names, suspects: isWider && differing.length === 0 ? names : differing };
+  const all = isWider && differing.length === 0 ? names : differing;
+  const known = all.length === 0 ? [] : [...leases, ...countersIn(whole.differences.extra, locks, path, seen.polled)];
+  const { traces = [], suspects = [] } = Object.groupBy(all, (name) => (known.includes(name) ? 'traces' : 'suspects'));
+  return { whole, judged, facts, names, locks, suspects, traces };
 }
 
 /** The positions of the steps that have succeeded on a later try, the customer's own or that of the harness. */

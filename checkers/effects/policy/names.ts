@@ -15,6 +15,12 @@ export const wordLists = {
   runs: 'runs? executions? claims? leases? events?',
   epoch: 'rev epoch generation',
   lease: 'lock locked claimed worker next duration elapsed',
+  version: 'versions? revisions? rev',
+  locks: 'locks? leases? mutex mutexes',
+  locked: 'lock locked lease leased claimed worker',
+  end: 'expires? expiry expiration until deadline',
+  qualifier: `last next current completed count num number n at time by id is owner holder token name pid host messages? msg
+    reason class stack backtrace`,
   trace: 'caches? cached last seen accessed updated expires',
   notice: `notifications? notices? e?mails? outbox events? webhooks? activity activities actions? feeds? sessions?
     tokens? verifications? idempotency`,
@@ -82,6 +88,20 @@ export const namesLog = (table: string): boolean => hasWord(withoutStore(table),
 export const namesRuns = (table: string): boolean => hasWord(withoutStore(table), 'tries', 'log', 'runs');
 export const holdsRetries = (table: string): boolean => hasWord(table, 'retries');
 export const countsTries = (column: string): boolean => hasWord(column, 'tries');
+
+/** It has a word of this list, and no other than those that go with it: `next_attempt_at`, but not `retry_fee`. */
+const isOnlyAbout = (column: string, list: keyof typeof wordLists): boolean =>
+  hasWord(column, list) &&
+  wordsOf(column)
+    .trim()
+    .split(' ')
+    .every((word) => isWordOf(word, list, 'qualifier', 'end'));
+
+export const namesTries = (column: string): boolean => isOnlyAbout(column, 'tries');
+export const namesVersion = (column: string): boolean => endsInWord(column, 'version');
+export const namesLockColumn = memoized((column): boolean => isOnlyAbout(column, 'locked'));
+export const namesLockTable = (table: string): boolean => hasWord(withoutStore(table), 'locks') && !namesLog(table);
+export const namesEnd = (column: string): boolean => hasWord(column, 'end');
 
 /** Also a rotated one, and the files that only say which process runs. */
 export const namesLogFile = (path: string): boolean =>

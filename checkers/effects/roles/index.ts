@@ -7,6 +7,7 @@ export { countsTries, holdsRetries, reportsDelay, reportsFailure, reportsSuccess
 export { isLog, isLogOfDeliveries, suspectsIn } from './bookkeeping.ts';
 export { classify, rolesIn, type WithRoles } from './classify.ts';
 export { belongsToOne, hasColumn, isOutcome, isRemark, placeInBrief, roleOfColumn } from './columns.ts';
+export { type Lock, locksIn } from './locks.ts';
 export {
   hasRole,
   holdsMoney,
@@ -19,3 +20,4 @@ export {
   saysDeclined,
   stateOf,
 } from './rows.ts';
+export { countersIn, leasesAmong } from './traces.ts';

@@ -28,6 +28,7 @@ it.each([
   ['a balance', 'jobs balance=-5 n=1', 'jobs balance=-10 n=2', []],
   ['another outcome', 'jobs n=1 note=sent', 'jobs n=2 note=skipped', []],
   ['a value that is missing', 'jobs n=1 file=*', 'jobs n=2', []],
+  ['a lock that stays', 'jobs n=1', 'jobs locked_by=main n=2', ['jobs.n']],
   ['unfinished work', 'jobs n=1', 'jobs n=2 holder=*', []],
 ])("in the job's own row, %s: %s and %s leave out %j", (_, usual, retried, marks) => {
   expect(marksIn([usual], [retried, payout])).toEqual(marks);
@@ -39,6 +40,8 @@ it.each([
   ['an equal row that may be an effect', ['tickets at=*'], 'tickets at=*', []],
   ['a fee of the claim', ['fees cents=5 try=1'], 'fees cents=5 try=2', []],
   ['a charge of the claim', ['charges try=1'], 'charges try=2', []],
+  ['a lease', [], 'locks expires_at=*', ['locks']],
+  ['a lock without an end', [], 'locks taken_at=*', []],
   ['a row that the claim has not written', [], 'alerts', []],
 ])('%s beside %j: %s leaves out %j', (_, usual, extra, marks) => {
   expect(marksIn(usual, [...usual, extra, payout])).toEqual(marks);

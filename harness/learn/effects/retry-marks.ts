@@ -9,6 +9,7 @@ import {
   type Form,
   hasBalance,
   isAmong,
+  locksIn,
   minus,
   namesLog,
   namesMoney,
@@ -51,7 +52,9 @@ export function retryMarksIn({ usual, path, retried, final, isOfClaim }: Control
       ? differing.map((column) => `${row.table}.${column}`)
       : [];
   });
-  return [...new Set([...tablesOf(logs), ...columns])];
+  // This job got past such a lock, but it may block other work for ever.
+  const kept = locksIn({ missing, extra }, usual).flatMap(({ hasEnd, names }) => (hasEnd ? [] : names));
+  return [...new Set([...tablesOf(logs), ...columns])].filter((name) => !kept.includes(name));
 }
 
 /** A row that equals the usual one may be a doubled effect, unless its table is named like a log. */

@@ -8,6 +8,6 @@
  * 4. `aftermath.ts` compares the stores before and after the writes of the woken node.
  */
 export { leasesIn } from './claimed.ts';
-export { stampsIn } from './stamps.ts';
+export { stampOfKey, stampsIn } from './stamps.ts';
 export { StoreLeases } from './store-leases.ts';
 export type { AfterTakeover } from './watch.ts';

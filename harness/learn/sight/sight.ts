@@ -129,8 +129,8 @@ function oracleFor(
       const effects = masks.effectsOf([...final.filter((change) => change !== usual), ...rows]);
       // An abandoned request may rightly lose its write, which is no blind spot.
       const steps = baseline.steps.map(({ isAbandoned: _, ...step }) => step);
-      const { finding, suspects } = oracle.assess({ journey, steps, effects });
-      answers.set(key, finding !== undefined || suspects.length > 0);
+      const { finding, suspects, traces = [] } = oracle.assess({ journey, steps, effects });
+      answers.set(key, finding !== undefined || suspects.length + traces.length > 0);
     }
     return answers.get(key) === true;
   };

@@ -32,7 +32,8 @@ describe('a stored exploration', () => {
     const noise = ['attempt log', 'attempt counter', 'pooled column'] as const;
     const found = await exploreSimulated({ ...plainShop, noise }, { rulings });
     const names = questionsOf(found).map(({ name }) => name);
-    expect([found.endings, names.toSorted()]).toEqual([[], ['attempts', 'orders.attempts', 'orders.backend']]);
+    expect([found.endings, names.toSorted()]).toEqual([[], ['attempts', 'orders.backend']]);
+    expect(found.notices).toContain('orders.attempts differs after a fault, but is only the trace of a retry');
     const answers = names.map((name) => `  ${name}: bookkeeping`);
     expect(await judgedAgain(found, ['ignore:', ...answers].join('\n'))).toMatch(/^valid/);
     expect(await judgedAgain(found, ['ignore:', ...answers.slice(1)].join('\n'))).toMatch(/^unknown/);

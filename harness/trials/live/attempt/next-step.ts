@@ -9,6 +9,8 @@ import { noteAfterMs, type Waited } from '../../../runs/index.ts';
 export interface Look extends Pick<Waited, 'calmMs' | 'isHorizonOver' | 'isTorn'> {
   /** Absent: the state is expected. */
   readonly finding: Pick<JudgedEnding, 'isFinal' | 'ruling' | 'hasFailedCheck' | 'with' | 'without'> | undefined;
+  /** A lock without an end is still held. A reaper may release it. */
+  readonly keepsLock?: boolean;
   /** The system never became quiet. */
   readonly isBusy: boolean;
   /**
@@ -39,7 +41,8 @@ export function nextStep(look: Look): NextStep {
   if (look.hasMistake) return 'done';
   if (look.isWatched) return look.isHorizonOver ? 'lasted' : 'wait';
   // A customer who has stopped early may have left work on a timer, for which the next trial would get the blame.
-  if (!mayStillChange(look.finding)) return look.mayHaveLateWork && !look.isHorizonOver ? 'wait' : 'done';
+  if (!mayStillChange(look.finding) && !look.keepsLock)
+    return look.mayHaveLateWork && !look.isHorizonOver ? 'wait' : 'done';
   if (look.mayAge) return 'age';
   if (look.isHorizonOver) return 'lasted';
   return look.isKnownToLast && look.calmMs >= noteAfterMs ? 'lasted' : 'wait';

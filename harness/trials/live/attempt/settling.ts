@@ -1,6 +1,6 @@
 /** The third step of an attempt: wait until the system is quiet, look at the stores, and do what `nextStep` says. */
 
-import { isOpen, mayTryAgain, sweepOf, tablesOf } from '../../../../checkers/effects/index.ts';
+import { isOpen, keptLocksIn, mayTryAgain, sweepOf, tablesOf } from '../../../../checkers/effects/index.ts';
 import type { Busy } from '../../../../core/evidence/steps.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import { hasUnreadQueue } from '../../../learn/index.ts';
@@ -22,6 +22,9 @@ const restartsMax = 3;
 /** One look at the stores, and what the oracle says of it. */
 type State = Reading & Assessed & Waited & Pick<Outcome, 'mistake' | 'hadCompany' | 'isHurried'>;
 
+/** Its name in `lasting`. */
+const idOf = (state: State): string | undefined => state.finding?.id ?? keptLocksIn(state)[0];
+
 export class Settling {
   readonly #context: AttemptContext;
   readonly #attempt: NumberedAttempt;
@@ -35,6 +38,7 @@ export class Settling {
   #hasMoved = false;
   /** The first ending that has stayed long enough to be more than a state on the way. */
   #passing: Outcome['finding'];
+  #hasKeptLock = false;
   #ageings = 0;
   #restarts = 0;
   /** A glance waits only for the pollers whose tables a request has touched. See `mayFeedPollers`. */
@@ -80,11 +84,13 @@ export class Settling {
       const isLongCalm = state.calmMs > noteAfterMs + this.#attempt.learned.pauseMs;
       awaited = next === 'wait' && isLongCalm && !this.#hasMoved ? state.finding?.id : undefined;
       if (next === 'wait' && isOpen(state.finding) && state.calmMs >= this.#glanceMs) this.#passing ??= state.finding;
+      if (next === 'wait' && look.keepsLock && state.calmMs >= this.#glanceMs) this.#hasKeptLock = true;
       // It waits for longer than a horizon, so a change that comes now doesn't show a system that never rests.
       if (next === 'wait' && state.isHorizonOver) wait.markProgress();
       if (next === 'wait') await this.#pause(wait, state);
       if (next !== 'lasted') continue;
-      if (state.finding !== undefined) this.#context.lasting.add(state.finding.id);
+      const id = idOf(state);
+      if (id !== undefined) this.#context.lasting.add(id);
       const final = await this.#withHeldWork(visited, state, wait);
       const isHurried = !look.isHorizonOver && state.finding !== undefined;
       if (final) return this.#end(visited, { ...final, ...(isHurried && { isHurried }) }, look.isHorizonOver);
@@ -186,10 +192,11 @@ export class Settling {
     };
   }
 
-  #lookOf({ seen, finding, compared, suspects, mistake, calmMs, isHorizonOver, isTorn }: State): Look {
+  #lookOf(state: State): Look {
+    const { seen, finding, compared, suspects, traces = [], mistake, calmMs, isHorizonOver, isTorn } = state;
     const { instance, lasting, recovery, watched } = this.#context;
     const { learned, trial, mode, lateMs, watchMs = isOpen(finding) ? undefined : lateMs } = this.#attempt;
-    const differs = finding !== undefined || compared.with.length + compared.without.length + suspects.length > 0;
+    const differs = finding !== undefined || [compared.with, compared.without, suspects, traces].flat().length > 0;
     // Fault-free work pauses too. Until such a pause is over, the state may be a passing one.
     const isPauseOver = calmMs >= learned.pauseMs;
     const mayWaitUnseen = trial !== undefined && hasUnreadQueue(learned, instance);
@@ -199,13 +206,14 @@ export class Settling {
       finding,
       calmMs,
       isTorn,
+      keepsLock: trial !== undefined && !finding?.isFinal && keptLocksIn(state).length > 0,
       isBusy: seen.busy !== undefined,
       hasMistake: mistake !== undefined,
       mayFeedPollers: this.#isGlance && (this.#ageing.hasAged || differs),
       isWatched: mode === 'watched' && !watched.has(watchKey(this.#attempt, finding)),
       mayHaveLateWork: seen.race === undefined && compared.told !== 'success' && (!isPauseOver || mayWaitUnseen),
       mayAge: this.#ageings < ageingsMax && isPauseOver,
-      isKnownToLast: mayHurry && finding !== undefined && lasting.has(finding.id),
+      isKnownToLast: mayHurry && lasting.has(idOf(state) ?? ''),
       isHorizonOver:
         watchMs === undefined ? isHorizonOver : isCalm && msOf(instance.system.clock.now() - this.#before.at) > watchMs,
     };
@@ -234,13 +242,15 @@ export class Settling {
       (this.#attempt.purpose === 'probe' && (state.compared.told !== 'success' || isOpen(state.finding))) ||
       (this.#attempt.isParked === true && isOpen(state.finding));
     const passing = this.#passing?.id === state.finding?.id ? undefined : this.#passing;
+    const isReleased = this.#hasKeptLock && keptLocksIn(state).length === 0;
     const owner = { ...this.#attempt, isUnfinished, wasHurried: state.isHurried === true };
     changeLog.close({ owner, changes: state.changes, ids: visited.visit.ids });
     return {
       ...(state.finding === undefined && missedIfExpected !== undefined && { missed: missedIfExpected }),
       ...visited,
       ...state,
-      ...(passing && { passing, repairedAfterMs: msOf(alone.to - alone.from) }),
+      ...(passing && { passing }),
+      ...((passing || isReleased) && { repairedAfterMs: msOf(alone.to - alone.from) }),
       number: this.#attempt.number,
       findingInStores: state.finding,
       suspects: [...new Set([...state.suspects, ...state.lateSuspects])],

@@ -1,6 +1,6 @@
 /** Appends to the log of an exploration, and tells the user at once of what matters. It judges nothing. */
 
-import type { JudgedEnding } from '../../../../checkers/effects/index.ts';
+import type { Assessment, JudgedEnding } from '../../../../checkers/effects/index.ts';
 import { breaksPromise, type Question } from '../../../../core/evidence/exploration.ts';
 import { type Crash, crashOf, LearningProgress } from '../../../learn/index.ts';
 import type { PlannedTrial } from '../../../plan/index.ts';
@@ -62,6 +62,11 @@ export class Recorder {
   notice(text: string): void {
     // A precaution has the same notice for hundreds of trials.
     if (!entriesOf(this.#log, 'notice').some((one) => one.text === text)) this.add({ is: 'notice', text });
+  }
+
+  /** They need no question, but the user should know that they were set aside. */
+  noticeTraces({ traces = [] }: Pick<Assessment, 'traces'>): void {
+    for (const name of traces) this.notice(`${name} differs after a fault, but is only the trace of a retry`);
   }
 
   remark(remarks: readonly Remark[]): void {

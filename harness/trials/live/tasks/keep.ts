@@ -71,6 +71,7 @@ export async function recordEnding(
   const hasEndedNode = ends.some(({ at }) => msOf(at) >= beganMs && msOf(at) <= endedMs);
   // To repeat one that ends a node itself would cut the timers of others again.
   const mayHaveTimers = trial.planned.length > 0 && mode === undefined && !hasEndedNode && !isOpen(finding);
+  lane.recorder.noticeTraces(outcome);
   lane.recorder.add({
     is: 'observed',
     attempt: number,

@@ -4,7 +4,7 @@
  * customer without faults. If that fails too, the system is reset, and each suspect is made again alone.
  */
 
-import { isOpen } from '../../../../checkers/effects/index.ts';
+import { isOpen, keptLocksIn } from '../../../../checkers/effects/index.ts';
 import { wouldBeInvalid } from '../../../../core/evidence/exploration.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
 import type { Learned } from '../../../learn/index.ts';
@@ -97,12 +97,14 @@ export async function* probeSuspects(lane: Lane, journeys: readonly Learned[]): 
   }
 }
 
-function needsProbe(lane: Lane, { trial }: TrialAttempt, { missed, finding, compared }: Outcome): boolean {
+function needsProbe(lane: Lane, { trial }: TrialAttempt, outcome: Outcome): boolean {
+  const { missed, finding, compared } = outcome;
   if (missed !== undefined || (compared.told !== 'success' && trial.planned.some(({ kind }) => kind.isUnaimed)))
     return true;
   // Otherwise its outage would be met by a later trial, and each suspect made again.
   if (lane.options.isKnownAt?.(trial.name)) return true;
-  if (!isOpen(finding)) return false;
+  // A lock that did this customer no harm may block all later ones.
+  if (!isOpen(finding)) return keptLocksIn(outcome).length > 0;
   const isNew = !standingIn(lane.recorder.log).some(({ ending }) => ending.id === finding.id);
   const { canReset } = lane.instances.options;
   const waiting = lane.suspects.filter(({ unprobed }) => unprobed !== undefined).length;

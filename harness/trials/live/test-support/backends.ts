@@ -248,6 +248,7 @@ export function createBackends(time: Time, network: Network, nodes: Nodes, tampe
       return { restore, discard: async () => undefined };
     },
     async age(aged) {
+      for (const { table, key, isLock } of aged) if (isLock) tables.get(table)?.delete(key);
       const rows = aged.flatMap(({ table, key }) => [tables.get(table)?.get(key) ?? {}]).filter((row) => 'at' in row);
       for (const row of rows) row.at = (row.at ?? 0) - hourMs;
       return rows.length;
@@ -257,5 +258,5 @@ export function createBackends(time: Time, network: Network, nodes: Nodes, tampe
 
 function tableOf(name: string, rows: Rows): Table {
   const plain = [...rows].map(([key, row]) => [key, 'at' in row ? { ...row, at: anyTime } : { ...row }] as const);
-  return { name, kind: name === 'cache' || name === 'keys' ? 'cache' : 'rows', rows: new Map(plain) };
+  return { name, kind: ['cache', 'keys', 'lock_keys'].includes(name) ? 'cache' : 'rows', rows: new Map(plain) };
 }

@@ -2,6 +2,7 @@
 import type { Clients, Rows } from './backends.ts';
 import { customers } from './customers.ts';
 import { kinds } from './kinds.ts';
+import { locks as keptLocks } from './locks.ts';
 import type { Process } from './nodes.ts';
 import { noisy } from './noisy.ts';
 import type { Racing, Setting } from './racing-service.ts';
@@ -69,6 +70,7 @@ const races = {
   ...kinds,
   ...customers,
   ...noisy,
+  ...keptLocks,
   signup: {
     async serve({ db, isRepaired, fresh }, id) {
       if (await db.select('users', (rows) => [...rows.values()].some((row) => row['id'] === id), id)) return 409;

@@ -16,7 +16,7 @@ import { defined } from '../../../../../core/util/defined.ts';
 import { msOf } from '../../../../../core/util/nanoseconds.ts';
 import { clients } from '../../../../../nemesis/index.ts';
 import { stepOfCopy } from '../../../../customers/index.ts';
-import type { Breakage } from '../../../../learn/index.ts';
+import { type Breakage, rowOf, stampOfKey } from '../../../../learn/index.ts';
 import { ageingOf } from '../ageing.ts';
 import { brokenSince } from '../invariants.ts';
 import { readChanges } from '../look.ts';
@@ -37,7 +37,10 @@ export async function tryAgain(
   const { instance, changeLog, oracle, source } = context;
   const { visit, finding, seen } = first;
   const steps = withoutPolls(visit.steps);
-  const at = steps.findIndex(({ outcome }) => outcome === 'no answer');
+  const isRefused = first.compared.told === 'another answer';
+  const at = steps.findIndex(({ outcome }, step) =>
+    isRefused ? outcome === 'refused' && attempt.learned.steps[step]?.outcome === 'ok' : outcome === 'no answer',
+  );
   const kept = requests.failedIn(steps[at]?.name ?? '');
   // A check of all customers would not know of the second try.
   if (kept === undefined || source.checksEverything || (first.missed ?? first.mistake) !== undefined) return first;
@@ -90,11 +93,21 @@ async function makeRetry(retry: Retry, wasDone: boolean): Promise<Outcome> {
   if (outcome.course?.lacksRow && !isKnownToLast(retry, outcome)) {
     // A lease may have to run out first.
     await ageingOf(retry.context, retry.attempt).of(outcome.changes);
+    await expireLocks(retry);
     await settler.outlastTimers(failedAt, signal);
     outcome = await send(retry);
     if (outcome.finding !== undefined) lasting.add(`again ${outcome.finding.id}`);
   }
   return outcome.course?.doubled === undefined ? outcome : withControl(retry, outcome, wasDone);
+}
+
+/** Ageing moves the times in rows back. A lock that is a key gets the same, if it ends within that time. */
+async function expireLocks({ context, attempt, first }: Retry): Promise<void> {
+  const { state } = context.instance.system;
+  const held = first.changes.filter(({ table }) => first.locks?.some(({ names }) => names.includes(table)));
+  if (!context.ages || attempt.mode !== undefined || held.length === 0) return;
+  const keys = (await state.expiring?.())?.filter((key) => held.some((one) => rowOf(one) === rowOf(key))) ?? [];
+  await state.age(keys.flatMap((key) => stampOfKey(key, Date.now())));
 }
 
 function isKnownToLast(retry: Retry, { finding }: Outcome): boolean {

@@ -65,6 +65,7 @@ export async function* makeAndLook(lane: Lane, attempt: CrowdAttempt, trial: str
   const outage = attempt.hasFaults ? yield* outageAfter(lane, strays, patience) : undefined;
   const lookAgain: Crowded['lookAgain'] = async () => {
     const look = outcome.judge();
+    for (const one of [...look.customers, ...look.ofAll]) lane.recorder.noticeTraces(one);
     return { look, harms: await harmsIn(lane, outcome, look, trial, outage) };
   };
   return { ...outcome, ...(await lookAgain()), lookAgain, isWell: outage === undefined && context.instance.isWhole };
