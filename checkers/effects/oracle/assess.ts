@@ -147,5 +147,10 @@ function assessState(seen: Observation, standard: Standard, objections?: Failure
   const isTakenBack = oddReads.length > 0 && compensationIn(facts).some(({ kind }) => kind === 'call');
   const raised = raisedBy(oddReads, judged, ofStores, hasRetryRow || isTakenBack, judgeWith);
   const finding = raised ?? (objections && judgeWith({ objections }, judged));
-  return { compared: judged.compared, finding, oddReads, ...bookkeeping };
+  // Work that was undone explains what is missing, so only a surplus is a question.
+  const hasSurplus = (name: string): boolean =>
+    whole.differences.extra.some(({ table }) => `${name}.`.startsWith(`${table}.`));
+  const isUndone = finding?.ruling?.isByPolicy === true;
+  const suspects = bookkeeping.suspects.filter((name) => !isUndone || hasSurplus(name));
+  return { compared: judged.compared, finding, oddReads, ...bookkeeping, suspects };
 }

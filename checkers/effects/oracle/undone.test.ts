@@ -11,12 +11,20 @@ interface More extends Partial<Observation> {
   readonly states?: readonly State[];
 }
 
-function judged(path: readonly State[], state: State, { accepted = '', states = path.slice(-1), ...more }: More = {}) {
+function assessed(
+  path: readonly State[],
+  state: State,
+  { accepted = '', states = path.slice(-1), ...more }: More = {},
+) {
   const looks = path.map((one, at) => ({ effects: effectsOf(one), isOfOneTransaction: at === 0 }));
   const steps = states.map((_, at): ToldStep => ({ ...(success[0] as ToldStep), name: `POST /${at}` }));
   const usual = { steps: states.length === 1 ? success : steps, states: [{}, ...states].map(effectsOf) };
   const oracle = new Oracle(new Map([['order', { ...usual, path: pathOf([looks, looks]) }]]), rulingsOf(accepted));
-  const { finding } = oracle.assess({ journey: 'order', steps: usual.steps, effects: effectsOf(state), ...more });
+  return oracle.assess({ journey: 'order', steps: usual.steps, effects: effectsOf(state), ...more });
+}
+
+function judged(...given: Parameters<typeof assessed>) {
+  const { finding } = assessed(...given);
   if (finding?.ruling !== undefined) return finding.ruling.isByPolicy ? 'compensated' : finding.ruling.is;
   return finding?.kind === 'orphaned' ? `orphaned ${finding.harmed?.table}` : finding?.kind;
 }
@@ -62,6 +70,12 @@ describe('work that has failed', () => {
     ['a broker still holds its work', undone, { isHeld: true }],
     ['a row may release its hold', { ...undone, hold: held.hold, more: 'releases quantity=1' }],
   ])('is to review if %s', (_, state, more) => expect(judged(saga, state, more)).toBe('review'));
+
+  it('raises a question for a log that has a row too many, and none for one that it never came to', () => {
+    const log = 'audit_log action=ship';
+    const suspects = (state: State) => assessed([...saga, { ...shipped, log }], state).suspects;
+    expect([suspects(undone), suspects({ ...undone, log, again: log })]).toEqual([[], ['audit_log']]);
+  });
 
   it('is to review if its hold may expire', () => {
     const hold = 'reservations expires_at=+15m';
