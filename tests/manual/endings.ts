@@ -100,18 +100,22 @@ all of this is true:
    answer, may have only a refund instead. A failed \`job\` is not enough.
 2. Each payment has one refund of the same amount, or nothing was taken.
 3. Nothing else stays of that work, except rows that are given up, the \`part\`s of the purchase, queries, finished jobs
-   and notices. Of the usual notices, neither an email nor the last one may be there, since those may tell of success.
+   and notices. A notice that a customer without faults gets too may not stay if it is an email, or that customer's last
+   effect, since it may tell of success.
 4. No message still waits, and no other step of the customer has lost its work.
 
 The laws *What was acknowledged is done* and *All or nothing* then hold, and the others are still asked. If what stays
 is a \`hold\`, a \`delivery\`, a moved \`stock\` or \`balance\`, or a \`purchase\` that looks successful, the work is only partly
-undone, and \`invalid\`. If any other row stays, or a refund has another amount, the ending is to review.
+undone, and \`invalid\`. If any other row stays, or a refund is smaller than its payment, the ending is to review: a fee
+may be kept on purpose.
 
 To forbid a compensation, [\`reject\`](accept-file.md#accept-and-reject) its ending.`;
 
 const reachInWords = (reach: Reach): string =>
   typeof reach === 'string'
-    ? { absences: 'what is missing or left over', rows: 'the first four laws', all: 'all laws' }[reach]
+    ? { absences: 'what is missing or left over', rows: 'what is doubled, missing or left over', all: 'all laws' }[
+        reach
+      ]
     : reach.map(labelOf).join(', ');
 
 const doubtsIntroduction = `## Doubts

@@ -73,7 +73,7 @@ export const excuses: readonly Excuse[] = [
     id: 'compensation',
     doubt: madeUpFor,
     reach: 'rows',
-    because: 'a row or a call for this customer that no allowed ending has may make up for it',
+    because: 'this customer also has an unusual row or call, which may make up for it',
     example: 'The invoice is missing, and there is a refund.',
     applies: ({ mayCompensate = [] }) => mayCompensate.length > 0,
   },
@@ -252,8 +252,7 @@ export const excuses: readonly Excuse[] = [
     id: 'abandoned-try',
     doubt: noMatter,
     reach: ['doubled'],
-    because:
-      'each try may have a row of its own, since no `id` shows that the two are the same, or a worker polls their table',
+    because: 'one of the two rows has stayed in an earlier state, and each try may have a row of its own',
     example: 'One row in `payment_attempts` is `succeeded`, and another for the same order stays `started`.',
     applies: ({ effects = [], isLeftOver }, { polled = [] }) =>
       isLeftOver === true && effects.every((row) => polled.includes(row.table) || !hasOnlyOwnId(row)),
