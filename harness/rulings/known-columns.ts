@@ -10,6 +10,7 @@ import {
   parseLine,
 } from '../../checkers/effects/index.ts';
 import type { Ending } from '../../core/evidence/exploration.ts';
+import { brokenInWords } from '../../core/evidence/explored/invariants.ts';
 
 export const tablesIn = (ending: Ending): string[] => [
   ...new Set([...ending.without, ...ending.with].map((line) => parseLine(line).table)),
@@ -44,7 +45,8 @@ export function columnsIn(ending: Ending): string[] {
     ...more.flatMap((form, at) => namesOf(form, less[pairs.get(at) ?? -1], 'extra')),
     ...less.flatMap((form, at) => (paired.has(at) ? [] : namesOf(form, undefined, 'missing'))),
   ];
-  return [...new Set(names)];
+  // A known finding must not hide another invariant that breaks at the same trial.
+  return [...new Set([...names, ...(ending.invariants ?? []).map(brokenInWords)])];
 }
 
 export const outdatedIn = (ending: Ending): readonly string[] =>

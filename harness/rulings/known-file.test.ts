@@ -40,6 +40,13 @@ function recorded(exploration = doubling([lost('POST /charges #2')])) {
   };
 }
 
+it('knows a finding only with the invariants that it was known to break', () => {
+  const breaking = (...invariants: string[]) => doubling([lost('POST /charges')], { invariants });
+  const { mark } = recorded(breaking('A'));
+  const isKnown = (later: Exploration): boolean => mark(later).endings[0]?.knownBecause !== undefined;
+  expect([breaking('A'), breaking('B'), breaking('A', 'B')].map(isKnown)).toEqual([true, false, false]);
+});
+
 it('knows a script of Redis by its SHA-1, or by its key if the entry has none', () => {
   const isKnown = (entry: string, request: string): boolean =>
     recorded(doubling([lost(entry)])).mark(doubling([lost(request)])).endings[0]?.knownBecause !== undefined;

@@ -96,12 +96,13 @@ const undone = `## Undone work
 "Nothing" includes "undone", which is what a saga is for. An ending passes, and the report lists it as *compensated*, if
 all of this is true:
 
-1. It says that it has failed: its \`purchase\` or its row of \`money\` is given up. A customer who was refused, or got no
-   answer, may have only a refund instead. A failed \`job\` is not enough.
-2. Each payment has one refund of the same amount, or nothing was taken.
+1. It says that it has failed: its \`purchase\` is given up, or its row of \`money\` if there is no purchase. For a customer
+   who was refused, or got no answer, that row or a refund is enough. A failed \`job\` is not enough.
+2. Each payment has one refund of the same amount, or nothing was taken. A refund that is still \`pending\` doesn't count.
 3. Nothing else stays of that work, except rows that are given up, the \`part\`s of the purchase, queries, finished jobs
-   and notices. A notice that a customer without faults gets too may not stay if it is an email, or that customer's last
-   effect, since it may tell of success.
+   and notices. A notice that a customer without faults gets too may tell of success. It may not stay if it has left
+   your system, as an email does, if it is that customer's last effect, or if it follows the payment and no further notice
+   in its table takes it back.
 4. No message still waits, and no other step of the customer has lost its work.
 
 The laws *What was acknowledged is done* and *All or nothing* then hold, and the others are still asked. If what stays

@@ -1,6 +1,7 @@
 /** An ending that is not expected, as one attempt has met it. */
 
 import { breaksPromise, type Ending, endingKinds } from '../../../core/evidence/exploration.ts';
+import { invariantsIn } from '../../../core/evidence/explored/invariants.ts';
 import type { ToldStep } from '../../../core/evidence/steps.ts';
 import { defined } from '../../../core/util/defined.ts';
 import { asShown, digestOf, type Effect, isOutside, minus, tablesOf } from '../model/index.ts';
@@ -57,7 +58,15 @@ export interface JudgedEnding
     Omit<Judgement, 'violation'>,
     Pick<
       Ending,
-      'id' | 'journey' | 'ruling' | 'isOfRace' | 'isOfTakeover' | 'harmed' | 'declinedCharge' | 'brokenRows'
+      | 'id'
+      | 'journey'
+      | 'ruling'
+      | 'isOfRace'
+      | 'isOfTakeover'
+      | 'harmed'
+      | 'declinedCharge'
+      | 'brokenRows'
+      | 'invariants'
     > {
   readonly hasFailedCheck: boolean;
   readonly brief: NonNullable<Ending['brief']>;
@@ -88,6 +97,7 @@ export function findingOf(
 ): JudgedEnding {
   const { journey, failedCheck, laterCustomers } = seen;
   const hasFailedCheck = failedCheck !== undefined && laterCustomers === undefined;
+  const invariants = invariantsIn(failedCheck);
   // Ids and counts in a summary would make every ending a new one.
   const words = endingKinds[judgement.kind].differsBySummary ? judgement.summary.replace(/\S*\d\S*/g, '') : '';
   // Once an answer has settled the difference, these name the ending. So trials that differ in them must stay apart.
@@ -98,6 +108,8 @@ export function findingOf(
     seen.unanswered,
     seen.race?.actors,
     seen.stoppedJob,
+    invariants,
+    judgement.isUndone && 'undone',
   ].flatMap((one) => one ?? []);
   const named = [journey, compared.told, judgement.kind, compared.without, compared.with, words, hasFailedCheck];
   const id = digestOf(JSON.stringify([...named, ...hidden]));
@@ -132,6 +144,7 @@ export function findingOf(
     ignorable,
     ...judged,
     ...defined({ harmed, brokenRows: seen.brokenRows }),
+    ...(invariants.length > 0 && { invariants }),
     ...(declinedCharge !== undefined && { declinedCharge, harm: 'money' as const }),
     id,
     journey,

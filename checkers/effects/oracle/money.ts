@@ -4,7 +4,16 @@
  */
 import { isRead } from '../../../core/evidence/steps.ts';
 import { type Effect, isNewRecord, showsProgress } from '../model/index.ts';
-import { hasColumn, hasRole, isMoney, matters, mayTakeMoney, roleOfColumn, stateOf } from '../roles/index.ts';
+import {
+  hasColumn,
+  hasRole,
+  isFinished,
+  isMoney,
+  matters,
+  mayTakeMoney,
+  roleOfColumn,
+  stateOf,
+} from '../roles/index.ts';
 import { quantityOf } from './overshoot.ts';
 import { effectsOfStep, finalState, stateAfter } from './states.ts';
 
@@ -39,6 +48,18 @@ function returns(refund: Effect, payment: Effect): boolean {
   if (!hasRole(refund, 'refund')) return refund.table === payment.table && paid !== undefined && back === -paid;
   const isBeside = payment.kind === 'call' ? isAtProviderOf(payment, refund) : refund.kind === payment.kind;
   return isBeside && (back === undefined ? !hasColumn(refund, 'amount') : Math.abs(back) === Math.abs(paid ?? 0));
+}
+
+/** It isn't merely asked for. If no column is named like its amount, a number in it must still be that of a payment. */
+export function isCarriedOut(refund: Effect, payments: State): boolean {
+  const numbers = [...refund.cells].flatMap(
+    ([column, value]) => (['value', 'count'].includes(roleOfColumn(refund, column)) && quantityOf(value)) || [],
+  );
+  const isWhole =
+    totalOf(refund) !== undefined ||
+    numbers.length === 0 ||
+    payments.some((one) => numbers.includes(totalOf(one) ?? 0));
+  return isWhole && isFinished(refund);
 }
 
 export interface Refunds {

@@ -45,6 +45,7 @@ const undone = { ...charged, refund, order: 'orders status=cancelled' };
 describe('work that has failed', () => {
   it.each<[string, State, More?]>([
     ['its charge is refunded', undone],
+    ['its refund says that it is through', { ...undone, refund: `${refund} status=succeeded` }],
     ['nothing was charged', { ...placed, order: 'orders status=failed' }],
     ['its hold says that it is released', { ...undone, hold: 'reservations quantity=1 status=released' }],
     ['the customer is told about it', { ...undone, sorry: 'notifications kind=sorry' }],
@@ -66,6 +67,9 @@ describe('work that has failed', () => {
     ['nothing tells a customer who saw success', { charge: charged.charge, refund }],
     ['an unknown row stays', { ...undone, more: 'wishes text=a' }],
     ['the news of its end is there', { ...undone, mail: shipped.mail }],
+    ['the refund is only asked for', { ...undone, refund: `${refund} status=pending` }],
+    ['the only number of the refund is another', { ...undone, refund: 'refunds price=1' }],
+    ['only its payment has failed, after a success', { charge: `${charged.charge} status=error` }],
     ['a message still waits', { ...undone, message: 'broker/unacknowledged' }],
     ['a broker still holds its work', undone, { isHeld: true }],
     ['a row may release its hold', { ...undone, hold: held.hold, more: 'releases quantity=1' }],
@@ -75,6 +79,29 @@ describe('work that has failed', () => {
     const log = 'audit_log action=ship';
     const suspects = (state: State) => assessed([...saga, { ...shipped, log }], state).suspects;
     expect([suspects(undone), suspects({ ...undone, log, again: log })]).toEqual([[], ['audit_log']]);
+  });
+
+  it.each([
+    ['a call that may have taken money', 'pay.example/payment_intents amount=5 confirm=true'],
+    ['a text message', 'sms.example/notifications text=confirmed'],
+    ['the news of its payment', 'events type=OrderPaid'],
+  ])('is not compensated if it leaves %s', (_, stays) => {
+    const path = [placed, charged, { ...charged, stays }, { ...shipped, stays }];
+    expect(judged(path, { ...undone, stays })).not.toBe('compensated');
+  });
+
+  it('is compensated if the news of its payment is taken back', () => {
+    const stays = 'events type=OrderPaid';
+    const path = [placed, charged, { ...charged, stays }, { ...shipped, stays }];
+    expect(judged(path, { ...undone, stays, back: 'events type=OrderCancelled' })).toBe('compensated');
+  });
+
+  it('shares no id with an ending that is still open, or that breaks other invariants', () => {
+    const broken = (name: string) => ({ failedCheck: `the invariant "Rule ${name}" is broken` });
+    const ids = [{}, { isHeld: true as const }, broken('1'), broken('2')].map(
+      (more) => assessed(saga, undone, more).finding?.id,
+    );
+    expect(new Set(ids).size).toBe(4);
   });
 
   it('is to review if its hold may expire', () => {

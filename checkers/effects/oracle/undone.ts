@@ -5,17 +5,19 @@
 import {
   areAlike,
   type Effect,
+  isAmong,
   isDifference,
   isNewRecord,
+  isOutside,
   isWaiting,
   minus,
   showsProgress,
   tablesOf,
 } from '../model/index.ts';
-import { hasRole, isMoney, roleOfColumn, stateOf } from '../roles/index.ts';
+import { hasRole, isMoney, mayTakeMoney, roleOfColumn, stateOf } from '../roles/index.ts';
 import { briefLineOf } from './brief.ts';
 import type { FailureFacts, Violation } from './facts.ts';
-import { isGivenUp, isPayment, type Refunds, refundsIn } from './money.ts';
+import { isCarriedOut, isGivenUp, isPayment, type Refunds, refundsIn } from './money.ts';
 import { formsOn } from './path.ts';
 import { finalState } from './states.ts';
 import { listed, worstFirst } from './summary.ts';
@@ -47,15 +49,17 @@ function workIn(facts: FailureFacts): Work | undefined {
 
 /** `undefined`: something stays, or nothing says that the work has failed. */
 export function whollyUndone(facts: FailureFacts): Violation | undefined {
-  const { told, isHeld, crowd = {}, again, unfamiliar } = facts;
+  const { told, isHeld, crowd = {}, again, unfamiliar, states } = facts;
   if (again !== undefined || isHeld || crowd.isAtWork || crowd.isPartlyUnseen) return undefined;
   const work = workIn(facts);
   if (work === undefined || work.kept.length > 0 || !isSelfContained(work, facts)) return undefined;
 
   const refund = work.refunds.find((one) => unfamiliar.includes(one));
-  const failed = work.givenUp.find((row) => hasRole(row, 'purchase', 'money'));
-  // After a success, only the stored state can tell the customer.
+  // After a success, only the stored state can tell the customer, who looks at the purchase if there is one.
+  const needsPurchase = told === 'success' && finalState(states).some((row) => hasRole(row, 'purchase'));
+  const failed = work.givenUp.find((row) => hasRole(row, 'purchase', ...(needsPurchase ? [] : ['money' as const])));
   if (failed === undefined && (refund === undefined || told === 'success')) return undefined;
+  if (!work.refunds.every((one) => isCarriedOut(one, work.returned))) return undefined;
   const settled = [...work.returned, ...work.refunds];
   if (!work.left.every((one) => settled.includes(one) || mayStay(one, work, facts))) return undefined;
 
@@ -84,16 +88,25 @@ function mayStay(one: Effect, { givenUp }: Work, facts: FailureFacts): boolean {
   const { path, unfamiliar, deadLetters = [], polled = [], usualCount } = facts;
   if (isWaiting(one)) return deadLetters.includes(one.table);
   if (givenUp.includes(one)) return !hasResult(one, facts) && !movesGoods(one);
-  if (!showsProgress(one) || hasRole(one, 'query')) return true;
-  const tables = tablesOf(formsOn(path));
-  // The last news of the usual work is that it is done.
-  const isLast = one.table === tables.at(-1) && !/:(?:completed|finished)$/.test(one.table);
-  if (hasRole(one, 'notice')) return unfamiliar.includes(one) || (one.kind !== 'mail' && !isLast);
+  if (!showsProgress(one)) return true;
+  if (hasRole(one, 'query')) return !mayTakeMoney(one);
+  if (hasRole(one, 'notice')) return unfamiliar.includes(one) || !mayTellOfSuccess(one, facts);
   if (hasRole(one, 'job')) return usualCount(one) > 0 && (polled.includes(one.table) || one.kind === 'topic');
   const transactionOf = ({ table }: Effect): string | undefined =>
     path.find(({ forms }) => forms[0]?.table === table)?.transaction;
   const own = transactionOf(one);
   return hasRole(one, 'part') && own !== undefined && givenUp.some((row) => transactionOf(row) === own);
+}
+
+/** Of a notice that a customer without faults gets too. */
+function mayTellOfSuccess(notice: Effect, { path, states, unfamiliar }: FailureFacts): boolean {
+  if (isOutside(notice)) return true;
+  if (/:(?:completed|finished)$/.test(notice.table)) return false;
+  if (notice.table === tablesOf(formsOn(path)).at(-1)) return true;
+  const placeOf = (row: Effect): number => path.findIndex(({ forms }) => isAmong(row, forms));
+  const isAfterPayment = finalState(states).some((one) => isPayment(one) && placeOf(one) < placeOf(notice));
+  // Those who read the one also read the notice that takes it back.
+  return isAfterPayment && !unfamiliar.some(({ table }) => table === notice.table);
 }
 
 /** It has a column that only finished work has. So it was done, and then marked as failed. */

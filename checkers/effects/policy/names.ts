@@ -194,6 +194,9 @@ const states: Readonly<Record<StateRole, RegExp>> = {
   paid: /^paid$/i,
 };
 
+export const namesFinish = (state: string): boolean =>
+  /^(?:succe(?:ss(?:ful)?|eded)|completed?|done|finished|processed|settled|issued|confirmed|ok)$/i.test(state);
+
 export const stateNamed = (value: string): StateRole | undefined =>
   (Object.keys(states) as StateRole[]).find((state) => states[state].test(value));
 

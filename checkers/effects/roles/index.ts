@@ -11,6 +11,7 @@ export { type Lock, locksIn } from './locks.ts';
 export {
   hasRole,
   holdsMoney,
+  isFinished,
   isMoney,
   matters,
   mayBeOfMoney,

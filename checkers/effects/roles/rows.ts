@@ -7,6 +7,7 @@ import {
   isSuspectedTable,
   libraryOf,
   namesDecline,
+  namesFinish,
   namesHold,
   namesJob,
   namesMoney,
@@ -112,6 +113,15 @@ export function stateOf(row: Row): StateRole | undefined {
   );
   return (['failed', 'undone', 'paid'] as const).find((state) => states.includes(state));
 }
+
+/** It has no state, or only such as say that it is through. */
+export const isFinished = (row: Row): boolean =>
+  [...row.cells].every(
+    ([column, value]) =>
+      roleOfColumn(row, column) !== 'state' ||
+      ['paid', 'undone'].includes(row.roles?.states?.get(`${column}=${value}`) ?? stateNamed(value) ?? '') ||
+      namesFinish(value),
+  );
 
 /** A message or a job that its queue has not given up. */
 export const mayStillRun = (job: Row): boolean =>

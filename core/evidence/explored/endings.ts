@@ -56,7 +56,9 @@ export interface Ending {
     /** If work is stored as failed: the rows that are still as without faults. */
     readonly standing?: readonly string[];
   };
-  /** The first that a broken invariant returns. */
+  /** The names of those that are broken. */
+  readonly invariants?: readonly string[];
+  /** The first that they return. */
   readonly brokenRows?: readonly string[];
   /** It is compared with the serial orders of a race, and not with a run without faults. */
   readonly isOfRace?: true;

@@ -42,6 +42,7 @@ const shop = snapshot(
   table('billing.invoices', 'order_id note', { order_id: '7', note: 'a b' }),
   table('db2/audit.entries', 'id'),
   table('shop.carts', undefined, { _id: 'c', owner: { name: 'ann' } }),
+  table('pay.example/v1/payouts', undefined, { amount: '3' }),
   table('pay.example/charges', undefined, { amount: '500', metadata: { order: '7' } }),
 );
 const rowsOf = async (sql: string) => (await invariantsOf(sql).brokenBetween(nothing, shop))[0]?.brokenRows;
@@ -81,6 +82,7 @@ describe('a query', () => {
       'select id, r.amount from orders left join "pay.example/refunds" r on r."metadata.order" = id',
       'id=7 amount=null',
     ],
+    ['select amount from "pay.example/payouts"', 'amount=3'],
     ['select password from orders', 'password=***'],
   ])('can be %s', async (sql, row) => expect(await rowsOf(sql)).toEqual([row]));
 
@@ -89,6 +91,7 @@ describe('a query', () => {
     ['select * from "pay.example/refnds"', /no such table/],
     ['select state from orders', /no such column: state; orders has id, cents/],
     ['select o.state from orders o, "pay.example/refunds"', /no such column: o\.state/],
+    ['select id from orders where cents = :cents', /has a parameter/],
     ['select "state" from orders', /no such column/],
     ['with one as (select 1) delete from orders', /only reads/],
     ["select load_extension('x')", /only reads|not authorized/],

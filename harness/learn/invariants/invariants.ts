@@ -2,6 +2,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { wordOf } from '../../../checkers/effects/index.ts';
+import { brokenInWords } from '../../../core/evidence/explored/invariants.ts';
 import { namesCredential } from '../../../core/secrets/index.ts';
 import { messageOf } from '../../../core/util/message-of.ts';
 import type { Snapshot } from '../../system/index.ts';
@@ -65,14 +66,14 @@ export class Invariants {
       const old = Map.groupBy(earlier[at] ?? [], String);
       const fresh = (now[at] ?? []).filter((row) => old.get(row)?.pop() === undefined && !isOfOther?.(row));
       const brokenRows = fresh.slice(0, rowsShown).map((row) => lineOf(withNamesOfIds(row, ids)));
-      return fresh.length === 0 ? [] : { failedCheck: `the invariant "${name}" is broken`, brokenRows };
+      return fresh.length === 0 ? [] : { failedCheck: brokenInWords(name), brokenRows };
     });
   }
 
   /** Throws a `UsageError` unless each query runs, and the customers without faults have kept it. */
   async requireKept(before: Snapshot, after: Snapshot): Promise<void> {
     const [broken] = await this.brokenBetween(before, after);
-    const query = this.#queries.find(({ name }) => broken?.failedCheck.includes(`"${name}"`));
+    const query = this.#queries.find(({ name }) => broken?.failedCheck === brokenInWords(name));
     if (broken === undefined || query === undefined) return;
     const happened = `${broken.failedCheck} even without faults, by ${broken.brokenRows[0]}`;
     throw refusal(

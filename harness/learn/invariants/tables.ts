@@ -51,11 +51,15 @@ export function contentOf(table: Table): Content {
   return content;
 }
 
-/** Dots and slashes are alike, and the store, the database and the schema may be left out. */
+/** Dots and slashes are alike, and the store, the database, the schema and the start of a route may be left out. */
 function sourcesNamed(wanted: string, names: readonly string[]): readonly string[] {
   const plain = (name: string): string => name.toLowerCase().replaceAll('/', '.');
   const same = names.filter((name) => plain(name) === plain(wanted));
-  return same.length > 0 ? same : names.filter((name) => plain(name).endsWith(`.${plain(wanted)}`));
+  const [, host, route] = /^([^/]+\/)(.*)/.exec(wanted) ?? [];
+  const isMeant = (name: string): boolean =>
+    plain(name).endsWith(`.${plain(wanted)}`) ||
+    (host !== undefined && name.startsWith(host) && name.endsWith(`/${route}`));
+  return same.length > 0 ? same : names.filter(isMeant);
 }
 
 /** Such as the refunds of a provider, which no run without faults calls. */
@@ -114,8 +118,9 @@ export function shapesFor(sql: string, snapshot: Snapshot, routes: Routes): read
 function errorOf(sql: string, shapes: readonly Shape[]): string | undefined {
   using database = openDatabase(shapes, new Map());
   try {
-    database.prepare(sql);
-    return undefined;
+    const { sourceSQL, expandedSQL } = database.prepare(sql);
+    // It would be NULL, and so match no row.
+    return sourceSQL === expandedSQL ? undefined : 'it has a parameter; write the value itself';
   } catch (error) {
     return messageOf(error).replace(/^not authorized$/, 'an invariant only reads');
   }

@@ -6,7 +6,7 @@ export { recordEnds, recordLateEnds } from './ends.ts';
 export { type Examples, watchForExamples } from './examples/index.ts';
 export { pausePointsOf, UsualDelays } from './held/index.ts';
 export { Instances, type InstancesOptions, type SecondNode } from './instances.ts';
-export { allBrokenSince, stillBroken } from './invariants.ts';
+export { allBrokenSince, stillBroken, withCheck } from './invariants.ts';
 export { DataLost } from './kinds/between.ts';
 export { kindOf } from './kinds/index.ts';
 export { waitUntil } from './kinds/periodic.ts';

@@ -1,4 +1,6 @@
 /** Asks `invariants.sql` about the last read of the stores. */
+import type { Observation } from '../../../../checkers/effects/index.ts';
+import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import { UsageError } from '../../../config/index.ts';
 import type { Visit } from '../../../customers/index.ts';
 import { type Breakage, Halt, type RowScope } from '../../../learn/index.ts';
@@ -22,14 +24,29 @@ export async function allBrokenSince(
 
 const hasIdOf = (ids: Visit['ids'], row: string): boolean => ids.values().some((id) => row.includes(id));
 
-/** The first that has got a row since `before`, unless that has only the id of an earlier customer. */
+const merged = (all: readonly Breakage[]): Breakage | undefined =>
+  all[0] && {
+    failedCheck: all.map(({ failedCheck }) => failedCheck).join('; '),
+    brokenRows: all.flatMap(({ brokenRows }) => brokenRows),
+  };
+
+/** What the journey's check says comes first. */
+export function withCheck(
+  check: CheckOutcome | undefined,
+  broken: Breakage | undefined,
+): Pick<Observation, 'failedCheck' | 'brokenRows'> {
+  const failures = [check?.is === 'failed' ? check.message : [], broken?.failedCheck ?? []].flat();
+  return { failedCheck: failures.length === 0 ? undefined : failures.join('; '), brokenRows: broken?.brokenRows };
+}
+
+/** Those that have got a row since `before`, unless that has only the id of an earlier customer. */
 export async function brokenSince(
   context: Context,
   before: Snapshot,
   ids: Visit['ids'] = new Map(),
 ): Promise<Breakage | undefined> {
   const isOfOther = (row: string): boolean => context.changeLog.ownerOfText(row) !== undefined && !hasIdOf(ids, row);
-  return (await allBrokenSince(context, before, { isOfOther, ids }))[0];
+  return merged(await allBrokenSince(context, before, { isOfOther, ids }));
 }
 
 /** For a customer after whom others have come: a row with one of its ids, or with none if it had `failedCheck`. */
@@ -41,7 +58,8 @@ export async function stillBroken(
   const { changeLog } = context;
   const without = (isOfOther: (row: string) => boolean): Promise<readonly Breakage[]> =>
     allBrokenSince(context, changeLog.first, { isOfOther, ids });
-  const [own] = await without((row) => !hasIdOf(ids, row));
+  const own = await without((row) => !hasIdOf(ids, row));
   const ownerless = await without((row) => changeLog.ownerOfText(row) !== undefined);
-  return own ?? ownerless.find((one) => one.failedCheck === failedCheck);
+  const isOwn = (one: Breakage): boolean => own.some((other) => other.failedCheck === one.failedCheck);
+  return merged([...own, ...ownerless.filter((one) => !isOwn(one) && failedCheck?.includes(one.failedCheck))]);
 }

@@ -19,7 +19,7 @@ import {
 import { isSentTwice, leaveSenderInDoubt, type PlannedFailure } from '../../../plan/index.ts';
 import { withoutErrorLogs } from './error-logs.ts';
 import type { Injected } from './inject.ts';
-import { brokenSince } from './invariants.ts';
+import { brokenSince, withCheck } from './invariants.ts';
 import { sameNumbersIn } from './races/numbers.ts';
 import { type Attempt, type AttemptContext, type Outcome, ordersOf, scheduleOf } from './types.ts';
 
@@ -31,7 +31,8 @@ export interface Reading extends Pick<Outcome, 'changes' | 'late' | 'lateSuspect
 export async function read(context: AttemptContext, attempt: Attempt, visit: Visit): Promise<Reading> {
   const changed = await readChanges(context, attempt, visit);
   const isAsked = visit.mistake === undefined && ordersOf(context, attempt)?.hasCheck !== false;
-  const broken = isAsked ? await brokenSince(context, context.changeLog.before, visit.ids) : undefined;
+  const broken =
+    visit.mistake === undefined ? await brokenSince(context, context.changeLog.before, visit.ids) : undefined;
   return {
     ...changed,
     broken,
@@ -138,8 +139,7 @@ export function seenIn(
     ...(deadLetters && { deadLetters }),
     ...(takeover && context.load && { isOfTakeover: true }),
     ...(takeover?.hasOutwaitedPause && context.load && { hasOutwaitedPause: true }),
-    failedCheck: check?.is === 'failed' ? check.message : undefined,
-    ...(check?.is !== 'failed' && broken),
+    ...withCheck(check, broken),
     busy: busy && (instance.isWhole ? busy : { ...busy, kind: 'node-down' }),
     died: [...rolesThat('died'), ...instance.lifeless],
     ...(instance.lifeless.length > 0 && { hasNoExit: true }),

@@ -1,4 +1,5 @@
 /** A trial ends once its state looks right. After the last one, this waits for what changes later. */
+import { brokenInWords } from '../../../../core/evidence/explored/invariants.ts';
 import { nsOf } from '../../../../core/util/nanoseconds.ts';
 import { formatDuration } from '../../../config/index.ts';
 import type { Breakage } from '../../../learn/index.ts';
@@ -51,8 +52,8 @@ export async function* awaitHorizon(lane: Lane): Task {
 /** A row may have come between two trials, or have no id that leads to one. */
 function doubtUnlessFound({ recorder }: Lane, { failedCheck, brokenRows: [row] }: Breakage): void {
   const harms = entriesOf(recorder.log, 'crowded').flatMap((crowd) => crowd.harms);
-  const isFound = [...standingIn(recorder.log), ...harms].some(
-    ({ ending }) => Reflect.get(ending.seen ?? {}, 'failedCheck') === failedCheck,
+  const isFound = [...standingIn(recorder.log), ...harms].some(({ ending }) =>
+    ending.invariants?.map(brokenInWords).includes(failedCheck),
   );
   if (!isFound) recorder.doubt(`in the end, ${failedCheck} by ${row}, which no trial explains`, 'any trial');
 }

@@ -41,6 +41,7 @@ import {
   type Task,
   type TrialAttempt,
   watchKey,
+  withCheck,
 } from '../attempt/index.ts';
 import { controlled } from './controls.ts';
 import { isDisturbed, recordEnding } from './keep.ts';
@@ -192,8 +193,7 @@ async function judgedAgain(context: AttemptContext, outcome: Outcome): Promise<O
   const check = await context.instance.seams.without(() => outcome.visit.check?.());
   const { failedCheck, brokenRows } = outcome.seen;
   const broken = await stillBroken(context, outcome.visit, failedCheck);
-  const ofInvariants = broken ?? { failedCheck: undefined, brokenRows: undefined };
-  const now = check?.is === 'failed' ? { failedCheck: check.message, brokenRows: undefined } : ofInvariants;
+  const now = withCheck(check, broken);
   const isUnknown = check?.is === 'error' && brokenRows === undefined;
   return { ...outcome, ...context.openEndings.judge(context, outcome.number, isUnknown ? undefined : now) };
 }
