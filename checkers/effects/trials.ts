@@ -1,8 +1,8 @@
 /** What an exploration has tried, and what it still lacks. For a load, `efficacy` tells that from its coverage. */
-import type { Exploration } from '../../core/evidence/exploration.ts';
+import { type Exploration, hasNoFault } from '../../core/evidence/exploration.ts';
 import { counted } from '../../core/util/counted.ts';
 
-export const madeIn = ({ trials }: Exploration): number => trials.filter(({ status }) => status === 'made').length;
+export const madeIn = ({ trials }: Exploration): number => trials.filter((one) => one.status === 'made' && !hasNoFault(one)).length;
 
 const partOf = ({ shards }: Exploration): string | undefined =>
   shards !== undefined && shards.made.length < shards.of

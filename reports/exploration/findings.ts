@@ -48,7 +48,7 @@ export function showFindings(exploration: Exploration, runDirectory: string): re
       sentence: lead
         ? sentenceOf(lead)
         : `${first ? whenOf(first) : 'Between two trials'}, ${crash?.role} crashes (${crash?.exit})`,
-      extent: (exploration.isUnderLoad ? extentUnderLoad : extentOf)(endings, trials),
+      extent: (exploration.isUnderLoad || lead?.customers ? extentUnderLoad : extentOf)(endings, trials),
       advice: usual && `Usual fix: ${usual}.`,
       recheckCommand: first && `${commandOf(exploration)} --recheck ${id}${ofRun}`,
       settlement: settlementOf(finding, exploration.acceptFile),

@@ -1,6 +1,6 @@
 /** What an exploration showed, in the words that the terminal, the report, the page of runs and CI share. */
 
-import { byTable, type Exploration, endedEarly, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
+import { byTable, type Exploration, endedEarly, hasNoFault, questionsOf, type Rechecked } from '../../core/evidence/exploration.ts';
 import type { Verdict } from '../../core/history/index.ts';
 import { dueQuestionsOf } from '../findings/index.ts';
 import { formatCount, formatDuration, plural, shellWord } from '../text/format.ts';
@@ -57,7 +57,9 @@ export const explorationIn = (input: Explored): ExplorationView | undefined =>
   input.evidence.exploration && viewOf(input.evidence.exploration, input);
 
 export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored, 'evidence'>): ExplorationView {
-  const { acceptFile, masks, notCompared = [], trials, shards, isUnderLoad } = exploration;
+  const { acceptFile, masks, notCompared = [], shards, isUnderLoad } = exploration;
+  const trials = exploration.trials.filter((trial) => !hasNoFault(trial));
+  const tried = { ...exploration, trials };
   const findings = showFindings(exploration, run.runDirectory);
   const endings = findings.flatMap((finding) => finding.endings);
   const cells = isUnderLoad ? [] : cellsOf(exploration, endings);
@@ -99,7 +101,7 @@ export function viewOf(exploration: Exploration, { verdict, run }: Omit<Explored
     headline: worst === undefined ? headlineWithoutEnding : headlineWithStatus(worst),
     scope: exploration.change !== undefined && verdict.verdict === 'valid' ? ' for the change' : '',
     tally: tallyOf(findings),
-    figures: tallyOf(findings) + effortOf(exploration, run.durationMs) + planOf(exploration) + sightOf(exploration),
+    figures: tallyOf(findings) + effortOf(tried, run.durationMs) + planOf(tried) + sightOf(exploration),
     findings,
     endings,
     rechecked: exploration.rechecked ?? [],

@@ -1,6 +1,6 @@
 /** Says in one sentence what a customer suffers, in words that need no glossary. It claims only what was seen. */
 
-import { type Crash, type Ending, endingKinds, type Harmed } from '../../core/evidence/exploration.ts';
+import { type Crash, type Ending, endingKinds, type Harmed, hasNoFault } from '../../core/evidence/exploration.ts';
 import { counted } from '../../core/util/counted.ts';
 import { actorsOf, nameOfHarmed, type Placed } from './causes.ts';
 
@@ -69,7 +69,8 @@ function harmOf(lead: Placed, step: string, email: string): string | undefined {
   // Only the judge, which also gives the fix, tells whether a row is missing, or only one of its columns.
   if (harmed === undefined || ending.fix === undefined) return undefined;
   const lack = `${nounOf(harmed, email)} is ${harmed.column === undefined ? 'missing' : 'not updated'}`;
-  if (harmed.is === 'doubled') return `${step} can ${actionOf(harmed, email)}`;
+  const cause = lead.trials.some(hasNoFault) ? ' without faults' : '';
+  if (harmed.is === 'doubled') return `${step} can ${actionOf(harmed, email)}${cause}`;
   if (harmed.is !== 'missing') return undefined;
   const verb = ending.brief?.outside.includes(harmed.left ?? '') ? 'called' : 'written';
   const done = harmed.left === undefined ? '' : ` after it has ${verb} ${harmed.left}`;

@@ -31,7 +31,21 @@ the finding its headline. A missing effect is confirmed only after
 - A job's count of tries, its errors, a row's version and a lease may differ, if runs without faults show that they are
   only [traces of a retry](../concepts/seams.md#bookkeeping).
 - After a [race](../guides/races.md), the result is one that the two requests also give one after the other.
-- A job may [end as a dead letter](../guides/plan.md#until-the-caller-gives-up), if no money was taken for it.`;
+- A job may [end as a dead letter](../guides/plan.md#until-the-caller-gives-up), if no money was taken for it.
+
+## Doubles without faults
+
+The usual ending comes from runs without faults, but a double in them never becomes usual. It is a finding "without
+faults", and trials are compared with the single effect:
+
+| without faults | verdict |
+|---|---|
+| Equal refunds return more than was charged, in every run or only in some. | \`invalid\` |
+| Money is there once in some of the runs that the harness learns from, and more often in others. | \`invalid\` |
+| Any other row, call or email is. | to review, since customers may rightly differ |
+
+Money must come again, for one of up to 20 further customers without faults. If it doesn't, the finding is unconfirmed,
+and the verdict is \`unknown\`. Two payments with a refund each, and two partial refunds, are no double.`;
 
 const usualNames: Readonly<Record<RowRole, string>> = {
   money: '`charges`, `payments`, `ledger`, `wallets`',

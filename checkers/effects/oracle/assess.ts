@@ -20,6 +20,7 @@ import { withTiedSteps } from './going-on.ts';
 import { judge } from './judge.ts';
 import { raisedBy } from './raise.ts';
 import { oddReadsIn } from './read-back.ts';
+import { withoutRepeats } from './repeats.ts';
 import { Tolerance } from './tolerance.ts';
 import { underLoad } from './under-load.ts';
 import { baselineWithout, type Standard, weigh, withoutSuspects } from './weigh.ts';
@@ -56,11 +57,11 @@ export class Oracle {
   }
 
   assess(given: Observation): Assessment {
-    const seen = observationWith(this.#rolesOf(given.journey), given);
-    const { journey, judgedBy, bookkeeping = [] } = seen;
+    const whole = this.#baselines.get(given.journey);
+    const seen = observationWith(this.#rolesOf(given.journey), withoutRepeats(given, whole));
+    const { judgedBy, bookkeeping = [] } = seen;
     // The accept file may have ruled on it since.
     const isLeftOut = (name: string): boolean => bookkeeping.includes(name) && !this.#rulings.isNamed(name);
-    const whole = this.#baselines.get(journey);
     const baseline = whole && bookkeeping.length > 0 ? baselineWithout(whole, isLeftOut) : whole;
     const assessed = this.#assess(seen, baseline, (name) => isLeftOut(name) || this.#rulings.isIgnored(name));
     return judgedBy === undefined || baseline === undefined ? assessed : underLoad(assessed, seen, baseline);

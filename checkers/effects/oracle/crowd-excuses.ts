@@ -1,6 +1,7 @@
 /** The rows of the table of excuses that only a customer among others can have, as under `harness test`. */
-import type { Form } from '../model/index.ts';
+import { type Form, isAmong } from '../model/index.ts';
 import { doubts, type Excuse, type Facts, type InCrowd, type Violation } from './facts.ts';
+import { overRefundedIn } from './money.ts';
 
 /** Such as `fewer gifts`: how one table differs from the fault-free state. */
 export function deviationOf(table: string, { missing, extra }: Record<'missing' | 'extra', readonly Form[]>): string {
@@ -26,8 +27,12 @@ const all: readonly Omit<Excuse, 'doubt'>[] = [
     id: 'also-without-faults',
     reach: 'rows',
     because: 'that also happens without faults, so customers differ, something has run out, or the system has a race',
-    example: 'Under load, only the first 50 orders get a gift.',
-    applies: explainedBy('withoutFaults'),
+    example: 'Under load, only the first 50 orders get a gift. It never excuses a second refund of one payment.',
+    applies(breach, facts) {
+      const refunds = [...overRefundedIn(facts.effects).keys()].filter(
+({ table }) => !facts.crowd?.uncertain?.includes(table));
+      return explainedBy('withoutFaults')(breach, facts) && !breach.effects?.some((one) => isAmong(one, refunds));
+    },
   },
   {
     id: 'unknown-answer',

@@ -18,7 +18,7 @@ type State = readonly Effect[];
 const withoutNumbers = (key: string): string =>
   key.replace(/(\$[a-z\d]+)|[^\p{L}$]*[\d*][^\p{L}$]*/giu, (_, id: string | undefined) => id ?? '');
 
-export function areTwins(one: Effect, other: Effect): boolean {
+export function areTwins(one: Form, other: Form): boolean {
   if (areEqual(one, other)) return true;
   const isSameKey = (column: string): boolean => {
     const [key = '', otherKey = ''] = [one.cells.get(column), other.cells.get(column)];
@@ -29,10 +29,10 @@ export function areTwins(one: Effect, other: Effect): boolean {
   return areAlike(one, other) && columnsBetween(one, other).every(isSameKey);
 }
 
-const twinsIn = (row: Effect, state: State): number => state.filter((one) => areTwins(row, one)).length;
+export const twinsIn = (row: Form, state: State): number => state.filter((one) => areTwins(row, one)).length;
 
 /** How often it is there, and how often a fault-free state has it at most. */
-export function timesOf(row: Effect, effects: State, states: readonly State[]): readonly [now: number, usual: number] {
+export function timesOf(row: Form, effects: State, states: readonly State[]): readonly [now: number, usual: number] {
   const by = (count: typeof twinsIn) => [count(row, effects), maxOf(states.map((state) => count(row, state)))] as const;
   const equal = by(countOf);
   return equal[1] > 0 ? equal : by(twinsIn);

@@ -49,6 +49,8 @@ export interface Observation extends Circumstances {
   readonly hasOutwaitedPause?: true;
   /** How many webhooks a run without faults gets. */
   readonly webhooks?: number;
+  /** As lines: the copies that some customers get without faults too. See `repeats.ts`. */
+  readonly repeats?: readonly string[] | undefined;
   readonly readBack?: ReadsBack;
   readonly secondTry?: SecondTry;
 }

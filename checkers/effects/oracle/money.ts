@@ -14,6 +14,7 @@ import {
   roleOfColumn,
   stateOf,
 } from '../roles/index.ts';
+import { twinsIn } from './doubles.ts';
 import { quantityOf } from './overshoot.ts';
 import { effectsOfStep, finalState, stateAfter } from './states.ts';
 
@@ -46,8 +47,8 @@ const totalOf = (row: Effect): number | undefined => amountsOf(row).toSorted((a,
 function returns(refund: Effect, payment: Effect): boolean {
   const [back, paid] = [totalOf(refund), totalOf(payment)];
   if (!hasRole(refund, 'refund')) return refund.table === payment.table && paid !== undefined && back === -paid;
-  const isBeside = payment.kind === 'call' ? isAtProviderOf(payment, refund) : refund.kind === payment.kind;
-  return isBeside && (back === undefined ? !hasColumn(refund, 'amount') : Math.abs(back) === Math.abs(paid ?? 0));
+  const isWhole = back === undefined ? !hasColumn(refund, 'amount') : Math.abs(back) === Math.abs(paid ?? 0);
+  return isBeside(payment, refund) && isWhole;
 }
 
 /** It isn't merely asked for. If no column is named like its amount, a number in it must still be that of a payment. */
@@ -61,6 +62,9 @@ export function isCarriedOut(refund: Effect, payments: State): boolean {
     payments.some((one) => numbers.includes(totalOf(one) ?? 0));
   return isWhole && isFinished(refund);
 }
+
+const isBeside = (payment: Effect, refund: Effect): boolean =>
+  payment.kind === 'call' ? isAtProviderOf(payment, refund) : refund.kind === payment.kind;
 
 export interface Refunds {
   /** The payments that stay, and those that are returned in full. */
@@ -106,6 +110,24 @@ export function refundedTwiceIn(effects: State): readonly (readonly [Effect, num
     const paid = effects.filter((one) => isPayment(one) && returns(same[0] as Effect, one)).length;
     return paid > 0 && same.length > paid ? same.map((row) => [row, same.length] as const) : [];
   });
+}
+
+/**
+ * The equal refunds that return more than was charged, each with how many payments it could return. That is wrong
+ * whatever other customers get. So nothing is guessed here: a row without an amount may be a line of a refund, and any
+ * number of a call may be the amount of a partial one.
+ */
+export function overRefundedIn(effects: State): ReadonlyMap<Effect, number> {
+  const entries = refundedTwiceIn(effects).flatMap(([refund]) => {
+    const payments = effects.filter((one) => isNewRecord(one) && hasRole(one, 'money') && isBeside(one, refund));
+    const paid = payments.filter((one) => isPayment(one) && returns(refund, one)).length;
+    const [count, amount] = [twinsIn(refund, effects), totalOf(refund)];
+    const charged = payments.reduce((sum, one) => sum + Math.abs(totalOf(one) ?? Number.POSITIVE_INFINITY), 0);
+    const isWhole = refund.kind === 'call' && !refund.cells.values().some((value) => quantityOf(value));
+    const isMore = amount === undefined ? isWhole && count > paid : count * Math.abs(amount) > charged;
+    return isMore ? [[refund, paid] as const] : [];
+  });
+  return new Map(entries);
 }
 
 export const hostOf = (table: string): string => table.split('/', 1).join();

@@ -42,6 +42,16 @@ const saga = [placed, charged, held, shipped];
 const refund = 'refunds amount_cents=500';
 const undone = { ...charged, refund, order: 'orders status=cancelled' };
 
+describe('what also happens without faults', () => {
+  const refunded = { ...charged, refund };
+  it.each<[string, State, string]>([
+    ['a second refund of one payment', { ...refunded, again: refund }, 'doubled'],
+    ['a second item', { ...refunded, again: placed.item }, 'review'],
+  ])('is no excuse for a second refund, but for other repeats: %s', (_, state, kind) =>
+    expect(judged([placed, charged, refunded], state, { crowd: { withoutFaults: ['refunds', 'order_items'] } })).toBe(kind),
+  );
+});
+
 describe('work that has failed', () => {
   it.each<[string, State, More?]>([
     ['its charge is refunded', undone],

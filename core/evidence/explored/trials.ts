@@ -91,3 +91,6 @@ export function sumOfSpent(all: readonly { readonly spentMs?: SpentMs }[]): Spen
   for (const [use, ms] of all.flatMap(({ spentMs = {} }) => Object.entries(spentMs))) sum[use] = (sum[use] ?? 0) + ms;
   return sum;
 }
+
+/** It only holds the endings that came without any fault. */
+export const hasNoFault = ({ failures }: Pick<Trial, 'failures'>): boolean => failures[0]?.failure === 'none';

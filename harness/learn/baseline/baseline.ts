@@ -27,6 +27,7 @@ import { type CleanRun, type FaultFreeRuns, type LearningContext, runPaced, runP
 import { Lateness } from './lateness.ts';
 import type { LearnedReads } from './reads.ts';
 import { recoverFrom } from './recovery.ts';
+import type { Repeats } from './repeats.ts';
 import { doubtTurns } from './turns.ts';
 import { toldIn, whyOdd } from './variation.ts';
 import type { Watched } from './watch.ts';
@@ -56,11 +57,14 @@ export interface Learned extends Baseline {
   readonly ofDecline?: readonly string[];
   /** Of its `t.race`. Such a journey gets no other trials. */
   readonly race?: Race;
+  /** What its runs have repeated, which `states` have only once. */
+  readonly repeats?: Repeats;
 }
 
 export interface JourneyRuns extends FaultFreeRuns {
   readonly invalidations: readonly Invalidation[];
   readonly reads?: LearnedReads | undefined;
+  readonly repeats?: Repeats;
   withDoubt(seam: SeenSeam): SeenSeam;
 }
 
@@ -208,7 +212,7 @@ function withFewestMessages([first = [], ...others]: readonly (readonly Change[]
 }
 
 export function learnedFrom(
-  { name, warmUp, plain, paced, lateness, withDoubt, reads, invalidations }: JourneyRuns,
+  { name, warmUp, plain, paced, lateness, withDoubt, reads, invalidations, repeats }: JourneyRuns,
   masks: Masks,
   payments: readonly string[],
 ): Learned {
@@ -250,5 +254,6 @@ export function learnedFrom(
     runMs: plain[0].ms,
     invalidations,
     reads,
+    ...(repeats && { repeats }),
   };
 }

@@ -20,6 +20,7 @@ import { watchFlushes } from './flushes.ts';
 import { Lateness, type LatenessLesson } from './lateness.ts';
 import { type LearnedReads, learnReads } from './reads.ts';
 import { withEach } from './recovery.ts';
+import { withoutCopies } from './repeats.ts';
 import { sightOf } from './sight.ts';
 import { survey } from './survey.ts';
 import { withUsedMails } from './used-mails.ts';
@@ -98,7 +99,8 @@ export async function learn(context: LearningContext, names: readonly string[]):
   const flushes = leaveOutFlushes(all.flatMap(({ plain, paced }) => [...plain, ...paced]));
   // Masks are shared, so effects can be made only once all journeys have run.
   const outside = tablesOfCalls(instance.system.standIns.calls).map(({ name }) => name);
-  const repeatable = all.filter((runs) => {
+  const single = all.map((runs) => withoutCopies(runs, context));
+  const repeatable = single.filter((runs) => {
     const problem = whyUnrepeatable(runs, masks, outside);
     if (problem !== undefined) doubts.push(problem);
     return problem === undefined;

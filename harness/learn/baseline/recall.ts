@@ -127,7 +127,7 @@ function differenceOf({ masks }: LearningContext, lesson: Lesson, run: CleanRun)
   const added = run.seams.find((seam) => !known.has(seamName(seam)));
   if (added !== undefined) return `now sends ${seamName(added)}`;
   const [effects, usual] = [masks.effectsOf(run.changes), learned.states.at(-1) ?? []];
-  const [other] = [...minus(effects, usual), ...minus(usual, effects)];
+  const [other] = [...minus(effects, [...usual, ...(learned.repeats?.usual ?? [])]), ...minus(usual, effects)];
   return other && `has other effects in ${other.table}`;
 }
 

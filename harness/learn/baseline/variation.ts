@@ -8,12 +8,10 @@ import {
   briefly,
   countOf,
   type Effect,
-  isAmong,
   isOutside,
   isRecord,
   minus,
   tablesOf,
-  times,
   withoutCodes,
   withoutPolls,
 } from '../../../checkers/effects/index.ts';
@@ -57,11 +55,6 @@ export function whyUnrepeatable(runs: FaultFreeRuns, masks: Masks, outside: read
   const calls = plain.map(({ changes }) => masks.effectsOf(changes.filter(({ table }) => table === called)));
   const [first = [], other = []] = [calls[0], calls.find((one) => !areSameState(one, calls[0] ?? []))];
   const [gone, added] = [minus(first, other), minus(other, first)];
-  const repeated = [...gone, ...added].find((one) => isAmong(one, first) && isAmong(one, other));
-  if (repeated !== undefined) {
-    const [earlier, later] = [first, other].map((run) => times(countOf(repeated, run)));
-    return `without faults, ${name} leaves ${briefly([repeated], []).join()} ${earlier} in one run, and ${later} in another; replicas may lack a lock, or it can come later than the horizon`;
-  }
   const shown = (some: readonly Effect[], others: readonly Effect[]): string => briefly(some, others)[0] ?? 'none';
   const advice = first.length === other.length ? '' : '; if they can come later than the horizon, raise `horizon`';
   return `${name} differs without faults in its calls of ${called}: first ${shown(gone, added)}, then ${shown(added, gone)}${advice}`;

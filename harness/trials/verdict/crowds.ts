@@ -89,8 +89,12 @@ function standsFor(found: Ending, harm: Ending): boolean {
   if (found.journey !== harm.journey || found.isOfTakeover) return false;
   if (!wouldBeInvalid(harm))
     return isOfSort || (harm.harmed !== undefined && found.harmed?.table === harm.harmed.table);
+  // A second refund that came once without faults still needs a repeat to confirm it.
+  if (wouldBeInvalid(found) && found.isConfirmed === false && 'withoutFaults' in crowdOf(found)) return false;
   return isOfSort && (wouldBeInvalid(found) || found.excuses?.[0]?.id === 'also-without-faults');
 }
+
+const crowdOf = ({ seen = {} }: Ending): object => Reflect.get(seen, 'crowd') ?? {};
 
 /** The crowds whose harms still need a repeat. */
 export function unrepeatedIn(lane: Log, isKnown?: IsKnown): readonly number[] {

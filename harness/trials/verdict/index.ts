@@ -15,7 +15,7 @@ export {
 } from './absences.ts';
 export { crashedByFaultsIn } from './crashes.ts';
 export { type DueGroup, likelyOutagesIn, repairedIn, sortOf, unexplainedIn, unrepeatedIn } from './crowds.ts';
-export { type Standing, standingIn } from './endings.ts';
+export { endingsIn, type Standing, standingIn } from './endings.ts';
 export { type Estimate, estimateIn, leftMsIn, timeLeftOf } from './estimate.ts';
 export { explorationOf, waitingIn } from './exploration.ts';
 export { lateMsOf, servedAfterFaultsMs } from './late-changes.ts';

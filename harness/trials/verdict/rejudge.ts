@@ -97,8 +97,8 @@ function judgeAgain<One extends Judged>(given: One, oracle: Oracle, rulings: Rul
   const hasSecret = [...ending.with, ...ending.without].some(hasMask);
   if (hasSecret && (finding === undefined ? !isAllIgnored(ending, rulings) : ruling !== undefined))
     return { ...again, ending };
-  // A load can't be continued, and it has shown that ending all the same.
-  const isRejected = seen.judgedBy !== undefined && finding?.ruling?.is === 'rejected';
+  // A load can't be continued, and it has shown that ending all the same. Nor can a run without faults be repeated.
+  const isRejected = (seen.judgedBy ?? ending.customers) !== undefined && finding?.ruling?.is === 'rejected';
   const confirmed = isRejected && { isConfirmed: true, confirmedBy: 'the accept file rejects it' };
   return { ...again, ...(finding && { ending: { ...rest, ...judgementIn(finding), ...confirmed } }) };
 }

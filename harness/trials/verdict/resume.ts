@@ -1,8 +1,9 @@
 /** What `--resume` needn't make again. */
 
 import type { Rulings } from '../../../checkers/effects/index.ts';
-import type { Trial } from '../../../core/evidence/exploration.ts';
+import { hasNoFault, type Trial, wouldBeInvalid } from '../../../core/evidence/exploration.ts';
 import { whyOutdated } from '../earlier/index.ts';
+import { standingIn } from './endings.ts';
 import { explorationOf } from './exploration.ts';
 import { cutTimersIn } from './late-changes.ts';
 import { checksOf, entriesOf, isUnderLoad, type Log, lanesIn, watchMsIn } from './log.ts';
@@ -21,7 +22,10 @@ export function stillHeldIn(log: Log, rulings: Rulings, acceptFile: string): rea
 export function heldIn(log: Log): readonly Trial[] {
   const all = lanesIn(log).flatMap((lane) => {
     const untilMs = watchedUntilMs(lane);
+    const broken = standingIn(lane).flatMap(({ ending, trial }) => (wouldBeInvalid(ending) ? trial : []));
     const causes = [
+      // A rare double without faults may show again only among the customers of many trials.
+      ...trialsIn(lane).flatMap(({ trial }) => (hasNoFault(trial) && broken.includes(trial.name) ? 'any trial' : [])),
       ...entriesOf(lane, 'doubt').flatMap((doubt) => doubt.causes ?? []),
       // A harm that needs a crowd is the ending of none of its trials.
       ...entriesOf(lane, 'crowded').flatMap(({ harms, trials }) =>

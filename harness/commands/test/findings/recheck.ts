@@ -1,5 +1,5 @@
 /** `--recheck`: which faults are injected again, and what they have shown. */
-import type { Exploration, Trial } from '../../../../core/evidence/exploration.ts';
+import { type Exploration, hasNoFault, type Trial } from '../../../../core/evidence/exploration.ts';
 import { type Finding, findingsWithIds } from '../../../../reports/findings/index.ts';
 import { membersOfAll, type ResolvedConfig } from '../../../config/index.ts';
 import { type PlannedTrial, seamName } from '../../../plan/index.ts';
@@ -10,6 +10,7 @@ import { type CheckedRun, verdictWith } from './known.ts';
 /** Keeps the trials or the nemeses that have shown these findings, or all nemeses if one of them can't be told. */
 export function narrowedTo(findings: readonly Finding[], config: ResolvedConfig, recording?: object): ResolvedConfig {
   const trials = findings.flatMap((finding) => finding.trials);
+  if (trials.some(hasNoFault)) return config;
   if (config.isExploration) return { ...config, only: [...new Set(trials.map(({ name }) => name))] };
   const { faults } = recording as NamedFaults;
   const shown = trials.map(

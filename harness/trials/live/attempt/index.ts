@@ -12,6 +12,7 @@ export { kindOf } from './kinds/index.ts';
 export { waitUntil } from './kinds/periodic.ts';
 export { readLateChanges, recordLate } from './late.ts';
 export type { PlannedPause, UnderLoad } from './load.ts';
+export { circumstancesOf } from './look.ts';
 export { CheckBrokenForGood, learnOrders, NoRace } from './races/learn.ts';
 export { apartForNoReason } from './races/visit.ts';
 export { readBack, readOddly, withReadings } from './read-back.ts';

@@ -1,6 +1,6 @@
 /** One look at the state during an attempt, as the oracle takes it. */
 
-import { type Change, isAmong, minus, type Observation, tablesOf } from '../../../../checkers/effects/index.ts';
+import { type Change, isAmong, lineOf, minus, type Observation, tablesOf } from '../../../../checkers/effects/index.ts';
 import type { CheckOutcome } from '../../../../core/evidence/journeys.ts';
 import type { Busy } from '../../../../core/evidence/steps.ts';
 import { clients } from '../../../../nemesis/index.ts';
@@ -89,6 +89,7 @@ export function circumstancesOf(
     ...(durations.size > 0 && { durations: [...durations] }),
     ...(bookkeeping.size > 0 && { bookkeeping: [...bookkeeping] }),
     ...(followers.length > 0 && { followers, cursors: followers.filter((name) => cursors.has(name)) }),
+    ...(learned.repeats && { repeats: learned.repeats.usual.map(lineOf) }),
     ...(webhooks > 0 && { webhooks }),
     ...(load && { judgedBy: load.judgedBy(learned) }),
     unaged: state.sqlite?.tablesWithTimes().filter((name) => changes.some(({ table }) => table === name)),

@@ -54,8 +54,10 @@ export function lessonStoreOf({ options, directory, shaping, signal, earlier }: 
   function ofEarlierRun(): (Recalled & Kept) | undefined {
     for (const from of earlier()) {
       const kept = keptIn(from);
-      // A journey that was dropped may work now.
-      if (kept?.key === key) return kept.lessons.doubts.length === 0 ? { ...kept, from } : undefined;
+      if (kept?.key !== key) continue;
+      // A journey that was dropped may work now, and one that has repeated an effect may be fixed.
+      const { doubts, journeys } = kept.lessons;
+      return doubts.length > 0 || journeys.some(({ learned }) => learned.repeats) ? undefined : { ...kept, from };
     }
     return undefined;
   }

@@ -1,4 +1,5 @@
 /** What comes before the first attempt: the system starts, the baselines are learned, and the trials are planned. */
+import { isOpen } from '../../../../checkers/effects/index.ts';
 import { counted } from '../../../../core/util/counted.ts';
 import { defined } from '../../../../core/util/defined.ts';
 import { msOf } from '../../../../core/util/nanoseconds.ts';
@@ -28,6 +29,7 @@ import type { Lane } from './lane.ts';
 import { limitsOf, spareLeastMs } from './limits.ts';
 import { awaitNamedJobs, ownJobTrials } from './periodic.ts';
 import { trialsOf } from './planner.ts';
+import { repeatsOf } from './repeats.ts';
 import { obstacleToLanes, scopeOf } from './scope.ts';
 import { noticeOnUnsteadySeams, questionsOnUnsteadyWrites } from './unsteady-seams.ts';
 import { type IsChosen, questionsOnUntested } from './untested.ts';
@@ -85,6 +87,9 @@ async function learn(
     ...(leftOut.length > 0 && { testsLeftOut: leftOut }),
     ...defined({ change: changedFiles && { since: options.changed ?? '', ...changedFiles } }),
   });
+  const judging = await instances.open();
+  for (const [first] of instances.hasRecalled ? [] : journeys.flatMap((learned) => repeatsOf(judging, learned)))
+    if (isOpen(first)) recorder.announce({ name: first.id, text: `found: without any fault, ${first.summary}` });
   recorder.ask(journeys.flatMap(({ reads }) => reads?.questions ?? []));
   for (const text of doubts) recorder.doubtAtOnce(text);
   for (const { text, preventsValid } of blind.remarks)

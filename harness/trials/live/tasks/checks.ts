@@ -8,6 +8,7 @@ import { awaitHorizon } from './horizon.ts';
 import { attemptOf, type Lane, watchedAttemptOf } from './lane.ts';
 import type { Races } from './races.ts';
 import { lookAgain, waitAlone } from './repairs.ts';
+import { seekRareRefunds } from './repeats.ts';
 import { makeAmongSuspects, makeAndProbe, probeUnprobed } from './suspects.ts';
 
 /** As the progress line and `phasesMs` call them. */
@@ -56,6 +57,7 @@ export async function* makeCheck(lane: Lane, races: Races, check: Check): Task {
       return record();
     case 'horizon':
       yield* awaitHorizon(lane);
+      yield* seekRareRefunds(lane);
       return record();
     case 'crash control':
       yield* controlCrashes(lane);

@@ -27,6 +27,7 @@ import { PeriodicJobs } from './periodic.ts';
 import { Planner } from './planner.ts';
 import { Races } from './races.ts';
 import { shareWait } from './repairs.ts';
+import { recordRepeats } from './repeats.ts';
 import { onFittingCopy } from './second-node.ts';
 import { Tries } from './tries.ts';
 import { Unserved } from './unserved.ts';
@@ -53,6 +54,7 @@ export async function exploreLane(
   };
   try {
     await learnAndPlan(lane);
+    await runTask(lane, recordRepeats(lane));
     if (load !== undefined) await runTask(lane, rehearseAndPlan(lane, load));
     await doWhatIsDue(lane);
     options.onDone?.();

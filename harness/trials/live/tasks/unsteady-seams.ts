@@ -20,7 +20,7 @@ export function noticeOnUnsteadySeams({ name, unsteady }: Learned): string | und
 
 /** `isChosen`: would `--only` and `--skip` let this trial be made? */
 export function questionsOnUnsteadyWrites(
-  { name: journey, seams, unsteady }: Learned,
+  { name: journey, seams, unsteady, repeats }: Learned,
   context: AttemptContext,
   isChosen: (trial: PlannedTrial) => boolean,
 ): readonly Question[] {
@@ -39,6 +39,8 @@ export function questionsOnUnsteadyWrites(
     view === undefined && !seams.some((one) => one.from === from && one.to === to);
   const names = unsteady
     .filter((seam) => missedAt.has(seam) && (isWrite(seam, all) || isOnUntriedLink(seam)))
+    // The repeat itself is a finding.
+    .filter((seam) => repeats === undefined || !isTriedElsewhere(seam))
     .filter((seam) => !isAtStore(seam) || !(isTriedElsewhere(seam) || writesOnlyBookkeeping(seam, context)))
     .filter((seam) => ![seam.to, nameOf(seam), withoutActions(nameOf(seam))].some(context.rulings.isIgnored))
     .map(nameOf);

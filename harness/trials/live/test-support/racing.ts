@@ -6,6 +6,7 @@ import { locks as keptLocks } from './locks.ts';
 import type { Process } from './nodes.ts';
 import { noisy } from './noisy.ts';
 import type { Racing, Setting } from './racing-service.ts';
+import { repeating } from './repeating.ts';
 
 type Row = NonNullable<ReturnType<Rows['get']>>;
 
@@ -71,6 +72,7 @@ const races = {
   ...customers,
   ...noisy,
   ...keptLocks,
+  ...repeating,
   signup: {
     async serve({ db, isRepaired, fresh }, id) {
       if (await db.select('users', (rows) => [...rows.values()].some((row) => row['id'] === id), id)) return 409;

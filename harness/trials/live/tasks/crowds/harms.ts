@@ -7,6 +7,7 @@ import {
   judgementIn,
   loadObservation,
   type Observation,
+  refundsTwice,
   storeObservation,
 } from '../../../../../checkers/effects/index.ts';
 import { subjectOf } from '../../../../../core/evidence/effects.ts';
@@ -19,7 +20,7 @@ import {
 import { defined } from '../../../../../core/util/defined.ts';
 import { sortedByRanks } from '../../../../../core/util/sorted-by-ranks.ts';
 import { type Learned, learnSideEffects } from '../../../../learn/index.ts';
-import { entriesOf, type Fact, type Harm, sortOf } from '../../../verdict/index.ts';
+import { entriesOf, type Fact, type Harm, sortOf, standingIn } from '../../../verdict/index.ts';
 import {
   type CrowdAttempt,
   type CrowdLook,
@@ -204,14 +205,22 @@ export const unplaced = (failure: string, inWords: string, to = ''): PlacedFailu
   seam: { from: '', to, request: '' },
 });
 
-/** No fault is to blame for it, so a person must judge it. */
-export async function recordWithoutFaults(lane: Lane, harm: Harm): Promise<void> {
+/** No fault is to blame for it, so a person must judge it, unless it is a second refund. */
+export async function recordWithoutFaults(lane: Lane, harm: Harm, hasRecurred = false): Promise<void> {
   const { oracle } = await lane.instances.open();
   const { ending } = harm;
   const seen = loadObservation(ending);
   const { finding } = oracle.assess({ ...seen, crowd: { ...seen.crowd, withoutFaults: deviationsIn(ending) } });
   const excused = { ...ending, ...(finding && judgementIn(finding)), summary: ending.summary };
-  const isConfirmed = excused.ruling?.is === 'rejected';
-  const cause = { name: `${ending.journey}: no fault`, failures: [unplaced('none', 'no fault is injected')] };
-  recordHarm(lane, { ...harm, ending: { ...excused, isConfirmed } }, cause);
+  const earlier = standingIn(lane.recorder.log).some((one) => sortOf(one.ending) === sortOf(excused));
+  const isAgain = refundsTwice(finding) && (hasRecurred || earlier || (ending.customers ?? 0) > 1);
+  const proof = isAgain ? cameAgain : { isConfirmed: excused.ruling?.is === 'rejected' };
+  recordHarm(lane, { ...harm, ending: { ...excused, ...proof } }, noFaultOf(ending.journey));
 }
+
+export const cameAgain = { isConfirmed: true, confirmedBy: 'it came again without any fault' } as const;
+
+export const noFaultOf = (journey: string): Omit<Cause, 'journey'> => ({
+  name: `${journey}: no fault`,
+  failures: [unplaced('none', 'no fault is injected')],
+});

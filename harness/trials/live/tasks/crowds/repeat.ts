@@ -56,7 +56,7 @@ export async function* repeatCrowd(lane: Lane, number: number): Task {
   const proof = { isConfirmed: true, confirmedBy: `it came again ${where}, and not in a twin without faults` };
   const company = first.purpose === 'group' && { besides: 'it needs concurrent customers' };
   for (const harm of unknown.filter((one) => !isRepaired(one)))
-    if (withoutFaults.includes(harm)) await recordWithoutFaults(lane, harm);
+    if (withoutFaults.includes(harm)) await recordWithoutFaults(lane, harm, true);
     else if (confirmed.includes(harm)) record(lane, first, needed, harm, { ...proof, ...company });
     else record(lane, first, first.faults, harm, seenOnce(first, harm));
 }
